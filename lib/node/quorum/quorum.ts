@@ -235,10 +235,10 @@ export class ClusterQuorum implements NodeQuorum {
       if (finished !== undefined) return finished.response
       if (this.#remainingMs(pending) <= 0 || this.#closed) throw this.#failure(pending)
       // Retry with the next leader, or with the same one after the backoff.
-      await this.#waitForStatus(
-        Math.min(backoffMs(++attempts, minBackoffMs, maxBackoffMs), this.#remainingMs(pending)),
-        (status) => status.epoch !== epoch,
-      )
+      const [pauseMs, leftMs] = [backoffMs(++attempts, minBackoffMs, maxBackoffMs), this.#remainingMs(pending)]
+      const hasNewEpoch = await this.#waitForStatus(Math.min(pauseMs, leftMs), (status) => status.epoch !== epoch)
+      // An attempt without any time could only make the outcome unknown, and hide why the others failed.
+      if (!hasNewEpoch && pauseMs >= leftMs) throw this.#failure(pending)
     }
   }
 

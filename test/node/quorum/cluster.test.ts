@@ -202,6 +202,17 @@ t.test('a node does not report voters as unreachable that it never connected to'
   )
 })
 
+t.test('no attempt begins when the time of a request is over', async (t) => {
+  const {
+    world,
+    leader,
+    others: [a],
+  } = await three()
+  world.cut.add(`${a}>${leader}`)
+  const error = await world.done('refused', refusal(world.quorum(a).request(create('never'), 25)))
+  t.match(error, /^NOT_CONTROLLER: .*did not answer: node is down$/, 'so the outcome and its reason stay known')
+})
+
 t.test('a leader that has lost its majority reports the outcome as unknown', async (t) => {
   const {
     world,
