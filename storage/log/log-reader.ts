@@ -48,6 +48,7 @@ export class LogReader {
   /** See `PartitionLog.readCached`. */
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined {
     const { state, tail } = this.#log
+    tail.noteRead()
     if (from >= state.endOffset) return { batches: [], sizeBytes: 0, nextOffset: from }
     if (tail.firstOffset === undefined || from < tail.firstOffset) return undefined
     const batches: Buffer[] = []

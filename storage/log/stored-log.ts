@@ -171,6 +171,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
   stored(endOffset: Offset): void {
     if (endOffset > this.#storedEnd) this.#storedEnd = Math.min(endOffset, this.#state.endOffset)
     this.#state.stored(endOffset)
+    this.#tail.stored(this.#storedEnd)
   }
 
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined {

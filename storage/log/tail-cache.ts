@@ -2,6 +2,9 @@
  * Cache of the newest batches of all logs, so that readers at the end of a log never need the disk. Batches that are
  * not stored yet can be read only from here. The size is limited per node; the oldest batch is evicted first, but never
  * before it is stored.
+ *
+ * Logs that no one reads, such as those of followers, keep their batches only until they are stored. That leaves the
+ * cache to the others, and V8 frees such young buffers at once, where evicted ones wait for a full collection.
  */
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Position } from '../journal/entry.ts'
@@ -28,6 +31,15 @@ Object.freeze(noBatches)
 export class CachedTail {
   #batches: CachedBatch[] = noBatches
   #first = 0
+  /** End of the last batch that was pushed, and what that was at the last read. */
+  #end: Offset = 0
+  #endAtRead: Offset = 0
+  /** False from the eviction of a batch that no read has followed, until the next read. */
+  #hasReaders = true
+
+  get hasReaders(): boolean {
+    return this.#hasReaders
+  }
 
   /** Base offset of the first cached batch; undefined if none. */
   get firstOffset(): Offset | undefined {
@@ -37,6 +49,18 @@ export class CachedTail {
   push(batch: CachedBatch): void {
     if (this.#batches === noBatches) this.#batches = []
     this.#batches.push(batch)
+    this.#end = batch.end
+  }
+
+  /** The log is read, from here or from disk. */
+  noteRead(): void {
+    this.#hasReaders = true
+    this.#endAtRead = this.#end
+  }
+
+  /** All batches below `end` are stored. */
+  stored(end: Offset): void {
+    if (!this.#hasReaders) this.dropBelow(end)
   }
 
   /** The batch that contains `offset`, and all after it. */
@@ -53,6 +77,7 @@ export class CachedTail {
   /** Removes the oldest batch. */
   dropOldest(batch: CachedBatch): void {
     if (this.#batches[this.#first] !== batch) return
+    if (batch.base >= this.#endAtRead) this.#hasReaders = false
     this.#batches[this.#first++] = removed
     if (this.#first === this.#batches.length) {
       this.#batches = noBatches
@@ -63,7 +88,7 @@ export class CachedTail {
     }
   }
 
-  /** Removes batches that begin below `offset`, after a replacement. */
+  /** Removes batches that begin below `offset`. */
   dropBelow(offset: Offset): void {
     let first = this.#first
     for (let batch = this.#batches[first]; batch !== undefined && batch.base < offset; batch = this.#batches[++first])
@@ -98,6 +123,7 @@ export class TailCache {
   }
 
   add(tail: CachedTail, base: Offset, end: Offset, position: Position, bytes: Buffer): void {
+    if (!tail.hasReaders) return tail.push({ base, end, position, bytes, isRemoved: false })
     const owned =
       bytes.length < copyBelowBytes && bytes.buffer.byteLength > 2 * bytes.length ? Buffer.from(bytes) : bytes
     const batch = { base, end, position, bytes: owned, isRemoved: false }
