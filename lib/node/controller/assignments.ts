@@ -1,12 +1,13 @@
 /**
  * The replicas of new partitions, placed by the controller or assigned by the client, and the records that create them.
  */
-import type { LeaderEpoch, NodeId, TopicId } from '../../common/ids.ts'
+import type { LeaderEpoch, NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { PartitionRecord } from '../metadata/records.ts'
 import { type DecisionInputs, failure, itemError, type ItemResult } from './decision.ts'
 import { leaderRules } from './leader-rules.ts'
 import { initialIsr } from './leader-isr-updates.ts'
+import type { TopicName } from './partition-change.ts'
 import { placeReplicas } from './placement.ts'
 import type { ItemError } from './item-error.ts'
 import { firstLeaderCandidate, brokerStateOf } from './broker-state.ts'
@@ -68,6 +69,11 @@ export function assignmentProblem(
   return itemError('INVALID_REPLICA_ASSIGNMENT', message)
 }
 
+/** The topic of new partitions. `minInSync` is its own min.insync.replicas, where that is not in the image yet. */
+export interface GrowingTopic extends TopicName {
+  readonly minInSync?: number | undefined
+}
+
 /**
  * The records of new partitions. Leader epochs start at the end offset of the metadata log, which is higher than any
  * leader epoch of a deleted topic with the same name: clients such as librdkafka remember those forever, and would
@@ -76,7 +82,7 @@ export function assignmentProblem(
 export function partitionRecords(
   image: MetadataImage,
   { config }: DecisionInputs,
-  topicId: TopicId,
+  { topicId, name, minInSync }: GrowingTopic,
   first: number,
   assignments: readonly (readonly NodeId[])[],
 ): PartitionRecord[] {
@@ -84,6 +90,9 @@ export function partitionRecords(
   const rules = leaderRules(image, config)
   return assignments.map((replicas, i) => {
     const isr = initialIsr(rules, replicas)
+    // With so few in sync nothing is committed, so the others lack nothing: the loss of a disk must not leave the
+    // partition without a leader.
+    const isFrozen = rules.hasElr && isr.length < Math.min(minInSync ?? rules.minInSync(name), replicas.length)
     return {
       type: 'partition',
       topicId,
@@ -93,7 +102,7 @@ export function partitionRecords(
       leader: isr[0] ?? -1,
       leaderEpoch,
       partitionEpoch: 0,
-      elr: [],
+      elr: isFrozen ? replicas.filter((id) => !isr.includes(id)) : [],
       lastKnownElr: [],
       addingReplicas: [],
       removingReplicas: [],

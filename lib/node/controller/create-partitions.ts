@@ -28,7 +28,7 @@ export function createPartitions(
       return { name, ...failure('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.') }
     const assignments = addedAssignments(image, topic, wanted, inputs)
     if (assignments.failed !== undefined) return { name, failed: assignments.failed }
-    records.push(...partitionRecords(image, inputs, topic.topicId, topic.partitions.length, assignments.value))
+    records.push(...partitionRecords(image, inputs, topic, topic.partitions.length, assignments.value))
     return { name, failed: undefined }
   })
   return { records: validateOnly ? [] : records, atomic: true, response: { topics: answers } }

@@ -167,7 +167,8 @@ function* topicRecords(
   assignments: readonly (readonly NodeId[])[],
 ): Generator<MetadataRecord> {
   yield { type: 'topic', topicId, name }
-  yield* partitionRecords(image, inputs, topicId, 0, assignments)
+  const own = configs.findLast((config) => config.name === 'min.insync.replicas' && config.value !== null)
+  yield* partitionRecords(image, inputs, { topicId, name, minInSync: own && Number(own.value) }, 0, assignments)
   for (const config of configs) {
     if (config.value !== null)
       yield { type: 'config', resourceType: 'topic', resourceName: name, name: config.name, value: config.value }

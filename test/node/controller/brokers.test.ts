@@ -61,6 +61,21 @@ t.test(
   },
 )
 
+t.test('a partition that was created with too few replicas in sync survives the loss of their disks', (t) => {
+  const cluster = new Cluster([{ id: 1 }, { id: 2, fenced: true }, { id: 3, fenced: true }])
+  const assignments = [{ partition: 0, replicas: [1, 2, 3] }]
+  cluster.create([
+    { name: 'frozen', assignments, configs: [{ name: 'min.insync.replicas', value: '2' }] },
+    { name: 'written', assignments },
+  ])
+  const partitions = (): string[] => [cluster.partition('frozen'), cluster.partition('written')]
+  t.strictSame(partitions(), ['1 1/1,2,3 elr 2,3', '1 1/1,2,3'])
+  cluster.register(1, { keptLogs: false, directoryId: 'empty' })
+  cluster.heartbeat(2)
+  t.strictSame(partitions(), ['2 2/1,2,3 elr 3', '-1 /1,2,3'], 'unless one replica was enough to commit records')
+  t.end()
+})
+
 t.test('a broker that restarts before its session expires leads nothing until it is unfenced', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
   cluster.create([

@@ -74,9 +74,10 @@ export class Holders {
   }
 
   /** Replicas that join the ISR have caught up. After an unclean election only the new leader's records count. */
-  #follow(key: string, { leader, isr }: PartitionImage, change: PartitionChangeRecord | undefined): void {
+  #follow(key: string, { leader, isr, replicas }: PartitionImage, change: PartitionChangeRecord | undefined): void {
     const held = this.#holders.get(key)
-    if (held === undefined) this.#holders.set(key, new Set(isr))
+    // A new partition has no records that a replica could lack.
+    if (held === undefined) this.#holders.set(key, new Set(replicas))
     else if (change?.election === 'unclean' || change?.election === 'lastKnown')
       this.#holders.set(key, new Set([leader]))
     else if (change !== undefined && this.#request?.kind === 'alterPartition')
