@@ -64,8 +64,7 @@ const calmWork: readonly Edit[] = (
     ['tools/chaos/clients.ts', 'retryBackoffMs: 20,', 'retryBackoffMs: 100,'],
     ['tools/chaos/clients.ts', 'retryBackoffMaxMs: 250,', 'retryBackoffMaxMs: 1000,'],
     ['tools/chaos/reader.ts', 'maxWaitMs: 250,', 'maxWaitMs: 3000,'],
-    // Most bugs show in batches of several records, but some only while there is always a write under way.
-    ['tools/chaos/workload.ts', 'after(tickMs, ', 'after(globalThis.pauseOfWritersMs, '],
+    ['tools/chaos/workload.ts', 'after(tickMs, ', 'after(globalThis.simulatedPlan.pauseOfWritersMs, '],
     ['tools/chaos/processor.ts', 'const gatherMs: Millis = 40\n', 'const gatherMs: Millis = 1000\n'],
     ['tools/chaos/watcher.ts', 'const freshMs: Millis = 1500\n', 'const freshMs: Millis = 6000\n'],
     ['tools/chaos/run.ts', 'await delay(clock, 20)\n', 'await delay(clock, 200)\n'],
@@ -76,6 +75,19 @@ const calmWork: readonly Edit[] = (
   ] as const
 ).map(([file, find, replace]) => ({ file: join('lib', file), find, replace }))
 
+/** No config sets these sizes. */
+const smallSizes: readonly Edit[] = [
+  // Each attempt to connect allocates that, which would keep the garbage collector busy.
+  { file: 'lib/node/rpc/peers.ts', find: 'readBufferBytes = 256 * 1024\n', replace: 'readBufferBytes = 2048\n' },
+  {
+    file: 'lib/node/start/start.ts',
+    find: '    tailCacheBytes: ',
+    replace: `    journalFileBytes: globalThis.simulatedPlan.journalBytes,
+      checkpointBytes: globalThis.simulatedPlan.journalBytes,
+      tailCacheBytes: `,
+  },
+]
+
 /** The simulator, over a Samsa with these edits. Raises Error when a text to change is not there exactly once. */
 export async function loadSimulator(name = 'plain', edits: readonly Edit[] = []): Promise<Simulate> {
   // Below the project, so that packages are found.
@@ -83,7 +95,7 @@ export async function loadSimulator(name = 'plain', edits: readonly Edit[] = [])
   const outdir = mkdtempSync(resolve('dist-test/simulated-'))
   try {
     const outfile = join(outdir, 'run.mjs')
-    await bundleMutant(name, [...calmWork, ...edits], {
+    await bundleMutant(name, [...calmWork, ...smallSizes, ...edits], {
       entryPoints: [`${folder}/run.ts`],
       outfile,
       inject: [`${folder}/modules/globals.ts`],

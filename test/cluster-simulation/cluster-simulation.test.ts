@@ -4,7 +4,8 @@
  */
 import { test } from 'tap'
 import { loadSimulator } from './bundle.ts'
-import { mutantMs, mutants, noticedBy } from './mutants.ts'
+import { findBug, mutantMs } from './mutant-seeds.ts'
+import { mutants } from './mutants.ts'
 import { switchable } from './switches.ts'
 
 const count = Number(process.env['CLUSTER_SEEDS'] ?? 12)
@@ -12,8 +13,8 @@ const from = Number(process.env['CLUSTER_FROM'] ?? 1)
 
 /** These found bugs of Samsa. */
 const kept = {
-  // Killed while it created its data directory, a node could not start after a power loss: its format file was empty.
-  formatNotFlushed: 100055,
+  // A topic was created with one replica in sync, whose disk was lost: it never had a leader again.
+  noEligibleReplica: 73,
 }
 
 // One bundle and one process for all, since the first histories pay for compiling.
@@ -32,21 +33,9 @@ void test('one seed is one history', { timeout: 600_000 }, async (t) => {
   for (const seed of [3, 6]) t.equal(await hashOf(seed), await hashOf(seed), `seed ${seed}`)
 })
 
-/** Any change of Samsa changes histories. Where the usual seed no longer notices a bug, another one must. */
-const seeds = [...new Set(Object.values(noticedBy))]
-
 void test('planted bugs', { timeout: 600_000 }, async (t) => {
-  for (const seed of seeds)
-    t.equal((await simulate(seed, { durationMs: mutantMs })).failure, undefined, `without a bug, seed ${seed} is good`)
   for (const { name, about } of mutants) {
-    const usual = noticedBy[name]
-    if (usual === undefined) continue
-    let by: number | undefined
-    for (const seed of [usual, ...seeds.filter((each) => each !== usual)])
-      if ((await simulate(seed, { durationMs: mutantMs, bug: name })).failure !== undefined) {
-        by = seed
-        break
-      }
-    t.not(by, undefined, `${name}: ${about}; noticed by seed ${by}`)
+    const found = await findBug(simulate, name, 'at the known seed', 60)
+    t.ok(found, `${name}: ${about}; noticed by seed ${found?.seed}`)
   }
 })

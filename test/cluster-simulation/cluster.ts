@@ -25,6 +25,16 @@ export interface SimulatedNode {
   running: RunningNode | undefined
   /** Its first disk is gone, and with it the vote that it had from the beginning. */
   hasLostDisk: boolean
+  /** Until then it may not reach the active controller, although it reaches another node. */
+  cutLinkUntil: Millis
+}
+
+/** What a node reports of its own accord. */
+export interface NodeTrouble {
+  /** It could not start, or ended itself. */
+  ended(node: SimulatedNode, error: unknown): void
+  /** `error` is the one in the line, if any. */
+  loggedError(node: SimulatedNode, line: string, error: unknown): void
 }
 
 const dataDir = '/data'
@@ -34,24 +44,20 @@ const longestStopMs: Millis = 20_000
 /** A cluster whose first voters are all its nodes. */
 export class SimulatedCluster {
   readonly nodes: readonly SimulatedNode[]
+  /** When a machine last lost power. */
+  lostPowerAt: Millis = -Infinity
   readonly #world: World
   readonly #trace: Trace
   readonly #clusterId: Uuid
   readonly #voters: readonly { readonly id: NodeId; readonly directoryId: Uuid; readonly address: string }[]
   readonly #settings: Readonly<Record<string, string>>
-  /** A node could not start, or ended itself. */
-  readonly #failed: (node: SimulatedNode, error: unknown) => void
+  readonly #trouble: NodeTrouble
 
-  constructor(
-    world: World,
-    settings: Readonly<Record<string, string>>,
-    trace: Trace,
-    failed: (node: SimulatedNode, error: unknown) => void,
-  ) {
+  constructor(world: World, settings: Readonly<Record<string, string>>, trace: Trace, trouble: NodeTrouble) {
     this.#world = world
     this.#trace = trace
     this.#settings = settings
-    this.#failed = failed
+    this.#trouble = trouble
     const uuid = (): Uuid => `A${world.random.bytes(16).toString('base64url').slice(1)}`
     this.#clusterId = uuid()
     this.nodes = [1, 2, 3].map((id) => ({
@@ -60,6 +66,7 @@ export class SimulatedCluster {
       process: undefined,
       running: undefined,
       hasLostDisk: false,
+      cutLinkUntil: -Infinity,
     }))
     this.#voters = this.nodes.map(({ id }) => ({ id, directoryId: uuid(), address: `127.0.0.1:${peerPort(id)}` }))
   }
@@ -86,7 +93,7 @@ export class SimulatedCluster {
         config: resolveConfig(new Map(this.#configOf(node.id).map(([key, value]) => [key, { value, where: 'test' }]))),
         clusterId: this.#clusterId,
         initialVoters: node.hasLostDisk ? [] : this.#voters,
-        logger: this.#logger(name),
+        logger: this.#logger(node),
         random,
         onFailure: (error) => this.#end(node, error),
       })
@@ -137,20 +144,21 @@ export class SimulatedCluster {
   /** Turns the node's machine off. `share` of what was not flushed is on its disk. */
   losePower(node: SimulatedNode, share: number): void {
     this.#trace(`node ${node.id}`, 'loses power')
+    this.lostPowerAt = this.#world.events.now
     node.machine.isUp = false
     node.process?.kill()
     node.running = undefined
     node.machine.disk.losePower(share)
   }
 
-  /** Whether the node with this port for clients was paused or cut off from all others at any time since then. */
+  /** Whether the node with this port for clients was paused or cut off from the quorum at any time since then. */
   wasAlone(port: number, since: Millis): boolean {
     const node = this.nodes.find(({ id }) => clientPort(id) === port)
     if (node === undefined) return false
     const { network } = this.#world
     const { machine, process } = node
     return (
-      (process?.heldUntil ?? -1) >= since ||
+      Math.max(process?.heldUntil ?? -1, node.cutLinkUntil) >= since ||
       this.nodes.every(
         (other) =>
           other === node ||
@@ -163,7 +171,7 @@ export class SimulatedCluster {
   #end(node: SimulatedNode, error: unknown): void {
     this.#trace(`node ${node.id}`, `ends: ${String(error)}`)
     this.kill(node)
-    this.#failed(node, error)
+    this.#trouble.ended(node, error)
   }
 
   #configOf(id: NodeId): (readonly [string, string])[] {
@@ -186,7 +194,8 @@ export class SimulatedCluster {
     })
   }
 
-  #logger(who: string): Logger {
+  #logger(node: SimulatedNode): Logger {
+    const who = `node ${node.id}`
     const line =
       (level: string) =>
       (fields: object, message: string): void =>
@@ -195,7 +204,10 @@ export class SimulatedCluster {
       debug: () => undefined,
       info: line('info'),
       warn: line('warn'),
-      error: line('error'),
+      error: (fields, message) => {
+        line('error')(fields, message)
+        this.#trouble.loggedError(node, `${message} ${fieldsText(fields)}`, 'err' in fields ? fields.err : undefined)
+      },
       fatal: line('fatal'),
       child: () => logger,
     }

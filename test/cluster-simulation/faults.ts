@@ -2,7 +2,7 @@
 import type { Millis } from '../../lib/common/ids.ts'
 import type { SimulatedCluster, SimulatedNode, Trace } from './cluster.ts'
 import type { Operator } from './operator.ts'
-import type { PlannedFault } from './planned-fault.ts'
+import type { FaultKind, PlannedFault } from './planned-fault.ts'
 import type { Disk } from './world/disk.ts'
 import type { Network } from './world/network.ts'
 import type { Machine } from './world/process.ts'
@@ -16,6 +16,8 @@ export interface Scene {
   readonly world: World
   readonly cluster: SimulatedCluster
   readonly operator: Operator
+  /** The machine of all clients but the operator. */
+  readonly clients: Machine
   /** Whether acknowledged records are on disks, so that all machines may lose power. */
   readonly flushes: boolean
   readonly trace: Trace
@@ -32,6 +34,11 @@ export function begin(fault: PlannedFault, scene: Scene): () => void {
   const { disk } = node.machine
   // Often nothing of what was not flushed is left, on any machine.
   const survivingShare = Math.max(0, 2 * size - 1)
+  // What to do with a damaged store (docs/durability.md).
+  const repair = (): void => {
+    cluster.replaceDisk(node)
+    cluster.start(node)
+  }
   switch (kind) {
     case 'kill':
       cluster.kill(node)
@@ -90,11 +97,20 @@ export function begin(fault: PlannedFault, scene: Scene): () => void {
         if (how === 'stopped') scene.trace(`node ${node.id}`, damage(disk, world))
         cluster.start(node)
       })
-      // What to do with a damaged store (docs/durability.md).
-      return () => {
-        cluster.replaceDisk(node)
-        cluster.start(node)
-      }
+      return repair
+    case 'rotting-disk': {
+      const sizes = journalsOf(disk).map((name) => [name, disk.files.sizeOf(name) ?? 0] as const)
+      // Only before newer entries: damage at the very end looks like a write that was cut off.
+      scene.later(1500, () => {
+        for (const [name, bytes] of sizes.filter(([each, before]) => (disk.files.sizeOf(each) ?? 0) > before))
+          for (let flips = 0; flips < 1 + size * 8; flips++)
+            scene.trace(`node ${node.id}`, flipBit(disk, name, world.random.below(bytes), world.random.below(8)))
+      })
+      return repair
+    }
+    case 'new-leaders':
+      operator.chooseLeaders(node.id)
+      return () => undefined
     case 'reassignment':
       operator.moveReplicas(others.map(({ id }) => id))
       return () => operator.moveReplicas(cluster.nodes.map(({ id }) => id))
@@ -108,16 +124,11 @@ export function begin(fault: PlannedFault, scene: Scene): () => void {
     }
     case 'isolate':
     case 'one-way':
-      for (const { machine } of others) {
-        if (kind === 'isolate' || size < 0.5) network.cut(machine, node.machine)
-        if (kind === 'isolate' || size >= 0.5) network.cut(node.machine, machine)
-      }
-      return () => network.heal()
+    case 'cut-link':
     case 'slow-network':
-      for (const { machine } of others) {
-        network.slow(machine, node.machine, size * 300)
-        network.slow(node.machine, machine, size * 300)
-      }
+    case 'clients-cut':
+    case 'slow-clients':
+      linkFaults[kind](fault, node, others, scene)
       return () => network.heal()
     case 'slow-disk':
       return slowDisk(node.machine, 50 + size * 1000)
@@ -140,6 +151,38 @@ export function begin(fault: PlannedFault, scene: Scene): () => void {
   }
 }
 
+type LinkFault = (fault: PlannedFault, node: SimulatedNode, others: readonly SimulatedNode[], scene: Scene) => void
+
+const linkFaults = {
+  isolate: (_, node, others, { world }) => cutOff(world.network, node, others),
+  'one-way'({ size }, node, others, { world: { network } }) {
+    for (const { machine } of others) {
+      if (size < 0.5) network.cut(machine, node.machine)
+      else network.cut(node.machine, machine)
+    }
+  },
+  // Both still reach the third node, but either may be the active controller.
+  'cut-link'({ size, holdMs }, node, others, { world }) {
+    const other = others[Math.floor(size * others.length)] as SimulatedNode
+    cutOff(world.network, node, [other])
+    for (const each of [node, other]) each.cutLinkUntil = Math.max(each.cutLinkUntil, world.events.now + holdMs)
+  },
+  'slow-network'({ size }, node, others, { world: { network } }) {
+    for (const { machine } of others) {
+      network.slow(machine, node.machine, size * 300)
+      network.slow(node.machine, machine, size * 300)
+    }
+  },
+  // Requests wait on connections that their clients have given up, and arrive after the repetitions.
+  'clients-cut'({ size }, node, _, { world: { network }, clients }) {
+    if (size < 0.7) network.cut(clients, node.machine)
+    if (size > 0.3) network.cut(node.machine, clients)
+  },
+  'slow-clients'({ size }, _, __, { world, cluster, clients }) {
+    for (const { machine } of cluster.nodes) world.network.slow(clients, machine, size * 200)
+  },
+} satisfies Partial<Record<FaultKind, LinkFault>>
+
 function cutOff(network: Network, node: SimulatedNode, others: readonly SimulatedNode[]): void {
   for (const { machine } of others) {
     network.cut(machine, node.machine)
@@ -154,20 +197,24 @@ function slowDisk(machine: Machine, delayMs: Millis): () => void {
   return () => void (machine.disk.delayMs = Math.min(usual, machine.disk.delayMs))
 }
 
+const journalsOf = ({ files }: Disk): readonly string[] =>
+  files.names.filter((name) => name.endsWith('.journal') && (files.sizeOf(name) ?? 0) > 0)
+
 /** Flips a bit of a file with records, or cuts its end off. Answers with what was done. */
-function damage({ files }: Disk, { random }: World): string {
-  const journals = files.names.filter((name) => name.endsWith('.journal') && (files.sizeOf(name) ?? 0) > 0)
+function damage(disk: Disk, { random }: World): string {
+  const journals = journalsOf(disk)
   if (journals.length === 0) return 'has no records to damage'
   const name = random.pick(journals)
-  const at = random.below(files.sizeOf(name) ?? 0)
+  const at = random.below(disk.files.sizeOf(name) ?? 0)
+  if (random.below(3) > 0) return flipBit(disk, name, at, random.below(8))
+  disk.files.open(name).truncate(at)
+  return `${name} is cut off at byte ${at}`
+}
+
+function flipBit({ files }: Disk, name: string, at: number, bit: number): string {
   const file = files.open(name)
-  if (random.below(3) === 0) {
-    file.truncate(at)
-    return `${name} is cut off at byte ${at}`
-  }
   const byte = Buffer.alloc(1)
   file.readSync(byte, at)
-  const bit = random.below(8)
   byte.writeUInt8(byte.readUInt8() ^ (1 << bit))
   void file.write([byte], at, true)
   return `bit ${bit} of byte ${at} of ${name} is flipped`

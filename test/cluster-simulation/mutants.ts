@@ -127,44 +127,36 @@ const between: readonly Mutant[] = [
     file: 'storage/log/saved-logs.ts',
     edits: [['const at = state.producersAt.at(-1)', 'const at = state.producersAt.at(0)']],
   },
+  {
+    name: 'snapshot-without-configs',
+    about: 'snapshots of the metadata lack the configs of topics',
+    file: 'lib/node/quorum/snapshot-codec.ts',
+    edits: [['of snapshotRecords(image))', 'of snapshotRecords({ ...image, configs: new Map() }))']],
+  },
+  {
+    name: 'used-file-deleted',
+    about: 'a journal file is deleted although logs have batches in it',
+    file: 'storage/log/reclaimer.ts',
+    edits: [['file.end <= writer.manifest.applied && !live.uses(file))', 'file.end <= writer.manifest.applied)']],
+  },
+  {
+    name: 'log-start-not-stored',
+    about: 'deleted records are back after a crash',
+    file: 'storage/log/stored-log.ts',
+    edits: [
+      [
+        '    state.applied = host.queue.addMarker(state.number, entryKind.raiseStart, state.startOffset)\n    host.scheduleReclaim()\n',
+        '',
+      ],
+    ],
+  },
 ]
 
+/**
+ * Shows only if one node leads twice while a follower hears of neither change, which is too rare with whole nodes. The
+ * simulator of the replication core has the same bug, and finds it.
+ */
+const ofTheCore = 'old-leader-answers'
+
 /** Those of chaos runs, and others. */
-export const mutants: readonly Mutant[] = [...between, ...programMutants]
-
-/** Short histories are enough: their faults come soon after each other. */
-export const mutantMs = 12_000
-
-/** The first seed that notices a mutant. For others, no seed is known yet. */
-export const noticedBy: Readonly<Record<string, number>> = {
-  'aborted-not-listed': 6,
-  'aborted-offsets-count': 12,
-  'acknowledged-alone': 2,
-  'anyone-elected': 2,
-  'commit-answered-early': 10,
-  'end-told-too-soon': 63,
-  'flush-not-awaited': 6,
-  'follower-shows-all': 43,
-  'gaps-taken': 63,
-  'group-not-loaded': 2,
-  'half-committed': 6,
-  'index-not-flushed': 6,
-  'isr-not-counted': 2,
-  'leader-alone-counted': 2,
-  'loss-not-told': 1528,
-  'lost-leader-acknowledges': 2,
-  'new-disk-refused': 23,
-  'new-replica-in-sync': 19,
-  'newest-value-removed': 3,
-  'no-truncation': 19,
-  'old-producers-restored': 18,
-  'open-transactions-shown': 13,
-  'producers-forgotten': 2,
-  'reboot-not-noticed': 1528,
-  'repetitions-stored': 2,
-  'shown-above-high-watermark': 1,
-  'successor-with-same-epoch': 6,
-  'unread-committed': 1,
-  'unstored-acknowledged': 344,
-  'wrong-offset-of-repetition': 2,
-}
+export const mutants: readonly Mutant[] = [...between, ...programMutants.filter(({ name }) => name !== ofTheCore)]

@@ -1,4 +1,6 @@
-/** What a person does with a simulated cluster: moves replicas, and restarts one node after the other. */
+/** What a person does with a simulated cluster: moves replicas and leaders, and restarts one node after the other. */
+import { electLeaders } from '../../lib/client/admin/brokers.ts'
+import { transferLeadership } from '../../lib/client/admin/quorum.ts'
 import { alterReassignments, type TargetReplicas } from '../../lib/client/admin/reassignments.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { systemClock } from '../../lib/common/system-ports.ts'
@@ -8,7 +10,7 @@ import type { SimulatedCluster, SimulatedNode, Trace } from './cluster.ts'
 import type { Machine, Process } from './world/process.ts'
 import type { World } from './world/world.ts'
 
-const topics = ['orders', 'keys', '__consumer_offsets']
+const topics = ['orders', 'keys', 'queue', '__consumer_offsets']
 const lookMs: Millis = 2500
 /** Looks after which the replicas count as moved: a node may still pass on a request that was given up. */
 const mostCalmLooks = 4
@@ -45,6 +47,17 @@ export class Operator {
     this.#calmLooks = -1
     if (!this.#isMoving) this.#world.events.after(0, () => void this.#move(), this.#process)
     this.#isMoving = true
+  }
+
+  /** Lets the preferred replicas lead their partitions, and this node the quorum. */
+  chooseLeaders(controller: NodeId): void {
+    const choose = async (): Promise<void> => {
+      const client = this.#newClient()
+      const changes = [electLeaders(client, 'preferred', null, 3000), transferLeadership(client, controller, 3000)]
+      await Promise.all(changes.map((change) => change.catch((error: unknown) => this.#failed(error))))
+      client.close()
+    }
+    this.#world.events.after(0, () => void choose(), this.#process)
   }
 
   /** Stops each node, and starts it `pauseMs` later; unless that is still going on since the last time. */

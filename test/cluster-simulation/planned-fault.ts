@@ -9,7 +9,10 @@ export const faultKinds = [
   'pause',
   'isolate',
   'one-way',
+  'cut-link',
   'slow-network',
+  'clients-cut',
+  'slow-clients',
   'slow-disk',
   'full-disk',
   'failing-disk',
@@ -22,7 +25,9 @@ export const faultKinds = [
   'busy-crash',
   'replaced-disk',
   'damaged-disk',
+  'rotting-disk',
   'reassignment',
+  'new-leaders',
   'rolling-restart',
 ] as const
 
@@ -57,7 +62,10 @@ const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   pause: [200, 12_000],
   isolate: [300, 8000],
   'one-way': [300, 8000],
+  'cut-link': [1000, 12_000],
   'slow-network': [1000, 8000],
+  'clients-cut': [300, 8000],
+  'slow-clients': [2000, 12_000],
   'slow-disk': [1000, 8000],
   'full-disk': [1000, 8000],
   'failing-disk': [500, 4000],
@@ -70,12 +78,19 @@ const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   'busy-crash': [200, 1500],
   'replaced-disk': [500, 4000],
   'damaged-disk': [1000, 8000],
+  'rotting-disk': [2000, 10_000],
   reassignment: [1000, 12_000],
+  'new-leaders': [10, 20],
   'rolling-restart': [100, 2000],
 }
 
 /** These lose what was flushed. */
-const lossyKinds: ReadonlySet<FaultKind> = new Set(['failing-disk', 'replaced-disk', 'damaged-disk'])
+const lossyKinds: ReadonlySet<FaultKind> = new Set(['failing-disk', 'replaced-disk', 'damaged-disk', 'rotting-disk'])
+
+const diskKinds: ReadonlySet<FaultKind> = new Set(['full-disk', 'failing-disk', 'damaged-disk', 'rotting-disk'])
+
+/** Whether the store of the node with this index may report errors after the fault. */
+export const harmsDisk = ({ kind, node }: PlannedFault, index: number): boolean => node === index && diskKinds.has(kind)
 
 /**
  * Only one disk loses what was flushed, or only acknowledged: that of the first node. Everything else must survive any
@@ -124,7 +139,13 @@ export function drawFaults(random: Seeded, limits: FaultLimits): readonly Planne
 }
 
 /** These happen to all nodes. */
-const commonKinds: ReadonlySet<FaultKind> = new Set(['kill-all', 'power-all', 'busy-crash', 'rolling-restart'])
+const commonKinds: ReadonlySet<FaultKind> = new Set([
+  'kill-all',
+  'power-all',
+  'busy-crash',
+  'rolling-restart',
+  'slow-clients',
+])
 
 /** In words, for the trace. */
 export function describeFault({ kind, node, holdMs }: PlannedFault): string {

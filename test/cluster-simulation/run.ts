@@ -11,12 +11,18 @@ import type { Verdict } from '../../lib/tools/chaos/core/history-checker.ts'
 import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosPorts } from '../../lib/tools/chaos/ports.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
-import { type Seeded, seeded } from '../support/seed.ts'
+import { seeded } from '../support/seed.ts'
 import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
 import { begin, longestWaitMs } from './faults.ts'
 import { Operator } from './operator.ts'
-import { describeFault, drawFaults, type PlannedFault } from './planned-fault.ts'
-import { Work } from './work.ts'
+import { drawPlan, type JobName } from './plan.ts'
+import { describeFault, harmsDisk, type PlannedFault } from './planned-fault.ts'
+import { consumerGroup } from './jobs/group.ts'
+import type { Job, JobPorts } from './jobs/job.ts'
+import { compareReplicas } from './jobs/replicas.ts'
+import { briefTopics } from './jobs/topics.ts'
+import { trimmedLog } from './jobs/trimmed-log.ts'
+import { committedOffset, compactedKeys, topicConfig } from './jobs/values.ts'
 import { Causes } from './world/causes.ts'
 import { World } from './world/world.ts'
 
@@ -70,47 +76,23 @@ const runOptions = {
   replicas: 3,
 } as const
 
-/** So that a minute is long enough for compaction, and for groups to lose members; with few partitions to move. */
-const smallSettings = {
-  'log.cleaner.backoff.ms': '5000',
-  'controller.quorum.election.timeout.ms': '1000',
-  'controller.quorum.fetch.timeout.ms': '2500',
-  'broker.heartbeat.interval.ms': '1300',
-  'broker.session.timeout.ms': '4000',
-  'replica.fetch.wait.max.ms': '2500',
-  'group.min.session.timeout.ms': '3000',
-  'group.consumer.session.timeout.ms': '6000',
-  'group.consumer.min.session.timeout.ms': '6000',
-  'group.consumer.heartbeat.interval.ms': '2000',
-  'group.consumer.min.heartbeat.interval.ms': '2000',
-  'offsets.topic.num.partitions': '2',
-  'transaction.state.log.num.partitions': '2',
-}
-
-/** What a seed draws besides its faults. */
-function drawPlan(choice: Seeded, seed: number) {
-  const partitions = 1 + choice.below(2)
-  return {
-    flushes: choice.below(2) === 0,
-    networkMs: choice.pick([0.2, 1, 5]),
-    diskMs: choice.pick([0.5, 5, 40]),
-    partitions,
-    rate: partitions * choice.pick([2, 6]) * (seed % 8 === 0 ? 3 : 1),
-    workload: choice.below(4) === 0 ? ('transactions' as const) : ('records' as const),
-    scrutiny: {
-      pollMs: 2500,
-      followerReadBack: 20,
-      rereadRate: 4,
-      readers: [['reader', choice.pick(['follow', 'random'] as const)] as const],
-    },
-  }
+const jobs: Readonly<Record<JobName, Job>> = {
+  offset: committedOffset,
+  config: topicConfig,
+  keys: compactedKeys,
+  group: consumerGroup,
+  'trimmed log': trimmedLog,
+  topics: briefTopics,
 }
 
 export const simulate: Simulate = async (
   seed,
   { print, only, luck = 0, durationMs = usualMs, bug, wantsCauses } = {},
 ) => {
-  Object.assign(globalThis, { plantedBug: bug, pauseOfWritersMs: seed % 8 === 0 ? 50 : 1200 })
+  const choice = seeded(seed)
+  const plan = drawPlan(choice, durationMs)
+  // For the edits in bundle.ts and switches.ts.
+  Object.assign(globalThis, { plantedBug: bug, simulatedPlan: plan })
   // WebAssembly is compiled in a thread.
   await loadCodecs()
   let failure: string | undefined
@@ -123,11 +105,8 @@ export const simulate: Simulate = async (
     trace('FAILURE', why)
     failure ??= why
   }
-  const choice = seeded(seed)
-  const plan = drawPlan(choice, seed)
-  // Always drawn, so that the work stays the same with other faults.
-  const drawn = drawFaults(choice, { beginMs: 1000, endMs: durationMs, flushes: plan.flushes })
-  const faults = only === undefined ? drawn : drawn.filter((_, index) => only.includes(index))
+  const faults = only === undefined ? plan.faults : plan.faults.filter((_, index) => only.includes(index))
+  print?.(`plan: ${JSON.stringify({ ...plan, faults: faults.length })}`)
   // Samsa makes many errors while nodes are down, and their stacks take time.
   const { stackTraceLimit } = Error
   if (print === undefined) Error.stackTraceLimit = 0
@@ -139,20 +118,29 @@ export const simulate: Simulate = async (
     world.events.causes = new Causes()
     Error.stackTraceLimit = 25
   }
-  const settings = { ...smallSettings, 'log.flush.before.ack': String(plan.flushes) }
   const desk = world.machine('operator')
-  const ended = (node: SimulatedNode, error: unknown): void => {
-    if (!mayEnd(error, faults, node)) fail(`node ${node.id} ended: ${(error as Error).stack}`)
-    else world.events.after(restartMs, () => cluster.start(node), desk.kernel)
-  }
-  const cluster = new SimulatedCluster(world, settings, trace, ended)
+  const hasBadDisk = ({ id }: SimulatedNode): boolean => faults.some((fault) => harmsDisk(fault, id - 1))
+  const cluster = new SimulatedCluster(world, plan.configs, trace, {
+    // Nodes end when their disk fails, and cannot start while it is full or damaged.
+    ended(node, error) {
+      if (hasBadDisk(node) && (error instanceof StorageError || error instanceof StartError))
+        world.events.after(restartMs, () => cluster.start(node), desk.kernel)
+      else fail(`node ${node.id} ended: ${(error as Error).stack}`)
+    },
+    // A node survives a bug in a request, and only its log tells of it.
+    loggedError(node, line, error) {
+      const isAboutDisk = hasBadDisk(node) && (error === undefined || error instanceof StorageError)
+      if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)
+    },
+  })
   for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
   cluster.startAll()
   const later = (delayMs: Millis, run: () => void): void => void world.events.after(delayMs, run, desk.kernel)
   const brokers = cluster.nodes.map(({ id }, at) => ({ id, ...(cluster.bootstrap[at] as Address) }))
   const newClient = (connect = connectTcp): Cluster => chaosClient(brokers, { connect, clock: systemClock, random })
   const operator = new Operator(world, desk, cluster, newClient, trace)
-  const scene = { world, cluster, operator, flushes: plan.flushes, trace, later }
+  const clients = world.machine('client')
+  const scene = { world, cluster, operator, clients, flushes: plan.flushes, trace, later }
   const inject = (fault: PlannedFault): void => {
     trace('FAULT', describeFault(fault))
     const end = begin(fault, scene)
@@ -181,22 +169,36 @@ export const simulate: Simulate = async (
     trace('client', line)
   })
   const run = async (): Promise<void> => {
-    const work = new Work('orders', plan.partitions, {
+    const jobPorts: JobPorts = {
+      topic: runOptions.topic,
+      partitions: plan.partitions,
       newClient,
       wasAlone: (port, since) => cluster.wasAlone(port, since),
+      lostPower: (since) => cluster.lostPowerAt >= since,
       clock: systemClock,
       choice,
       fail,
       trace: (what) => trace('client', what),
-    })
-    const options = { ...runOptions, ...plan, durationMs, seed, nodes: brokers.map(({ id }) => id), brokers }
+    }
+    const scrutiny = { pollMs: 2500, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
+    const options = { ...runOptions, ...plan, scrutiny, durationMs, seed, nodes: brokers.map(({ id }) => id), brokers }
     const running = new ChaosRun(options, ports, new AbortController().signal).run()
-    await work.start()
+    // Jobs use the run's topic.
+    const client = newClient()
+    await client.retry(
+      recoveryMs,
+      () => client.topic(runOptions.topic),
+      () => true,
+    )
+    const finishes = await Promise.all(plan.jobs.map((name) => jobs[name](jobPorts)))
     verdict = await running
-    await work.finish(recoveryMs)
+    if (verdict.passed) {
+      await Promise.all(finishes.map((finish) => finish(recoveryMs)))
+      await compareReplicas(jobPorts, recoveryMs)
+    }
     isOver = true
   }
-  world.start('client', world.machine('client'), () => {
+  world.start('client', clients, () => {
     run().catch((error: unknown) => fail(`the run: ${(error as Error).stack}`))
   })
   await world.events.run(
@@ -220,16 +222,10 @@ export const simulate: Simulate = async (
     hash: world.events.hash.toString(16),
     events: world.events.count,
     simulatedMs: world.events.now,
-    faults: drawn,
+    faults: plan.faults,
     acknowledged: verdict?.records.acknowledged ?? 0,
     causes: world.events.causes?.counts,
   }
-}
-
-/** Nodes end when their disk fails, and cannot start while it is full or damaged. */
-function mayEnd(error: unknown, faults: readonly PlannedFault[], { id }: SimulatedNode): boolean {
-  const hasBadDisk = faults.some(({ kind, node }) => node === id - 1 && /(full|failing|damaged)-disk/.test(kind))
-  return hasBadDisk && (error instanceof StorageError || error instanceof StartError)
 }
 
 /** The run injects no faults of its own. */

@@ -13,7 +13,8 @@
  */
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './bundle.ts'
-import { mutantMs, mutants } from './mutants.ts'
+import { mutantMs } from './mutant-seeds.ts'
+import { mutants } from './mutants.ts'
 import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
 import { switchable } from './switches.ts'
@@ -40,6 +41,8 @@ const simulate = bug === undefined ? await loadSimulator() : await loadSimulator
 const common: SimulationOptions = bug === undefined ? {} : { bug, durationMs: mutantMs }
 /** Delays that --shrink tries before it keeps a fault. */
 const mostLuck = 3
+/** A long run shows its progress. */
+const seedsPerLine = 100
 
 function report({ seed, failure }: Outcome, how = ''): void {
   const command = `npm run simulate:cluster -- --seed ${seed}${bug === undefined ? '' : ` --bug ${bug}`}${how} --trace`
@@ -97,7 +100,14 @@ if (values.seed !== undefined) {
 } else {
   const before = process.cpuUsage()
   let [events, simulatedMs, failures, done] = [0, 0, 0, 0]
+  const printCounts = (): void => {
+    const { user, system } = process.cpuUsage(before)
+    console.log(
+      `${done} seeds from ${values.from}: ${failures} failed, ${events} events, ${Math.round(simulatedMs / 1000)} simulated seconds, ${((user + system) / 1e6).toFixed(1)} s of CPU`,
+    )
+  }
   for (let seed = Number(values.from); done < Number(values.seeds); seed++) {
+    if (done > 0 && done % seedsPerLine === 0) printCounts()
     const outcome = await simulate(seed)
     done++
     events += outcome.events
@@ -108,8 +118,5 @@ if (values.seed !== undefined) {
     failures++
     if (!values.keep) break
   }
-  const { user, system } = process.cpuUsage(before)
-  console.log(
-    `${done} seeds from ${values.from}: ${failures} failed, ${events} events, ${Math.round(simulatedMs / 1000)} simulated seconds, ${((user + system) / 1e6).toFixed(1)} s of CPU`,
-  )
+  printCounts()
 }

@@ -1,6 +1,6 @@
 /** What clients have sent, and where to. */
-import { connectTcp } from '../../lib/client/tcp.ts'
-import type { Connect } from '../../lib/client/ports.ts'
+import { connectTcp } from '../../../lib/client/tcp.ts'
+import type { Connect } from '../../../lib/client/ports.ts'
 
 /** Where the key of the API is in a request: after its size. */
 const keyAt = 4
@@ -27,6 +27,12 @@ export class SentRequests {
     const before = sent.map(({ length }) => length)
     const result = await work()
     return [result, sent.flatMap((ports, at) => ports.slice(before[at]))]
+  }
+
+  /** How many requests of this API were sent while `work` ran. */
+  async count(api: { readonly key: number }, work: () => Promise<void>): Promise<number> {
+    const [, ports] = await this.during([api], work)
+    return ports.length
   }
 
   #to(api: number): number[] {

@@ -1,0 +1,115 @@
+/** What all work beside the records and transactions of a chaos run has in common. */
+import { throwError } from '../../../lib/client/admin/changes.ts'
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
+import { createTopics } from '../../../lib/client/admin/topics.ts'
+import type { Cluster } from '../../../lib/client/cluster.ts'
+import { Consumer } from '../../../lib/client/consumer/consumer.ts'
+import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batches.ts'
+import type { Connect } from '../../../lib/client/ports.ts'
+import { Producer } from '../../../lib/client/producer/producer.ts'
+import type { Millis, Offset } from '../../../lib/common/ids.ts'
+import type { Clock } from '../../../lib/common/ports.ts'
+import { delay } from '../../../lib/tools/chaos/ports.ts'
+import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
+import type { Seeded } from '../../support/seed.ts'
+
+/** What a job works with. */
+export interface JobPorts {
+  /** The topic of the chaos run. */
+  readonly topic: string
+  readonly partitions: number
+  readonly newClient: (connect?: Connect) => Cluster
+  /** Whether the broker at this port was paused or cut off from the quorum at any time since then. */
+  readonly wasAlone: (port: number, since: Millis) => boolean
+  /** Whether any machine has lost power since then. */
+  readonly lostPower: (since: Millis) => boolean
+  readonly clock: Clock
+  readonly choice: Seeded
+  /** Reports something that must not happen. */
+  readonly fail: (why: string) => void
+  readonly trace: (what: string) => void
+}
+
+/** Ends a job after the last fault, and checks its results. `limitMs` is for each thing that it waits for. */
+export type Finish = (limitMs: Millis) => Promise<void>
+
+/** Starts work that goes on until it is finished. */
+export type Job = (ports: JobPorts) => Promise<Finish>
+
+/** All nodes know a change of metadata within this time, once faults have ended. */
+export const metadataKnownMs: Millis = 1000
+
+/** Repeats a step that may fail, with pauses of up to `pauseMs`. The result ends that. */
+export function repeat(ports: JobPorts, name: string, pauseMs: Millis, step: () => Promise<void>): () => Promise<void> {
+  const { clock, choice, trace } = ports
+  let isOver = false
+  let endPause = (): void => undefined
+  const run = async (): Promise<void> => {
+    while (!isOver) {
+      await step().catch((error: unknown) => trace(`${name}: ${String(error)}`))
+      if (!isOver) await new Promise<void>((resolve) => clock.after(choice.below(pauseMs), (endPause = resolve)))
+    }
+  }
+  const running = run()
+  return () => {
+    isOver = true
+    endPause()
+    return running
+  }
+}
+
+/** Looks until nothing is wrong, or fails with the last problem. An error is a problem, too. */
+export async function eventually(
+  { clock, fail }: JobPorts,
+  limitMs: Millis,
+  findProblem: () => Promise<string | undefined>,
+): Promise<void> {
+  const deadline = clock.monotonic() + limitMs
+  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, 2000)) {
+    const problem = await findProblem().catch(String)
+    if (problem === undefined) return
+    if (clock.monotonic() > deadline) return fail(problem)
+    await delay(clock, pauseMs)
+  }
+}
+
+/** Creates a topic with one partition. */
+export async function createTopic(
+  cluster: Cluster,
+  name: string,
+  configs: Readonly<Record<string, string>>,
+  timeoutMs: Millis = 60_000,
+): Promise<void> {
+  throwError(await createTopics(cluster, [{ name, partitions: 1, replicationFactor: 3, configs }], timeoutMs))
+}
+
+/** An idempotent producer that outlasts all faults. */
+export const patientProducer = (cluster: Cluster): Producer =>
+  new Producer(cluster, { lingerMs: 5, requestTimeoutMs: 2000, deliveryTimeoutMs: 600_000 })
+
+/** All records of a topic with one partition. */
+export async function readTopic(
+  cluster: Cluster,
+  topic: string,
+): Promise<{ readonly start: Offset; readonly end: Offset; readonly records: readonly ConsumedRecord[] }> {
+  const place = { topic, partition: 0 }
+  const offsetAt = async (timestamp: number): Promise<Offset> =>
+    (await listOffsets(cluster, [{ ...place, timestamp }], 10_000))[0]?.offset ?? 0
+  const start = await offsetAt(earliestTimestamp)
+  const end = await offsetAt(latestTimestamp)
+  // The next request on the connection waits for the fetch that is left over.
+  const consumer = new Consumer(cluster, { ...readingOptions, maxWaitMs: 50 })
+  consumer.assign([{ ...place, offset: start }])
+  const records: ConsumedRecord[] = []
+  try {
+    for (let at = start; at < end;) {
+      const chunk = await consumer.next()
+      if (chunk === undefined) break
+      records.push(...chunk.records)
+      at = chunk.nextOffset
+    }
+  } finally {
+    consumer.close()
+  }
+  return { start, end, records }
+}

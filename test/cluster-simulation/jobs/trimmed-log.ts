@@ -1,0 +1,70 @@
+/**
+ * A log whose oldest records are deleted, on request and in some histories by retention. What was not deleted
+ * stays as it was acknowledged. What was stays deleted, but for the cases in docs/replication.md.
+ */
+import { deleteRecords } from '../../../lib/client/admin/topics.ts'
+import type { Offset } from '../../../lib/common/ids.ts'
+import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
+import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
+import { createTopic, eventually, type Job, patientProducer, readTopic, repeat } from './job.ts'
+import { SentRequests } from './sent-requests.ts'
+
+const topic = 'queue'
+
+/** So that a few records fill a small journal file, which is then mostly unused. */
+const valueAt = (offset: Offset): string => String(offset).padEnd(300, '.')
+
+export const trimmedLog: Job = async (ports) => {
+  const { clock, choice, fail, trace, wasAlone, lostPower } = ports
+  const sent = new SentRequests()
+  const cluster = ports.newClient(sent.connect)
+  const hasRetention = choice.below(2) === 0
+  await createTopic(cluster, topic, { 'segment.ms': '3000', 'retention.ms': hasRetention ? '8000' : '-1' })
+  const producer = patientProducer(cluster)
+  /** All below is acknowledged. */
+  let written: Offset = 0
+  /** The highest start that was asked for. */
+  let asked: Offset = 0
+  /** The last start that all replicas have acknowledged, and when that was asked for. */
+  let deleted = { before: 0, at: 0 }
+
+  const check = async (): Promise<undefined> => {
+    const begunAt = clock.monotonic()
+    const [{ start, end, records }, brokers] = await sent.during([fetch, listOffsets], () => readTopic(cluster, topic))
+    const wrong = records.find(({ offset, value }, at) => offset !== start + at || String(value) !== valueAt(offset))
+    if (wrong !== undefined) fail(`${topic} has a wrong record at offset ${wrong.offset}, or lacks the one before`)
+    if (!hasRetention && start > asked) fail(`${topic} starts at ${start}, but only ${asked} was asked for`)
+    if (brokers.some((port) => wasAlone(port, begunAt))) return
+    if (start < deleted.before && !lostPower(deleted.at))
+      fail(`${topic} starts at ${start}, but records below ${deleted.before} were deleted`)
+    if (end !== written) fail(`${topic} ends at ${end}, but ${written} records were acknowledged`)
+  }
+  const write = async (offset: Offset): Promise<void> => {
+    const delivery = await producer.send(topic, { partition: 0, key: null, value: Buffer.from(valueAt(offset)) })
+    if (delivery.offset !== offset) fail(`record ${offset} of ${topic} was acknowledged at ${delivery.offset}`)
+  }
+  const isInSync = async (): Promise<boolean> =>
+    (await cluster.metadata([topic])).topics[0]?.partitions[0]?.isr.length === 3
+  const trim = async (): Promise<void> => {
+    const [before, at] = [asked + choice.below(written - asked + 1), clock.monotonic()]
+    const wasInSync = await isInSync()
+    asked = before
+    await deleteRecords(cluster, topic, 0, before, 5000)
+    trace(`${topic}: records below ${before} are deleted`)
+    if (wasInSync && (await isInSync())) deleted = { before, at }
+  }
+  const stop = repeat(ports, topic, 4000, async () => {
+    if (choice.below(3) === 0) await check()
+    const count = 1 + choice.below(3)
+    await Promise.all(Array.from({ length: count }, (_, at) => write(written + at))).catch((error: unknown) =>
+      fail(`${topic} cannot be written: ${String(error)}`),
+    )
+    written += count
+    if (choice.below(3) === 0) await trim()
+  })
+  return async (limitMs) => {
+    await stop()
+    // Retention may delete records while they are read.
+    await eventually(ports, limitMs, check)
+  }
+}

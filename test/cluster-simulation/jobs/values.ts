@@ -1,0 +1,122 @@
+/** Values that are written and read again: a committed offset, a config, and the keys of a compacted topic. */
+import { throwError } from '../../../lib/client/admin/changes.ts'
+import { alterConfigs, describeConfigs } from '../../../lib/client/admin/configs.ts'
+import { commitOffsets, fetchOffsets } from '../../../lib/client/admin/group-offsets.ts'
+import { GroupCoordinator } from '../../../lib/client/group-coordinator.ts'
+import type { Millis } from '../../../lib/common/ids.ts'
+import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
+import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
+import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
+import { offsetFetch } from '../../../lib/protocol/schemas/09-offset-fetch.ts'
+import { incrementalAlterConfigs } from '../../../lib/protocol/schemas/44-incremental-alter-configs.ts'
+import { delay } from '../../../lib/tools/chaos/ports.ts'
+import {
+  createTopic,
+  type Finish,
+  type Job,
+  type JobPorts,
+  metadataKnownMs,
+  patientProducer,
+  readTopic,
+  repeat,
+} from './job.ts'
+import { Register } from './register.ts'
+import { SentRequests } from './sent-requests.ts'
+
+/** How a value is written and read. */
+interface Value {
+  readonly name: string
+  /** When it is read. A read comes before a write, since that would hide what is lost. */
+  readonly reads: 'each time' | 'at times' | 'finally'
+  readonly pauseMs: Millis
+  /** Returns how often the value was sent. */
+  readonly write: (value: number) => Promise<number>
+  /** Also names the ports of brokers that were asked. */
+  readonly read: () => Promise<readonly [value: number | undefined, ports: readonly number[]]>
+}
+
+function keepWriting(ports: JobPorts, { name, reads, pauseMs, write, read }: Value): Finish {
+  const { clock, choice, fail, wasAlone } = ports
+  const register = new Register(name)
+  const check = async (): Promise<void> => {
+    const begunAt = clock.monotonic()
+    const [value, asked] = await read()
+    // As in Kafka, a leader that is cut off answers until it hears that it was replaced.
+    const problem = register.problemWith(
+      value,
+      asked.some((port) => wasAlone(port, begunAt)),
+    )
+    if (problem !== undefined) fail(problem)
+  }
+  const stop = repeat(ports, name, pauseMs, async () => {
+    if (reads === 'each time' || (reads === 'at times' && choice.below(3) === 0)) await check()
+    await register.write(write)
+  })
+  return async () => {
+    await stop()
+    await delay(clock, metadataKnownMs)
+    await check()
+  }
+}
+
+export const committedOffset: Job = async (ports) => {
+  const sent = new SentRequests()
+  const coordinator = new GroupCoordinator(ports.newClient(sent.connect), 'register')
+  const place = { topic: ports.topic, partition: 0 }
+  return keepWriting(ports, {
+    name: 'the committed offset',
+    reads: 'each time',
+    pauseMs: 3000,
+    write: (offset) =>
+      sent.count(offsetCommit, async () => throwError(await commitOffsets(coordinator, [{ ...place, offset }], 5000))),
+    read: () => sent.during([offsetFetch], async () => (await fetchOffsets(coordinator, [place], 5000))[0]?.offset),
+  })
+}
+
+export const topicConfig: Job = async (ports) => {
+  const sent = new SentRequests()
+  const cluster = ports.newClient(sent.connect)
+  const resource = { type: 'topic', name: ports.topic } as const
+  const name = 'delete.retention.ms'
+  return keepWriting(ports, {
+    name,
+    // Some nodes may not know the last change yet.
+    reads: 'finally',
+    pauseMs: 6000,
+    write: (value) =>
+      sent.count(incrementalAlterConfigs, () =>
+        alterConfigs(cluster, resource, [{ name, value: String(value) }], 5000),
+      ),
+    read: async () => {
+      const [found] = await describeConfigs(cluster, resource, 5000, [name])
+      return [found?.source === 'topic' ? Number(found.value) : undefined, []]
+    },
+  })
+}
+
+export const compactedKeys: Job = async (ports) => {
+  const topic = 'keys'
+  const sent = new SentRequests()
+  const cluster = ports.newClient(sent.connect)
+  const configs = { 'cleanup.policy': 'compact', 'segment.ms': '5000', 'min.cleanable.dirty.ratio': '0.01' }
+  await createTopic(cluster, topic, configs)
+  const producer = patientProducer(cluster)
+  const lastValueOf = async (key: string): Promise<number | undefined> => {
+    const last = (await readTopic(cluster, topic)).records.findLast((record) => String(record.key) === key)
+    return last === undefined ? undefined : Number(String(last.value))
+  }
+  const finishes = ['a', 'b', 'c'].map((key) =>
+    keepWriting(ports, {
+      name: `key ${key}`,
+      reads: 'at times',
+      pauseMs: 6000,
+      write: async (value) => {
+        await producer.send(topic, { partition: 0, key: Buffer.from(key), value: Buffer.from(String(value)) })
+        // The producer is idempotent.
+        return 1
+      },
+      read: () => sent.during([fetch, listOffsets], () => lastValueOf(key)),
+    }),
+  )
+  return async (limitMs) => void (await Promise.all(finishes.map((finish) => finish(limitMs))))
+}
