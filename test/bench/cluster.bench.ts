@@ -18,7 +18,7 @@ import { until } from '../support/waiting.ts'
 import { type Cluster, startPeer, startSamsa } from './clusters.ts'
 import { librdkafka, ownClient } from './load-client.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
-import type { Load } from './throughput.ts'
+import type { Amount, Load } from './throughput.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -39,6 +39,7 @@ const { values: options } = parseArgs({
 const wanted = new Set(options.only.split(','))
 const partitions = Number(options.partitions)
 const nodes = Number(options.nodes)
+const readBytes = 600e6
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
 
 /** By what they are of and their unit. */
@@ -52,25 +53,35 @@ const usual: Omit<Load, 'topic'> = {
   seconds: Number(options.seconds),
 }
 
-/** Writes to a new topic and, if asked, reads it back. */
-async function measureThroughput(
+/** Notes the speed of some work, and the CPU time of the nodes until they are idle again. */
+async function measureWork(
   cluster: Cluster,
   figures: Figures,
   what: string,
-  { readsBack = false, ...change }: Partial<Load> & { readonly readsBack?: boolean },
+  work: () => Promise<Amount>,
 ): Promise<void> {
+  const before = await settledCpuSeconds(cluster.pids)
+  const { bytes, seconds } = await work()
+  figures.set(`${what}, MB/s`, bytes / 1e6 / seconds)
+  figures.set(`${what}, CPU s/GB`, ((await settledCpuSeconds(cluster.pids)) - before) / (bytes / 1e9))
+}
+
+/** Writes to a new topic. */
+async function measureWriting(cluster: Cluster, figures: Figures, what: string, change: Partial<Load>): Promise<void> {
   const topic = what.replaceAll(/\W+/g, '-')
   const leaders = await createTopicOn(cluster, topic, partitions)
-  let used = await settledCpuSeconds(cluster.pids)
-  const note = async (name: string, { bytes, seconds }: { readonly bytes: number; readonly seconds: number }) => {
-    const now = await settledCpuSeconds(cluster.pids)
-    figures.set(`${name}, MB/s`, bytes / 1e6 / seconds)
-    figures.set(`${name}, CPU s/GB`, (now - used) / (bytes / 1e9))
-    used = now
-  }
-  const written = await client.write(cluster, { ...usual, topic, ...change }, leaders)
-  await note(what, written)
-  if (readsBack) await note('read back', await client.read(cluster, topic, leaders, written))
+  await measureWork(cluster, figures, what, () => client.write(cluster, { ...usual, topic, ...change }, leaders))
+}
+
+/** Each cluster gets far more than its own cache holds. The first reading lets it compile its code. */
+async function measureReading(cluster: Cluster, figures: Figures): Promise<void> {
+  const topic = 'read'
+  const leaders = await createTopicOn(cluster, topic, partitions)
+  const written = { bytes: 0, seconds: 0 }
+  while (written.bytes < readBytes)
+    written.bytes += (await ownClient.write(cluster, { ...usual, topic, seconds: 1 }, leaders)).bytes
+  for (const what of ['read back', 'read back again'])
+    await measureWork(cluster, figures, what, () => client.read(cluster, topic, leaders, written))
 }
 
 async function measureSteadyLoad(cluster: Cluster, figures: Figures): Promise<void> {
@@ -120,13 +131,14 @@ async function measure(cluster: Cluster, figures: Figures): Promise<void> {
     await sleep(3000)
     figures.set('memory before the load, MB', memoryOf(cluster))
   }
-  if (wanted.has('produce') || wanted.has('read')) {
-    await measureThroughput(cluster, figures, 'first 8 s after a start', { seconds: 8 })
-    await measureThroughput(cluster, figures, 'produce, acks=all', { readsBack: wanted.has('read') })
+  if (wanted.has('produce')) {
+    await measureWriting(cluster, figures, 'first 8 s after a start', { seconds: 8 })
+    await measureWriting(cluster, figures, 'produce, acks=all', {})
   }
-  if (wanted.has('acks1')) await measureThroughput(cluster, figures, 'produce, acks=1', { acks: 1 })
-  if (wanted.has('small')) await measureThroughput(cluster, figures, 'produce 100 B', { recordBytes: 100 })
-  if (wanted.has('lz4')) await measureThroughput(cluster, figures, 'produce, lz4', { codec: 'lz4' })
+  if (wanted.has('read')) await measureReading(cluster, figures)
+  if (wanted.has('acks1')) await measureWriting(cluster, figures, 'produce, acks=1', { acks: 1 })
+  if (wanted.has('small')) await measureWriting(cluster, figures, 'produce 100 B', { recordBytes: 100 })
+  if (wanted.has('lz4')) await measureWriting(cluster, figures, 'produce, lz4', { codec: 'lz4' })
   if (wanted.has('steady')) await measureSteadyLoad(cluster, figures)
   if (wanted.has('memory')) {
     figures.set('memory after the load, MB', memoryOf(cluster))
