@@ -1,7 +1,7 @@
 /**
  * `node dist-test/bench/pausing-disk.bench.js`: three nodes under a steady load, on one disk that stands still for
- * 0.5 s every 10 s, and for 5 s every 5 minutes. Needs Linux and root: the disk is an image on a file system of its own,
- * which `fsfreeze` stops. Fails if a leader changed, a member lost its partitions, or a record is missing.
+ * 0.5 s every 10 s, and for 5 s every 5 minutes. Needs Linux and root: the disk is an image on a file system of its
+ * own, which `fsfreeze` stops. Fails if a leader changed, a member lost its partitions, or a record is missing.
  *
  *   --minutes 30   --rate 5000 (records of 1 KB per second)   --program FILE
  */

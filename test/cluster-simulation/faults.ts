@@ -52,26 +52,8 @@ export function begin(fault: PlannedFault, scene: Scene): () => void {
     case 'power-all':
       for (const each of cluster.nodes) cluster.losePower(each, survivingShare)
       return () => cluster.startAll()
-    case 'busy-crash': {
-      const ends = cluster.nodes.map(({ machine }) => slowDisk(machine, 500 + size * 2000))
-      let hasCrashed = false
-      const crash = (): void => {
-        if (hasCrashed) return
-        hasCrashed = true
-        for (const each of cluster.nodes) {
-          // The other machines keep what was not flushed.
-          if (scene.flushes || each.id === 1) cluster.losePower(each, 0)
-          else cluster.kill(each)
-        }
-        for (const end of ends) end()
-        scene.later(500 + size * 2000, () => cluster.startAll())
-      }
-      // After a write has begun, but before it can be on any disk.
-      return () => {
-        disk.onWrite(() => scene.later(40 + size * 100, crash))
-        scene.later(longestWaitMs, crash)
-      }
-    }
+    case 'busy-crash':
+      return busyCrash(node, size, scene)
     case 'last-words':
       cutOff(network, node, others)
       // Whatever only this node has told its clients is known to nobody else.
@@ -148,6 +130,29 @@ export function begin(fault: PlannedFault, scene: Scene): () => void {
       changed?.setClockRate(0.8 + size * 0.4, world.events.now)
       return () => changed?.setClockRate(1, world.events.now)
     }
+  }
+}
+
+/** Slows all disks down. Answers with what then lets all nodes fail during a write. */
+function busyCrash(node: SimulatedNode, size: number, scene: Scene): () => void {
+  const { cluster } = scene
+  const ends = cluster.nodes.map(({ machine }) => slowDisk(machine, 500 + size * 2000))
+  let hasCrashed = false
+  const crash = (): void => {
+    if (hasCrashed) return
+    hasCrashed = true
+    for (const each of cluster.nodes) {
+      // The other machines keep what was not flushed.
+      if (scene.flushes || each.id === 1) cluster.losePower(each, 0)
+      else cluster.kill(each)
+    }
+    for (const end of ends) end()
+    scene.later(500 + size * 2000, () => cluster.startAll())
+  }
+  // After a write has begun, but before it can be on any disk.
+  return () => {
+    node.machine.disk.onWrite(() => scene.later(40 + size * 100, crash))
+    scene.later(longestWaitMs, crash)
   }
 }
 
