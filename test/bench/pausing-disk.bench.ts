@@ -4,6 +4,7 @@
  * own, which `fsfreeze` stops. Fails if a leader changed, a member lost its partitions, or a record is missing.
  *
  *   --minutes 30   --rate 5000 (records of 1 KB per second)   --program FILE
+ *   --long-every 30 (pauses)   --flush (acknowledgements wait for the disk, so every pause reaches them)
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,13 +23,15 @@ const { values: options } = parseArgs({
   options: {
     minutes: { type: 'string', default: '30' },
     rate: { type: 'string', default: '5000' },
+    'long-every': { type: 'string', default: '30' },
+    flush: { type: 'boolean', default: false },
     program: { type: 'string', default: program },
   },
 })
 const topic = 'steady'
 const partitions = 6
 const periodMs = 10_000
-const periodsPerLongPause = 30
+const periodsPerLongPause = Number(options['long-every'])
 const sendEveryMs = 20
 
 /** What to undo at the end, last first. */
@@ -96,7 +99,11 @@ async function measure(): Promise<boolean> {
   undo.push(() => removeFolder(folder))
   const outer = await mountIn(folder, '6G')
   process.env['TMPDIR'] = await mountIn(outer, '5G')
-  const set = { 'min.insync.replicas': '2', 'log.retention.check.interval.ms': '5000' }
+  const set = {
+    'min.insync.replicas': '2',
+    'log.retention.check.interval.ms': '5000',
+    'log.flush.before.ack': String(options.flush),
+  }
   const nodes = await startSamsa({ name: 'samsa', nodes: 3, program: options.program, set })
   undo.push(() => nodes.end())
   const bootstrapServers = nodes.addresses.join(',')
@@ -131,7 +138,7 @@ async function measure(): Promise<boolean> {
     Object.assign(longest, { acknowledgement: 0, metadata: 0 })
     const begun = performance.now()
     // Stopping a file system flushes it first, so a pause is longer than what is asked for.
-    const seconds = period % periodsPerLongPause === periodsPerLongPause / 2 ? 5 : 0.5
+    const seconds = period % periodsPerLongPause === periodsPerLongPause >> 1 ? 5 : 0.5
     await run('sh', '-c', 'fsfreeze -f "$0" && sleep "$1"; fsfreeze -u "$0"', outer, String(seconds))
     const pauseMs = performance.now() - begun
     await sleep(Math.max(0, periodMs - pauseMs))
