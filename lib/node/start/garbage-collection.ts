@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 import type { Millis } from '../../common/ids.ts'
 
 const growthFlag = (percent: number): string => `--heap-growing-percent=${percent}`
-const smallHeapPercent = 400
+const smallHeapPercent = 200
 
 /**
  * Flags for the process. The garbage is mostly buffers: collections of new objects are short, and helper threads would
@@ -32,11 +32,10 @@ const checkMs: Millis = 5000
 
 /**
  * How much the heap may grow before all of it is collected. A small heap grows by a multiple, since buffers count
- * against the limit; a large one only doubles, to save memory.
+ * against the limit; a large one only doubles. The allocator keeps most of what the garbage took at its peak.
  */
 function growthPercent(heapBytes: number): number {
-  if (heapBytes < 48 << 20) return smallHeapPercent
-  return heapBytes < 96 << 20 ? 200 : 100
+  return heapBytes < 96 << 20 ? smallHeapPercent : 100
 }
 
 /** Adjusts the growth to the size of the heap until the process ends. */
