@@ -2,14 +2,14 @@
 import type { Millis } from '../../lib/common/ids.ts'
 import type { SimulatedCluster, SimulatedNode, Trace } from './cluster.ts'
 import type { Operator } from './operator.ts'
-import type { FaultKind, PlannedFault } from './planned-fault.ts'
+import { describeFault, type FaultKind, type PlannedFault } from './planned-fault.ts'
 import type { Disk } from './world/disk.ts'
 import type { Network } from './world/network.ts'
 import type { Machine } from './world/process.ts'
 import type { World } from './world/world.ts'
 
 /** How long a fault waits for a write. */
-export const longestWaitMs: Millis = 1000
+const longestWaitMs: Millis = 1000
 
 /** What faults happen to. */
 export interface Scene {
@@ -24,8 +24,32 @@ export interface Scene {
   readonly later: (delayMs: Millis, run: () => void) => void
 }
 
+/** Lets each fault begin and end at its time. */
+export function schedule(faults: readonly PlannedFault[], scene: Scene): void {
+  const { cluster, trace, later } = scene
+  const inject = (fault: PlannedFault): void => {
+    trace('FAULT', describeFault(fault))
+    const end = begin(fault, scene)
+    later(fault.holdMs, () => {
+      trace('FAULT', `${describeFault(fault)} ends`)
+      end()
+    })
+  }
+  for (const fault of faults) {
+    const { atMs, node, afterWriteMs } = fault
+    let hasBegun = false
+    const once = (): void => {
+      if (!hasBegun) inject(fault)
+      hasBegun = true
+    }
+    if (afterWriteMs !== undefined)
+      later(atMs, () => cluster.nodes[node]?.machine.disk.onWrite(() => later(afterWriteMs, once)))
+    later(afterWriteMs === undefined ? atMs : atMs + longestWaitMs, once)
+  }
+}
+
 /** Lets the fault happen. Answers with what ends it. */
-export function begin(fault: PlannedFault, scene: Scene): () => void {
+function begin(fault: PlannedFault, scene: Scene): () => void {
   const { kind, size } = fault
   const { world, cluster, operator } = scene
   const node = cluster.nodes[fault.node] as SimulatedNode

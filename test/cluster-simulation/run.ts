@@ -13,12 +13,12 @@ import type { ChaosPorts } from '../../lib/tools/chaos/ports.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
 import { seeded } from '../support/seed.ts'
 import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
-import { begin, longestWaitMs } from './faults.ts'
+import { schedule } from './faults.ts'
 import { Operator } from './operator.ts'
 import { drawPlan, type JobName } from './plan.ts'
-import { describeFault, harmsDisk, type PlannedFault } from './planned-fault.ts'
+import { harmsDisk, type PlannedFault } from './planned-fault.ts'
 import { consumerGroup } from './jobs/group.ts'
-import type { Job, JobPorts } from './jobs/job.ts'
+import type { Finish, Job, JobPorts } from './jobs/job.ts'
 import { compareReplicas } from './jobs/replicas.ts'
 import { briefTopics } from './jobs/topics.ts'
 import { trimmedLog } from './jobs/trimmed-log.ts'
@@ -141,25 +141,7 @@ export const simulate: Simulate = async (
   const operator = new Operator(world, desk, cluster, newClient, trace)
   const clients = world.machine('client')
   const scene = { world, cluster, operator, clients, flushes: plan.flushes, trace, later }
-  const inject = (fault: PlannedFault): void => {
-    trace('FAULT', describeFault(fault))
-    const end = begin(fault, scene)
-    later(fault.holdMs, () => {
-      trace('FAULT', `${describeFault(fault)} ends`)
-      end()
-    })
-  }
-  for (const fault of faults) {
-    const { atMs, node, afterWriteMs } = fault
-    let hasBegun = false
-    const once = (): void => {
-      if (!hasBegun) inject(fault)
-      hasBegun = true
-    }
-    if (afterWriteMs !== undefined)
-      later(atMs, () => cluster.nodes[node]?.machine.disk.onWrite(() => later(afterWriteMs, once)))
-    later(afterWriteMs === undefined ? atMs : atMs + longestWaitMs, once)
-  }
+  schedule(faults, scene)
   await world.events.run(() => failure !== undefined || cluster.nodes.every(({ running }) => running !== undefined))
   let verdict: Verdict | undefined
   const history: string[] = []
@@ -183,14 +165,7 @@ export const simulate: Simulate = async (
     const scrutiny = { pollMs: 2500, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
     const options = { ...runOptions, ...plan, scrutiny, durationMs, seed, nodes: brokers.map(({ id }) => id), brokers }
     const running = new ChaosRun(options, ports, new AbortController().signal).run()
-    // Jobs use the run's topic.
-    const client = newClient()
-    await client.retry(
-      recoveryMs,
-      () => client.topic(runOptions.topic),
-      () => true,
-    )
-    const finishes = await Promise.all(plan.jobs.map((name) => jobs[name](jobPorts)))
+    const finishes = await startJobs(plan.jobs, jobPorts)
     verdict = await running
     if (verdict.passed) {
       await Promise.all(finishes.map((finish) => finish(recoveryMs)))
@@ -226,6 +201,17 @@ export const simulate: Simulate = async (
     acknowledged: verdict?.records.acknowledged ?? 0,
     causes: world.events.causes?.counts,
   }
+}
+
+/** Waits for the topic of the run, which they use. */
+async function startJobs(names: readonly JobName[], ports: JobPorts): Promise<readonly Finish[]> {
+  const client = ports.newClient()
+  await client.retry(
+    recoveryMs,
+    () => client.topic(ports.topic),
+    () => true,
+  )
+  return Promise.all(names.map((name) => jobs[name](ports)))
 }
 
 /** The run injects no faults of its own. */

@@ -8,9 +8,12 @@ import { pathToFileURL } from 'node:url'
 import { Admin, Producer, stringSerializers } from '@platformatic/kafka'
 import t, { type Test } from 'tap'
 import { errorCode } from '../../lib/common/errors.ts'
+import { rewriteCrc, setCodec } from '../../lib/common/record-batch.ts'
+import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { deleteTopics } from '../../lib/protocol/schemas/20-delete-topics.ts'
-import { loadCodecs } from '../../lib/protocol/records/codecs.ts'
+import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
+import { codecNumber, loadCodecs } from '../../lib/protocol/records/codecs.ts'
 import { peakResidentMegabytes } from '../support/memory.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'
@@ -78,6 +81,18 @@ async function warmUp(port: number, known: Known): Promise<void> {
   lane.close()
 }
 
+/**
+ * Node.js formats the stack of each error of zlib. For the first stack, V8 finds the lines of Samsa's largest file,
+ * which takes about as long as the limit allows. No later one needs that.
+ */
+async function sendBrokenGzip(wire: Wire, topic: string): Promise<void> {
+  const records = buildBatch([{ value: Buffer.from('not compressed'), timestamp: Date.now() }])
+  setCodec(records, codecNumber('gzip'))
+  rewriteCrc(records)
+  const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }]
+  await wire.request(produce, 9, { transactionalId: null, acks: 1, timeoutMs: 10_000, topicData })
+}
+
 /** Every time that the event loop was held for long, in milliseconds, and how many of them it computed. */
 function heldIn(file: string): { readonly held: number; readonly computing: number }[] {
   if (!existsSync(file)) return []
@@ -134,6 +149,7 @@ async function strikeNode(t: Test, seed: number): Promise<number> {
   }
   const known = { topics, topicIds }
   await warmUp(node.port, known)
+  await sendBrokenGzip(wire, 'fuzz-a')
   const heldBefore = heldIn(delays).length
   const startMegabytes = peakResidentMegabytes(node.pid)
 
