@@ -83,7 +83,7 @@ async function warmUp(port: number, known: Known): Promise<void> {
 
 /**
  * Node.js formats the stack of each error of zlib. For the first stack, V8 finds the lines of Samsa's largest file,
- * which takes about as long as the limit allows. No later one needs that.
+ * which takes about half of the limit. No later one needs that.
  */
 async function sendBrokenGzip(wire: Wire, topic: string): Promise<void> {
   const records = buildBatch([{ value: Buffer.from('not compressed'), timestamp: Date.now() }])

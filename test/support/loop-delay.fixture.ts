@@ -11,26 +11,41 @@ const schedule = `/proc/self/task/${process.pid}/schedstat`
 const toldByLinux = existsSync(schedule)
 const everyMs = 5
 
-/** Milliseconds so far in which the thread ran, and in which it was ready and another ran. */
-function threadTimes(): readonly [ranMs: number, waitedMs: number] {
-  if (!toldByLinux) return [performance.now(), 0]
+/** Milliseconds so far. */
+interface Sample {
+  readonly wall: number
+  /** In which the thread ran, and in which it was ready and another ran. */
+  readonly ran: number
+  readonly waited: number
+  /** By processor: in which the host of a virtual machine did not run it. Linux charges most of that to the thread. */
+  readonly stolen: readonly number[]
+}
+
+function sample(): Sample {
+  const wall = performance.now()
+  if (!toldByLinux) return { wall, ran: wall, waited: 0, stolen: [] }
   const [ran, waited] = readFileSync(schedule, 'utf8').split(' ')
-  return [Number(ran) / 1e6, Number(waited) / 1e6]
+  const processors = readFileSync('/proc/stat', 'utf8').match(/^cpu\d.*/gm) ?? []
+  const stolen = processors.map((line) => 10 * Number(line.split(' ')[8]))
+  return { wall, ran: Number(ran) / 1e6, waited: Number(waited) / 1e6, stolen }
 }
 
 if (file !== undefined) {
-  let wall = performance.now()
-  let [ran, waited] = threadTimes()
+  let before = sample()
+  let [from, to] = [before, before]
   const timer = setInterval(() => {
-    const [ranNow, waitedNow] = threadTimes()
-    const held = performance.now() - wall - (waitedNow - waited) - everyMs
-    if (held > 10)
+    // A pause of the host may fall between the reads of one sample, so its neighbours tell how much was stolen.
+    const after = sample()
+    const stolen = Math.max(0, ...after.stolen.map((ms, at) => ms - (before.stolen[at] ?? ms)))
+    const held = to.wall - from.wall - (to.waited - from.waited) - stolen - everyMs
+    if (held > 10) {
+      const computing = Math.min(held, to.ran - from.ran)
       appendFileSync(
         file,
-        `${held.toFixed(1)} computing ${Math.min(held, ranNow - ran).toFixed(1)} after ${process.uptime().toFixed(2)} s\n`,
+        `${held.toFixed(1)} computing ${computing.toFixed(1)} after ${process.uptime().toFixed(2)} s\n`,
       )
-    wall = performance.now()
-    ;[ran, waited] = threadTimes()
+    }
+    ;[before, from, to] = [from, to, after]
   }, everyMs)
   timer.unref()
 }
