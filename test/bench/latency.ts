@@ -31,8 +31,8 @@ export interface SteadyLoad {
 
 const everyMs = 2
 const maxInFlight = 5
-/** Limit of portions in one batch. */
-const maxPortions = 100
+/** Below the default of `message.max.bytes`. */
+const maxBatchBytes = 900_000
 
 /** Records of one partition that are due at the same time, and the time of their acknowledgement. */
 interface Portion {
@@ -47,6 +47,8 @@ class SteadyProducer {
   readonly #wire: Wire
   readonly #load: SteadyLoad
   readonly #recordsPerPortion: number
+  /** Limit of portions in one batch. */
+  readonly #maxPortions: number
   readonly #due = new Map<number, Portion[]>()
   readonly #batches = new Map<number, Buffer>()
   #inFlight = 0
@@ -56,6 +58,7 @@ class SteadyProducer {
     this.#wire = wire
     this.#load = load
     this.#recordsPerPortion = recordsPerPortion
+    this.#maxPortions = Math.max(1, Math.floor(maxBatchBytes / (recordsPerPortion * load.recordBytes)))
     for (let portions = 1; portions <= 10; portions++) this.#batchOf(portions)
   }
 
@@ -73,7 +76,10 @@ class SteadyProducer {
 
   send(): void {
     if (this.#inFlight >= maxInFlight || this.#due.size === 0) return
-    const parts = [...this.#due].map(([index, portions]) => ({ index, portions: portions.splice(0, maxPortions) }))
+    const parts = [...this.#due].map(([index, portions]) => ({
+      index,
+      portions: portions.splice(0, this.#maxPortions),
+    }))
     for (const [index, portions] of this.#due) if (portions.length === 0) this.#due.delete(index)
     this.#inFlight++
     this.#request(parts).then(
