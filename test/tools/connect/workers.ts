@@ -1,5 +1,5 @@
 /** Workers as processes of their own, and what they have written. */
-import { Consumer, text } from '../../../lib/client/index.ts'
+import { Admin, Consumer, text } from '../../../lib/client/index.ts'
 import { type Child, startChild } from '../../support/children.ts'
 import { program } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
@@ -35,6 +35,10 @@ export async function ask(url: string, method: string, path: string, body?: obje
 
 /** The committed values of a topic, once there are `count`, and whatever follows at once. */
 export async function valuesOf(bootstrapServers: string, topic: string, count: number): Promise<readonly string[]> {
+  // A connector that runs may not have created it yet.
+  const admin = new Admin({ bootstrapServers })
+  await until(`topic ${topic} exists`, async () => (await admin.listTopics()).includes(topic))
+  await admin.close()
   const consumer = new Consumer({
     bootstrapServers,
     topics: [topic],
