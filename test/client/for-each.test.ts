@@ -151,6 +151,30 @@ t.test('an aborted signal ends it after the records in work', async (t) => {
   t.equal((await admin.describeGroup('g')).members.length, 0, 'and the group is left')
 })
 
+t.test('closing begins no more records, and keeps the partitions until those in work have ended', async (t) => {
+  await fill(10)
+  const events: string[] = []
+  const consumer = new Consumer({ ...options, onRevoked: () => void events.push('revoked') })
+  let closing: Promise<void> | undefined
+  await consumer.forEach(async ({ offset }) => {
+    if (offset === 1) {
+      closing = consumer.close()
+      await delay(100)
+    }
+    events.push(`done ${offset}`)
+  })
+  t.strictSame(events, ['done 0', 'done 1', 'revoked'])
+  t.equal(await committed(), 2)
+  await closing
+})
+
+t.test('the work on a record may wait for the closing', async (t) => {
+  await fill(10)
+  const consumer = new Consumer(options)
+  await consumer.forEach(({ offset }) => offset === 3 && consumer.close())
+  t.equal(await committed(), 3)
+})
+
 t.test('pause and seek count from the next record on', async (t) => {
   await fill(10)
   const consumer = new Consumer({ ...options, groupId: undefined })

@@ -85,6 +85,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     })
     const end = async (): Promise<void> => {
       try {
+        if (this.#forEach !== undefined) await this.#forEach.stop(cluster.ports.clock)
         await this.#consumer.close()
       } finally {
         cluster.close()
@@ -159,6 +160,10 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     } finally {
       this.#forEach = undefined
     }
+    // Only an abort has no caller of `close` to hear of a failure.
+    await this.close().catch((error: unknown) => {
+      if (this.#signal?.aborted === true) throw error
+    })
   }
 
   /** Many records of one partition at a time, as they were stored. Each batch counts as processed as a whole. */
@@ -234,7 +239,10 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     for (const each of partitions) this.#consumer.resume(each)
   }
 
-  /** Commits processed records unless `autoCommit` is false, leaves the group, and ends the loop. */
+  /**
+   * Commits processed records unless `autoCommit` is false, leaves the group, and ends the loop. Records that `forEach`
+   * has in work get a second to end; an aborted `signal` waits as long as they take.
+   */
   close(): Promise<void> {
     return this.#lifetime.close()
   }

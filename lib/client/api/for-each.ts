@@ -1,7 +1,13 @@
 /** Works on the records of several partitions at once, and on those of each partition in order. */
+import type { Millis } from '../../common/ids.ts'
+import type { Clock } from '../../common/ports.ts'
 import type { ChunkInWork } from '../consumer/chunk-in-work.ts'
 import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts'
 import type { GroupConsumer } from '../consumer/group-consumer.ts'
+import { withTimeLimit } from '../time-limit.ts'
+
+/** How long closing waits for records in work. Not without end, since their work may itself wait for the closing. */
+const closeWaitMs: Millis = 1000
 
 /** Works on a record; after an error no further ones are begun. */
 export type RecordWork = (chunk: RecordChunk, record: ConsumedRecord) => Promise<void>
@@ -14,6 +20,7 @@ export class ForEach {
   /** What is done for a chunk each. */
   readonly #lanes = new Set<Promise<void>>()
   #failure: { readonly error: unknown } | undefined
+  #isStopped = false
 
   constructor(consumer: GroupConsumer, work: RecordWork, signal: AbortSignal | undefined) {
     this.#consumer = consumer
@@ -43,8 +50,14 @@ export class ForEach {
     await Promise.all(this.#lanes)
   }
 
+  /** Begins no more records, and gives those in work a moment to end before others get their partitions. */
+  async stop(clock: Clock): Promise<void> {
+    this.#isStopped = true
+    await withTimeLimit(clock, closeWaitMs, '', this.idle()).catch(() => undefined)
+  }
+
   get #isOver(): boolean {
-    return this.#failure !== undefined || this.#signal?.aborted === true
+    return this.#isStopped || this.#failure !== undefined || this.#signal?.aborted === true
   }
 
   async #workOn(next: ChunkInWork): Promise<void> {
