@@ -58,20 +58,30 @@ const simulatedMachine: Plugin = {
  */
 const calmWork: readonly Edit[] = (
   [
-    ['node/quorum/replica-options.ts', 'export const tickMs = 20\n', 'export const tickMs = 200\n'],
-    ['node/quorum/replica-options.ts', 'fetchWaitMs: 400,', 'fetchWaitMs: 1200,'],
-    ['node/broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 800\n'],
-    ['tools/chaos/clients.ts', 'retryBackoffMs: 20,', 'retryBackoffMs: 100,'],
-    ['tools/chaos/clients.ts', 'retryBackoffMaxMs: 250,', 'retryBackoffMaxMs: 1000,'],
-    ['tools/chaos/reader.ts', 'maxWaitMs: 250,', 'maxWaitMs: 3000,'],
-    ['tools/chaos/workload.ts', 'after(tickMs, ', 'after(globalThis.simulatedPlan.pauseOfWritersMs, '],
+    ['node/quorum/replica-options.ts', 'export const tickMs = 20\n', 'export const tickMs = 400\n'],
+    ['node/quorum/replica-options.ts', 'fetchWaitMs: 400,', 'fetchWaitMs: 2400,'],
+    [
+      'node/broker/replication/follower-session.ts',
+      'offsetUpdateDelayMs: Millis = 5\n',
+      'offsetUpdateDelayMs = 2000\n',
+    ],
+    ['node/rpc/ports.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
+    ['node/rpc/ports.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
+    ['tools/chaos/watcher.ts', 'clock, 250)', 'clock, 2000)'],
+    ['tools/chaos/clients.ts', 'retryBackoffMs: 20,', 'retryBackoffMs: 250,'],
+    ['tools/chaos/clients.ts', 'retryBackoffMaxMs: 250,', 'retryBackoffMaxMs: 2000,'],
+    ['tools/chaos/reader.ts', 'maxWaitMs: 250,', 'maxWaitMs: 8000,'],
+    ['tools/chaos/workload.ts', 'after(tickMs, ', 'after(globalThis.untilNextMoment(), '],
+    ['tools/chaos/workload.ts', 'lane.credit + due', 'lane.credit + globalThis.simulatedPlan.recordsPerMoment'],
+    ['tools/chaos/chain.ts', 'between(500, 10_000)', 'between(500, 40_000)'],
+    ['tools/chaos/clients.ts', 'metadataMaxAgeMs: 5000,', 'metadataMaxAgeMs: 30_000,'],
     ['tools/chaos/processor.ts', 'const gatherMs: Millis = 40\n', 'const gatherMs: Millis = 1000\n'],
-    ['tools/chaos/watcher.ts', 'const freshMs: Millis = 1500\n', 'const freshMs: Millis = 6000\n'],
+    ['tools/chaos/watcher.ts', 'const freshMs: Millis = 1500\n', 'const freshMs: Millis = 15_000\n'],
     ['tools/chaos/run.ts', 'await delay(clock, 20)\n', 'await delay(clock, 200)\n'],
     // The faults of a simulation do not wait until everything is in sync, and the run ends with them.
     ['tools/chaos/run.ts', 'if (!this.#signal.aborted && !whole)', 'if (this.#recorder.now() < durationMs && !whole)'],
     ['tools/chaos/run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
-    ['tools/chaos/fault-injector.ts', 'delay(this.#clock, 20)\n', 'delay(this.#clock, 500)\n'],
+    ['tools/chaos/fault-injector.ts', 'delay(this.#clock, 20)\n', 'delay(this.#clock, 2000)\n'],
   ] as const
 ).map(([file, find, replace]) => ({ file: join('lib', file), find, replace }))
 

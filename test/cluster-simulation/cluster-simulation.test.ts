@@ -4,11 +4,11 @@
  */
 import { test } from 'tap'
 import { loadSimulator } from './bundle.ts'
-import { findBug, mutantMs } from './mutant-seeds.ts'
+import { findBug } from './mutant-seeds.ts'
 import { mutants } from './mutants.ts'
 import { switchable } from './switches.ts'
 
-const count = Number(process.env['CLUSTER_SEEDS'] ?? 12)
+const count = Number(process.env['CLUSTER_SEEDS'] ?? 500)
 const from = Number(process.env['CLUSTER_FROM'] ?? 1)
 
 /** These found bugs of Samsa. */
@@ -29,7 +29,7 @@ void test(`${count} seeds, and those that found bugs`, { timeout: 600_000 }, asy
 })
 
 void test('one seed is one history', { timeout: 600_000 }, async (t) => {
-  const hashOf = async (seed: number): Promise<string> => (await simulate(seed, { durationMs: mutantMs })).hash
+  const hashOf = async (seed: number): Promise<string> => (await simulate(seed)).hash
   for (const seed of [3, 6]) t.equal(await hashOf(seed), await hashOf(seed), `seed ${seed}`)
 })
 

@@ -12,9 +12,11 @@ const wanted = process.argv.slice(2)
 
 const simulate = await loadSimulator('planted bugs', switchable(mutants))
 
-console.log('| mutant | seed | what shows it |\n|---|---|---|')
+console.log('| mutant | seed | seeds run | what shows it |\n|---|---|---|---|')
 for (const { name } of mutants.filter((each) => wanted.length === 0 || wanted.includes(each.name))) {
   const found = await findBug(simulate, name, 'at the first seed', mostSeeds)
   if (found === undefined) process.exitCode = 1
-  console.log(`| ${name} | ${found?.seed ?? `survives ${mostSeeds} seeds`} | ${found?.failure.split('\n')[0] ?? ''} |`)
+  console.log(
+    `| ${name} | ${found?.seed ?? 'none'} | ${found?.tried ?? mostSeeds} | ${found?.failure.split('\n')[0] ?? ''} |`,
+  )
 }

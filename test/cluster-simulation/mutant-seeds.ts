@@ -4,9 +4,6 @@ import { drawPlan, type JobName, type Plan } from './plan.ts'
 import type { FaultKind } from './planned-fault.ts'
 import type { Simulate } from './run.ts'
 
-/** Short histories are enough: their faults come soon after each other. */
-export const mutantMs = 12_000
-
 /** Something that a history must have for a bug to show. A search skips other seeds without running them. */
 type Need = (plan: Plan) => boolean
 
@@ -23,7 +20,7 @@ const faults =
   (plan) =>
     plan.faults.filter(({ kind }) => kinds.includes(kind)).length >= count
 const transactions: Need = ({ workload }) => workload === 'transactions'
-const busy: Need = ({ pauseOfWritersMs }) => pauseOfWritersMs < 100
+const busy: Need = ({ isBusy }) => isBusy
 const flushing: Need = ({ flushes }) => flushes
 const notFlushing: Need = ({ flushes }) => !flushes
 const smallFiles: Need = ({ journalBytes }) => journalBytes < 1 << 20
@@ -32,46 +29,48 @@ const snapshots = config('metadata.log.max.record.bytes.between.snapshots')
 
 /** For each bug the first seed that notices it, and what it needs. */
 const known: Readonly<Record<string, readonly [seed: number, ...needs: readonly Need[]]>> = {
-  'aborted-not-listed': [1, transactions],
-  'aborted-offsets-count': [1, transactions],
-  'acknowledged-alone': [13, faults(1, 'last-words')],
+  'aborted-not-listed': [6, transactions],
+  'aborted-offsets-count': [6, transactions],
+  'acknowledged-alone': [9, faults(1, 'last-words')],
   'anyone-elected': [2],
-  'commit-answered-early': [395, job('offset'), faults(2, 'last-words')],
-  'damaged-left-out': [410, noCache, faults(1, 'rotting-disk'), busy],
-  'end-told-too-soon': [5, faults(2, 'kill-all', 'left-behind')],
-  'flush-not-awaited': [64, flushing, faults(2, 'busy-crash')],
-  'follower-shows-all': [795, busy, faults(2, 'isolate', 'pause', 'slow-disk')],
-  'gaps-taken': [4137, faults(2, 'pause'), faults(1, 'reassignment')],
-  'group-not-loaded': [5, job('offset')],
-  'half-committed': [1, transactions],
-  'index-not-flushed': [15, faults(1, 'power-all')],
-  'isr-not-counted': [9],
-  'leader-alone-counted': [13, faults(1, 'last-words')],
-  'log-start-not-stored': [2905, job('trimmed log'), faults(3, 'kill-all')],
-  'loss-not-told': [919, notFlushing, busy, faults(2, 'busy-crash')],
-  'lost-leader-acknowledges': [41, faults(1, 'isolate')],
-  'new-disk-refused': [9, faults(1, 'replaced-disk')],
-  'new-replica-in-sync': [33, faults(2, 'reassignment')],
-  'newest-value-removed': [1, job('keys')],
-  'no-truncation': [19, faults(1, 'last-words')],
-  'old-producers-restored': [40, faults(1, 'rolling-restart')],
-  'open-transactions-shown': [1, transactions],
-  'producers-forgotten': [12],
-  'reboot-not-noticed': [919, notFlushing, busy, faults(2, 'busy-crash')],
-  'repetitions-stored': [4],
+  'commit-answered-early': [68, job('offset'), faults(2, 'last-words')],
+  'damaged-left-out': [614, noCache, faults(1, 'rotting-disk'), busy],
+  'end-told-too-soon': [2, faults(2, 'kill-all', 'left-behind')],
+  'flush-not-awaited': [8, flushing, faults(2, 'busy-crash')],
+  'follower-shows-all': [23, busy, faults(2, 'isolate', 'pause', 'slow-disk')],
+  'gaps-taken': [4985, busy, faults(3, 'pause', 'reassignment', 'new-leaders', 'full-disk')],
+  'group-not-loaded': [6, job('offset')],
+  'half-committed': [6, transactions],
+  'index-not-flushed': [7, faults(1, 'power-all')],
+  'isr-not-counted': [2],
+  'leader-alone-counted': [9, faults(1, 'last-words')],
+  'log-start-not-stored': [3909, job('trimmed log'), faults(3, 'kill-all')],
+  'loss-not-told': [1846, notFlushing, busy, faults(2, 'busy-crash')],
+  'lost-leader-acknowledges': [31, faults(1, 'isolate')],
+  'new-disk-refused': [5, faults(1, 'replaced-disk')],
+  'new-replica-in-sync': [39, faults(2, 'reassignment')],
+  'newest-value-removed': [2, job('keys')],
+  'no-truncation': [9, faults(1, 'last-words')],
+  'old-producers-restored': [9, faults(1, 'rolling-restart')],
+  'open-transactions-shown': [6, transactions],
+  'producers-forgotten': [3],
+  'reboot-not-noticed': [1846, notFlushing, busy, faults(2, 'busy-crash')],
+  'repetitions-stored': [2],
   'shown-above-high-watermark': [1],
-  'snapshot-without-configs': [5, snapshots, job('config')],
-  'successor-with-same-epoch': [1, transactions],
-  'unread-committed': [1, job('group')],
-  'unstored-acknowledged': [299, busy, notFlushing, faults(2, 'busy-crash')],
+  'snapshot-without-configs': [15, snapshots, job('config')],
+  'successor-with-same-epoch': [6, transactions],
+  'unread-committed': [2, job('group')],
+  'unstored-acknowledged': [2310, busy, notFlushing, faults(2, 'busy-crash')],
   'used-file-deleted': [1, smallFiles],
-  'wrong-offset-of-repetition': [4],
+  'wrong-offset-of-repetition': [3],
 }
 
 /** A seed that fails with a bug, and how. */
 export interface Sighting {
   readonly seed: number
   readonly failure: string
+  /** How many seeds were run. */
+  readonly tried: number
 }
 
 /**
@@ -86,14 +85,14 @@ export async function findBug(
 ): Promise<Sighting | undefined> {
   const [knownSeed, ...needs] = known[bug] ?? [1]
   for (let [seed, left] = [begin === 'at the known seed' ? knownSeed : 1, tries]; left > 0; seed++) {
-    const plan = drawPlan(seeded(seed), mutantMs)
+    const plan = drawPlan(seeded(seed))
     if (!needs.every((has) => has(plan))) continue
     left--
-    const { failure } = await simulate(seed, { durationMs: mutantMs, bug })
+    const { failure } = await simulate(seed, { bug })
     if (failure === undefined) continue
-    const { failure: withoutBug } = await simulate(seed, { durationMs: mutantMs })
+    const { failure: withoutBug } = await simulate(seed)
     if (withoutBug !== undefined) throw new Error(`seed ${seed} also fails without ${bug}: ${withoutBug}`)
-    return { seed, failure }
+    return { seed, failure, tried: tries - left }
   }
   return undefined
 }

@@ -1,6 +1,7 @@
 /** What a seed draws: its machines, configs, work and faults. */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
+import { drawMoments } from './moments.ts'
 import { drawFaults } from './planned-fault.ts'
 
 /** Work beside that of a chaos run. */
@@ -9,6 +10,9 @@ export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'to
 /** One of `jobNames`. */
 export type JobName = (typeof jobNames)[number]
 
+/** How long a history has faults. */
+export const durationMs: Millis = 60_000
+
 /** All about a history but its delays. */
 export type Plan = ReturnType<typeof drawPlan>
 
@@ -16,11 +20,11 @@ export type Plan = ReturnType<typeof drawPlan>
 const smallConfigs = {
   'log.cleaner.backoff.ms': '5000',
   'log.retention.check.interval.ms': '5000',
-  'controller.quorum.election.timeout.ms': '1000',
-  'controller.quorum.fetch.timeout.ms': '2500',
-  'broker.heartbeat.interval.ms': '1300',
-  'broker.session.timeout.ms': '4000',
-  'replica.fetch.wait.max.ms': '2500',
+  'controller.quorum.election.timeout.ms': '1600',
+  'controller.quorum.fetch.timeout.ms': '4800',
+  'broker.heartbeat.interval.ms': '2500',
+  'broker.session.timeout.ms': '6000',
+  'replica.fetch.wait.max.ms': '6000',
   'group.min.session.timeout.ms': '3000',
   'group.consumer.session.timeout.ms': '6000',
   'group.consumer.min.session.timeout.ms': '6000',
@@ -35,18 +39,18 @@ const tightConfigs: readonly Readonly<Record<string, string>>[] = [
   { 'samsa.tail.cache.bytes': '0' },
   { 'metadata.log.max.record.bytes.between.snapshots': '1500', 'controller.quorum.fetch.snapshot.max.bytes': '1024' },
   { 'replica.fetch.max.bytes': '500' },
-  { 'replica.lag.time.max.ms': '4000' },
+  { 'replica.lag.time.max.ms': '7000' },
   { 'leader.imbalance.check.interval.seconds': '5' },
 ]
 
-/** About half of the jobs and of the tight configs are left out, so that none always hides what another would show. */
-export function drawPlan(choice: Seeded, durationMs: Millis) {
-  const half = <T>(all: readonly T[]): readonly T[] => all.filter(() => choice.below(2) === 0)
-  const partitions = 1 + choice.below(2)
+/** Most jobs and half of the tight configs are left out, so that none always hides what another would show. */
+export function drawPlan(choice: Seeded) {
+  const oneIn = <T>(count: number, all: readonly T[]): readonly T[] => all.filter(() => choice.below(count) === 0)
   const flushes = choice.below(2) === 0
   // Most bugs show in batches of several records, but some only while there is always a write under way.
   const isBusy = choice.below(8) === 0
-  const configs = [smallConfigs, ...half(tightConfigs), { 'log.flush.before.ack': String(flushes) }]
+  const configs = [smallConfigs, ...oneIn(2, tightConfigs), { 'log.flush.before.ack': String(flushes) }]
+  const faults = drawFaults(choice, { beginMs: 1000, endMs: durationMs, flushes })
   return {
     flushes,
     networkMs: choice.pick([0.2, 1, 5]),
@@ -54,12 +58,14 @@ export function drawPlan(choice: Seeded, durationMs: Millis) {
     configs: Object.fromEntries(configs.flatMap((some) => Object.entries(some))),
     /** Size of journal files, and of what is written between checkpoints. */
     journalBytes: choice.pick([4096, 32 << 20]),
-    partitions,
-    rate: partitions * choice.pick([2, 6]) * (isBusy ? 3 : 1),
-    pauseOfWritersMs: isBusy ? 50 : 1200,
-    workload: choice.below(4) === 0 ? ('transactions' as const) : ('records' as const),
+    partitions: choice.pick([1, 1, 2]),
+    /** For each producer and partition; below 1, some moments are skipped. */
+    recordsPerMoment: choice.pick([0.6, 1, 3]),
+    workload: choice.below(8) === 0 ? ('transactions' as const) : ('records' as const),
     reading: choice.pick(['follow', 'random'] as const),
-    jobs: half(jobNames),
-    faults: drawFaults(choice, { beginMs: 1000, endMs: durationMs, flushes }),
+    jobs: oneIn(4, jobNames),
+    isBusy,
+    faults,
+    moments: drawMoments(choice, faults, isBusy),
   }
 }

@@ -57,29 +57,29 @@ export interface FaultLimits {
 
 /** Shortest and longest duration. */
 const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
-  kill: [50, 4000],
-  power: [500, 6000],
-  pause: [200, 12_000],
-  isolate: [300, 8000],
-  'one-way': [300, 8000],
-  'cut-link': [1000, 12_000],
-  'slow-network': [1000, 8000],
-  'clients-cut': [300, 8000],
-  'slow-clients': [2000, 12_000],
-  'slow-disk': [1000, 8000],
-  'full-disk': [1000, 8000],
-  'failing-disk': [500, 4000],
-  'clock-jump': [500, 8000],
-  'clock-rate': [3000, 15_000],
-  'kill-all': [50, 1500],
-  'power-all': [500, 3000],
-  'last-words': [300, 8000],
-  'left-behind': [100, 3000],
-  'busy-crash': [200, 1500],
-  'replaced-disk': [500, 4000],
-  'damaged-disk': [1000, 8000],
-  'rotting-disk': [2000, 10_000],
-  reassignment: [1000, 12_000],
+  kill: [50, 10_000],
+  power: [500, 12_000],
+  pause: [200, 20_000],
+  isolate: [300, 16_000],
+  'one-way': [300, 16_000],
+  'cut-link': [1000, 20_000],
+  'slow-network': [1000, 15_000],
+  'clients-cut': [300, 15_000],
+  'slow-clients': [2000, 15_000],
+  'slow-disk': [1000, 15_000],
+  'full-disk': [1000, 15_000],
+  'failing-disk': [500, 8000],
+  'clock-jump': [500, 12_000],
+  'clock-rate': [3000, 20_000],
+  'kill-all': [50, 3000],
+  'power-all': [500, 5000],
+  'last-words': [300, 14_000],
+  'left-behind': [100, 6000],
+  'busy-crash': [200, 3000],
+  'replaced-disk': [500, 8000],
+  'damaged-disk': [1000, 12_000],
+  'rotting-disk': [2000, 16_000],
+  reassignment: [1000, 20_000],
   'new-leaders': [10, 20],
   'rolling-restart': [100, 2000],
 }
@@ -103,26 +103,27 @@ function isAllowed({ kind, node }: PlannedFault, { flushes }: FaultLimits): bool
 }
 
 /** A node that has just recovered often meets the next fault within this time. */
-const relapseMs: Millis = 1500
+const relapseMs: Millis = 2000
+/** Long enough for a cluster to become whole again. */
+const longestPauseMs: Millis = 15_000
 
 /** Faults that wait for a write begin within one of these times after it. */
 const inFlightMs: readonly Millis[] = [3, 15, 80]
 
 /**
  * Draws a schedule. About half of the kinds are left out, so that frequent faults do not hide rare ones. Many faults
- * begin while something is written, and many soon after another one has ended: most bugs need that.
+ * begin while something is written, during another one or soon after it: most bugs need that.
  */
 export function drawFaults(random: Seeded, limits: FaultLimits): readonly PlannedFault[] {
   const kinds = faultKinds.filter(() => random.below(2) === 0)
   if (kinds.length === 0) return []
-  const meanPauseMs = 200 + random.below(2000)
   const faults: PlannedFault[] = []
   for (let atMs = limits.beginMs; ;) {
     const last = faults.at(-1)
-    atMs =
-      last !== undefined && random.below(3) === 0
-        ? last.atMs + last.holdMs + random.below(relapseMs)
-        : atMs + random.below(2 * meanPauseMs)
+    const timing = last === undefined ? 'later' : random.pick(['during', 'after', 'later'])
+    const holdMs = last?.holdMs ?? 0
+    if (timing === 'during') atMs += random.below(holdMs)
+    else atMs += holdMs + random.below(timing === 'after' ? relapseMs : longestPauseMs)
     const kind = random.pick(kinds)
     const [least, most] = holds[kind]
     if (atMs + least > limits.endMs) return faults

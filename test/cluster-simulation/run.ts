@@ -14,8 +14,9 @@ import { ChaosRun } from '../../lib/tools/chaos/run.ts'
 import { seeded } from '../support/seed.ts'
 import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
 import { schedule } from './faults.ts'
+import { untilNext } from './moments.ts'
 import { Operator } from './operator.ts'
-import { drawPlan, type JobName } from './plan.ts'
+import { drawPlan, durationMs, type JobName } from './plan.ts'
 import { harmsDisk, type PlannedFault } from './planned-fault.ts'
 import { consumerGroup } from './jobs/group.ts'
 import type { Finish, Job, JobPorts } from './jobs/job.ts'
@@ -50,20 +51,16 @@ export interface SimulationOptions {
   readonly luck?: number
   /** The planted bug that counts, of those in the bundle. */
   readonly bug?: string
-  /** How long faults happen. */
-  readonly durationMs?: Millis
   /** Whether to count what causes events, which takes time. */
   readonly wantsCauses?: boolean
 }
 
 export type Simulate = (seed: number, options?: SimulationOptions) => Promise<Outcome>
 
-/** A history has faults for a minute, unless it is asked for another one. */
-const usualMs: Millis = 60_000
 /** How long it may take until everything works again after the last fault. */
 const recoveryMs: Millis = 60_000
 /** Several times as many as usual: more mean that something is repeated without a pause. */
-const mostEventsIn = (durationMs: Millis): number => 100_000 + 5 * durationMs
+const mostEvents = 150_000
 /** How soon a node is started again that ended by itself. */
 const restartMs: Millis = 1000
 
@@ -72,6 +69,7 @@ const runOptions = {
   recoveryMs,
   kinds: [],
   pauseMs: 1000,
+  rate: 0,
   topic: 'orders',
   replicas: 3,
 } as const
@@ -85,14 +83,12 @@ const jobs: Readonly<Record<JobName, Job>> = {
   topics: briefTopics,
 }
 
-export const simulate: Simulate = async (
-  seed,
-  { print, only, luck = 0, durationMs = usualMs, bug, wantsCauses } = {},
-) => {
+export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wantsCauses } = {}) => {
   const choice = seeded(seed)
-  const plan = drawPlan(choice, durationMs)
+  const plan = drawPlan(choice)
+  const untilNextMoment = (): Millis => untilNext(plan.moments, durationMs, world.events.now)
   // For the edits in bundle.ts and switches.ts.
-  Object.assign(globalThis, { plantedBug: bug, simulatedPlan: plan })
+  Object.assign(globalThis, { plantedBug: bug, simulatedPlan: plan, untilNextMoment })
   // WebAssembly is compiled in a thread.
   await loadCodecs()
   let failure: string | undefined
@@ -106,7 +102,7 @@ export const simulate: Simulate = async (
     failure ??= why
   }
   const faults = only === undefined ? plan.faults : plan.faults.filter((_, index) => only.includes(index))
-  print?.(`plan: ${JSON.stringify({ ...plan, faults: faults.length })}`)
+  print?.(`plan: ${JSON.stringify({ ...plan, faults: faults.length, moments: plan.moments.length })}`)
   // Samsa makes many errors while nodes are down, and their stacks take time.
   const { stackTraceLimit } = Error
   if (print === undefined) Error.stackTraceLimit = 0
@@ -158,11 +154,12 @@ export const simulate: Simulate = async (
       wasAlone: (port, since) => cluster.wasAlone(port, since),
       lostPower: (since) => cluster.lostPowerAt >= since,
       clock: systemClock,
+      untilNextMoment,
       choice,
       fail,
       trace: (what) => trace('client', what),
     }
-    const scrutiny = { pollMs: 2500, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
+    const scrutiny = { pollMs: 6000, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
     const options = { ...runOptions, ...plan, scrutiny, durationMs, seed, nodes: brokers.map(({ id }) => id), brokers }
     const running = new ChaosRun(options, ports, new AbortController().signal).run()
     const finishes = await startJobs(plan.jobs, jobPorts)
@@ -181,7 +178,7 @@ export const simulate: Simulate = async (
       isOver ||
       failure !== undefined ||
       world.events.now > durationMs + 5 * recoveryMs ||
-      world.events.count > mostEventsIn(durationMs),
+      world.events.count > mostEvents,
   )
   world.end()
   Error.stackTraceLimit = stackTraceLimit

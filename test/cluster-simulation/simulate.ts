@@ -8,12 +8,11 @@
  *   --shrink      looks for the fewest faults with which it still fails
  *   --only 3,8    only these of its faults
  *   --luck N      other delays
- *   --bug NAME    with a planted bug of mutants.ts, and a short history
+ *   --bug NAME    with a planted bug of mutants.ts
  *   --causes      which code causes how many events
  */
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './bundle.ts'
-import { mutantMs } from './mutant-seeds.ts'
 import { mutants } from './mutants.ts'
 import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
@@ -38,7 +37,7 @@ if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)
 
 const simulate = bug === undefined ? await loadSimulator() : await loadSimulator(bug, switchable(mutants))
-const common: SimulationOptions = bug === undefined ? {} : { bug, durationMs: mutantMs }
+const common: SimulationOptions = bug === undefined ? {} : { bug }
 /** Delays that --shrink tries before it keeps a fault. */
 const mostLuck = 3
 /** A long run shows its progress. */

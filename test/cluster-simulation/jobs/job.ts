@@ -24,6 +24,8 @@ export interface JobPorts {
   /** Whether any machine has lost power since then. */
   readonly lostPower: (since: Millis) => boolean
   readonly clock: Clock
+  /** See moments.ts. */
+  readonly untilNextMoment: () => Millis
   readonly choice: Seeded
   /** Reports something that must not happen. */
   readonly fail: (why: string) => void
@@ -39,15 +41,16 @@ export type Job = (ports: JobPorts) => Promise<Finish>
 /** All nodes know a change of metadata within this time, once faults have ended. */
 export const metadataKnownMs: Millis = 1000
 
-/** Repeats a step that may fail, with pauses of up to `pauseMs`. The result ends that. */
-export function repeat(ports: JobPorts, name: string, pauseMs: Millis, step: () => Promise<void>): () => Promise<void> {
-  const { clock, choice, trace } = ports
+/** Repeats a step that may fail, at one in `every` moments. The result ends that. */
+export function repeat(ports: JobPorts, name: string, every: number, step: () => Promise<void>): () => Promise<void> {
+  const { clock, choice, trace, untilNextMoment } = ports
   let isOver = false
   let endPause = (): void => undefined
   const run = async (): Promise<void> => {
     while (!isOver) {
       await step().catch((error: unknown) => trace(`${name}: ${String(error)}`))
-      if (!isOver) await new Promise<void>((resolve) => clock.after(choice.below(pauseMs), (endPause = resolve)))
+      do if (!isOver) await new Promise<void>((resolve) => clock.after(untilNextMoment(), (endPause = resolve)))
+      while (!isOver && choice.below(every) > 0)
     }
   }
   const running = run()

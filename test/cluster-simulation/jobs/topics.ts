@@ -35,7 +35,7 @@ export const briefTopics: Job = async (ports) => {
     throwError(await deleteTopics(cluster, [name], 5000))
     if (!repeated.has(name)) note(name, 'deleted')
   }
-  const stop = repeat(ports, 'topics', 10_000, async () => {
+  const stop = repeat(ports, 'topics', 4, async () => {
     const existing = [...outcomes.keys()].filter((name) => outcomes.get(name) !== 'deleted')
     await (existing.length > choice.below(2) ? remove(choice.pick(existing)) : create(`brief-${++created}`))
   })

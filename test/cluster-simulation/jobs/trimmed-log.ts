@@ -53,7 +53,7 @@ export const trimmedLog: Job = async (ports) => {
     trace(`${topic}: records below ${before} are deleted`)
     if (wasInSync && (await isInSync())) deleted = { before, at }
   }
-  const stop = repeat(ports, topic, 4000, async () => {
+  const stop = repeat(ports, topic, 2, async () => {
     if (choice.below(3) === 0) await check()
     const count = 1 + choice.below(3)
     await Promise.all(Array.from({ length: count }, (_, at) => write(written + at))).catch((error: unknown) =>

@@ -3,7 +3,6 @@ import { throwError } from '../../../lib/client/admin/changes.ts'
 import { alterConfigs, describeConfigs } from '../../../lib/client/admin/configs.ts'
 import { commitOffsets, fetchOffsets } from '../../../lib/client/admin/group-offsets.ts'
 import { GroupCoordinator } from '../../../lib/client/group-coordinator.ts'
-import type { Millis } from '../../../lib/common/ids.ts'
 import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
 import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
@@ -28,14 +27,15 @@ interface Value {
   readonly name: string
   /** When it is read. A read comes before a write, since that would hide what is lost. */
   readonly reads: 'each time' | 'at times' | 'finally'
-  readonly pauseMs: Millis
+  /** It is written at one in so many moments. */
+  readonly every: number
   /** Returns how often the value was sent. */
   readonly write: (value: number) => Promise<number>
   /** Also names the ports of brokers that were asked. */
   readonly read: () => Promise<readonly [value: number | undefined, ports: readonly number[]]>
 }
 
-function keepWriting(ports: JobPorts, { name, reads, pauseMs, write, read }: Value): Finish {
+function keepWriting(ports: JobPorts, { name, reads, every, write, read }: Value): Finish {
   const { clock, choice, fail, wasAlone } = ports
   const register = new Register(name)
   const check = async (): Promise<void> => {
@@ -48,7 +48,7 @@ function keepWriting(ports: JobPorts, { name, reads, pauseMs, write, read }: Val
     )
     if (problem !== undefined) fail(problem)
   }
-  const stop = repeat(ports, name, pauseMs, async () => {
+  const stop = repeat(ports, name, every, async () => {
     if (reads === 'each time' || (reads === 'at times' && choice.below(3) === 0)) await check()
     await register.write(write)
   })
@@ -66,7 +66,7 @@ export const committedOffset: Job = async (ports) => {
   return keepWriting(ports, {
     name: 'the committed offset',
     reads: 'each time',
-    pauseMs: 3000,
+    every: 1,
     write: (offset) =>
       sent.count(offsetCommit, async () => throwError(await commitOffsets(coordinator, [{ ...place, offset }], 5000))),
     read: () => sent.during([offsetFetch], async () => (await fetchOffsets(coordinator, [place], 5000))[0]?.offset),
@@ -82,7 +82,7 @@ export const topicConfig: Job = async (ports) => {
     name,
     // Some nodes may not know the last change yet.
     reads: 'finally',
-    pauseMs: 6000,
+    every: 4,
     write: (value) =>
       sent.count(incrementalAlterConfigs, () =>
         alterConfigs(cluster, resource, [{ name, value: String(value) }], 5000),
@@ -109,7 +109,7 @@ export const compactedKeys: Job = async (ports) => {
     keepWriting(ports, {
       name: `key ${key}`,
       reads: 'at times',
-      pauseMs: 6000,
+      every: 4,
       write: async (value) => {
         await producer.send(topic, { partition: 0, key: Buffer.from(key), value: Buffer.from(String(value)) })
         // The producer is idempotent.
