@@ -39,31 +39,59 @@ const levelDb = {
 // Existing files stay: nodes that run have them in memory, and would crash.
 cpSync('node_modules/classic-level/prebuilds', 'dist/leveldb/prebuilds', { recursive: true, force: false })
 
+/** See import.cjs. */
+const computedImports = {
+  name: 'computed-imports',
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]lib[\\/]tools[\\/].*\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replaceAll(/\bimport\((?=\w)/g, "require('../../bin/import.cjs')("),
+      loader: 'ts',
+    }))
+  },
+}
+
 const common = { bundle: true, format: 'esm', logLevel: 'warning', metafile: true }
+const forNode = {
+  ...common,
+  platform: 'node',
+  target: 'node20',
+  // What is installed with Samsa stays outside; of other packages only the parts in use get into dist/.
+  external: [...Object.keys(dependencies), ...Object.keys(optionalDependencies), '../../bin/import.cjs'],
+  alias: {
+    'protobufjs/minimal.js': './node_modules/protobufjs/minimal.js',
+    long: './node_modules/long/umd/index.js',
+  },
+  sourcemap: true,
+}
 const results = await Promise.all([
+  build({ ...forNode, entryPoints: ['bin/cached-start.ts'], format: 'cjs', outfile: 'dist/bin/samsa.js' }),
+  // One script, since only scripts can come from V8's code cache. Its modules still run only when they are imported.
   build({
-    ...common,
+    ...forNode,
+    entryPoints: ['bin/samsa.ts'],
+    format: 'cjs',
+    plugins: [levelDb, computedImports],
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'programUrl' },
+    banner: { js: "'use strict'; const programUrl = require('node:url').pathToFileURL(__filename).href;" },
+    // Every process keeps the source in memory. Names stay, for stack traces.
+    minifyWhitespace: true,
+    lineLimit: 200,
+    outfile: 'dist/bin/program.js',
+  }),
+  build({
+    ...forNode,
     entryPoints: {
-      'bin/samsa': 'bin/samsa.ts',
       'client/index': 'lib/client/index.ts',
       'tools/streams/index': 'lib/tools/streams/index.ts',
       'tools/testing/index': 'lib/tools/testing/index.ts',
     },
     splitting: true,
-    platform: 'node',
-    target: 'node20',
-    // What is installed with Samsa stays outside; of other packages only the parts in use get into dist/.
-    external: [...Object.keys(dependencies), ...Object.keys(optionalDependencies)],
-    alias: {
-      'protobufjs/minimal.js': './node_modules/protobufjs/minimal.js',
-      long: './node_modules/long/umd/index.js',
-    },
     plugins: [levelDb],
     // CommonJS packages call `require` for modules of Node.js.
     banner: {
       js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url);",
     },
-    sourcemap: true,
     outdir: 'dist',
     chunkNames: 'lib/[name]-[hash]',
   }),
@@ -82,6 +110,8 @@ const results = await Promise.all([
     outdir: 'dist/page',
   }),
 ])
+// A command that does not start the loader of ES modules takes a tenth less time.
+writeFileSync('dist/bin/package.json', '{ "type": "commonjs" }\n')
 writeFileSync('dist/LICENSES.txt', licensesOf(results.flatMap(({ metafile }) => Object.keys(metafile.inputs))))
 
 const compiler = ['node_modules/typescript-7/bin/tsc', '--ignoreConfig', '--noResolve', '--noCheck']

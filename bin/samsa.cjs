@@ -3,7 +3,6 @@
 'use strict'
 
 const { existsSync } = require('fs')
-const nodeModule = require('module')
 const { dirname, join } = require('path')
 const { refusal } = require('./node-version.cjs')
 
@@ -17,8 +16,4 @@ function refuse(message) {
 if (refusal !== undefined) refuse(refusal)
 else if (!existsSync(join(root, 'dist/bin/samsa.js')))
   refuse(`Samsa is not built yet.\n  Run "npm ci" in ${root} first.`)
-else {
-  // From Node.js 22 on. Beside the code, so that only who may change the code can change what is kept of it.
-  nodeModule.enableCompileCache?.(join(root, 'dist/compiled'))
-  import('../dist/bin/samsa.js')
-}
+else require('../dist/bin/samsa.js')

@@ -46,7 +46,7 @@ export function limitHeapGrowth(): void {
     if (percent !== current) setFlagsFromString(growthFlag(percent))
     current = percent
   }
-  adjust()
+  // Not at once: the compiled code of the start is saved only while the flags are still those of the start.
   setInterval(adjust, checkMs).unref()
 }
 

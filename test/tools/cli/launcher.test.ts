@@ -1,5 +1,5 @@
-/** The command file of the package, without a build and in an old Node.js. */
-import { cp, mkdir, writeFile } from 'node:fs/promises'
+/** The command file of the package, without a build and in an old Node.js; and the code that it keeps. */
+import { cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
 import { runChild } from '../../support/children.ts'
@@ -27,4 +27,38 @@ t.test('it says what is missing', async (t) => {
     stderr: /^samsa: Samsa needs Node\.js 20\.19 or newer; this is /,
   })
   t.match(await runChild(process.execPath, [resolve('bin/samsa.cjs'), '--version']), { code: 0, stdout: /^\d/ })
+})
+
+t.test('compiled code is kept, and used only if it is intact and of this program', async (t) => {
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })
+  await symlink(resolve('node_modules'), join(folder, 'node_modules'))
+  const run = (word: string) => runChild(process.execPath, [join(folder, 'bin/samsa.js'), word])
+  const compiled = join(folder, 'compiled')
+  const works = { code: 0, stdout: /^Usage: samsa /, stderr: /^$/ }
+
+  t.match(await run('topc'), { code: 2 })
+  t.match(await run('--help'), works)
+  const names = await readdir(compiled)
+  t.match(names.join(), /^help-\d+$/, 'nothing is kept of a typo')
+  const cache = join(compiled, names.join())
+  const { ino } = await stat(cache)
+  t.match(await run('--help'), works)
+  t.equal((await stat(cache)).ino, ino, 'V8 has accepted it')
+
+  const intact = await readFile(cache)
+  for (const damaged of [Buffer.from(intact).fill(0, 4096, 65_536), intact.subarray(0, 4096), Buffer.alloc(0)]) {
+    await writeFile(cache, damaged)
+    t.match(await run('--help'), works)
+    t.notOk(damaged.equals(await readFile(cache)), 'it is written again')
+  }
+
+  const program = join(folder, 'bin/program.js')
+  await writeFile(program, (await readFile(program, 'utf8')).replace('Run a cluster', 'RUN A CLUSTER'))
+  t.match(await run('--help'), { stdout: 'RUN A CLUSTER' }, 'another program of the same length')
+
+  await rm(compiled, { recursive: true })
+  await writeFile(compiled, '')
+  t.match(await run('--help'), works, 'where nothing can be kept')
 })
