@@ -40,9 +40,10 @@ function variantsOf({ name, file, edits }: Mutant, text: string, tree: ts.Source
     let before = 0
     while (before < find.length && find[before] === replace[before]) before++
     let after = 0
-    while (after < find.length - before && find.at(-1 - after) === replace.at(-1 - after)) after++
+    const rest = Math.min(find.length, replace.length) - before
+    while (after < rest && find.at(-1 - after) === replace.at(-1 - after)) after++
     const [from, to] = [at + before, at + find.length - after]
-    const changed = replace.slice(before, Math.max(before, replace.length - after))
+    const changed = replace.slice(before, replace.length - after)
     return { at: from, end: to, replace: changed, place: functionAround(tree, from, to) }
   })
   const places = new Map(changes.map(({ place }) => [place.start, place]))

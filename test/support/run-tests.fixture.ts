@@ -91,9 +91,12 @@ function repeatCommand(file: string, output: string): string {
 const { NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env
 const env = { ...environment, TAP_TIMEOUT: String(timeoutSeconds), NPM_CA_CERTS: certificates }
 
+/** Most tests end before optimized code has paid for its compiling. Later versions of V8 have no such budget. */
+const shortLifeFlags = process.version.startsWith('v20.') ? ['--interrupt-budget=500000', '--single-threaded-gc'] : []
+
 async function runFile(file: string): Promise<void> {
   const begun = performance.now()
-  const child = spawn(process.execPath, [`dist-test/${file}`], {
+  const child = spawn(process.execPath, [...shortLifeFlags, `dist-test/${file}`], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env,
   })
@@ -102,6 +105,7 @@ async function runFile(file: string): Promise<void> {
   child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk))
   // tap's own timeout cannot end a process that is in an endless loop.
   const timer = setTimeout(() => child.kill('SIGKILL'), (timeoutSeconds + 10) * 1000)
+  child.stdout.on('data', () => timer.refresh())
   const code = await new Promise<number | null>((resolve) => child.once('close', resolve))
   clearTimeout(timer)
   const output = Buffer.concat(chunks).toString('utf8')
