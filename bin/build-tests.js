@@ -23,6 +23,8 @@ const withoutUnusedPlugins = {
     const contents =
       'export const plugin = () => ({}), config = {}, loader = undefined, importLoader = undefined, testFileExtensions = undefined'
     onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents }))
+    // It prints elements of React in differences, and would load React for that.
+    onLoad({ filter: /react-element-to-jsx-string\.js$/ }, () => ({ contents: 'export default String' }))
   },
 }
 
@@ -54,7 +56,6 @@ await Promise.all([
     ...shared,
     entryPoints: ['node_modules/tap/dist/esm/index.js'],
     outfile: lightTap,
-    external: ['tcompare'],
     plugins: [withoutUnusedPlugins],
     banner: {
       js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url)",

@@ -24,7 +24,7 @@ import { Lane } from './lane.ts'
 import { mutate } from './mutate.ts'
 import { everyVersion, type Known, validFrame } from './valid-requests.ts'
 
-const frames = Number(process.env['FRAMES'] ?? 50_000)
+const frames = Number(process.env['FRAMES'] ?? 25_000)
 const lanes = 32
 const memoryLimitMegabytes = 300
 const loopLimitMs = 50

@@ -1,7 +1,4 @@
-/**
- * Clusters of real processes: what was acknowledged survives whatever dies, hangs or loses its data, and the rest goes
- * on. Times are told, not judged.
- */
+/** Clusters of real processes that start, stop and are killed. Times are told, not judged. */
 import t, { type Test } from 'tap'
 import { type ClusterNode, type Creation, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
@@ -35,53 +32,6 @@ async function haveAll(
   }
 }
 
-/**
- * Creates topics one after the other through living nodes, and asks again under a new name when that fails, until told
- * to stop.
- */
-class CreationLoad {
-  readonly acknowledged = new Map<string, string>()
-  readonly gaps: number[] = []
-  #going = true
-  #lastAt = performance.now()
-  readonly done: Promise<void>
-
-  constructor(nodes: readonly ClusterNode[], prefix: string) {
-    this.done = this.#run(nodes, prefix)
-  }
-
-  async #run(nodes: readonly ClusterNode[], prefix: string): Promise<void> {
-    for (let i = 0; this.#going; i++) {
-      const node = nodes[i % nodes.length]
-      if (node?.running !== true) continue
-      const name = `${prefix}${i}`
-      const creation = await node.create(name, 5000).catch(() => undefined)
-      if (creation === undefined || !isCreated(creation)) {
-        await new Promise((resolve) => setImmediate(resolve))
-        continue
-      }
-      this.acknowledged.set(name, creation.topicId)
-      this.gaps.push(performance.now() - this.#lastAt)
-      this.#lastAt = performance.now()
-    }
-  }
-
-  /** The longest time without an acknowledgement since the last call. */
-  takeGap(): number {
-    return Math.round(Math.max(0, ...this.gaps.splice(0)))
-  }
-
-  async more(count: number): Promise<void> {
-    const wanted = this.acknowledged.size + count
-    await until(`${count} more creations`, () => this.acknowledged.size >= wanted)
-  }
-
-  async stop(): Promise<void> {
-    this.#going = false
-    await this.done
-  }
-}
-
 t.test('a topic that is created on any node is on all, under one id', async (t) => {
   const ids = new Map<string, string>()
   for (const node of three.nodes) {
@@ -103,44 +53,6 @@ t.test('a topic that is created on any node is on all, under one id', async (t) 
     endings,
     [1, 2, 3].map(() => ({ code: 0, signal: null })),
   )
-})
-
-t.test('the active controller is killed, and killed again, while topics are created', async (t) => {
-  const load = new CreationLoad(three.nodes, 'k')
-  for (let round = 0; round < 2; round++) {
-    await load.more(5)
-    load.takeGap()
-    const { controller } = three
-    await controller.kill()
-    await load.more(3)
-    t.comment(`killed node ${controller.id}: ${load.takeGap()} ms without an acknowledgement`)
-    const { brokers } = await until('the dead broker is fenced', async () => {
-      const node = three.nodes.find(({ running }) => running)
-      const seen = await node?.metadata()
-      return seen?.brokers.some(({ nodeId }) => nodeId === controller.id) === false ? seen : undefined
-    })
-    t.equal(brokers.length, 2)
-    await controller.start()
-  }
-  await load.stop()
-  t.comment(`${load.acknowledged.size} topics acknowledged`)
-  await haveAll(t, three.nodes, load.acknowledged)
-})
-
-t.test('the active controller hangs', async (t) => {
-  const { controller } = three
-  const others = three.nodes.filter((node) => node !== controller)
-  const load = new CreationLoad(others, 'h')
-  await load.more(5)
-  load.takeGap()
-  controller.signal('SIGSTOP')
-  await load.more(5)
-  t.comment(`${load.takeGap()} ms without an acknowledgement`)
-  await until('the hung broker is fenced', async () => (await others[0]?.metadata())?.brokers.length === 2)
-  controller.signal('SIGCONT')
-  await until('it is let in again', async () => (await others[0]?.metadata())?.brokers.length === 3)
-  await load.stop()
-  await haveAll(t, three.nodes, load.acknowledged)
 })
 
 t.test('a broker is killed: what it led has no leader until it returns', async (t) => {

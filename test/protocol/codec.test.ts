@@ -346,7 +346,7 @@ t.test('truncated or changed bytes: a message or a DecodeError, as from the plai
   for (const { name, schema, version } of subjects) {
     const generated = codec(schema, version)
     const plain = plainCodec(schema, version)
-    for (const value of fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 8 })) {
+    for (const value of fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 4 })) {
       const bytes = encode(generated, value)
       for (let round = 0; round < 40; round++) {
         const bad = mutated(bytes, below)

@@ -35,7 +35,6 @@ async function flipEverywhere(
   for (let next = 0; next < count;) {
     const fixture = resolve('dist-test/storage/flips.fixture.js')
     const child = await runChild(process.execPath, [
-      '--enable-source-maps',
       fixture,
       image,
       String(contentSeed),

@@ -65,12 +65,7 @@ function note(line: string, known: Acknowledged): void {
 async function live(directory: string, random: Seeded, known: Acknowledged): Promise<void> {
   const writer = spawn(
     process.execPath,
-    [
-      '--enable-source-maps',
-      join(import.meta.dirname, 'full-disk-writer.fixture.js'),
-      directory,
-      String(random.below(1e9)),
-    ],
+    [join(import.meta.dirname, 'full-disk-writer.fixture.js'), directory, String(random.below(1e9))],
     { stdio: ['pipe', 'pipe', 'inherit'] },
   )
   const ended = new Promise<string>((resolve) => writer.on('close', (code, signal) => resolve(String(signal ?? code))))

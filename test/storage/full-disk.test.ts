@@ -23,14 +23,14 @@ const skip = probe.status === 0 ? false : 'users cannot mount file systems here'
 
 t.test('deleting a log makes space on a full disk', { skip }, async (t) => {
   const directory = temporaryDirectory()
-  const run = `exec "${process.execPath}" --enable-source-maps "${resolve('dist-test/storage/full-disk-deletion.fixture.js')}" "${directory}"`
+  const run = `exec "${process.execPath}" "${resolve('dist-test/storage/full-disk-deletion.fixture.js')}" "${directory}"`
   const child = await startChild('unshare', mount('size=100m', directory, run))
   t.strictSame(await child.ended, { code: 0, signal: null }, child.stderr().slice(0, 2000))
 })
 
 t.test('a disk without inodes has no space to reserve', { skip }, async (t) => {
   const directory = temporaryDirectory()
-  const run = `exec "${process.execPath}" --enable-source-maps "${resolve('dist-test/storage/disk-reserve.fixture.js')}" "${directory}"`
+  const run = `exec "${process.execPath}" "${resolve('dist-test/storage/disk-reserve.fixture.js')}" "${directory}"`
   const child = await startChild('unshare', mount('size=1m,nr_inodes=10', directory, run))
   t.strictSame(await child.ended, { code: 0, signal: null }, child.stderr().slice(0, 2000))
 })
@@ -42,7 +42,7 @@ for (const [resource, options] of [
   t.test(`a disk that runs out of ${resource}`, { skip }, async (t) => {
     t.comment(`SEED=${seed} SEEDS=1 node --enable-source-maps dist-test/storage/full-disk.test.js`)
     const directory = temporaryDirectory()
-    const run = `exec "${process.execPath}" --enable-source-maps "${resolve('dist-test/storage/full-disk.fixture.js')}" "${directory}" ${resource} ${seed} ${seeds}`
+    const run = `exec "${process.execPath}" "${resolve('dist-test/storage/full-disk.fixture.js')}" "${directory}" ${resource} ${seed} ${seeds}`
     const child = await startChild('unshare', mount(options, directory, run))
     t.strictSame(await child.ended, { code: 0, signal: null }, child.stderr().slice(0, 2000))
     const lines = child.stdout().trimEnd().split('\n')

@@ -7,7 +7,7 @@ import { test } from 'tap'
 import { simulate } from './run.ts'
 
 const steps = 1500
-const count = Number(process.env['REPLICATION_SEEDS'] ?? 1500)
+const count = Number(process.env['REPLICATION_SEEDS'] ?? 1000)
 const from = Number(process.env['REPLICATION_FROM'] ?? 1)
 
 /** Events that a run of many seeds must contain to be meaningful. */

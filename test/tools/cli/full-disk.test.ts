@@ -15,7 +15,7 @@ const skip = probe.status === 0 ? false : 'users cannot mount file systems here'
 async function saidOnFullDisk(t: Test, nodes: number, reserveBytes: number): Promise<Readonly<Record<string, string>>> {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
-  const fixture = [process.execPath, '--enable-source-maps', resolve('dist-test/tools/cli/full-disk.fixture.js')]
+  const fixture = [process.execPath, resolve('dist-test/tools/cli/full-disk.fixture.js')]
   const options = [folder, nodes, reserveBytes].map(String)
   const { stdout, stderr } = await runChild('unshare', [
     '-Urm',
