@@ -2,9 +2,8 @@
 import type { Address } from '../../lib/common/address.ts'
 import type { Millis, NodeId, Uuid } from '../../lib/common/ids.ts'
 import type { Logger, Random } from '../../lib/common/ports.ts'
-import { resolveConfig } from '../../lib/config/resolve.ts'
-import { startNode } from '../../lib/node/start/start.ts'
 import type { RunningNode } from '../../lib/node/start/types.ts'
+import { current, earlier } from './releases.ts'
 import type { Machine, Process } from './world/process.ts'
 import { currentWorld, type World } from './world/world.ts'
 
@@ -46,6 +45,8 @@ export class SimulatedCluster {
   readonly nodes: readonly SimulatedNode[]
   /** When a machine last lost power. */
   lostPowerAt: Millis = -Infinity
+  /** Nodes that start before then run the earlier release. */
+  upgradeAt: Millis = -Infinity
   readonly #world: World
   readonly #trace: Trace
   readonly #clusterId: Uuid
@@ -88,6 +89,8 @@ export class SimulatedCluster {
       this.#world.network.booted(node.machine)
     }
     const name = `node ${node.id}`
+    const release = (this.#world.events.now < this.upgradeAt ? earlier : undefined) ?? current
+    const { resolveConfig, startNode } = release
     const process = this.#world.start(name, node.machine, () => {
       const starting = startNode({
         config: resolveConfig(new Map(this.#configOf(node.id).map(([key, value]) => [key, { value, where: 'test' }]))),
@@ -105,7 +108,7 @@ export class SimulatedCluster {
       )
     })
     node.process = process
-    this.#trace(name, 'starts')
+    this.#trace(name, release === current ? 'starts' : 'starts the earlier release')
   }
 
   /** Ends the node's process at once. */

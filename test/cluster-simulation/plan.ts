@@ -2,7 +2,7 @@
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
 import { drawMoments } from './moments.ts'
-import { drawFaults } from './planned-fault.ts'
+import { drawFaults, drawUpgrade } from './planned-fault.ts'
 
 /** Work beside that of a chaos run. */
 export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics'] as const
@@ -44,13 +44,15 @@ const tightConfigs: readonly Readonly<Record<string, string>>[] = [
 ]
 
 /** Most jobs and half of the tight configs are left out, so that none always hides what another would show. */
-export function drawPlan(choice: Seeded) {
+export function drawPlan(choice: Seeded, upgrades = false) {
   const oneIn = <T>(count: number, all: readonly T[]): readonly T[] => all.filter(() => choice.below(count) === 0)
   const flushes = choice.below(2) === 0
   // Most bugs show in batches of several records, but some only while there is always a write under way.
   const isBusy = choice.below(8) === 0
   const configs = [smallConfigs, ...oneIn(2, tightConfigs), { 'log.flush.before.ack': String(flushes) }]
-  const faults = drawFaults(choice, { beginMs: 1000, endMs: durationMs, flushes })
+  const limits = { beginMs: 1000, endMs: durationMs, flushes }
+  const upgrade = upgrades ? [drawUpgrade(choice, limits)] : []
+  const faults = [...upgrade, ...drawFaults(choice, limits)]
   return {
     flushes,
     networkMs: choice.pick([0.2, 1, 5]),
@@ -65,6 +67,7 @@ export function drawPlan(choice: Seeded) {
     reading: choice.pick(['follow', 'random'] as const),
     jobs: oneIn(4, jobNames),
     isBusy,
+    upgradeAtMs: upgrade[0]?.atMs ?? 0,
     faults,
     moments: drawMoments(choice, faults, isBusy),
   }

@@ -139,6 +139,12 @@ export function drawFaults(random: Seeded, limits: FaultLimits): readonly Planne
   }
 }
 
+/** The restarts that follow the installation of a new release. Other faults may restart a node sooner. */
+export function drawUpgrade(random: Seeded, { beginMs, endMs }: FaultLimits): PlannedFault {
+  const atMs = beginMs + random.below((endMs * 2) / 3)
+  return { atMs, holdMs: random.below(5000), kind: 'rolling-restart', node: 0, size: 0, afterWriteMs: undefined }
+}
+
 /** These happen to all nodes. */
 const commonKinds: ReadonlySet<FaultKind> = new Set([
   'kill-all',

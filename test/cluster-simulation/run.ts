@@ -1,23 +1,22 @@
 /** Runs the history of one seed: a cluster, its clients, and what happens to them. */
 import { systemClock } from '../../lib/common/system-ports.ts'
-import { StorageError } from '../../storage/types.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import type { Address } from '../../lib/common/address.ts'
 import type { Millis } from '../../lib/common/ids.ts'
-import { StartError } from '../../lib/node/start/types.ts'
 import { loadCodecs } from '../../lib/protocol/records/codecs.ts'
 import type { Verdict } from '../../lib/tools/chaos/core/history-checker.ts'
 import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosPorts } from '../../lib/tools/chaos/ports.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
 import { seeded } from '../support/seed.ts'
-import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
+import { type NodeTrouble, random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
 import { schedule } from './faults.ts'
 import { untilNext } from './moments.ts'
 import { Operator } from './operator.ts'
 import { drawPlan, durationMs, type JobName } from './plan.ts'
 import { harmsDisk, type PlannedFault } from './planned-fault.ts'
+import { earlier } from './releases.ts'
 import { consumerGroup } from './jobs/group.ts'
 import type { Finish, Job, JobPorts } from './jobs/job.ts'
 import { compareReplicas } from './jobs/replicas.ts'
@@ -85,9 +84,9 @@ const jobs: Readonly<Record<JobName, Job>> = {
 
 export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wantsCauses } = {}) => {
   const choice = seeded(seed)
-  const plan = drawPlan(choice)
+  const plan = drawPlan(choice, earlier !== undefined)
   const untilNextMoment = (): Millis => untilNext(plan.moments, durationMs, world.events.now)
-  // For the edits in bundle.ts and switches.ts.
+  // For the edits in edits.ts and switches.ts.
   Object.assign(globalThis, { plantedBug: bug, simulatedPlan: plan, untilNextMoment })
   // WebAssembly is compiled in a thread.
   await loadCodecs()
@@ -115,20 +114,10 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
     Error.stackTraceLimit = 25
   }
   const desk = world.machine('operator')
-  const hasBadDisk = ({ id }: SimulatedNode): boolean => faults.some((fault) => harmsDisk(fault, id - 1))
-  const cluster = new SimulatedCluster(world, plan.configs, trace, {
-    // Nodes end when their disk fails, and cannot start while it is full or damaged.
-    ended(node, error) {
-      if (hasBadDisk(node) && (error instanceof StorageError || error instanceof StartError))
-        world.events.after(restartMs, () => cluster.start(node), desk.kernel)
-      else fail(`node ${node.id} ended: ${(error as Error).stack}`)
-    },
-    // A node survives a bug in a request, and only its log tells of it.
-    loggedError(node, line, error) {
-      const isAboutDisk = hasBadDisk(node) && (error === undefined || error instanceof StorageError)
-      if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)
-    },
-  })
+  const restart = (node: SimulatedNode): void =>
+    void world.events.after(restartMs, () => cluster.start(node), desk.kernel)
+  const cluster: SimulatedCluster = new SimulatedCluster(world, plan.configs, trace, judgeNodes(faults, restart, fail))
+  cluster.upgradeAt = plan.upgradeAtMs
   for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
   cluster.startAll()
   const later = (delayMs: Millis, run: () => void): void => void world.events.after(delayMs, run, desk.kernel)
@@ -197,6 +186,29 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
     faults: plan.faults,
     acknowledged: verdict?.records.acknowledged ?? 0,
     causes: world.events.causes?.counts,
+  }
+}
+
+/** Only a bad disk excuses a node that ends or logs an error. */
+function judgeNodes(
+  faults: readonly PlannedFault[],
+  restart: (node: SimulatedNode) => void,
+  fail: (why: string) => void,
+): NodeTrouble {
+  const hasBadDisk = ({ id }: SimulatedNode): boolean => faults.some((fault) => harmsDisk(fault, id - 1))
+  // Each release has classes of its own.
+  const is = (error: unknown, ...names: string[]): boolean => error instanceof Error && names.includes(error.name)
+  return {
+    // Nodes end when their disk fails, and cannot start while it is full or damaged.
+    ended(node, error) {
+      if (hasBadDisk(node) && is(error, 'StorageError', 'StartError')) restart(node)
+      else fail(`node ${node.id} ended: ${(error as Error).stack}`)
+    },
+    // A node survives a bug in a request, and only its log tells of it.
+    loggedError(node, line, error) {
+      const isAboutDisk = hasBadDisk(node) && (error === undefined || is(error, 'StorageError'))
+      if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)
+    },
   }
 }
 

@@ -1,7 +1,9 @@
 /**
  * Runs the history of one seed, or of many until one fails. Prints the results, and the command that repeats a failure.
  *
- *   npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep]
+ *   npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
+ *
+ * With --upgrade, nodes begin with the release whose sources are in the folder.
  *
  * With --seed:
  *   --trace       everything that happens
@@ -13,6 +15,7 @@
  */
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './bundle.ts'
+import { earlierRelease } from './edits.ts'
 import { mutants } from './mutants.ts'
 import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
@@ -28,15 +31,20 @@ const { values } = parseArgs({
     only: { type: 'string' },
     luck: { type: 'string', default: '0' },
     bug: { type: 'string' },
+    upgrade: { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
 })
-const { bug } = values
+const { bug, upgrade } = values
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)
 
-const simulate = bug === undefined ? await loadSimulator() : await loadSimulator(bug, switchable(mutants))
+const simulate = await loadSimulator(bug, [
+  ...(bug === undefined ? [] : switchable(mutants)),
+  ...(upgrade === undefined ? [] : earlierRelease(upgrade)),
+])
+const given = (bug === undefined ? '' : ` --bug ${bug}`) + (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
 const common: SimulationOptions = bug === undefined ? {} : { bug }
 /** Delays that --shrink tries before it keeps a fault. */
 const mostLuck = 3
@@ -44,7 +52,7 @@ const mostLuck = 3
 const seedsPerLine = 100
 
 function report({ seed, failure }: Outcome, how = ''): void {
-  const command = `npm run simulate:cluster -- --seed ${seed}${bug === undefined ? '' : ` --bug ${bug}`}${how} --trace`
+  const command = `npm run simulate:cluster -- --seed ${seed}${given}${how} --trace`
   console.log(`seed ${seed}: ${failure ?? 'good'}\n  repeat with: ${command}`)
 }
 

@@ -1,4 +1,5 @@
 /** In place of node:fs/promises. */
+import type { FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { fileError } from '../world/disk.ts'
 import { accessSync, describe, close as closeFile, readFileSync, statSync } from './fs.ts'
@@ -70,11 +71,12 @@ export const statfs = (): Promise<{ readonly bavail: number; readonly bsize: num
   later(() => ({ bavail: currentDisk().isFull ? 0 : 1 << 20, bsize: 4096, blocks: 1 << 21 }))
 
 /** A directory, so that it can be flushed. */
-export function open(path: string): Promise<{ readonly fd: number; close(): Promise<void> }> {
+export function open(path: string): Promise<Pick<FileHandle, 'fd' | 'sync' | 'close'>> {
   return later(() => {
     statSync(path)
     const fd = describe({ path, file: undefined })
-    return { fd, close: () => new Promise((resolve) => closeFile(fd, () => resolve())) }
+    const sync = (): Promise<void> => later(() => undefined, currentDisk().flushDelay())
+    return { fd, sync, close: () => new Promise((resolve) => closeFile(fd, () => resolve())) }
   })
 }
 

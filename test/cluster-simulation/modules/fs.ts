@@ -83,6 +83,13 @@ export function readv(descriptor: number, parts: readonly Buffer[], offset: numb
   )
 }
 
+/** Earlier releases use it. */
+export function read(
+  ...[descriptor, target, start, length, offset, done]: [...Parameters<typeof readSync>, done: Done<number>]
+): void {
+  readv(descriptor, [target.subarray(start, start + length)], offset, done)
+}
+
 /** The data may reach the disk at any time until it ends, with or without what is written meanwhile. */
 export function fdatasync(descriptor: number, done: Done): void {
   const { file } = opened(descriptor)

@@ -73,14 +73,27 @@ export class Level {
   }
 
   iterator({ gte, gt, lt, values }: RangeOptions): object {
+    let after = gt
     return {
       nextv: (count: number) =>
         later(() => {
-          const pairs = this.#open().range(gt ?? gte ?? Buffer.alloc(0), gt !== undefined, lt, count)
+          const pairs = this.#open().range(after ?? gte ?? Buffer.alloc(0), after !== undefined, lt, count)
+          after = pairs.at(-1)?.[0] ?? after
           return values ? pairs : pairs.map(([key]) => [key, undefined])
         }),
       close: () => Promise.resolve(),
     }
+  }
+
+  /** Earlier releases use it. */
+  clear({ gte, gt, lt }: RangeOptions): Promise<void> {
+    return later(() => {
+      const pairs = this.#open().range(gt ?? gte ?? Buffer.alloc(0), gt !== undefined, lt, Infinity)
+      this.#open().write(
+        pairs.map(([key]) => [key, undefined]),
+        false,
+      )
+    })
   }
 
   close(): Promise<void> {
