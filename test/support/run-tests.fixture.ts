@@ -39,7 +39,7 @@ const failed: string[] = []
 
 function longestFirst(files: readonly string[]): string[] {
   const rank = (file: string): number => {
-    const at = longFirst.findIndex((start) => `/${file}`.includes(`/${start}`))
+    const at = longFirst.findIndex((start) => new RegExp(`/${start}[/.]`).test(`/${file}`))
     return at === -1 ? longFirst.length : at
   }
   return files.toSorted((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1))

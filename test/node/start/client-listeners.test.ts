@@ -14,8 +14,8 @@ import { Wire } from '../../support/wire.ts'
 
 t.setTimeout(120_000)
 
-/** How many of 6 new connections are served, closed, and wait. */
-async function outcomes(port: number): Promise<string> {
+/** How many of 6 new connections are served, closed, and wait, once `answered` of them no longer wait. */
+async function outcomes(port: number, answered = 6): Promise<string> {
   const wires = await Promise.all(Array.from({ length: 6 }, () => Wire.open(port)))
   const results = { served: 0, closed: 0 }
   for (const wire of wires)
@@ -23,7 +23,8 @@ async function outcomes(port: number): Promise<string> {
       () => results.served++,
       () => results.closed++,
     )
-  await new Promise((resolve) => setTimeout(resolve, 500))
+  await until(`${answered} are served or closed`, () => results.served + results.closed >= answered)
+  if (answered < 6) await new Promise((resolve) => setTimeout(resolve, 300))
   const text = `${results.served} served, ${results.closed} closed, ${6 - results.served - results.closed} wait`
   for (const wire of wires) wire.close()
   return text
@@ -67,9 +68,12 @@ t.test('limits of the file, the cluster and the broker', async (t) => {
   await until('the host name is resolved', async () => (await outcomes(node.port)) === '2 served, 4 closed, 0 wait')
   t.equal(await set('1', { 'max.connections.per.ip': null, 'max.connections.per.ip.overrides': null }), 0)
   t.equal(await set('', { 'max.connections.per.ip': null, 'max.connections': '2' }), 0)
-  t.equal(await outcomes(node.port), '2 served, 0 closed, 4 wait')
+  t.equal(await outcomes(node.port, 2), '2 served, 0 closed, 4 wait')
   t.equal(await set('', { 'max.connections': null, 'max.connection.creation.rate': '1' }), 0)
-  t.equal(await outcomes(node.port), '1 served, 0 closed, 5 wait')
+  const begun = performance.now()
+  t.match(await outcomes(node.port, 3), ' 0 closed')
+  // The first two may come at the end of one second and the start of the next.
+  t.ok(performance.now() - begun >= 1000, 'the third connection has waited for its second')
 
   const invalid = errorCode('INVALID_CONFIG')
   t.equal(await set('', { 'max.connections.per.ip': '0' }), invalid, 'nobody could change it back')
