@@ -3,7 +3,7 @@
  * and the page.
  */
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { licensesOf } from './licenses.js'
@@ -63,22 +63,37 @@ const forNode = {
   },
   sourcemap: true,
 }
+
+/** Split into parts that load when they are needed, and then made scripts, since only those can come from a cache. */
+async function buildProgram() {
+  const modules = await build({
+    ...forNode,
+    entryPoints: { program: 'bin/samsa.ts' },
+    splitting: true,
+    plugins: [levelDb, computedImports],
+    outdir: 'dist/bin',
+  })
+  await build({
+    entryPoints: Object.keys(modules.metafile.outputs).filter((path) => path.endsWith('.js')),
+    format: 'cjs',
+    target: 'node20',
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'fileUrl' },
+    banner: { js: "'use strict'; const fileUrl = require('node:url').pathToFileURL(__filename).href;" },
+    sourcemap: true,
+    outdir: 'dist/bin',
+    allowOverwrite: true,
+    logLevel: 'warning',
+  })
+  return modules
+}
+
+// A command that does not start the loader of ES modules takes a tenth less time.
+mkdirSync('dist/bin', { recursive: true })
+writeFileSync('dist/bin/package.json', '{ "type": "commonjs" }\n')
 const results = await Promise.all([
   build({ ...forNode, entryPoints: ['bin/cached-start.ts'], format: 'cjs', outfile: 'dist/bin/samsa.js' }),
-  // One script, since only scripts can come from V8's code cache. Its modules still run only when they are imported.
-  build({
-    ...forNode,
-    entryPoints: ['bin/samsa.ts'],
-    format: 'cjs',
-    plugins: [levelDb, computedImports],
-    supported: { 'dynamic-import': false },
-    define: { 'import.meta.url': 'programUrl' },
-    banner: { js: "'use strict'; const programUrl = require('node:url').pathToFileURL(__filename).href;" },
-    // Every process keeps the source in memory. Names stay, for stack traces.
-    minifyWhitespace: true,
-    lineLimit: 200,
-    outfile: 'dist/bin/program.js',
-  }),
+  buildProgram(),
   build({
     ...forNode,
     entryPoints: {
@@ -110,8 +125,6 @@ const results = await Promise.all([
     outdir: 'dist/page',
   }),
 ])
-// A command that does not start the loader of ES modules takes a tenth less time.
-writeFileSync('dist/bin/package.json', '{ "type": "commonjs" }\n')
 writeFileSync('dist/LICENSES.txt', licensesOf(results.flatMap(({ metafile }) => Object.keys(metafile.inputs))))
 
 const compiler = ['node_modules/typescript-7/bin/tsc', '--ignoreConfig', '--noResolve', '--noCheck']

@@ -286,7 +286,7 @@ export const registries: readonly string[] = [
 
 /** Files that nothing imports on purpose. */
 export const entries: readonly RegExp[] = [
-  /^bin\/samsa\.ts$/,
+  /^bin\/(samsa|cached-start)\.ts$/,
   /\.test\.ts$/,
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,

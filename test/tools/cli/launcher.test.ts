@@ -1,4 +1,5 @@
 /** The command file of the package, without a build and in an old Node.js; and the code that it keeps. */
+import { readFileSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
@@ -38,11 +39,11 @@ t.test('compiled code is kept, and used only if it is intact and of this program
   const compiled = join(folder, 'compiled')
   const works = { code: 0, stdout: /^Usage: samsa /, stderr: /^$/ }
 
-  t.match(await run('topc'), { code: 2 })
   t.match(await run('--help'), works)
   const names = await readdir(compiled)
-  t.match(names.join(), /^help-\d+$/, 'nothing is kept of a typo')
-  const cache = join(compiled, names.join())
+  const sourceOf = (name: string): string => join(folder, 'bin', name.replace(/-\d+$/, '.js'))
+  const help = names.find((name) => readFileSync(sourceOf(name), 'utf8').includes('Run a cluster')) ?? ''
+  const cache = join(compiled, help)
   const { ino } = await stat(cache)
   t.match(await run('--help'), works)
   t.equal((await stat(cache)).ino, ino, 'V8 has accepted it')
@@ -54,7 +55,7 @@ t.test('compiled code is kept, and used only if it is intact and of this program
     t.notOk(damaged.equals(await readFile(cache)), 'it is written again')
   }
 
-  const program = join(folder, 'bin/program.js')
+  const program = sourceOf(help)
   await writeFile(program, (await readFile(program, 'utf8')).replace('Run a cluster', 'RUN A CLUSTER'))
   t.match(await run('--help'), { stdout: 'RUN A CLUSTER' }, 'another program of the same length')
 

@@ -11,12 +11,12 @@ const { exports: entries } = JSON.parse(readFileSync('package.json', 'utf8')) as
   readonly exports: Readonly<Record<string, string | Readonly<Record<string, string>>>>
 }
 
-t.test('the package has the files of every entry, and no source maps', async (t) => {
+t.test('the package has the files of every entry, and neither source maps nor compiled code', async (t) => {
   const { stdout } = await runChild('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'])
   const [packed] = JSON.parse(stdout) as readonly Packed[]
   const paths = (packed?.files ?? []).map(({ path }) => `./${path}`)
   t.strictSame(
-    paths.filter((path) => path.endsWith('.map')),
+    paths.filter((path) => path.endsWith('.map') || path.includes('/compiled/')),
     [],
   )
   for (const entry of Object.values(entries))
