@@ -18,23 +18,25 @@ t.setTimeout(timeout)
 
 // One bundle and one process for all, since the first histories pay for compiling.
 const simulate = await loadSimulator('planted bugs', switchable(mutants))
-
-t.test('planted bugs', { timeout }, async (t) => {
-  for (const { name, about } of mutants) {
-    const found = await findBug(simulate, name, 'at the known seed', 300)
-    t.ok(found, `${name}: ${about}; noticed by seed ${found?.seed}`)
-  }
-})
-
-t.test('one seed is one history', { timeout }, async (t) => {
-  for (const seed of [3, 6]) t.equal((await simulate(seed)).hash, (await simulate(seed)).hash, `seed ${seed}`)
-})
+const good = new Set<number>()
 
 t.test(`${count} seeds`, { timeout }, async (t) => {
   const cpuMs = startCpuTime()
   for (let seed = from; seed < from + count; seed++) {
     const { failure } = await simulate(seed)
+    if (failure === undefined) good.add(seed)
     t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
   }
   t.comment(`${Math.round(cpuMs() / 1000)} s of CPU`)
+})
+
+t.test('one seed is one history', { timeout }, async (t) => {
+  for (const seed of [2, 3]) t.equal((await simulate(seed)).hash, (await simulate(seed)).hash, `seed ${seed}`)
+})
+
+t.test('planted bugs', { timeout }, async (t) => {
+  for (const { name, about } of mutants) {
+    const found = await findBug(simulate, name, 'at the known seed', 300, good)
+    t.ok(found, `${name}: ${about}; noticed by seed ${found?.seed}`)
+  }
 })

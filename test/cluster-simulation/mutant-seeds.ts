@@ -75,13 +75,14 @@ export interface Sighting {
 
 /**
  * Tries up to `tries` seeds that have what the bug needs. Any change of Samsa changes histories, so a seed that noticed
- * it once may not do so again. Raises Error if a seed also fails without the bug.
+ * it once may not do so again. Raises Error if a seed also fails without the bug; those in `good` are known not to.
  */
 export async function findBug(
   simulate: Simulate,
   bug: string,
   begin: 'at the known seed' | 'at the first seed',
   tries: number,
+  good: ReadonlySet<number> = new Set(),
 ): Promise<Sighting | undefined> {
   const [knownSeed, ...needs] = known[bug] ?? [1]
   for (let [seed, left] = [begin === 'at the known seed' ? knownSeed : 1, tries]; left > 0; seed++) {
@@ -90,7 +91,7 @@ export async function findBug(
     left--
     const { failure } = await simulate(seed, { bug })
     if (failure === undefined) continue
-    const { failure: withoutBug } = await simulate(seed)
+    const withoutBug = good.has(seed) ? undefined : (await simulate(seed)).failure
     if (withoutBug !== undefined) throw new Error(`seed ${seed} also fails without ${bug}: ${withoutBug}`)
     return { seed, failure, tried: tries - left }
   }
