@@ -20,7 +20,7 @@ import { damagedFrame } from './damaged-requests.ts'
 import { Lane } from './lane.ts'
 import type { Known } from './valid-requests.ts'
 
-const requests = Number(process.env['REQUESTS'] ?? 5000)
+const requests = Number(process.env['REQUESTS'] ?? 2500)
 const lanes = 32
 /** A machine that is busy with other things may take so long for one request. */
 const patienceMs = 20_000

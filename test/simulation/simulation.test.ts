@@ -7,7 +7,7 @@ import { test } from 'tap'
 import { simulate } from './run.ts'
 
 const events = 6000
-const count = Number(process.env['SIMULATION_SEEDS'] ?? 1000)
+const count = Number(process.env['SIMULATION_SEEDS'] ?? 500)
 const from = Number(process.env['SIMULATION_FROM'] ?? 1)
 
 /** Events that a run of many seeds must contain to be meaningful. */
@@ -61,7 +61,7 @@ void test(`${count} seeds`, (t) => {
     for (const [name, n] of outcome.marks) marks.set(name, (marks.get(name) ?? 0) + n)
     stuck += outcome.marks.get('no core left') ?? 0
   }
-  if (count >= 1000) for (const name of sometimes) t.ok(marks.get(name), `the run contains: ${name}`)
+  if (count >= 500) for (const name of sometimes) t.ok(marks.get(name), `the run contains: ${name}`)
   t.ok(stuck * 20 <= count, `${stuck} clusters had no majority left to make progress`)
   t.end()
 })

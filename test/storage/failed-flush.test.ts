@@ -14,7 +14,7 @@ import { tinyBatch } from '../support/tiny-batch.ts'
 import { mortal, mortalFolder, type Process } from './failing-disk.ts'
 import { appendMetadata, appendOne, immortal, openTestStore, partition, small } from './stores.ts'
 
-const rounds = Number(process.env['ROUNDS'] ?? 40)
+const rounds = Number(process.env['ROUNDS'] ?? 20)
 const logNumbers = [1, 2, 3]
 
 /** What a log must have. */

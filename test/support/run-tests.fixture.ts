@@ -91,12 +91,9 @@ function repeatCommand(file: string, output: string): string {
 const { NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env
 const env = { ...environment, TAP_TIMEOUT: String(timeoutSeconds), NPM_CA_CERTS: certificates }
 
-/** Most tests end before optimized code has paid for its compiling. Later versions of V8 have no such budget. */
-const shortLifeFlags = process.version.startsWith('v20.') ? ['--interrupt-budget=500000', '--single-threaded-gc'] : []
-
 async function runFile(file: string): Promise<void> {
   const begun = performance.now()
-  const child = spawn(process.execPath, [...shortLifeFlags, `dist-test/${file}`], {
+  const child = spawn(process.execPath, [`dist-test/${file}`], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env,
   })

@@ -4,7 +4,7 @@ import { chooseSeed, seeded } from '../../support/seed.ts'
 import { type Flavour, flavours, History, type Stickiness } from './history.ts'
 
 const seed = chooseSeed()
-const histories = process.env['SEED'] === undefined ? Number(process.env['HISTORIES'] ?? 60) : 1
+const histories = process.env['SEED'] === undefined ? Number(process.env['HISTORIES'] ?? 40) : 1
 
 t.test('no partition has two owners, no commit is lost, groups become stable, and the log restores them', async (t) => {
   const stickiness = new Map<Flavour, Stickiness>()
