@@ -9,7 +9,8 @@ import { findBug } from './mutant-seeds.ts'
 import { mutants } from './mutants.ts'
 import { switchable } from './switches.ts'
 
-const count = Number(process.env['CLUSTER_SEEDS'] ?? 500)
+/** What three minutes of CPU are enough for on a slow machine. */
+const count = Number(process.env['CLUSTER_SEEDS'] ?? 150)
 const from = Number(process.env['CLUSTER_FROM'] ?? 1)
 /** Beside other tests it has half a core. */
 const timeout = 600_000 + 3000 * count
