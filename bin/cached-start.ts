@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Becomes dist/bin/samsa.js: runs the program with the code that V8 compiled in earlier runs. The
- * compile cache of Node.js is missing in version 20, and a node that is killed never writes it.
+ * Becomes dist/bin/samsa.js: runs the program with the code that V8 compiled in earlier runs. The compile cache of
+ * Node.js is missing in version 20, and a node that is killed never writes it.
  */
 import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
