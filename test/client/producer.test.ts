@@ -4,7 +4,7 @@ import { producerEpoch } from '../../lib/common/record-batch.ts'
 import { partitionForKey } from '../../lib/protocol/murmur2.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
-import { numbers, refusal, setup, value } from './producer-setup.ts'
+import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
 t.test('send returns partition and offset', async (t) => {
   const { producer, fake } = setup(2, 2)
@@ -32,6 +32,21 @@ t.test('send returns partition and offset', async (t) => {
   t.equal(fake.requests.filter(({ api }) => api === 'Produce').length, 1, 'in one request')
   await t.rejects(producer.send('nope', { value: null }), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
   await t.rejects(producer.send('t', { value: null, partition: 2 }), { message: 'Topic "t" has no partition 2.' })
+})
+
+t.test('records that wait for a new topic keep their order (seed 8591 of the cluster simulator)', async (t) => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const { producer, fake } = setup(1, 1, {}, seed)
+    const offsets: Promise<number | undefined>[] = []
+    for (let at = 0; at < 40; at++) {
+      if (at === 20) fake.addTopic('new', 1)
+      const record = { value: value(at), timestamp: at }
+      const sent = at % 3 === 0 ? producer.sendAll('new', [record]) : Promise.all([producer.send('new', record)])
+      offsets.push(sent.then(([delivery]) => delivery?.offset))
+      if (at % 4 === 0) await after(fake, 30)
+    }
+    t.strictSame(await Promise.all(offsets), [...offsets.keys()], `seed ${seed}`)
+  }
 })
 
 t.test('a record that cannot be encoded is refused, and no other', async (t) => {

@@ -21,10 +21,10 @@ import {
 } from './batch-queue.ts'
 import { BatchSender, type SenderTransaction } from './batch-sender.ts'
 import type { Cluster, TopicInfo } from '../cluster.ts'
-import { AnswerError, ClientError, missingTopic, refusedTo } from '../errors.ts'
+import { AnswerError, ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
-import { withTimeLimit } from '../time-limit.ts'
 import { Partitioner } from './partitioner.ts'
+import { TopicSearch } from './topic-search.ts'
 
 /** A record to send. */
 export interface ProducerRecord extends RecordInput {
@@ -93,6 +93,7 @@ export class Producer {
   readonly #options: ProducerOptions
   readonly #queues: BatchQueue[] = []
   readonly #byTopic = new Map<string, BatchQueue[]>()
+  readonly #topics: TopicSearch
   readonly #partitioner: Partitioner
   readonly #sender: BatchSender
   #bufferedBytes = 0
@@ -107,6 +108,7 @@ export class Producer {
     this.#cluster = cluster
     const merged = { ...defaultProducerOptions, ...options }
     this.#options = { ...merged, idempotent: merged.idempotent && merged.acks === -1 }
+    this.#topics = new TopicSearch(cluster, Math.min(merged.deliveryTimeoutMs, merged.requestTimeoutMs))
     this.#partitioner = new Partitioner(cluster.ports.random)
     this.#sender = new BatchSender(
       cluster,
@@ -125,7 +127,7 @@ export class Producer {
    * for an unknown topic, and ClientError.
    */
   append(topic: string, record: ProducerRecord): Promise<void> | undefined {
-    const info = this.#cluster.knownTopic(topic)
+    const info = this.#topics.known(topic)
     if (info === undefined) return this.#appendUnknown(topic, record)
     this.#add(topic, info, record).isObserved = false
     return this.#bufferedBytes > this.#options.maxBufferedBytes ? this.#waitForMemory() : undefined
@@ -133,10 +135,10 @@ export class Producer {
 
   /** Resolves once the record is acknowledged. Throws AnswerError and ClientError. */
   async send(topic: string, record: ProducerRecord): Promise<Delivery> {
-    const known = this.#cluster.knownTopic(topic)
+    const known = this.#topics.known(topic)
     const mustWait = known === undefined || this.#bufferedBytes > this.#options.maxBufferedBytes
     const deadline = mustWait ? this.#deadline() : undefined
-    const info = known ?? (await this.#topic(topic))
+    const info = known ?? (await this.#topics.find(topic))
     if (this.#bufferedBytes > this.#options.maxBufferedBytes) await this.#waitForMemory()
     const timestamp = record.timestamp ?? this.#cluster.ports.clock.now()
     const batch = this.#add(topic, info, record, timestamp, deadline)
@@ -155,7 +157,7 @@ export class Producer {
    */
   async sendAll(topic: string, records: readonly ProducerRecord[]): Promise<Delivery[]> {
     const deadline = this.#deadline()
-    const info = this.#cluster.knownTopic(topic) ?? (await this.#topic(topic))
+    const info = this.#topics.known(topic) ?? (await this.#topics.find(topic))
     const deliveries: Delivery[] = []
     const batches: Promise<void>[] = []
     const now = this.#cluster.ports.clock.now()
@@ -198,7 +200,7 @@ export class Producer {
     content: BatchContent,
     stored: (baseOffset: Offset) => void,
   ): Promise<void> {
-    const info = this.#cluster.knownTopic(topic) ?? (await this.#topic(topic))
+    const info = this.#topics.known(topic) ?? (await this.#topics.find(topic))
     const now = this.#cluster.ports.clock.monotonic()
     const batch = addBatch(this.#queue(topic, info, partition), content, now, this.#deadline())
     batch.isObserved = false
@@ -226,25 +228,12 @@ export class Producer {
 
   async #appendUnknown(topic: string, record: ProducerRecord): Promise<void> {
     const deadline = this.#deadline()
-    this.#add(topic, await this.#topic(topic), record, undefined, deadline).isObserved = false
+    this.#add(topic, await this.#topics.find(topic), record, undefined, deadline).isObserved = false
   }
 
   /** Deadline of a record that comes now. */
   #deadline(): Millis {
     return this.#cluster.ports.clock.monotonic() + this.#options.deliveryTimeoutMs
-  }
-
-  #topic(topic: string): Promise<TopicInfo> {
-    const limitMs = Math.min(this.#options.deliveryTimeoutMs, this.#options.requestTimeoutMs)
-    const searching = this.#cluster
-      .retryTopic(limitMs, () => this.#cluster.topic(topic))
-      .catch((error: unknown) => {
-        if (!(error instanceof AnswerError) || error.error !== 'UNKNOWN_TOPIC_OR_PARTITION')
-          throw refusedTo('write', error)
-        throw missingTopic(topic, error.broker, this.#cluster.options.allowAutoTopicCreation)
-      })
-    const message = `No broker has said within ${limitMs} ms which partitions topic "${topic}" has.`
-    return withTimeLimit(this.#cluster.ports.clock, limitMs, message, searching)
   }
 
   #waitForMemory(): Promise<void> {
