@@ -6,6 +6,7 @@
  * Logs that no one reads, such as those of followers, keep their batches only until they are stored. That leaves the
  * cache to the others, and V8 frees such young buffers at once, where evicted ones wait for a full collection.
  */
+import { assert } from '../../lib/common/assert.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Position } from '../journal/entry.ts'
 
@@ -36,6 +37,11 @@ export class CachedTail {
   #endAtRead: Offset = 0
   /** False from the eviction of a batch that no read has followed, until the next read. */
   #hasReaders = true
+  /**
+   * End of the last batch that was added without readers. The cache neither counts nor evicts such a batch, so the tail
+   * must drop it when it is stored, even if a reader has arrived in the meantime.
+   */
+  #uncountedEnd: Offset = 0
 
   get hasReaders(): boolean {
     return this.#hasReaders
@@ -50,6 +56,7 @@ export class CachedTail {
     if (this.#batches === noBatches) this.#batches = []
     this.#batches.push(batch)
     this.#end = batch.end
+    if (!this.#hasReaders) this.#uncountedEnd = batch.end
   }
 
   /** The log is read, from here or from disk. */
@@ -60,7 +67,7 @@ export class CachedTail {
 
   /** All batches below `end` are stored. */
   stored(end: Offset): void {
-    if (!this.#hasReaders) this.dropBelow(end)
+    this.dropBelow(this.#hasReaders ? Math.min(end, this.#uncountedEnd) : end)
   }
 
   /** The batch that contains `offset`, and all after it. */
@@ -76,7 +83,7 @@ export class CachedTail {
 
   /** Removes the oldest batch. */
   dropOldest(batch: CachedBatch): void {
-    if (this.#batches[this.#first] !== batch) return
+    assert(this.#batches[this.#first] === batch, 'the cache evicts the batches of a log in order')
     if (batch.base >= this.#endAtRead) this.#hasReaders = false
     this.#batches[this.#first++] = removed
     if (this.#first === this.#batches.length) {
@@ -102,6 +109,7 @@ export class CachedTail {
   truncateTo(offset: Offset): void {
     while (this.#batches.length > this.#first && (this.#batches.at(-1) as CachedBatch).end > offset)
       (this.#batches.pop() as CachedBatch).isRemoved = true
+    this.#uncountedEnd = Math.min(this.#uncountedEnd, offset)
   }
 }
 

@@ -2,8 +2,12 @@
 import { setImmediate } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import fc from 'fast-check'
 import t from 'tap'
+import type { StoredLog } from '../../storage/log/stored-log.ts'
 import { CachedTail, TailCache } from '../../storage/log/tail-cache.ts'
+import { chooseSeed } from '../support/seed.ts'
+import { appendOne, openTestStore, partition } from './stores.ts'
 
 t.test('evicted batches leave the memory', async (t) => {
   setFlagsFromString('--expose-gc')
@@ -51,5 +55,48 @@ t.test('a log that is not read leaves the cache to others', async (t) => {
   t.equal(unread.firstOffset, 31, 'what is not stored yet stays')
   unread.noteRead()
   append(unread, 32)
-  t.equal(unread.firstOffset, 31, 'after a read, batches stay again')
+  t.equal(unread.firstOffset, 32, 'after a read, new batches stay again')
+})
+
+t.test('a read during a write to an unread log does not keep later batches in memory', async (t) => {
+  const store = await openTestStore(undefined, { tailCacheBytes: 100_000 })
+  t.teardown(() => store.close())
+  const log = (await store.logs.open(partition(1))) as StoredLog
+  const payload = Buffer.alloc(10_000)
+  for (let i = 0; i < 20; i++) await appendOne(log, { payload })
+  const writing = appendOne(log, { payload })
+  log.readCached(0, { maxBytes: 1, endOffset: 1, atLeastOne: true })
+  await writing
+  t.equal(log.tail.firstOffset, undefined, 'the batch that the cache did not count is dropped when it is stored')
+  for (let i = 0; i < 50; i++) {
+    await appendOne(log, { payload })
+    log.readCached(log.logEndOffset, { maxBytes: 1, endOffset: log.logEndOffset, atLeastOne: true })
+  }
+  t.equal([...log.tail.from(0)].length, 9)
+})
+
+t.test('stored batches never exceed the limit, in any order of appends, reads and truncations', async (t) => {
+  const [size, maxBatches] = [100, 5]
+  const step = fc.record({
+    action: fc.constantFrom('append', 'append', 'append', 'store', 'store', 'read', 'truncate'),
+    log: fc.nat(2),
+  })
+  const property = fc.property(fc.array(step, { minLength: 200, maxLength: 300 }), (steps) => {
+    const cache = new TailCache(maxBatches * size)
+    const logs = [0, 1, 2].map(() => ({ tail: new CachedTail(), end: 0 }))
+    let position = 0
+    for (const { action, log: index } of steps) {
+      const log = logs[index] as (typeof logs)[0]
+      if (action === 'append') cache.add(log.tail, log.end, ++log.end, position++, Buffer.alloc(size))
+      else if (action === 'read') log.tail.noteRead()
+      else if (action === 'truncate') log.tail.truncateTo((log.end = Math.max(0, log.end - 1)))
+      else {
+        for (const { tail, end } of logs) tail.stored(end)
+        cache.evict(position)
+        if (logs.flatMap(({ tail }) => [...tail.from(0)]).length > maxBatches) return false
+      }
+    }
+    return true
+  })
+  t.doesNotThrow(() => fc.assert(property, { seed: chooseSeed() }))
 })
