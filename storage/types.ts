@@ -140,6 +140,13 @@ export interface PartitionLog {
   readonly cleanedTo: Offset
   /** Records that compaction has processed everything below `offset`. It is saved with the next checkpoint. */
   setCleanedTo(offset: Offset): void
+  /**
+   * Compaction may have removed tombstones and transaction markers below this offset: in this log, or in the log from
+   * which compacted batches were appended. A replica whose log ends below it cannot continue from this one.
+   */
+  readonly purgedTo: Offset
+  /** Raises `purgedTo`. Call it before the `replace` that removes the records, which stores the value atomically. */
+  setPurgedTo(offset: Offset): void
 
   /** The first batch with records, below `endOffset`, whose largest timestamp is at least `timestamp`. */
   batchForTimestamp(timestamp: Timestamp, endOffset: Offset): Promise<Buffer | undefined>

@@ -46,6 +46,8 @@ export interface LogRecord {
   readonly segments: readonly SegmentRecord[]
   /** See `PartitionLog.cleanedTo`. Absent if it is the log start. */
   readonly cleaned?: Offset
+  /** See `PartitionLog.purgedTo`. Where it is absent, as in records of earlier versions, it equals `cleaned`. */
+  readonly purged?: Offset
   /** First offset and marker of transactions that may not be replicated yet. Absent if there are none. */
   readonly unreplicated?: readonly (readonly [Offset, Offset])[]
   /** Number of aborted transactions, each with a record of its own. Absent if there are none. */
@@ -81,6 +83,8 @@ export class LogState {
   segments: Segments
   /** May be below the log start; `PartitionLog.cleanedTo` is not. */
   cleanedTo: Offset = 0
+  /** See `PartitionLog.purgedTo`. */
+  purgedTo: Offset = 0
   sizeBytes = 0
   /** The saved high watermark, if any; never above the log end. */
   savedHighWatermark: Offset | undefined
@@ -146,6 +150,9 @@ export class LogState {
     ]
     const before = this.endOffset
     if (base < this.index.endOffset) this.index = this.index.emptyAt(base)
+    // Offsets without records were compacted away on the leader, and any of them may have been a tombstone.
+    if (recordBatch.recordCount(batch) < end - base) this.purgedTo = end
+    else if (base > before) this.purgedTo = base
     const timestamp = recordBatch.maxTimestamp(batch)
     this.index.add(base, end, position, batch.length, epoch, timestamp)
     this.segments.add(batch.length, timestamp)
@@ -198,6 +205,7 @@ export class LogState {
     for (const { bytes } of changes) this.sizeBytes -= bytes
     this.segments.truncateTo(this.endOffset, changes, this.#maxBetween(load))
     this.cleanedTo = Math.min(this.cleanedTo, this.endOffset)
+    this.purgedTo = Math.min(this.purgedTo, this.endOffset)
     this.epochs.truncateTo(this.endOffset)
     this.transactions.truncateTo(this.endOffset)
     if (this.savedHighWatermark !== undefined && this.savedHighWatermark > this.endOffset) {
@@ -298,6 +306,7 @@ export class LogState {
       holes: this.lostRanges,
       segments: this.segments.records(),
       ...(this.cleanedTo > this.startOffset ? { cleaned: this.cleanedTo } : {}),
+      ...(Math.max(this.cleanedTo, this.purgedTo) > this.startOffset ? { purged: this.purgedTo } : {}),
       ...(unreplicated.length > 0
         ? { unreplicated: unreplicated.map(({ firstOffset, lastOffset }) => [firstOffset, lastOffset] as const) }
         : {}),
@@ -323,6 +332,7 @@ export function restoreLog(number: LogNumber, record: LogRecord, aborted: Aborte
   if (record.holes.length > 0) state.lostRanges = record.holes.map((range) => ({ from: range.from, to: range.to }))
   state.segments = Segments.restore(record.segments)
   state.cleanedTo = record.cleaned ?? 0
+  state.purgedTo = record.purged ?? state.cleanedTo
   state.dropped = record.dropped
   if (record.producersAt.length > 0) state.producersAt = record.producersAt
   const unreplicated = (record.unreplicated ?? []).map(([firstOffset, lastOffset]) => ({ firstOffset, lastOffset }))

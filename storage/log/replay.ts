@@ -154,6 +154,7 @@ class Replay {
         break
       case entryKind.replace:
         this.#replace(state, unpackPage(entry.value))
+        state.purgedTo = Math.max(state.purgedTo, entry.offset)
         break
       default:
         // Unknown, so written by a later version: the state of the log is uncertain.

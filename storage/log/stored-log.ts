@@ -134,6 +134,10 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     return Math.max(this.#state.cleanedTo, this.#state.startOffset)
   }
 
+  get purgedTo(): Offset {
+    return this.#state.purgedTo
+  }
+
   get epochs(): LeaderEpochs {
     return this.#state.epochs
   }
@@ -300,7 +304,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
       host.pages.cachedPage(state.number, firstOffset) ?? host.pages.readPageSync(state.number, firstOffset)
     const removed = state.replace(staged, load)
     if (removed === undefined) return false
-    state.applied = host.queue.addMarker(state.number, entryKind.replace, staged.firstOffset, staged.pack())
+    state.applied = host.queue.addMarker(state.number, entryKind.replace, state.purgedTo, staged.pack())
     host.live.addPage(state.number, staged)
     this.#tail.dropBelow(staged.endOffset)
     host.pages.evict(state.number)
@@ -349,6 +353,10 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     if (cleanedTo <= this.#state.cleanedTo || this.#isDeleted) return
     this.#state.cleanedTo = cleanedTo
     this.#host.markDirty(this)
+  }
+
+  setPurgedTo(offset: Offset): void {
+    this.#state.purgedTo = Math.max(this.#state.purgedTo, Math.min(offset, this.#state.endOffset))
   }
 
   /**

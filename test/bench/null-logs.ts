@@ -18,6 +18,7 @@ class NullLog implements PartitionLog {
   sizeBytes = 0
   readonly isDamaged = false
   readonly cleanedTo = 0
+  readonly purgedTo = 0
 
   constructor(topicPartition: TopicPartition) {
     this.topicPartition = topicPartition
@@ -78,6 +79,10 @@ class NullLog implements PartitionLog {
 
   roll(): void {
     // There is always one segment.
+  }
+
+  setPurgedTo(): void {
+    return undefined
   }
 
   setCleanedTo(): void {

@@ -16,6 +16,8 @@ export interface FetchPosition {
    * most `fetchOffset`.
    */
   readonly heldEndOffset: Offset
+  /** The log start that the follower has flushed. Followers of earlier versions do not report it. */
+  readonly heldStartOffset?: Offset
   /** High watermark and log start that the leader last sent; -1 before its first response in this epoch. */
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
@@ -43,7 +45,15 @@ export type FetchResult =
    * The follower is behind the leader's log start, or the logs cannot be compared: it deletes its records and continues
    * at the log start.
    */
-  | { readonly kind: 'outOfRange'; readonly logStartOffset: Offset }
+  | {
+      readonly kind: 'outOfRange'
+      readonly logStartOffset: Offset
+      /**
+       * The follower's log is a prefix of the leader's, so deleting it loses nothing, but compaction has removed
+       * tombstones or markers that the follower never received.
+       */
+      readonly missedTombstones?: true
+    }
   /** The follower's epoch is out of date; it waits for newer metadata. */
   | { readonly kind: 'refused'; readonly error: 'FENCED_LEADER_EPOCH' | 'STALE_BROKER_EPOCH' }
 
@@ -87,6 +97,7 @@ export function samePosition(a: FetchPosition, b: FetchPosition): boolean {
     sameLogEnd(a, b) &&
     a.partitionEpoch === b.partitionEpoch &&
     a.heldEndOffset === b.heldEndOffset &&
+    a.heldStartOffset === b.heldStartOffset &&
     a.highWatermark === b.highWatermark &&
     a.logStartOffset === b.logStartOffset
   )

@@ -7,6 +7,7 @@ import type { Offset } from '../../common/ids.ts'
 
 /** The state of a log when a flush begins. */
 export interface FlushMark {
+  readonly startOffset: Offset
   readonly endOffset: Offset
   /** Number of truncations so far. */
   readonly truncations: number
@@ -15,6 +16,7 @@ export interface FlushMark {
 /** Invariant: the records below `endOffset` that the log has now are flushed. */
 export class FlushedEnd {
   #endOffset: Offset
+  #startOffset: Offset = 0
   #truncations = 0
   /**
    * Truncations whose offset is below that of all later ones, so offsets rise. A mark covers records below the lowest
@@ -30,15 +32,21 @@ export class FlushedEnd {
     return this.#endOffset
   }
 
+  /** The flushed log start: no crash brings back records below it. */
+  get startOffset(): Offset {
+    return this.#startOffset
+  }
+
   /** Call before a flush begins. */
-  mark(endOffset: Offset): FlushMark {
-    return { endOffset, truncations: this.#truncations }
+  mark(endOffset: Offset, startOffset: Offset = 0): FlushMark {
+    return { startOffset, endOffset, truncations: this.#truncations }
   }
 
   /** The flush that began at `mark` has finished. */
   flushed(mark: FlushMark): void {
     const lowest = this.#lowest.find((one) => one.number > mark.truncations)?.offset ?? Infinity
     this.#endOffset = Math.max(this.#endOffset, Math.min(mark.endOffset, lowest))
+    this.#startOffset = Math.max(this.#startOffset, Math.min(mark.startOffset, lowest))
   }
 
   /** The log was truncated to `offset`, or emptied and continues there. */
@@ -46,5 +54,6 @@ export class FlushedEnd {
     while ((this.#lowest.at(-1)?.offset ?? -1) >= offset) this.#lowest.pop()
     this.#lowest.push({ number: ++this.#truncations, offset })
     this.#endOffset = Math.min(this.#endOffset, offset)
+    this.#startOffset = Math.min(this.#startOffset, offset)
   }
 }

@@ -11,8 +11,10 @@ export interface FollowerProgress {
   partitionEpoch: PartitionEpoch
   /** Exclusive; -1 before the first fetch. Invariant: never decreases while broker and partition epoch stay. */
   heldEndOffset: Offset
-  /** The log start that it has adopted from the leader; -1 before the first fetch. */
+  /** The log start that the follower has flushed; -1 before the first fetch. */
   logStartOffset: Offset
+  /** Broker epoch of the process that fetched with an empty log, and so has all its records from this leader; or -1. */
+  emptyInEpoch: BrokerEpoch
   /** When the follower last held everything the leader had at that time. */
   caughtUpAt: Millis
   /**
@@ -31,6 +33,7 @@ export function initialProgress(id: NodeId, inSync: boolean, endOffset: Offset, 
     partitionEpoch: -1,
     heldEndOffset: -1,
     logStartOffset: -1,
+    emptyInEpoch: -1,
     caughtUpAt: inSync ? now : -Infinity,
     mark,
   }
@@ -46,6 +49,7 @@ export function recordFetch(
 ): void {
   const held = Math.min(position.heldEndOffset, position.fetchOffset)
   const { partitionEpoch } = position
+  const start = position.heldStartOffset ?? position.logStartOffset
   if (
     brokerEpoch > progress.brokerEpoch ||
     (brokerEpoch === progress.brokerEpoch && partitionEpoch > progress.partitionEpoch)
@@ -55,12 +59,13 @@ export function recordFetch(
     progress.brokerEpoch = brokerEpoch
     progress.partitionEpoch = partitionEpoch
     progress.heldEndOffset = held
-    progress.logStartOffset = position.logStartOffset
+    progress.logStartOffset = start
   } else if (brokerEpoch === progress.brokerEpoch && partitionEpoch === progress.partitionEpoch) {
     // Requests may arrive out of order.
     progress.heldEndOffset = Math.max(progress.heldEndOffset, held)
-    progress.logStartOffset = Math.max(progress.logStartOffset, position.logStartOffset)
+    progress.logStartOffset = Math.max(progress.logStartOffset, start)
   } else return
+  if (position.lastFetchedEpoch < 0) progress.emptyInEpoch = brokerEpoch
   updateCaughtUp(progress, endOffset, now)
 }
 

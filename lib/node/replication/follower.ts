@@ -28,6 +28,7 @@ export function fetchPosition(state: State, role: Follower): FetchPosition | und
     fetchOffset: log.logEndOffset,
     lastFetchedEpoch: log.epochs.latest ?? -1,
     heldEndOffset: heldEndOffset(state),
+    heldStartOffset: state.flushed.startOffset,
     highWatermark: role.leaderHighWatermark,
     logStartOffset: role.leaderLogStartOffset,
   }
@@ -56,7 +57,8 @@ export function applyResponse(state: State, role: Follower, response: FetchRespo
       break
     }
     case 'outOfRange':
-      truncate(state, 'reset', result.logStartOffset, effects)
+      if (result.missedTombstones === true) copyAgain(state, result.logStartOffset, effects)
+      else truncate(state, 'reset', result.logStartOffset, effects)
       break
     case 'refused':
       role.refused = true
@@ -81,6 +83,13 @@ function truncate(state: State, kind: 'truncate' | 'reset', to: Offset, effects:
   state.truncating = kind
   if (kind === 'reset') state.pendingResets++
   effects.push({ kind, to, belowHighWatermark: to < state.highWatermark })
+}
+
+/** Empties a log whose records the leader is known to have, or to have compacted: nothing committed is lost. */
+function copyAgain(state: State, from: Offset, effects: Effect[]): void {
+  state.truncating = 'reset'
+  state.pendingResets++
+  effects.push({ kind: 'reset', to: from, belowHighWatermark: false })
 }
 
 /** The log was truncated as the effect says, or a little further: batches are removed whole. */

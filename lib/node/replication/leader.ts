@@ -142,11 +142,17 @@ function checkPosition(
   if (brokerEpoch < registeredEpoch(state, from)) return { kind: 'refused', error: 'STALE_BROKER_EPOCH' }
   // The follower has newer metadata than this node.
   if (leaderEpoch > role.leaderEpoch || !role.followers.has(from)) return 'wait'
-  const { logStartOffset, logEndOffset } = state.log
+  const { logStartOffset, logEndOffset, purgedTo } = state.log
   if (fetchOffset < logStartOffset || (lastFetchedEpoch < 0 && fetchOffset > logEndOffset))
     return { kind: 'outOfRange', logStartOffset }
   const comparison = compare(state.log, fetchOffset, lastFetchedEpoch)
-  if (comparison === 'agrees') return 'agrees'
+  if (comparison === 'agrees') {
+    const isCopying = lastFetchedEpoch < 0 || role.followers.get(from)?.emptyInEpoch === brokerEpoch
+    // An older log that ends below removed tombstones and markers would keep deleted values and aborted records forever.
+    return fetchOffset >= purgedTo || isCopying
+      ? 'agrees'
+      : { kind: 'outOfRange', logStartOffset, missedTombstones: true }
+  }
   // The logs may have diverged before this one starts, so the follower starts again there, with an empty log.
   return comparison === 'incomparable' ? { kind: 'outOfRange', logStartOffset } : { kind: 'diverging', ...comparison }
 }
@@ -160,11 +166,23 @@ function updateCommitted(state: State, role: Leader, now: Millis, effects: Effec
   if (role.isr.kind === 'committed' && now - role.isrChangedAt >= state.options.isrRetryMs)
     maybeChangeIsr(state, role, now, effects)
   maybeAdvanceHighWatermark(state, role, now, effects)
+  maybeAdoptLogStart(state, role, effects)
   maybeRaiseLowWatermark(state, role, effects)
 }
 
-function maybeRaiseLowWatermark({ self, log }: State, role: Leader, effects: Effect[]): void {
-  let to = log.logStartOffset
+/**
+ * Completes a deletion of an earlier leader that reached an in-sync follower, but not this replica. That follower may be
+ * elected at any time, so the records would otherwise disappear and return with every election.
+ */
+function maybeAdoptLogStart({ log, highWatermark }: State, role: Leader, effects: Effect[]): void {
+  let highest = 0
+  for (const id of role.isr.isr) highest = Math.max(highest, role.followers.get(id)?.logStartOffset ?? 0)
+  const to = Math.min(highest, highWatermark, role.epochStartOffset)
+  if (to > log.logStartOffset) effects.push({ kind: 'deleteTo', to }, { kind: 'serve' })
+}
+
+function maybeRaiseLowWatermark({ self, flushed }: State, role: Leader, effects: Effect[]): void {
+  let to = flushed.startOffset
   if (role.lowWatermark >= to) return
   for (const id of maximalIsr(role.isr))
     if (id !== self) to = Math.min(to, role.followers.get(id)?.logStartOffset ?? -1)
@@ -193,11 +211,12 @@ function maybeChangeIsr(state: State, role: Leader, now: Millis, effects: Effect
 
 /**
  * Whether a follower holds everything that may have been acknowledged: up to the high watermark, and to the start of
- * this epoch (KAFKA-7128).
+ * this epoch (KAFKA-7128). It must also have deleted the records whose deletion may have been acknowledged.
  */
 function canJoinIsr(state: State, role: Leader, progress: FollowerProgress): boolean {
   return (
     isEligible(state, progress) &&
+    Math.max(progress.logStartOffset, 0) >= state.log.logStartOffset &&
     progress.heldEndOffset >= state.highWatermark &&
     progress.heldEndOffset >= epochStart(state, role)
   )

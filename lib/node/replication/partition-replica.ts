@@ -134,10 +134,15 @@ export class PartitionReplica {
     return needsFlush(this.#state)
   }
 
-  /** Call this before a flush begins, and pass the result to `flushed`. */
+  /** Whether the log start has risen since the last flush. The caller has to flush before the new start counts. */
+  get hasUnflushedStart(): boolean {
+    return this.#state.flushed.startOffset < this.#state.log.logStartOffset
+  }
+
+  /** Call this before a flush that covers all earlier changes of the log, and pass the result to `flushed`. */
   flushMark(): FlushMark {
     const { flushed, log, pendingResets } = this.#state
-    return flushed.mark(pendingResets > 0 ? 0 : log.storedEndOffset)
+    return flushed.mark(pendingResets > 0 ? 0 : log.storedEndOffset, log.logStartOffset)
   }
 
   /** The flush that began at `mark` has finished. */

@@ -77,7 +77,7 @@ export class ReplicaFetchSession<Key> {
     }
   }
 
-  /** A response without records is not followed by a new position; that the follower has seen it is enough. */
+  /** Followers of earlier versions report no `heldStartOffset`: their log start counts once they have seen it. */
   #adoptedStarts(seen: number): Receipt<Key>['positions'] {
     const adopted: { key: Key; position: FetchPosition }[] = []
     for (const [key, sentIn] of this.#raisedStarts) {

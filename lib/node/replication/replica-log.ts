@@ -35,5 +35,7 @@ export interface ReplicaLog {
    * of later ones below it.
    */
   readonly cleanedTo: Offset
+  /** Compaction may have removed tombstones and transaction markers below this offset, here or on an earlier leader. */
+  readonly purgedTo: Offset
   readonly epochs: EpochHistory
 }

@@ -69,7 +69,7 @@ export interface Leader {
   isr: IsrState
   /** When an ISR change was last requested or refused. */
   isrChangedAt: Millis
-  /** The log start that all in-sync replicas have adopted: none of them brings deleted records back. */
+  /** The log start that all in-sync replicas have flushed: none of them brings deleted records back. */
   lowWatermark: Offset
 }
 
@@ -114,7 +114,7 @@ export type Effect =
   | { readonly kind: 'append'; readonly endOffset: Offset }
   /**
    * Delete everything from `to` on, or with `reset` all records; then call `truncated`, and `resetStored` once a reset
-   * is stored. `belowHighWatermark` is true only after an unclean election.
+   * is stored. `belowHighWatermark` means that committed records may be lost, which only an unclean election allows.
    */
   | { readonly kind: 'truncate' | 'reset'; readonly to: Offset; readonly belowHighWatermark: boolean }
   /** Raise the log start. */
@@ -146,7 +146,8 @@ export function initialState(
     self,
     log,
     flushed,
-    lastHeldEndOffset: 0,
+    // Records below the saved high watermark counted before the restart, so they do not wait for that flush.
+    lastHeldEndOffset: highWatermark ?? 0,
     options,
     role: { kind: 'idle', leaderEpoch: -1 },
     highWatermark: log.logStartOffset,

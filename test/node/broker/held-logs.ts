@@ -105,6 +105,7 @@ export class HeldLogs implements LogStore {
       const copy = new HeldLog(next, log.topicPartition)
       copy.restore(log.storedImage())
       copy.synced = log.synced
+      copy.purgedTo = Math.min(log.purgedTo, copy.logEndOffset)
       next.#logs.set(key, copy)
     }
     return next
@@ -189,6 +190,7 @@ export class HeldLog implements PartitionLog {
   /** The state that survives a power loss. */
   synced: Image = { start: 0, end: 0, batches: [] }
   cleanedTo = 0
+  purgedTo = 0
   /** Number of replacements by compaction. */
   replacements = 0
   #segments = new Segments(0)
@@ -260,6 +262,10 @@ export class HeldLog implements PartitionLog {
 
   setCleanedTo(offset: Offset): void {
     this.cleanedTo = Math.max(this.cleanedTo, offset)
+  }
+
+  setPurgedTo(offset: Offset): void {
+    this.purgedTo = Math.max(this.purgedTo, offset)
   }
 
   replace(from: Offset, to: Offset, batches: readonly Buffer[]): Promise<boolean> {
@@ -384,6 +390,7 @@ export class HeldLog implements PartitionLog {
     const removed = before.slice(kept.length).map(sizeOf)
     this.#segments.truncateTo(endOffset, removed, (low, high) => this.#maxBetween(low, high))
     this.cleanedTo = Math.min(this.cleanedTo, endOffset)
+    this.purgedTo = Math.min(this.purgedTo, endOffset)
   }
 
   async deleteTo(offset: Offset): Promise<void> {

@@ -63,7 +63,22 @@ export class Checker {
     }
     if (effect.kind === 'highWatermark' && replica.role.kind === 'leader')
       this.#commits(node, replica.role.leaderEpoch, effect.highWatermark, log)
+    if (effect.kind === 'lowWatermark') this.#deletes(node, effect.lowWatermark)
     if (effect.kind === 'isr') this.mark(replica.role.kind === 'leader' ? replica.role.isr.kind : 'isr')
+  }
+
+  /** P21: when the current leader confirms a deletion, no crash of an in-sync replica brings the records back. */
+  #deletes(leader: ModelNode, lowWatermark: number): void {
+    if (leader.seen !== this.#controller.images.length) return
+    for (const id of this.#controller.partition(this.#p).isr) {
+      const node = this.#nodes.get(id)
+      const start = node?.logs.get(this.#p)?.durable(true).start ?? Infinity
+      if (node?.loss === undefined && start < lowWatermark)
+        throw new Violation(
+          'P21',
+          `deletion up to ${lowWatermark} is confirmed, but node ${id} has flushed start ${start}`,
+        )
+    }
   }
 
   #leads(node: ModelNode, epoch: number, log: ModelLog): void {

@@ -55,6 +55,8 @@ export class ModelLog implements ReplicaLog {
     return this.#image.start
   }
 
+  readonly purgedTo = 0
+
   get storedEndOffset(): number {
     return this.#stored
   }

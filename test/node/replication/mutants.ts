@@ -12,6 +12,8 @@ export interface Mutant {
   readonly file: string
   /** Texts that occur once, and their replacements. */
   readonly edits: readonly (readonly [find: string, replace: string])[]
+  /** The rule that a replica joins the ISR only with a flushed log start hides this bug, and is removed too. */
+  readonly joinsWithAnyStart?: true
   /** The first seed that notices it. */
   readonly killedBy: number
 }
@@ -98,6 +100,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'reset-not-waited-for',
+    joinsWithAnyStart: true,
     killedBy: 17,
     about: 'an emptied log counts from its new start before that is stored (found by the simulator)',
     file: 'state.ts',
@@ -105,6 +108,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'reset-not-flushed',
+    joinsWithAnyStart: true,
     killedBy: 920,
     about: 'an emptied log counts from its new start before that is flushed (found by the simulator)',
     file: 'follower.ts',
@@ -120,7 +124,16 @@ export const mutants: readonly Mutant[] = [
     killedBy: 94953,
     about: 'a restarted process counts from a log start that its predecessor had not flushed (found by the simulator)',
     file: 'state.ts',
-    edits: [['new FlushedEnd(0)', 'new FlushedEnd(log.logStartOffset)']],
+    edits: [
+      ['new FlushedEnd(0)', 'new FlushedEnd(0); flushed.flushed(flushed.mark(log.logStartOffset, log.logStartOffset))'],
+    ],
+  },
+  {
+    name: 'heard-start-counted',
+    killedBy: 5,
+    about: 'a deletion is confirmed when followers have received the new log start, before they have flushed it',
+    file: 'follower-progress.ts',
+    edits: [['position.heldStartOffset ?? position.logStartOffset', 'position.logStartOffset']],
   },
   {
     name: 'no-truncation',
@@ -167,6 +180,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'incomparable-agrees',
+    joinsWithAnyStart: true,
     killedBy: 920,
     about: "a log that ends where the leader's remaining log starts counts as a prefix of it (found by the simulator)",
     file: 'divergence.ts',
@@ -212,7 +226,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'expand-below-high-watermark',
-    killedBy: 17,
+    killedBy: 25,
     about: 'a replica joins the ISR at the start of the epoch, below the high watermark',
     file: 'leader.ts',
     edits: [['progress.heldEndOffset >= state.highWatermark &&\n', '']],
@@ -236,7 +250,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'old-process-forgotten',
-    killedBy: 34,
+    killedBy: 64,
     about: 'records of an earlier process count for its successor (KAFKA-12181)',
     file: 'follower-progress.ts',
     edits: [
@@ -245,14 +259,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'old-registration-counted',
-    killedBy: 1,
+    killedBy: 5,
     about: 'a replica that was removed and added again joins by an earlier fetch (KIP-966, 6.5.4)',
     file: 'leader.ts',
     edits: [['partitionEpoch >= state.partitionEpoch', 'partitionEpoch >= -1']],
   },
   {
     name: 'old-registration-kept',
-    killedBy: 34,
+    killedBy: 64,
     about: 'records that a replica held before it was removed and added again still count (found by the simulator)',
     file: 'follower-progress.ts',
     edits: [

@@ -7,8 +7,12 @@ import type { Outcome } from './run.ts'
 export type Simulate = (seed: number, steps: number) => Outcome
 
 /** The simulator over a core with this bug. Raises Error when the text to change is not there exactly once. */
-export async function loadSimulator({ name, file, edits }: Mutant): Promise<Simulate> {
+export async function loadSimulator({ name, file, edits, joinsWithAnyStart }: Mutant): Promise<Simulate> {
   const changes = edits.map(([find, replace]) => ({ file: `lib/node/replication/${file}`, find, replace }))
+  if (joinsWithAnyStart === true) {
+    const find = 'Math.max(progress.logStartOffset, 0) >= state.log.logStartOffset'
+    changes.push({ file: 'lib/node/replication/leader.ts', find, replace: 'true' })
+  }
   const { simulate } = (await loadMutant(name, changes, 'test/node/replication/run.ts')) as {
     readonly simulate: Simulate
   }

@@ -138,8 +138,18 @@ export class ModelNode {
     return true
   }
 
+  /** Whether a log start has risen, which is flushed whatever the configs say. */
+  get hasUnflushedStart(): boolean {
+    return [...this.replicas.values()].some((replica) => replica.hasUnflushedStart)
+  }
+
   beginFlush(): void {
-    const marks = new Map([...this.replicas.values()].map((replica) => [replica, replica.flushMark()]))
+    const marks = new Map<PartitionReplica, FlushMark>()
+    for (const [p, replica] of this.replicas) {
+      const mark = replica.flushMark()
+      // A real flush first waits for the write of a new log start; this one covers only what is written already.
+      marks.set(replica, { ...mark, startOffset: Math.min(mark.startOffset, this.logs.get(p)?.disk.start ?? 0) })
+    }
     this.flushes.push({ marks, images: new Map([...this.logs].map(([p, log]) => [p, log.disk])) })
   }
 

@@ -146,7 +146,7 @@ const events: Events = {
     weight: 6,
     fault: false,
     happen: (_r, world, node) => {
-      if (node.isUp && world.options.replication.flushMessages < Infinity) node.beginFlush()
+      if (node.isUp && (world.options.replication.flushMessages < Infinity || node.hasUnflushedStart)) node.beginFlush()
       return ''
     },
   },
@@ -350,7 +350,7 @@ function healNode(world: World, node: ModelNode, round: number): void {
     if (round === 0) world.produce(node, p, 1)
     while (log.hasWrites) node.finishWrite(p)
   }
-  if (node.options.flushMessages < Infinity) node.beginFlush()
+  if (node.options.flushMessages < Infinity || node.hasUnflushedStart) node.beginFlush()
   while (node.flushes.length > 0) node.endFlush()
   node.tick()
   node.sendIsrChanges()

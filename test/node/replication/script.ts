@@ -170,7 +170,7 @@ export class ScriptWorld {
     const log = node.logs.get(p)
     if (log?.hasWrites !== true) return false
     while (log.hasWrites) node.finishWrite(p)
-    if (node.replicas.get(p)?.needsFlush === true) node.beginFlush()
+    if (node.replicas.get(p)?.needsFlush === true || node.hasUnflushedStart) node.beginFlush()
     while (node.flushes.length > 0) node.endFlush()
     return true
   }

@@ -14,7 +14,7 @@ import { AbortedBatches } from './aborted-batches.ts'
 import type { CleaningPlan } from './cleaning-plan.ts'
 import type { OffsetMap } from './offset-map.ts'
 import type { Throttler } from './throttler.ts'
-import { cleanBatch, type CleaningRules } from './rewrite-batch.ts'
+import { cleanBatch, type CleaningRules, isExpired } from './rewrite-batch.ts'
 import { ReplacementBuilder } from './replacement-builder.ts'
 
 /** The log to compact. */
@@ -65,6 +65,8 @@ export class CleaningRound {
   readonly #aborted: AbortedBatches
   /** Last offset of each known idempotent producer in the mapped range. */
   readonly #lastProducerOffsets = new Map<ProducerId, Offset>()
+  /** End of the last batch from which this round removed tombstones or a marker. */
+  #purgedTo: Offset = 0
   #bytesRead = 0
   #bytesWritten = 0
   #bytesBefore = 0
@@ -174,7 +176,9 @@ export class CleaningRound {
     const cleaning = cleanBatch(batch, rules)
     for (let step = cleaning.next(); ; step = cleaning.next()) {
       await this.#maybeYield()
-      if (step.done === true) return step.value
+      if (step.done !== true) continue
+      if (step.value !== batch && isExpired(batch, rules)) this.#purgedTo = recordBatch.nextOffset(batch)
+      return step.value
     }
   }
 
@@ -184,6 +188,7 @@ export class CleaningRound {
     const replacement = builder.build(log.logStartOffset)
     if (replacement === undefined) return true
     const { from, to, batches, bytesBefore, bytesAfter } = replacement
+    log.setPurgedTo(this.#purgedTo)
     if (!(await log.replace(from, to, batches))) return false
     this.#bytesWritten += bytesAfter
     this.#bytesBefore += bytesBefore

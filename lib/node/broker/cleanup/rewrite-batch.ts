@@ -85,8 +85,7 @@ function* cleanData(batch: Buffer, rules: CleaningRules): Generator<void, Buffer
 }
 
 function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): Generator<void, Retained> {
-  const horizon = deleteHorizon(batch)
-  const dropsTombstones = rules.mayDropTombstones && horizon !== undefined && rules.now >= horizon
+  const dropsTombstones = isExpired(batch, rules)
   const base = recordBatch.baseTimestamp(batch)
   const ranges: number[] = []
   let [count, keepsTombstones, max, min, seen] = [0, false, -Infinity, Infinity, 0]
@@ -117,9 +116,8 @@ function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): G
 function cleanMarker(batch: Buffer, rules: CleaningRules): Buffer | undefined {
   if (recordBatch.recordCount(batch) === 0) return rules.keepsEmpty(batch) ? batch : undefined
   if (rules.unfinished.delete(recordBatch.producerId(batch))) return batch
-  const horizon = deleteHorizon(batch)
-  if (horizon !== undefined) {
-    if (rules.now < horizon || !rules.mayDropTombstones) return batch
+  if (deleteHorizon(batch) !== undefined) {
+    if (!isExpired(batch, rules)) return batch
     return rules.keepsEmpty(batch) ? recordBatch.withoutRecords(batch) : undefined
   }
   const section = recordsSection(batch, rules.maxSectionBytes)
@@ -134,6 +132,11 @@ function cleanMarker(batch: Buffer, rules: CleaningRules): Buffer | undefined {
       rules.now + rules.deleteRetentionMs,
     )
   }
+}
+
+/** Whether the tombstones or the marker of a batch may be removed now. */
+export function isExpired(batch: Buffer, rules: CleaningRules): boolean {
+  return rules.mayDropTombstones && rules.now >= (deleteHorizon(batch) ?? Infinity)
 }
 
 /** When the tombstones of a batch may be removed; undefined before the first compaction that saw them. */

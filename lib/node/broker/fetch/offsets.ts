@@ -145,8 +145,8 @@ export function endOffsetForEpoch(
 }
 
 /**
- * Raises the log start to `offset`, or to the high watermark for -1. Waits until the in-sync replicas have done so,
- * too: one of them may lead next.
+ * Raises the log start to `offset`, or to the high watermark for -1. Waits until all in-sync replicas have flushed
+ * the new start: one of them may lead next.
  */
 export async function deleteRecords(
   replicas: LocalReplicas,
@@ -169,8 +169,9 @@ export async function deleteRecords(
       if (error instanceof StorageError) return { error: storageFailure(partition, -1, error), logStartOffset: -1 }
       throw error
     }
-    partition.logStartRaised()
   }
+  // This is also needed if an earlier request raised the start, but met a full disk before the start was flushed.
+  partition.logStartRaised()
   const error = await partition.deleted(to, timeoutMs)
   return { error, logStartOffset: error === 'NONE' ? log.logStartOffset : -1 }
 }

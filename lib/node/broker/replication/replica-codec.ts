@@ -91,6 +91,8 @@ const requestCodec = messageCodec(
     limits: [5, optional(limitsType)],
     changed: [6, list(rows)],
     forgotten: [7, list(rows)],
+    /** One for each row of `changed`, whose length is fixed. Earlier versions send none. */
+    heldStartOffsets: [8, list(sint64)],
   }),
 )
 
@@ -124,7 +126,8 @@ export function encodeRequest(request: SessionRequest<OfPartition>, limits: Sess
     )
   }
   for (const key of forgotten) removed.of(key).push(key.topicPartition.partition)
-  const lists = { changed: positions.all, forgotten: removed.all }
+  const heldStartOffsets = changed.flatMap(({ position }) => position.heldStartOffset ?? [])
+  const lists = { changed: positions.all, forgotten: removed.all, heldStartOffsets }
   return { header: requestCodec.encode({ brokerEpoch, sessionId, sequence, seen, limits, ...lists }), attachments: [] }
 }
 
@@ -136,9 +139,12 @@ export function decodeRequest({ header, attachments }: Payload): ReceivedRequest
   )
   const fields = requestCodec.decode(header)
   const changed: { key: TopicPartition; position: FetchPosition }[] = []
-  eachRow(fields.changed, rowLengths.position, (key, numbers, at) =>
-    changed.push({ key, position: positionAt(numbers, at + 1) }),
-  )
+  const starts = fields.heldStartOffsets
+  eachRow(fields.changed, rowLengths.position, (key, numbers, at) => {
+    const position = positionAt(numbers, at + 1)
+    if (starts.length === 0) changed.push({ key, position })
+    else changed.push({ key, position: { ...position, heldStartOffset: integer(starts[changed.length], 0) } })
+  })
   const forgotten: TopicPartition[] = []
   eachRow(fields.forgotten, rowLengths.forgotten, (key) => forgotten.push(key))
   const { brokerEpoch, sessionId, sequence, seen, limits } = fields
@@ -196,7 +202,7 @@ function pushResult(numbers: number[], result: FetchResult): void {
       numbers.push(result.epoch, result.endOffset, 0)
       break
     case 'outOfRange':
-      numbers.push(result.logStartOffset, 0, 0)
+      numbers.push(result.logStartOffset, result.missedTombstones === true ? 1 : 0, 0)
       break
     case 'refused':
       numbers.push(refusals.indexOf(result.error), 0, 0)
@@ -249,7 +255,11 @@ function resultAt(kind: number, numbers: readonly number[], at: number): FetchRe
     case kinds.diverging:
       return { kind: 'diverging', epoch: integer(numbers[at], -1, maxInt32), endOffset: integer(numbers[at + 1], 0) }
     case kinds.outOfRange:
-      return { kind: 'outOfRange', logStartOffset: integer(numbers[at], 0) }
+      return {
+        kind: 'outOfRange',
+        logStartOffset: integer(numbers[at], 0),
+        ...(numbers[at + 1] === 1 ? { missedTombstones: true } : {}),
+      }
     case kinds.refused:
       return {
         kind: 'refused',

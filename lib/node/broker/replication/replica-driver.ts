@@ -4,59 +4,20 @@
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Timer } from '../../../common/ports.ts'
 import type { FetchResponse, FetchPosition, FetchResult } from '../../replication/fetch-messages.ts'
 import type { FlushMark } from '../../replication/flushed-end.ts'
 import { PartitionReplica } from '../../replication/partition-replica.ts'
 import type { Assignment, ClusterView, Effect, ReplicationOptions, Role } from '../../replication/state.ts'
-import {
-  type LogSlice,
-  type LogStore,
-  type PartitionLog,
-  type ReadLimits,
-  StorageError,
-} from '../../../../storage/types.ts'
+import { type LogSlice, type PartitionLog, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import { readCached } from '../fetch/gap-end.ts'
 import type { IsrProposal } from '../metadata-quorum.ts'
-import type { Flushable, FlushScheduler } from './flush-scheduler.ts'
+import type { ReplicaOwner, ReplicaPorts } from './driver-ports.ts'
+import type { Flushable } from './flush-scheduler.ts'
 import { appendFault, sizeOf } from './follower-append.ts'
-import type { IsrChanges, IsrSource } from './isr-changes.ts'
-import type { NextFetch, Replica, Replicator } from './replica-ports.ts'
-import type { ReplicaTicks, Ticking } from './replica-ticks.ts'
-
-/** The partition of the replica. Its methods are called while effects are carried out; calls back are deferred. */
-export interface ReplicaOwner {
-  readonly topicPartition: TopicPartition
-  readonly topicName: string
-  /** `flush.ms`: the longest time before a record is flushed; Infinity: no limit. */
-  readonly flushMs: Millis
-  highWatermarkRaised(to: Offset): void
-  /** All in-sync replicas have adopted this log start. */
-  lowWatermarkRaised(to: Offset): void
-  /** The role or its leader epoch changed. */
-  roleChanged(): void
-  /** The log's end or start moved so that records are gone. */
-  logTruncated(): void
-  /** `bytes` were appended that end at `endOffset`. */
-  appended(endOffset: Offset, bytes: number): void
-  /** The log cannot be used any more. */
-  offline(error: unknown): void
-  /** Logs an error, once for each `message`. */
-  report(error: Error, message: string): void
-}
-
-/** Shared by the replicas of a node. */
-export interface ReplicaPorts {
-  readonly nodeId: NodeId
-  readonly logs: LogStore
-  readonly clock: Clock
-  readonly flushes: FlushScheduler
-  readonly ticks: ReplicaTicks
-  readonly replicator: Replicator
-  readonly isrChanges: Pick<IsrChanges, 'request'>
-  /** The state of a replica or its log is in doubt: the node must end. */
-  readonly onFailure: (error: Error) => void
-}
+import type { IsrSource } from './isr-changes.ts'
+import type { NextFetch, Replica } from './replica-ports.ts'
+import type { Ticking } from './replica-ticks.ts'
 
 interface PendingWrite {
   readonly endOffset: Offset
@@ -197,6 +158,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   logStartRaised(): void {
     if (this.#defer(() => this.logStartRaised())) return
     this.#perform(() => this.#core.logStartRaised())
+    this.#flushLogStart()
     this.#owner.logTruncated()
   }
 
@@ -326,12 +288,19 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   flushed(mark: FlushMark): void {
     if (this.#defer(() => this.flushed(mark))) return
     this.#perform(() => this.#core.flushed(mark, this.#now()))
+    this.#flushLogStart()
+  }
+
+  /** A new log start counts only once it is flushed, whatever the configs say: deleted records must not return. */
+  #flushLogStart(): void {
+    if (this.#core.hasUnflushedStart) void this.#ports.flushes.flush(this)
   }
 
   /** Flushes stored records as the configs demand. */
   #scheduleFlush(): void {
     if (this.#core.needsFlush) void this.#ports.flushes.flush(this)
     else this.#scheduleTimedFlush()
+    this.#flushLogStart()
   }
 
   #scheduleTimedFlush(): void {
@@ -482,6 +451,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#fail(error)
       return
     }
+    this.#flushLogStart()
     this.#owner.logTruncated()
   }
 

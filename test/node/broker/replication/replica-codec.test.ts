@@ -36,12 +36,15 @@ t.test('requests and responses survive a round trip', async (t) => {
       topicId: random.pick(['AAAAAAAAAAAAAAAAAAAAAg', 'ABEiM0RVZneImaq7zN3u_w']),
       partition: small(0),
     })
+    // Followers of earlier versions do not report the log start that they hold.
+    const reportsStart = random.below(2) === 0
     const position = (): FetchPosition => ({
       leaderEpoch: small(0),
       partitionEpoch: small(-1),
       fetchOffset: number(0),
       lastFetchedEpoch: small(-1),
       heldEndOffset: number(0),
+      ...(reportsStart ? { heldStartOffset: number(0) } : {}),
       highWatermark: number(-1),
       logStartOffset: number(-1),
     })
@@ -69,7 +72,12 @@ t.test('requests and responses survive a round trip', async (t) => {
     const result = (key: OfPartition, fetchOffset: number): FetchResult => {
       const kind = random.below(5)
       if (kind === 1) return { kind: 'diverging', epoch: small(-1), endOffset: number(0) }
-      if (kind === 2) return { kind: 'outOfRange', logStartOffset: number(0) }
+      if (kind === 2)
+        return {
+          kind: 'outOfRange',
+          logStartOffset: number(0),
+          ...random.pick([{}, { missedTombstones: true } as const]),
+        }
       if (kind === 3) return { kind: 'refused', error: random.pick(['FENCED_LEADER_EPOCH', 'STALE_BROKER_EPOCH']) }
       const news = { kind: 'records', highWatermark: number(0), logStartOffset: number(0) } as const
       if (kind === 4 || fetchOffset === largest) return { ...news, endOffset: fetchOffset }

@@ -1,0 +1,49 @@
+/** A log remembers below which offset compaction may have removed tombstones and transaction markers. */
+import { join } from 'node:path'
+import t from 'tap'
+import * as recordBatch from '../../lib/common/record-batch.ts'
+import { LogState, restoreLog } from '../../storage/log/log-state.ts'
+import { tinyBatch } from '../support/tiny-batch.ts'
+import { appendOne, copyRunningStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
+
+t.test('the offset is stored with the replacement, and survives a kill and a clean shutdown', async (t) => {
+  const home = temporaryDirectory()
+  const [data, killed] = [join(home, 'data'), join(home, 'killed')]
+  const store = await openTestStore(data)
+  const log = await store.logs.open(partition(1))
+  for (let i = 0; i < 5; i++) await appendOne(log)
+  log.setPurgedTo(3)
+  t.equal(await log.replace(2, 3, []), true)
+  copyRunningStore(data, killed)
+  await store.close()
+  for (const directory of [killed, data]) {
+    const reopened = await openTestStore(directory)
+    t.equal((await reopened.logs.open(partition(1))).purgedTo, 3)
+    await reopened.close()
+  }
+})
+
+t.test('a follower inherits the offset from the compacted batches that it appends', async (t) => {
+  const store = await openTestStore(undefined)
+  t.teardown(() => store.close())
+  const log = await store.logs.open(partition(1))
+  await log.append([tinyBatch({ base: 0, count: 2 })])
+  t.equal(log.purgedTo, 0)
+  await log.append([tinyBatch({ base: 5 }), tinyBatch({ base: 6 })])
+  t.equal(log.purgedTo, 5, 'a gap between batches')
+  await log.append([recordBatch.withoutRecords(tinyBatch({ base: 7, count: 2 }))])
+  t.equal(log.purgedTo, 9, 'a batch that lacks records')
+  await log.truncateTo(7)
+  t.equal(log.purgedTo, 7)
+  await log.resetTo(0)
+  t.equal(log.purgedTo, 0)
+})
+
+t.test('a log that an earlier version compacted may lack tombstones wherever it was compacted', async (t) => {
+  const state = new LogState(partition(1), 1, 0)
+  state.cleanedTo = 7
+  const { purged, ...earlierRecord } = state.record()
+  t.equal(purged, 0)
+  t.equal(restoreLog(1, state.record()).purgedTo, 0)
+  t.equal(restoreLog(1, earlierRecord).purgedTo, 7)
+})
