@@ -15,8 +15,9 @@ import { type ReadListener, Readers } from './fetch/readers.ts'
 import type { LogConfig } from './log-config.ts'
 import { AckWaits } from './produce/ack-waits.ts'
 import { type Appended, appendAsLeader, appendMarker } from './produce/leader-append.ts'
+import type { ReplicaOwner, ReplicaPorts } from './replication/driver-ports.ts'
 import type { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
-import { ReplicaDriver, type ReplicaOwner, type ReplicaPorts } from './replication/replica-driver.ts'
+import { ReplicaDriver } from './replication/replica-driver.ts'
 import { logIsr, logRole } from './replication/role-log.ts'
 import { lastStableOffset } from './transactions/last-stable-offset.ts'
 
@@ -441,6 +442,8 @@ export class Partition implements ReplicaOwner {
   logTruncated(): void {
     const { logEndOffset } = this.log
     this.#lowestTruncation = Math.min(this.#lowestTruncation, logEndOffset)
+    // After a failed write, other records reuse these offsets, and their replication must not acknowledge the lost ones.
+    this.#ackWaits.endAbove('KAFKA_STORAGE_ERROR', logEndOffset)
     this.#readers.truncatedTo(logEndOffset)
     this.#resetLastStable()
     this.#ports.highWatermarks.schedule(this)

@@ -43,9 +43,17 @@ export class AckWaits {
     const waits = this.#waits
     let count = 0
     while (count < waits.length && (waits[count] as AckWait).endOffset <= upTo) count++
-    if (count === 0) return
-    const ended = waits.splice(0, count)
-    if (waits.length === 0) this.#waits = noWaits
+    if (count > 0) this.#resolve(waits.splice(0, count), error)
+  }
+
+  /** Ends the waits for offsets above `offset`. */
+  endAbove(error: ErrorName, offset: Offset): void {
+    const first = this.#waits.findLastIndex((wait) => wait.endOffset <= offset) + 1
+    if (first < this.#waits.length) this.#resolve(this.#waits.splice(first), error)
+  }
+
+  #resolve(ended: readonly AckWait[], error: ErrorName): void {
+    if (this.#waits.length === 0) this.#waits = noWaits
     for (const wait of ended) {
       wait.timer.cancel()
       wait.resolve(error)

@@ -5,6 +5,7 @@ import type { ErrorName } from '../../../../lib/common/errors.ts'
 import { type NodeId, type TopicPartition, zeroUuid } from '../../../../lib/common/ids.ts'
 import type { TransactionOutcome } from '../../../../lib/common/transaction-marker.ts'
 import type { World } from '../broker-world.ts'
+import type { HeldLogs } from '../held-logs.ts'
 import { commit, committed, groupsWorld, advance, request, settled, watched } from './groups-world.ts'
 
 /** Notes the questions, and answers all of them alike. */
@@ -52,6 +53,25 @@ async function end(
   const markers = { producerId, producerEpoch, coordinatorEpoch: 1, outcome, transactionVersion: 1, partitions: [log] }
   return (await w.brokers.get(id)?.writeMarkers(markers))?.[0]?.error
 }
+
+t.test('a marker whose write fails is not acknowledged by the record that reuses its offset', async (t) => {
+  const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
+  t.equal(await commit(w, 1, 'g', 1), 'NONE')
+  t.equal(await pend(w, 1, 2), 'NONE')
+  const disk = w.logs.get(1) as HeldLogs
+  disk.held = true
+  const answer = watched(end(w, 1, log, 'commit'))
+  await settled()
+  disk.fail('full')
+  await settled()
+  disk.held = false
+  disk.reopen()
+  await advance(w, 400)
+  t.equal(await commit(w, 1, 'another group', 5), 'NONE')
+  t.equal(answer.result(), 'KAFKA_STORAGE_ERROR')
+  t.equal(await end(w, 1, log, 'commit'), 'NONE', 'the transaction coordinator retries')
+  t.equal(await committed(w, 1, 'g'), 2)
+})
 
 /** With `committed` and its required stability, -1 is an offset that is not there or not stable. */
 t.test('offsets are visible when the commit marker is replicated, also with a new coordinator', async (t) => {
