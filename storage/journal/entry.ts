@@ -33,7 +33,7 @@ export const entryKind = {
   roll: 6,
   /** A batch written by compaction. It is part of the log once a `replace` marker lists it. */
   staged: 7,
-  /** `offset` is the log's `purgedTo`. Earlier versions wrote the first replaced offset, which is a harmless estimate. */
+  /** `offset` is the log's `purgedTo`. Earlier versions wrote the first replaced offset, a harmless estimate. */
   replace: 8,
   /** The index stored a commit; `offset` is its number. */
   commit: 9,

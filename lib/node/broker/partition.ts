@@ -442,7 +442,7 @@ export class Partition implements ReplicaOwner {
   logTruncated(): void {
     const { logEndOffset } = this.log
     this.#lowestTruncation = Math.min(this.#lowestTruncation, logEndOffset)
-    // After a failed write, other records reuse these offsets, and their replication must not acknowledge the lost ones.
+    // After a failed write, other records reuse these offsets. Their replication must not acknowledge the lost ones.
     this.#ackWaits.endAbove('KAFKA_STORAGE_ERROR', logEndOffset)
     this.#readers.truncatedTo(logEndOffset)
     this.#resetLastStable()

@@ -148,7 +148,7 @@ function checkPosition(
   const comparison = compare(state.log, fetchOffset, lastFetchedEpoch)
   if (comparison === 'agrees') {
     const isCopying = lastFetchedEpoch < 0 || role.followers.get(from)?.emptyInEpoch === brokerEpoch
-    // An older log that ends below removed tombstones and markers would keep deleted values and aborted records forever.
+    // An older log that ends below removed tombstones and markers would keep deleted values and aborted records.
     return fetchOffset >= purgedTo || isCopying
       ? 'agrees'
       : { kind: 'outOfRange', logStartOffset, missedTombstones: true }
@@ -171,8 +171,8 @@ function updateCommitted(state: State, role: Leader, now: Millis, effects: Effec
 }
 
 /**
- * Completes a deletion of an earlier leader that reached an in-sync follower, but not this replica. That follower may be
- * elected at any time, so the records would otherwise disappear and return with every election.
+ * Completes a deletion of an earlier leader that reached an in-sync follower, but not this replica. That follower may
+ * be elected at any time, so the records would otherwise disappear and return with every election.
  */
 function maybeAdoptLogStart({ log, highWatermark }: State, role: Leader, effects: Effect[]): void {
   let highest = 0
