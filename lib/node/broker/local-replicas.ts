@@ -90,12 +90,13 @@ export class LocalReplicas {
     // was decided under, so the config rises before the other changes and falls after them.
     if (delta.configs.size > 0)
       this.#applyConfigs(delta.configs, (before, after) => after.minInSyncReplicas > before.minInSyncReplicas)
+    // Deletions come first: a retried request of an earlier release may have created a topic again with the same id.
+    for (const topic of delta.deletedTopics) this.#dropTopic(topic.topicId)
     for (const topicId of delta.topics) {
       const topic = image.topicsById.get(topicId)
       if (topic === undefined) this.#dropTopic(topicId)
       else this.#applyTopic(topic)
     }
-    for (const topic of delta.deletedTopics) this.#dropTopic(topic.topicId)
     if (delta.configs.size > 0) this.#applyConfigs(delta.configs, () => true)
     if (delta.brokers.size > 0) this.#applyBrokers(delta.brokers.has(this.#options.nodeId))
   }

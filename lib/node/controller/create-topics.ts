@@ -78,7 +78,7 @@ interface Fresh {
 }
 
 /** The response for a topic that an earlier attempt of the same request has created. */
-function createdBefore(image: MetadataImage, { name, topicId }: TopicToCreate): CreatedTopic | undefined {
+export function createdBefore(image: MetadataImage, { name, topicId }: TopicToCreate): CreatedTopic | undefined {
   const topic = image.topicsByName.get(name)
   if (topic === undefined || topic.topicId !== topicId) return undefined
   const { partitions } = topic

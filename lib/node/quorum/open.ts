@@ -40,7 +40,10 @@ export async function openQuorum(options: OpenOptions, ports: ReplicaPorts): Pro
   )
   const controller = new ActiveController({ nodeId: self.id, config }, { replica, clock, random, logger })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
-  const quorum = new ClusterQuorum({ nodeId: self.id, requestTimeoutMs }, { replica, controller, peers, clock, logger })
+  const quorum = new ClusterQuorum(
+    { nodeId: self.id, requestTimeoutMs },
+    { replica, controller, peers, clock, random, logger },
+  )
   if (!isController) return quorum
   const join = new VoterJoin({ self, autoJoin: joinsVoters(options) }, quorum, { clock, logger })
   quorum.beforeClose(() => join.close())

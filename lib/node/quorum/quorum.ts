@@ -6,7 +6,7 @@ import { unreachable } from '../../common/assert.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../common/ports.ts'
 import type { ControllerRequest, ControllerResponse } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
@@ -24,7 +24,7 @@ import {
 } from './controller-codec.ts'
 import type { MetadataReplica } from './replica-types.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
-import { outcomeOfRetry, requestWithRetries } from './retried-requests.ts'
+import { outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 
 /** Options fixed at start. */
@@ -40,6 +40,7 @@ export interface QuorumPorts {
   readonly controller: ActiveController
   readonly peers: Peers
   readonly clock: Clock
+  readonly random: Random
   readonly logger: Logger
 }
 
@@ -49,6 +50,8 @@ export interface NodeQuorum extends Quorum {
   readonly handlers: PeerHandlers
   /** The status of the local replica. */
   raftStatus(): RaftStatus
+  /** Whether a write of the metadata log is stuck, so that this node learns of no changes. */
+  readonly isStalled: boolean
   /** Called when role, epoch, leader or voters have changed. */
   onStatus(listener: () => void): () => void
   /** Resigns if this node leads. Resolves when another node leads, or after the timeout. */
@@ -80,7 +83,9 @@ type AttemptOutcome<R extends ControllerRequest> =
 
 /** A request that has no response yet. */
 interface PendingRequest<R extends ControllerRequest> {
-  readonly request: R
+  request: R
+  /** Earlier attempts whose outcome is unknown. */
+  readonly earlier: R[]
   /** The same in all attempts. */
   readonly number: number
   readonly deadline: Millis
@@ -141,6 +146,10 @@ export class ClusterQuorum implements NodeQuorum {
     return this.#ports.replica.status().epoch
   }
 
+  get isStalled(): boolean {
+    return this.#ports.replica.stall !== undefined
+  }
+
   raftStatus(): RaftStatus {
     return this.#ports.replica.status()
   }
@@ -182,6 +191,7 @@ export class ClusterQuorum implements NodeQuorum {
       const deadline = this.#ports.clock.monotonic() + timeoutMs
       return await this.#sendUntilAnswered({
         request,
+        earlier: [],
         number: ++this.#lastNumber,
         deadline,
         before: this.image,
@@ -255,6 +265,8 @@ export class ClusterQuorum implements NodeQuorum {
         return undefined
       case 'unknown':
         pending.mayHaveApplied = true
+        pending.earlier.push(pending.request)
+        pending.request = requestForRetry(pending.request, this.#ports.random)
         return undefined
       default:
     }
@@ -264,7 +276,7 @@ export class ClusterQuorum implements NodeQuorum {
       isShort ? Math.min(this.#remainingMs(pending), shortReplayMs) : this.#remainingMs(pending),
     )
     const final: RequestOutcome = pending.mayHaveApplied
-      ? outcomeOfRetry(pending.request, outcome, pending.before, this.image)
+      ? outcomeOfRetry(pending.request, outcome, pending.before, this.image, pending.earlier)
       : outcome
     if (final.kind === 'refused') throw final.error
     // The type checker cannot tie the kinds of request and response together.

@@ -5,7 +5,8 @@
 import { matchesFilter } from '../../common/acls.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Timer } from '../../common/ports.ts'
+import type { Clock, Random, Timer } from '../../common/ports.ts'
+import { createdBefore } from '../controller/create-topics.ts'
 import { isReassigning, originalReplicas } from '../controller/reassignment.ts'
 import type { ItemError } from '../controller/item-error.ts'
 import type { ControllerRequest, ControllerResponses } from '../controller/requests.ts'
@@ -64,21 +65,34 @@ export function requestWithRetries(
 }
 
 /**
+ * The request to send after an attempt whose outcome is unknown. New topics get other ids: the attempt may have created
+ * a topic that was deleted since, and brokers would take the logs of that topic for those of a new one with its id.
+ */
+export function requestForRetry<R extends ControllerRequest>(request: R, random: Random): R {
+  if (request.kind !== 'createTopics') return request
+  return { ...request, topics: request.topics.map((topic) => ({ ...topic, topicId: random.uuid() })) }
+}
+
+/**
  * The outcome of a retried request. `before` is the image before the first attempt, `after` one that has everything
- * that the outcome depends on.
+ * that the outcome depends on. `earlier` are the attempts that `requestForRetry` has replaced.
  */
 export function outcomeOfRetry(
   request: ControllerRequest,
   outcome: RequestOutcome,
   before: MetadataImage,
   after: MetadataImage,
+  earlier: readonly ControllerRequest[] = [],
 ): RequestOutcome {
   if (outcome.kind === 'refused') {
     const { endOffset } = outcome
     return isDone(request, outcome.error.error, after) ? { kind: 'answered', response: {}, endOffset } : outcome
   }
   if (outcome.kind !== 'answered') return outcome
-  const response = itemsDone(request, outcome.response, before, after)
+  const response =
+    request.kind === 'createTopics'
+      ? topicsCreated(earlier, outcome.response as ControllerResponses['createTopics'], after)
+      : itemsDone(request, outcome.response, before, after)
   return response === undefined ? outcome : { ...outcome, response }
 }
 
@@ -101,10 +115,22 @@ function isDone(request: ControllerRequest, error: string, after: MetadataImage)
   }
 }
 
-/**
- * The response with the items that the first attempt completed, or undefined if there is nothing to correct. The
- * controller itself recognizes topics that the same request has created, by their ids.
- */
+/** The response with the topics that earlier attempts have created, which are recognized by their ids. */
+function topicsCreated(
+  earlier: readonly ControllerRequest[],
+  { topics }: ControllerResponses['createTopics'],
+  after: MetadataImage,
+): ControllerResponses['createTopics'] {
+  const attempted = earlier.flatMap((request) => (request.kind === 'createTopics' ? request.topics : []))
+  const created = new Map(attempted.flatMap((topic) => createdBefore(after, topic) ?? []).map((one) => [one.name, one]))
+  return {
+    topics: topics.map((topic) =>
+      topic.failed?.error === 'TOPIC_ALREADY_EXISTS' ? (created.get(topic.name) ?? topic) : topic,
+    ),
+  }
+}
+
+/** The response with the items that the first attempt completed, or undefined if there is nothing to correct. */
 function itemsDone(
   request: ControllerRequest,
   response: ControllerResponses[ControllerRequest['kind']],
