@@ -1,6 +1,6 @@
 /** Opens the store of a node, in a data directory or in memory: the journal, and its index in LevelDB. */
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { Clock, Logger } from '../lib/common/ports.ts'
 import { bootIdentity } from './boot-id.ts'
 import { detectDataLoss } from './data-loss.ts'
@@ -12,7 +12,7 @@ import { OldBatches } from './format-2/old-batches.ts'
 import { readProgress } from './format-2/progress-file.ts'
 import { FullDiskRecovery } from './full-disk-recovery.ts'
 import { corruptIndex, emptyManifest, IndexWriter, readManifest } from './index-writer.ts'
-import { DiskFolder } from './journal/disk-folder.ts'
+import { DiskFolder, syncDirectory } from './journal/disk-folder.ts'
 import { faultyFolder } from './journal/faulty-folder.ts'
 import { type FileFolder, MemoryFolder } from './journal/folder.ts'
 import { Journal } from './journal/journal.ts'
@@ -138,7 +138,11 @@ async function openJournal(
   const path = directory === undefined ? undefined : join(directory, 'journal')
   const plain = (): FileFolder => (path === undefined ? new MemoryFolder() : new DiskFolder(path))
   try {
-    if (path !== undefined) await mkdir(path, { recursive: true })
+    if (path !== undefined) {
+      await mkdir(path, { recursive: true })
+      // This is done at every start, because the process that created the names may have been killed before its sync.
+      await syncDirectory(dirname(path))
+    }
     const real = options.openJournal === undefined ? plain() : options.openJournal(plain)
     const folder = faults === undefined ? real : faultyFolder(real, faults, clock)
     return await Journal.open({ folder, clock, fileBytes, older, bootId })
@@ -196,6 +200,17 @@ async function writeFormat(directory: string): Promise<void> {
   const path = join(directory, formatFile)
   await writeFile(`${path}.new`, `${formatVersion}\n`, { flush: true })
   await rename(`${path}.new`, path)
+  await syncDirectory(directory)
+}
+
+/** Makes the name of a new data directory survive a power loss. Any of its ancestors may be new as well. */
+async function syncAncestors(directory: string): Promise<void> {
+  for (let path = resolve(directory); path !== dirname(path); path = dirname(path)) {
+    // An ancestor may be unreadable, or on a read-only file system that rejects syncs. A node did not create that one.
+    await syncDirectory(dirname(path)).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'EIO') throw storageError(error, `syncing ${dirname(path)}`)
+    })
+  }
 }
 
 interface OpenParts {
@@ -253,7 +268,10 @@ class NodeStore implements Store {
       onFailure(error),
     )
     if (found === undefined) await writer.commit([])
-    if (fresh && options.directory !== undefined) await writeFormat(options.directory)
+    if (fresh && options.directory !== undefined) {
+      await syncAncestors(options.directory)
+      await writeFormat(options.directory)
+    }
     const metadata = await StoredMetadata.open(index, writer, options.logger)
     const { clock, logger, flushesBeforeAck = false } = options
     const startup = { writer, journal, isComplete: found === undefined || isConverted, flushesBeforeAck }
@@ -292,8 +310,9 @@ class NodeStore implements Store {
   }
 
   async lossReported(): Promise<void> {
+    this.logs.lossReported()
     if (this.#writer.manifest.untoldLoss === true)
-      await this.#writer.commit([], (manifest) => ({ ...manifest, untoldLoss: false }))
+      await this.#writer.commit([], (manifest) => ({ ...manifest, untoldLoss: false, lostSteps: false }))
   }
 
   async close(): Promise<void> {

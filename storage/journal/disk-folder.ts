@@ -7,6 +7,13 @@ import type { GrowingFile, FileFolder } from './folder.ts'
 
 const maxOpenFiles = 64
 
+/** Makes the names in a directory survive a power loss. */
+export async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r')
+  // Not directory.sync(), which Yarn's Plug'n'Play lacks.
+  await promisify(fsync)(directory.fd).finally(() => directory.close())
+}
+
 /** An existing directory. */
 export class DiskFolder implements FileFolder {
   readonly #path: string
@@ -46,10 +53,8 @@ export class DiskFolder implements FileFolder {
     return this.open(newName)
   }
 
-  async sync(): Promise<void> {
-    const directory = await open(this.#path, 'r')
-    // Not directory.sync(), which Yarn's Plug'n'Play lacks.
-    await promisify(fsync)(directory.fd).finally(() => directory.close())
+  sync(): Promise<void> {
+    return syncDirectory(this.#path)
   }
 
   close(): void {

@@ -22,6 +22,12 @@ export function logKey(log: LogNumber): Buffer {
   return tableKey(table.log, log)
 }
 
+/** The write that leaves only the number of a log, which shows that its record is not missing. */
+export function markGone(log: LogNumber): Operation {
+  const key = logKey(log)
+  return { type: 'put', key, value: encodeJson(key, { gone: true }) }
+}
+
 /** The writes that save a log. The caller must report whether they succeeded. */
 export interface LogCheckpoint {
   readonly operations: readonly Operation[]

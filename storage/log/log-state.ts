@@ -345,10 +345,10 @@ export function restoreLog(number: LogNumber, record: LogRecord, aborted: Aborte
 export function addLostRange(state: LogState, from: Offset, to: Offset): void {
   const start = Math.max(from, state.startOffset)
   if (start >= to || state.dropped) return
+  if (state.lostRanges.some((range) => range.from <= start && range.to >= to)) return
   const last = state.lostRanges.at(-1)
-  if (last !== undefined && last.from <= start && last.to >= to) return
   state.lostRanges =
     last?.to === start
       ? [...state.lostRanges.slice(0, -1), { from: last.from, to }]
-      : [...state.lostRanges, { from: start, to }]
+      : [...state.lostRanges, { from: start, to }].sort((a, b) => a.from - b.from)
 }

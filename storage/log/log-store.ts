@@ -11,7 +11,7 @@ import type { Journal } from '../journal/journal.ts'
 import type { LogNumber } from '../keys.ts'
 import type { ReopenableDatabase } from '../reopenable-database.ts'
 import { type LogFault, type LogStore, type PartitionLog, StorageError, type StoreState } from '../types.ts'
-import { checkpointLog, logsPerWrite } from './checkpoint.ts'
+import { checkpointLog, logsPerWrite, markGone } from './checkpoint.ts'
 import type { IndexPage } from './index-page.ts'
 import { putHighWatermark } from './high-watermarks.ts'
 import type { LiveBytes } from './live-bytes.ts'
@@ -20,6 +20,7 @@ import { PageStore } from './page-store.ts'
 import { Reclaimer } from './reclaimer.ts'
 import { recover } from './recovery.ts'
 import type { RecoveryResult } from './replay.ts'
+import { StallDetector } from './stall-detector.ts'
 import { type LogHost, writeCreateMarker, StoredLog } from './stored-log.ts'
 import { TailCache } from './tail-cache.ts'
 import { verifyLog } from './verification.ts'
@@ -59,6 +60,7 @@ export class NodeLogStore implements LogStore, LogHost {
   readonly journal: Journal
   readonly live: LiveBytes
   readonly pages: PageStore
+  readonly #stalls: StallDetector
   readonly #parts: LogStoreParts
   readonly #logs = new Map<string, StoredLog>()
   readonly #reclaimer: Reclaimer
@@ -90,7 +92,8 @@ export class NodeLogStore implements LogStore, LogHost {
     this.live = recovered.live
     this.pages = new PageStore(parts.index)
     this.cache = new TailCache(parts.tailCacheBytes)
-    this.queue = new WriteQueue(parts.journal, (error) => this.fail(error))
+    this.#stalls = new StallDetector(parts.clock, parts.logger)
+    this.queue = new WriteQueue(parts.journal, this.#stalls, (error) => this.fail(error))
     this.queue.afterWrite((entries) => this.#afterWrite(entries))
     parts.index.onFailure((error) => this.fail(error))
     parts.writer.onCommit((commit) => void this.queue.addMarker(0, entryKind.commit, commit))
@@ -122,9 +125,10 @@ export class NodeLogStore implements LogStore, LogHost {
     await parts.journal.start(recovered.end)
     const store = new NodeLogStore(parts, recovered)
     for (const state of recovered.logs.values()) store.#restoreLog(state, recovered.changed.has(state))
+    if (recovered.lostLogs.length > 0) await parts.writer.commit(recovered.lostLogs.map(markGone))
     // Removes the mark of a clean close before the first append. A power loss may still take what is only in the page
     // cache, and the next start must look for it.
-    if (recovered.changed.size > 0 || !recovered.closedCleanly) await store.checkpoint()
+    if (recovered.changed.size > 0 || !recovered.closedCleanly || recovered.lostEntries) await store.checkpoint()
     else {
       await parts.writer.commit([])
       store.#reclaimer.checkpointed()
@@ -140,6 +144,10 @@ export class NodeLogStore implements LogStore, LogHost {
   /** Whether nothing at all is written, on a full disk. Otherwise only appends are refused. */
   get isHalted(): boolean {
     return this.#isHalted
+  }
+
+  get isStalled(): boolean {
+    return this.#stalls.isStalled
   }
 
   get full(): StorageError | undefined {
@@ -163,7 +171,7 @@ export class NodeLogStore implements LogStore, LogHost {
     }
     if (this.queue.stopped !== undefined) throw this.queue.stopped
     if (this.#lostEntries) {
-      const advice = 'Restore a copy of the directory, or start the node with an empty one to replicate the data again.'
+      const advice = 'Start the node: it reports the loss to the controller, and copies the log from another replica.'
       throw new StorageError(
         'corrupt',
         `${this.#parts.where} lost some of its last writes, possibly those of log ${key}. ${advice}`,
@@ -178,6 +186,11 @@ export class NodeLogStore implements LogStore, LogHost {
     return log
   }
 
+  /** The controller no longer expects this node to have any record, so a log that is missing may be created empty. */
+  lossReported(): void {
+    this.#lostEntries = false
+  }
+
   async delete(topicPartition: TopicPartition): Promise<void> {
     const key = partitionKey(topicPartition)
     // Waits only if it must: otherwise `open` would return the deleted log in the meantime.
@@ -190,7 +203,12 @@ export class NodeLogStore implements LogStore, LogHost {
     await log.delete()
   }
 
-  async flush(): Promise<void> {
+  flush(): Promise<void> {
+    return this.#stalls.watch(this.sync())
+  }
+
+  /** Flushes for the store itself. No client waits for that, so a slow flush does not count as a stall. */
+  async sync(): Promise<void> {
     await this.queue.stored()
     try {
       await this.journal.sync()
@@ -367,7 +385,7 @@ export class NodeLogStore implements LogStore, LogHost {
     writer.stop(closed)
     await writer.settled()
     this.queue.addMarker(0, entryKind.closed, writer.manifest.commit)
-    await this.flush()
+    await this.sync()
   }
 
   #restoreLog(state: LogState, changed: boolean): void {
@@ -396,7 +414,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.#syncTimer ??= this.#parts.clock.after(unsyncedMs, () => {
       this.#syncTimer = undefined
       // Failures are reported to `fail`.
-      if (this.#acceptsWrites && !this.#closed) this.flush().catch(() => undefined)
+      if (this.#acceptsWrites && !this.#closed) this.sync().catch(() => undefined)
     })
   }
 
@@ -434,7 +452,7 @@ export class NodeLogStore implements LogStore, LogHost {
     const checkpoints = states.map((state) => checkpointLog(state))
     const [nextLog, lostSteps] = [this.#nextLog, this.#lostEntries]
     try {
-      await this.flush()
+      await this.sync()
       const operations = checkpoints.flatMap((one) => one.operations)
       await this.#parts.writer.commit(operations, (manifest) => ({ ...manifest, nextLog, lostSteps, ...changes }))
     } catch (error) {

@@ -4,10 +4,10 @@
  * an outdated sequence number would be refused, but an unknown one may continue.
  */
 import type { Offset } from '../../lib/common/ids.ts'
-import * as recordBatch from '../../lib/common/record-batch.ts'
+import { checkBatch } from '../journal/batch-check.ts'
 import type { BatchReader } from '../journal/reading.ts'
 import { StorageError } from '../types.ts'
-import type { LogState } from './log-state.ts'
+import { addLostRange, type LogState } from './log-state.ts'
 import type { PageStore } from './page-store.ts'
 import type { CachedTail } from './tail-cache.ts'
 
@@ -43,8 +43,13 @@ function replay(state: LogState, from: Offset, pages: PageStore, batches: BatchR
     const page =
       state.index.inMemory(number) ?? pages.readPageSync(state.number, state.index.summaryOf(number).firstOffset)
     for (let i = page.find(from); i < page.count && (page.bases[i] as Offset) < cachedFrom; i++) {
-      const batch = batches.readSync(page.placeOf(state.number, i))
-      if (batch !== undefined && batch.length >= recordBatch.batchHeaderBytes) state.producers.update(batch)
+      const place = page.placeOf(state.number, i)
+      const batch = batches.readSync(place)
+      // Recovery has recorded missing batches as lost.
+      if (batch === undefined) continue
+      if (checkBatch(batch, place) === undefined) state.producers.update(batch)
+      // Without this batch, sequences and open transactions are unknown, so the log must not accept appends.
+      else addLostRange(state, place.base, page.ends[i] as Offset)
     }
   }
   for (const cached of tail.from(Math.max(from, cachedFrom))) {

@@ -7,12 +7,12 @@ import type { Clock, Logger, Timer } from '../../lib/common/ports.ts'
 import type { Database, Operation } from '../database.ts'
 import type { IndexWriter } from '../index-writer.ts'
 import { keyPart, type LogNumber, table, tableRange } from '../keys.ts'
-import { encodeJson, decodeValue } from '../value-codec.ts'
+import { decodeValue } from '../value-codec.ts'
 import { StorageError } from '../types.ts'
 import { firstPosition, type Position } from '../journal/entry.ts'
 import type { JournalFile } from '../journal/journal-file.ts'
 import type { Journal } from '../journal/journal.ts'
-import { logKey } from './checkpoint.ts'
+import { markGone } from './checkpoint.ts'
 import { type IndexPage, unpackPage } from './index-page.ts'
 import type { CountedFile, LiveBytes } from './live-bytes.ts'
 import type { LogState } from './log-state.ts'
@@ -156,8 +156,7 @@ export class Reclaimer {
         return true
       }
     }
-    const key = logKey(log)
-    await writer.commit([{ type: 'put', key, value: encodeJson(key, { gone: true }) }])
+    await writer.commit([markGone(log)])
     return false
   }
 

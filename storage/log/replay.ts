@@ -32,6 +32,8 @@ export interface RecoveryResult {
   readonly nextLog: LogNumber
   /** Entries are missing that may have created or changed any log. */
   readonly lostEntries: boolean
+  /** Numbers of logs of which nothing is left, because the entries that created them are missing. */
+  readonly lostLogs: readonly LogNumber[]
   /** See `Store.closedCleanly`. */
   readonly closedCleanly: boolean
   /** Stored batches are missing. */
@@ -82,7 +84,7 @@ class Replay {
       }
     }
     if (this.#gaps > 0) this.#markUncertainEnds()
-    this.#checkNumbers()
+    const lostLogs = this.#findLostLogs()
     const { logs } = this.#saved
     const hasLostRange = [...logs.values()].some(({ lostRanges, dropped }) => lostRanges.length > 0 && !dropped)
     return {
@@ -92,6 +94,7 @@ class Replay {
       end: this.#end,
       nextLog: this.#nextLog,
       lostEntries: this.#lostEntries,
+      lostLogs,
       closedCleanly: this.#closedCleanly,
       hasLoss: this.#lostEntries || hasLostRange,
     }
@@ -240,11 +243,15 @@ class Replay {
     }
   }
 
-  #checkNumbers(): void {
-    const { logs, gone } = this.#saved
-    for (let number = 1; number < this.#nextLog; number++) {
-      if (!logs.has(number) && !gone.has(number) && !this.#lostEntries)
-        throw corruptIndex(this.#source.where, `the record of log ${number} is missing`)
-    }
+  #findLostLogs(): LogNumber[] {
+    const { logs, gone, highWatermarks } = this.#saved
+    // A new log must not inherit the saved high watermark of a lost one by reusing its number.
+    if (this.#lostEntries)
+      for (const number of highWatermarks.keys()) this.#nextLog = Math.max(this.#nextLog, number + 1)
+    const lost: LogNumber[] = []
+    for (let number = 1; number < this.#nextLog; number++) if (!logs.has(number) && !gone.has(number)) lost.push(number)
+    if (lost.length > 0 && !this.#lostEntries)
+      throw corruptIndex(this.#source.where, `the record of log ${lost[0]} is missing`)
+    return lost
   }
 }

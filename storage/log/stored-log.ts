@@ -32,7 +32,7 @@ export interface LogHost extends LogFiles {
   /** Frees the space of deleted batches soon. */
   scheduleReclaim(): void
   /** See `LogStore.flush`. */
-  flush(): Promise<void>
+  sync(): Promise<void>
   /** The next checkpoint must save this log. */
   markDirty(log: StoredLog): void
   /** The log no longer contains these batches; their space is freed in the background. */
@@ -207,7 +207,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     state.applied = host.queue.addMarker(state.number, entryKind.truncate, state.endOffset)
     host.release(state.number, removed)
     host.markDirty(this)
-    return ignorable(host.flush())
+    return ignorable(host.sync())
   }
 
   deleteTo(offset: Offset): Promise<void> {
@@ -235,7 +235,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     this.#forgetAbove(offset)
     this.#storedEnd = offset
     host.markDirty(this)
-    return ignorable(host.flush())
+    return ignorable(host.sync())
   }
 
   /** Deletes the log; later calls reject. */
@@ -293,7 +293,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     } finally {
       host.live.letGo(staged)
     }
-    await host.flush()
+    await host.sync()
     return true
   }
 

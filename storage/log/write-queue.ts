@@ -9,6 +9,7 @@ import { type Entry, entryBytes, entryKind, type Position } from '../journal/ent
 import type { Journal } from '../journal/journal.ts'
 import type { LogNumber } from '../keys.ts'
 import type { StorageError } from '../types.ts'
+import type { StallDetector } from './stall-detector.ts'
 
 /** A log, which the queue notifies in order of its appends. */
 export interface StoredListener {
@@ -41,6 +42,7 @@ const noValue = Buffer.alloc(0)
 /** One per store. */
 export class WriteQueue {
   readonly #journal: Journal
+  readonly #stalls: StallDetector
   readonly #onFailure: WriteFailure
   #groups: Group[] = []
   #writing = false
@@ -51,8 +53,9 @@ export class WriteQueue {
   #end: Position
   #afterWrite: (entries: readonly Entry[]) => void = () => undefined
 
-  constructor(journal: Journal, onFailure: WriteFailure) {
+  constructor(journal: Journal, stalls: StallDetector, onFailure: WriteFailure) {
     this.#journal = journal
+    this.#stalls = stalls
     this.#end = journal.end
     this.#onFailure = onFailure
   }
@@ -175,7 +178,7 @@ export class WriteQueue {
       if (group === undefined) break
       try {
         const writing = this.#journal.append(group.entries)
-        if (writing !== undefined) await writing
+        if (writing !== undefined) await this.#stalls.watch(writing)
       } catch (error) {
         // The logs are about to shrink, and replicas should first hear what was stored before.
         await new Promise<void>((resolve) => setImmediate(resolve))

@@ -1,0 +1,42 @@
+/** Detects a disk that does not complete the writes and flushes for which clients wait. */
+import type { Millis } from '../../lib/common/ids.ts'
+import type { Clock, Logger } from '../../lib/common/ports.ts'
+
+/** The time after which an operation counts as stalled. The leader of the metadata quorum resigns after as long. */
+const stallMs: Millis = 5000
+/** When a suspended process resumes, its timers fire before it learns that an operation has completed. */
+const confirmMs: Millis = 200
+
+/** The detector of one store. */
+export class StallDetector {
+  readonly #clock: Clock
+  readonly #logger: Logger
+  #stalledOperations = 0
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock
+    this.#logger = logger
+  }
+
+  get isStalled(): boolean {
+    return this.#stalledOperations > 0
+  }
+
+  /** Returns `operation`, and reports a stall for as long as it is overdue. */
+  watch(operation: Promise<void>): Promise<void> {
+    let isOverdue = false
+    let timer = this.#clock.after(stallMs - confirmMs, () => {
+      timer = this.#clock.after(confirmMs, () => {
+        isOverdue = true
+        if (this.#stalledOperations++ === 0)
+          this.#logger.error({ stallMs }, 'disk stalled: handing over the partitions that other replicas can lead')
+      })
+    })
+    const ended = (): void => {
+      timer.cancel()
+      if (isOverdue && --this.#stalledOperations === 0) this.#logger.info({}, 'disk is no longer stalled')
+    }
+    operation.then(ended, ended)
+    return operation
+  }
+}
