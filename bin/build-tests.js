@@ -1,15 +1,27 @@
 /**
- * Builds tests into dist-test/, and with --run also runs them: all, or those in the folders and files that are named,
- * such as `controller` or `cli/groups`.
+ * Builds tests into dist-test/. Arguments such as `controller` or `cli/groups` select folders and files of test/.
+ *
+ *   --run                 also runs the tests
+ *   --tier fast|long      selects one tier: files named `*.long.test.ts` are long, and all others are fast
+ *   --soak                runs the randomized tests with new seeds for --minutes, with --factor times the rounds
  */
 import { readdirSync, rmSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { resolve } from 'node:path'
+import { parseArgs } from 'node:util'
 import { build, stop } from 'esbuild'
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)))
-const words = process.argv.slice(2)
-const names = words.filter((word) => word !== '--run')
+const { values: options, positionals: names } = parseArgs({
+  allowPositionals: true,
+  options: {
+    run: { type: 'boolean' },
+    tier: { type: 'string' },
+    soak: { type: 'boolean' },
+    minutes: { type: 'string', default: '10' },
+    factor: { type: 'string', default: '2' },
+  },
+})
 const shared = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'warning' }
 
 /** Plugins of tap that no test uses. In one file without them, tap loads in a third of the time. */
@@ -36,12 +48,17 @@ const withLightTap = {
 }
 
 const files = readdirSync('test', { recursive: true }).map((path) => path.replaceAll('\\', '/'))
-const isChosen = (path) =>
-  names.length === 0 ||
-  names.some((name) => `/${path}`.includes(`/${name}/`) || `/${path}`.endsWith(`/${name}.test.ts`))
-const tests = files.filter((path) => path.endsWith('.test.ts') && isChosen(path))
-if (tests.length === 0) {
-  console.error(`No tests are in a folder or file "${names.join('", "')}" of test/. Name files without ".test.ts".`)
+const isNamed = (path, name) =>
+  `/${path}`.includes(`/${name}/`) || ['.test.ts', '.long.test.ts'].some((end) => `/${path}`.endsWith(`/${name}${end}`))
+const tierOf = (path) => (path.endsWith('.long.test.ts') ? 'long' : 'fast')
+const tests = files.filter(
+  (path) => path.endsWith('.test.ts') && (names.length === 0 || names.some((name) => isNamed(path, name))),
+)
+const selected = tests.filter((path) => options.tier === undefined || options.tier === tierOf(path))
+if (selected.length === 0) {
+  console.error(
+    `No ${options.tier ?? 'matching'} tests are in a folder or file "${names.join('", "')}" of test/. Name files without ".test.ts".`,
+  )
   process.exit(1)
 }
 // Tests start some fixtures as processes.
@@ -75,7 +92,12 @@ await Promise.all([
 
 await stop()
 
-if (words.includes('--run')) {
-  process.argv.splice(2, Infinity, ...tests.map((path) => path.replace(/ts$/, 'js')))
-  await import(pathToFileURL(resolve('dist-test/support/run-tests.fixture.js')).href)
+if (options.run || options.soak) {
+  const runner = await import(pathToFileURL(resolve('dist-test/support/run-tests.fixture.js')).href)
+  const selectedNames = selected.map((path) => path.replace(/\.test\.ts$/, '')).sort()
+  if (options.soak) await runner.soak(selectedNames, Number(options.minutes), Number(options.factor))
+  else {
+    const failedSeeds = options.tier === 'long' && names.length === 0 ? runner.readFailedSeeds() : []
+    await runner.runOnce([...selectedNames.map((name) => ({ name })), ...failedSeeds])
+  }
 }

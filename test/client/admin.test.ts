@@ -20,6 +20,7 @@ import { unregisterBroker as unregisterBrokerApi } from '../../lib/protocol/sche
 import { addRaftVoter as addRaftVoterApi } from '../../lib/protocol/schemas/80-add-raft-voter.ts'
 import { removeRaftVoter as removeRaftVoterApi } from '../../lib/protocol/schemas/81-remove-raft-voter.ts'
 import { transferLeadership as transferLeadershipApi } from '../../lib/protocol/schemas/10000-transfer-leadership.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 const directoryId = 'directoryAAAAAAAAAAAAA'
@@ -55,7 +56,7 @@ t.test('items fail independently; after NOT_CONTROLLER the controller is asked',
   const wanted = ['good', 'bad'].map((name) => ({ name, partitions: 1, replicationFactor: 1, configs: { a: 'b' } }))
   const outcomes = await createTopics(fake.client({ bootstrap: bootstrap.slice(1, 2) }), wanted, 5000)
   t.strictSame(asked, [2, 1], 'any broker first, then the controller')
-  t.match(outcomes, [
+  assertMatch(t, outcomes, [
     { name: 'good', result: { name: 'good' } },
     { name: 'bad', error: { error: 'INVALID_CONFIG', detail: 'no such config' } },
   ])
@@ -90,15 +91,16 @@ t.test(
       [topic('mine', 4), topic('default', -1), topic('other', 5), topic('later', 1)],
       5000,
     )
-    t.match(outcomes, [
+    assertMatch(t, outcomes, [
       { name: 'mine', result: { id: 'id-of-mineAAAAAAAAAAAA', partitions: 4, replicationFactor: 2 } },
       { name: 'default', result: { partitions: 4 } },
       { name: 'other', error: { error: 'TOPIC_ALREADY_EXISTS' } },
-      { name: 'later', result: {} },
+      { name: 'later', result: Object },
     ])
     t.equal(calls, 2)
     await createTopics(cluster, [topic('mine', 4)], 5000).then(([outcome]) =>
-      t.match(
+      assertMatch(
+        t,
         outcome,
         { error: { error: 'TOPIC_ALREADY_EXISTS' } },
         "without an attempt before, it is somebody else's",
@@ -117,7 +119,8 @@ t.test(
             })),
           },
     )
-    t.match(
+    assertMatch(
+      t,
       await createPartitions(
         cluster,
         [
@@ -162,12 +165,12 @@ t.test('topics are deleted by id, so that a retry cannot delete a new topic of t
       })),
     }
   })
-  t.match(await deleteTopics(cluster, ['t', 'never'], 5000), [
+  assertMatch(t, await deleteTopics(cluster, ['t', 'never'], 5000), [
     { name: 't', result: null },
     { name: 'never', result: null },
   ])
   t.strictSame(asked, ['firstAAAAAAAAAAAAAAAAA', 'never', 'firstAAAAAAAAAAAAAAAAA', 'never'])
-  t.match(await deleteTopics(cluster, ['never'], 5000), [
+  assertMatch(t, await deleteTopics(cluster, ['never'], 5000), [
     { name: 'never', error: { error: 'UNKNOWN_TOPIC_OR_PARTITION' } },
   ])
 })
@@ -184,7 +187,7 @@ t.test('a deletion by name without a response is not retried', async (t) => {
       [20, 5],
     ].map(([apiKey = 0, maxVersion = 0]) => ({ apiKey, minVersion: 1, maxVersion })),
   }))
-  await t.rejects(deleteTopics(fake.client(), ['t'], 5000), { message: /may or may not be deleted/ })
+  await assertRejects(t, deleteTopics(fake.client(), ['t'], 5000), { message: /may or may not be deleted/ })
   t.equal(deletions, 1)
 })
 
@@ -216,7 +219,7 @@ t.test('a change is asked of another broker when the first one hangs and is no l
   fake.clock.after(4000, () => fake.advertised.delete(1))
   const began = fake.clock.monotonic()
   const wanted = [{ name: 'new', partitions: 1, replicationFactor: 1, configs: {} }]
-  t.match(await createTopics(cluster, wanted, 60_000), [{ name: 'new', result: {} }])
+  assertMatch(t, await createTopics(cluster, wanted, 60_000), [{ name: 'new', result: Object }])
   t.ok(fake.clock.monotonic() - began < 6000, `${fake.clock.monotonic() - began} ms`)
   cluster.close()
 })
@@ -233,7 +236,7 @@ t.test('a broker that accepts connections but never answers is skipped', async (
   fake.network.servers.delete('fake:9001')
   fake.network.servers.delete('fake:9003')
   cluster.close()
-  await t.rejects(fake.client({ bootstrap, connectTimeoutMs: 2000 }).metadata([]), {
+  await assertRejects(t, fake.client({ bootstrap, connectTimeoutMs: 2000 }).metadata([]), {
     kind: 'connect',
     message: /None of 3 brokers[^]*9001[^]*9003[^]*9002/,
   })
@@ -245,7 +248,7 @@ t.test('a leader that hangs delays the offsets of the others no longer than it m
   fake.stop(2)
   const cluster = fake.client()
   const partitions = [0, 1].map((partition) => ({ topic: 'orders', partition }))
-  t.match(await partitionBounds(cluster, partitions, 2000), [
+  assertMatch(t, await partitionBounds(cluster, partitions, 2000), [
     { start: 0, end: 0 },
     { start: null, end: null },
   ])
@@ -257,7 +260,7 @@ t.test('close aborts pending connections', async (t) => {
   const fake = new FakeCluster(1)
   fake.network.servers.set('fake:9001', () => undefined)
   const cluster = fake.client()
-  const asking = t.rejects(cluster.metadata([]), { kind: 'stopped', message: /./ })
+  const asking = assertRejects(t, cluster.metadata([]), { kind: 'stopped', message: /./ })
   cluster.close()
   const began = fake.clock.monotonic()
   await asking
@@ -290,7 +293,7 @@ t.test('the quorum: describe, change voters, transfer leadership', async (t) => 
     topics: [{ topicName: '__cluster_metadata', partitions: [partition] }],
     nodes: [{ nodeId: 1, listeners: [{ name: 'PEERS', host: '::1', port: 19 }] }],
   }))
-  t.match(await describeQuorum(cluster, 1000), {
+  assertMatch(t, await describeQuorum(cluster, 1000), {
     leaderId: 2,
     leaderEpoch: 3,
     highWatermark: 4,
@@ -315,16 +318,16 @@ t.test('the quorum: describe, change voters, transfer leadership', async (t) => 
     [7, { name: 'PEERS', host: 'h', port: 20 }],
     [7, { name: 'PEERS', host: 'h', port: 20 }],
   ])
-  await t.rejects(addRaftVoter(cluster, { id: 7, directoryId, address: { host: 'h', port: 20 } }, 5000), {
+  await assertRejects(t, addRaftVoter(cluster, { id: 7, directoryId, address: { host: 'h', port: 20 } }, 5000), {
     error: 'DUPLICATE_VOTER',
     message: 'words',
   })
   fake.intercept(removeRaftVoterApi, () => plain('VOTER_NOT_FOUND'))
-  await t.rejects(removeRaftVoter(cluster, 7, directoryId, 5000), { error: 'VOTER_NOT_FOUND', message: 'words' })
+  await assertRejects(t, removeRaftVoter(cluster, 7, directoryId, 5000), { error: 'VOTER_NOT_FOUND', message: 'words' })
   fake.intercept(transferLeadershipApi, ({ voterId }) => ({ ...plain('NONE'), leaderId: voterId, leaderEpoch: 9 }))
   t.strictSame(await transferLeadership(cluster, 3, 5000), { leaderId: 3, leaderEpoch: 9 })
   fake.intercept(unregisterBrokerApi, () => plain('BROKER_ID_NOT_REGISTERED'))
-  await t.rejects(unregisterBroker(cluster, 3, 5000), { error: 'BROKER_ID_NOT_REGISTERED', message: 'words' })
+  await assertRejects(t, unregisterBroker(cluster, 3, 5000), { error: 'BROKER_ID_NOT_REGISTERED', message: 'words' })
 })
 
 t.test('elections and features', async (t) => {
@@ -352,7 +355,7 @@ t.test('elections and features', async (t) => {
     ],
     1000,
   )
-  t.match(elected, [
+  assertMatch(t, elected, [
     { topic: 'a', partition: 0, error: { error: 'ELECTION_NOT_NEEDED' } },
     { topic: 'a', partition: 1, error: undefined },
     { topic: 'b', partition: 1, error: undefined },
@@ -366,7 +369,7 @@ t.test('elections and features', async (t) => {
   t.strictSame(await updateFeatures(cluster, [{ name: 'f', level: 2, upgradeType: 'unsafeDowngrade' }], 1000), [
     { name: 'f', result: null },
   ])
-  await t.rejects(updateFeatures(cluster, [{ name: 'f', level: 2, upgradeType: 'upgrade' }], 1000, true), {
+  await assertRejects(t, updateFeatures(cluster, [{ name: 'f', level: 2, upgradeType: 'upgrade' }], 1000, true), {
     error: 'INVALID_UPDATE_VERSION',
     message: 'no',
   })
@@ -383,7 +386,8 @@ t.test("without a majority, the broker's message is returned after the timeout",
     })),
   }))
   const began = fake.clock.monotonic()
-  await t.rejects(
+  await assertRejects(
+    t,
     createTopics(fake.client({ bootstrap }), [{ name: 't', partitions: 1, replicationFactor: 1, configs: {} }], 3000),
     { error: 'NOT_CONTROLLER', message: 'no majority is reachable' },
   )

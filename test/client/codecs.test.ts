@@ -1,6 +1,7 @@
 /** Codecs of the public client. */
 import t from 'tap'
 import { bytes, json, type StandardSchema, text } from '../../lib/client/api/codecs.ts'
+import { assertThrows } from '../support/assertions.ts'
 
 /** Takes an ISO date in `at` and returns a Date, as a validator with a transformation does. */
 const visit: StandardSchema<{ readonly at: string }, { readonly at: Date }> = {
@@ -23,7 +24,7 @@ t.test('what is encoded can be decoded', (t) => {
   t.strictSame(bytes.encode('text'), Buffer.from('text'))
   const plain = json<{ readonly id: number }>()
   t.strictSame(plain.decode(Buffer.from(plain.encode({ id: 1 }))), { id: 1 })
-  t.throws(() => json<unknown>().encode(undefined), { message: /cannot be sent as JSON/ })
+  assertThrows(t, () => json<unknown>().encode(undefined), { message: /cannot be sent as JSON/ })
   t.end()
 })
 
@@ -33,11 +34,13 @@ t.test('a validator checks both directions', (t) => {
   const encoded = Buffer.from(codec.encode({ at }))
   t.equal(encoded.toString(), JSON.stringify({ at }), 'the input is sent, not what the validator made of it')
   t.strictSame(codec.decode(encoded), { at: new Date(at) })
-  t.throws(() => codec.encode({ at: 5 as unknown as string }), { message: 'The value is invalid: at: expected a date' })
-  t.throws(() => codec.decode(Buffer.from('{}')), { message: /at: expected a date/ })
+  assertThrows(t, () => codec.encode({ at: 5 as unknown as string }), {
+    message: 'The value is invalid: at: expected a date',
+  })
+  assertThrows(t, () => codec.decode(Buffer.from('{}')), { message: /at: expected a date/ })
   const late = json({
     '~standard': { ...visit['~standard'], validate: () => Promise.resolve({ value: { at: new Date(0) } }) },
   })
-  t.throws(() => late.encode({ at }), { message: /asynchronous/ })
+  assertThrows(t, () => late.encode({ at }), { message: /asynchronous/ })
   t.end()
 })

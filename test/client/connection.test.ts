@@ -10,6 +10,7 @@ import { encodeResponse, readRequestHeader } from '../../lib/protocol/frames.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { describeCluster } from '../../lib/protocol/schemas/60-describe-cluster.ts'
+import { assertMatch, assertRejects, assertThrows } from '../support/assertions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { randomOf, type Server, VirtualClock, VirtualNetwork } from './virtual-time.ts'
 
@@ -70,32 +71,35 @@ t.test("ApiVersions falls back to the broker's version", async (t) => {
   t.strictSame(asked, [4, 2])
   t.equal(connection.versionOf(metadata), 13)
   t.equal(connection.versionOf(metadata, 9), 9)
-  t.throws(() => connection.versionOf(describeCluster), {
+  assertThrows(t, () => connection.versionOf(describeCluster), {
     kind: 'unsupported',
     message: /h:1 cannot serve DescribeCluster: it does not support it/,
   })
 })
 
 t.test('errors contain the address and the pending request', async (t) => {
-  await t.rejects(setup().open(), {
+  await assertRejects(t, setup().open(), {
     kind: 'connect',
     message: 'Cannot reach h:1: connection refused: nothing listens there.',
   })
-  await t.rejects(setup('silent').open(), { kind: 'connect', message: 'Cannot reach h:1: no answer within 1000 ms.' })
-  await t.rejects(setup(() => undefined).open(), {
+  await assertRejects(t, setup('silent').open(), {
+    kind: 'connect',
+    message: 'Cannot reach h:1: no answer within 1000 ms.',
+  })
+  await assertRejects(t, setup(() => undefined).open(), {
     kind: 'timeout',
     message: 'Broker h:1 did not answer ApiVersions within 2000 ms.',
   })
-  await t.rejects(setup((_, side) => side.close()).open(), {
+  await assertRejects(t, setup((_, side) => side.close()).open(), {
     kind: 'closed',
     message: /Broker h:1 closed the connection before it answered ApiVersions v4/,
   })
   const http = setup((_, side) => side.send(Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')))
-  await t.rejects(http.open(), { kind: 'corrupt', message: "The server at h:1 does not use Kafka's protocol." })
+  await assertRejects(t, http.open(), { kind: 'corrupt', message: "The server at h:1 does not use Kafka's protocol." })
   const shuffled = setup((frame, side) =>
     side.send(Buffer.concat(encodeResponse(apiVersions, 4, readRequestHeader(frame).correlationId + 1, everything))),
   )
-  await t.rejects(shuffled.open(), { kind: 'corrupt', message: /out of order/ })
+  await assertRejects(t, shuffled.open(), { kind: 'corrupt', message: /out of order/ })
 })
 
 t.test('requests are pipelined, and all pending ones fail with the connection', async (t) => {
@@ -132,7 +136,7 @@ t.test('requests are pipelined, and all pending ones fail with the connection', 
     ['rejected', 'rejected'],
   )
   t.notOk(connection.isOpen)
-  await t.rejects(request(), { kind: 'closed', message: /./ }, 'later requests fail immediately')
+  await assertRejects(t, request(), { kind: 'closed', message: /./ }, 'later requests fail immediately')
 })
 
 t.test('one reachable bootstrap address is enough; the error lists all of them', async (t) => {
@@ -150,7 +154,8 @@ t.test('one reachable bootstrap address is enough; the error lists all of them',
       { host: 'gone', port: 2 },
     ],
   })
-  await t.rejects(
+  await assertRejects(
+    t,
     lost.retry(60_000, () => lost.metadata(null)),
     { kind: 'connect', message: /None of 2 brokers[^]*gone:1[^]*gone:2/ },
   )
@@ -179,7 +184,7 @@ t.test('unreachable advertised and bootstrap addresses have different errors', a
     (error: unknown) => error,
   )
   t.ok(failure instanceof ClientError)
-  t.match(failure, {
+  assertMatch(t, failure, {
     kind: 'unreachable',
     message:
       /Broker 1 is advertised as kafka.internal:9092, which this machine cannot reach: connection refused[^]*fake:9001 does answer[^]*advertised.listeners/,
@@ -220,11 +225,15 @@ t.test('unknown topics, partitions and brokers are errors', async (t) => {
   const fake = new FakeCluster(1)
   fake.addTopic('t', 1)
   const cluster = fake.client()
-  await t.rejects(cluster.topic('nope'), { error: 'UNKNOWN_TOPIC_OR_PARTITION', broker: 'fake:9001', message: /./ })
-  await t.rejects(cluster.leaderOf('t', 4), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
+  await assertRejects(t, cluster.topic('nope'), {
+    error: 'UNKNOWN_TOPIC_OR_PARTITION',
+    broker: 'fake:9001',
+    message: /./,
+  })
+  await assertRejects(t, cluster.leaderOf('t', 4), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
   const error = await cluster.topic('nope').catch((each: unknown) => each)
   t.ok(error instanceof AnswerError)
-  await t.rejects(cluster.broker(9), {
+  await assertRejects(t, cluster.broker(9), {
     kind: 'connect',
     message: /Broker 9 is not in the cluster. Its brokers are 1\./,
   })
@@ -238,7 +247,7 @@ t.test('close fails pending requests and prevents new connections', async (t) =>
   const due = cluster.metadata([])
   await new Promise((resolve) => void fake.clock.after(10, () => resolve(undefined)))
   cluster.close()
-  await t.rejects(due, { kind: 'stopped', message: /./ })
-  await t.rejects(cluster.anyBroker(), { kind: 'stopped', message: /./ })
+  await assertRejects(t, due, { kind: 'stopped', message: /./ })
+  await assertRejects(t, cluster.anyBroker(), { kind: 'stopped', message: /./ })
   t.ok(new Cluster({ bootstrap: [] }, cluster.ports))
 })

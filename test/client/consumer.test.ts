@@ -12,6 +12,7 @@ import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { describeConfigs as describeConfigsApi } from '../../lib/protocol/schemas/32-describe-configs.ts'
 import { incrementalAlterConfigs } from '../../lib/protocol/schemas/44-incremental-alter-configs.ts'
 import { describeCluster as describeClusterApi } from '../../lib/protocol/schemas/60-describe-cluster.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { FakeCluster, type FakePartition } from './fake-cluster.ts'
 
 function setup(brokers: number, partitions: number, options: Partial<ConsumerOptions> = {}) {
@@ -151,7 +152,7 @@ t.test('a flipped bit is reported, and the batch is not returned', async (t) => 
   if (bad !== undefined) bad[bad.length - 2] = (bad[bad.length - 2] ?? 0) ^ 1
   consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
   t.strictSame([...(await take(consumer, 8))], [[0, range(0, 8)]])
-  await t.rejects(consumer.next(), {
+  await assertRejects(t, consumer.next(), {
     kind: 'corrupt',
     message: 'Partition 0 of "t" holds a batch with a wrong checksum, at or before offset 11.',
   })
@@ -161,7 +162,7 @@ t.test('an offset out of range is an error with partition and offset', async (t)
   const { logs, consumer } = setup(1, 1)
   fill(logs[0], 1, 4)
   consumer.assign([{ topic: 't', partition: 0, offset: 9 }])
-  await t.rejects(consumer.next(), { error: 'OFFSET_OUT_OF_RANGE', message: 'Partition 0 of "t" at offset 9.' })
+  await assertRejects(t, consumer.next(), { error: 'OFFSET_OUT_OF_RANGE', message: 'Partition 0 of "t" at offset 9.' })
 })
 
 t.test('no record is lost or repeated when leaders move and connections break', async (t) => {
@@ -197,7 +198,7 @@ t.test('a lasting error is thrown in the end', async (t) => {
   const { fake, consumer } = setup(1, 1, { retryTimeoutMs: 3000 })
   fake.intercept(fetch, () => 'close')
   consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
-  await t.rejects(consumer.next(), {
+  await assertRejects(t, consumer.next(), {
     kind: 'closed',
     message: /fake:9001 closed the connection before it answered Fetch/,
   })
@@ -269,7 +270,7 @@ t.test("a broker's configs are requested from that broker; older brokers can des
     ],
   )
   t.strictSame(asked, [3])
-  await t.rejects(describeConfigs(cluster, { type: 'broker', name: '9' }, 1000), {
+  await assertRejects(t, describeConfigs(cluster, { type: 'broker', name: '9' }, 1000), {
     error: 'BROKER_ID_NOT_REGISTERED',
     message: 'Broker 9 is not registered.',
   })
@@ -287,7 +288,7 @@ t.test("a broker's configs are requested from that broker; older brokers can des
     ],
     1000,
   )
-  t.match(change, {
+  assertMatch(t, change, {
     resourceType: 2,
     configs: [
       { name: 'x', configOperation: 0, value: '1' },
@@ -301,7 +302,11 @@ t.test("a broker's configs are requested from that broker; older brokers can des
     controllerId: 2,
     brokers: [{ brokerId: 2, host: 'h', port: 1, isFenced: true }],
   }))
-  t.match(await describeCluster(cluster, 1000), { clusterId: 'c', controllerId: 2, brokers: [{ id: 2, fenced: true }] })
+  assertMatch(t, await describeCluster(cluster, 1000), {
+    clusterId: 'c',
+    controllerId: 2,
+    brokers: [{ id: 2, fenced: true }],
+  })
 })
 
 t.test(

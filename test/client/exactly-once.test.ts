@@ -1,17 +1,16 @@
 /**
  * Records are consumed, processed and produced exactly once while nodes and workers fail, partitions move, and the
- * internal topics are compacted. Longer: EXACTLY_ONCE_SECONDS=60.
+ * internal topics are compacted.
  */
 import t from 'tap'
 import { Admin, Consumer, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
-import { chooseSeed, seeded } from '../support/seed.ts'
+import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 
-const seconds = Number(process.env['EXACTLY_ONCE_SECONDS'] ?? 4)
+const seconds = rounds(4)
 t.setTimeout((seconds + 180) * 1000)
 const random = seeded(chooseSeed())
-t.comment(`SEED=${random.seed}`)
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 const partitions = [0, 1, 2]

@@ -8,6 +8,7 @@ import { stalledPartitions } from '../../lib/client/explain/finding.ts'
 import type { GroupEvidence, PartitionEvidence } from '../../lib/client/explain/group-evidence.ts'
 import type { GroupLog, MemberLife } from '../../lib/client/explain/group-log.ts'
 import { unusualRecord } from '../../lib/client/explain/unusual-record.ts'
+import { assertMatch } from '../support/assertions.ts'
 
 /** Now; times below are seconds before it. */
 const at = Date.UTC(2026, 11, 24, 12)
@@ -162,13 +163,17 @@ t.test('a record ends its members', (t) => {
   ] as const
   const lives = [life('worker', 120, 80), life('worker', 70, 50), life('worker', 40, 20), life('worker', 15, null)]
   const [finding] = findings({ members: [worker], partitions, commits, lives })
-  t.match(finding, {
+  assertMatch(t, finding, {
     cause: 'a record ends its members',
-    sentences: [/billing stands still in orders\/0 since .*from offset 100/],
+    sentences: [
+      /billing stands still in orders\/0 since .*from offset 100/,
+      'That happened 3 times, last to worker (10.0.0.7), each time after about 20.0 s.',
+      'The record at offset 103 differs from those before it: its value is empty.',
+    ],
   })
-  t.match(finding?.sentences[1], /3 times, last to worker \(10\.0\.0\.7\)/)
-  t.match(finding?.sentences[2], /offset 103 differs from those before it: its value is empty/)
-  t.match(finding?.remedies[1]?.command, /--topic orders:0 --to-offset 104 --execute/)
+  assertMatch(t, finding?.sentences[1], /3 times, last to worker \(10\.0\.0\.7\)/)
+  assertMatch(t, finding?.sentences[2], /offset 103 differs from those before it: its value is empty/)
+  assertMatch(t, finding?.remedies[1]?.command, /--topic orders:0 --to-offset 104 --execute/)
   t.equal(
     causeOf({ members: [worker], partitions, commits, lives: lives.slice(2) }),
     'member does not commit',
@@ -228,9 +233,10 @@ t.test('members that hang, die, or disturb', (t) => {
     [100, 90],
   ] as const
   const unknown = findings({ members: [worker], partitions, commits })[0]
-  t.match(unknown?.sentences[1], /hangs or is slow, or it has died/, 'both, where the evidence fits both')
+  assertMatch(t, unknown?.sentences[1], /hangs or is slow, or it has died/, 'both, where the evidence fits both')
   const fetches = [{ clientId: 'worker', clientHost: '/10.0.0.7', at: ago(40), positions: [] }]
-  t.match(
+  assertMatch(
+    t,
     findings({ members: [worker], partitions, commits, clients: { fetches } })[0]?.sentences[1],
     /last asked for records 40\.0 s ago/,
   )
@@ -239,9 +245,13 @@ t.test('members that hang, die, or disturb', (t) => {
 
   const rebalances = [50, 40, 30, 20, 10, 5]
   const lives = [life('steady', 60, null), life('cron', 50, 40), life('cron', 30, 20), life('cron', 10, null)]
-  t.match(findings({ members: [worker], rebalances, lives })[0], {
+  assertMatch(t, findings({ members: [worker], rebalances, lives })[0], {
     cause: 'rebalances',
-    sentences: [/because cron \(10/],
+    sentences: [
+      'billing is rebalanced again and again, 6 times in 50.0 s, because cron (10.0.0.7) keeps joining and leaving.',
+      'It has joined 3 times. Each time the others stop and share the partitions anew.',
+      'Let it run on, or give it a group of its own.',
+    ],
   })
   t.equal(causeOf({ members: [worker], rebalances, lives: lives.slice(1) }), 'none', 'it disturbs nobody')
   t.equal(causeOf({ members: [worker, member('idle', [])] }), 'more members than partitions')
@@ -268,7 +278,7 @@ t.test('transactions, leaders, rights, topics', (t) => {
   }
   const held = { ...transaction, partitions: [{ ...place, topic: '__consumer_offsets', partition: 7 }] }
   const [holds] = findings({ areOffsetsHeld: true, transactions: [held] })
-  t.match(holds, {
+  assertMatch(t, holds, {
     cause: 'offsets held by a transaction',
     remedies: [{ command: 'samsa transaction abort invoices' }],
   })
@@ -286,14 +296,19 @@ t.test('transactions, leaders, rights, topics', (t) => {
     resourceType: 'topic',
     resourceName: 'orders',
   }
-  t.match(findings({ clients: { refusals: [refusal] } })[0]?.remedies[0]?.command, /acl allow app to read orders/)
-  t.match(findings({ missingTopics: ['ordres'] })[0]?.sentences[0], /does not exist\. Did you mean "orders"\?/)
+  assertMatch(
+    t,
+    findings({ clients: { refusals: [refusal] } })[0]?.remedies[0]?.command,
+    /acl allow app to read orders/,
+  )
+  assertMatch(t, findings({ missingTopics: ['ordres'] })[0]?.sentences[0], /does not exist\. Did you mean "orders"\?/)
   t.end()
 })
 
 t.test('records that a group never gets', (t) => {
   const removed = partition({ committed: 100, start: 150, unread: records(150, 160) })
-  t.match(
+  assertMatch(
+    t,
     findings({ members: [worker], partitions: [removed] })[0]?.sentences[0],
     /removed 50 records that it had not read/,
   )
@@ -307,7 +322,8 @@ t.test('records that a group never gets', (t) => {
   const seen = { members: [worker], partitions, lives, commits: [[200, 50]] as const }
   t.equal(causeOf({ ...seen, clients: first(200) }), 'began at the end')
   t.equal(causeOf({ ...seen, clients: first(0) }), 'none', 'it has read them')
-  t.match(
+  assertMatch(
+    t,
     findings(seen)[0],
     { cause: 'none', sentences: [/is well/, /If it has missed the 200 records/] },
     'on Apache Kafka',
@@ -336,8 +352,16 @@ t.test('groups that are too slow', (t) => {
   const behind = (producedPerMinute: number): readonly PartitionEvidence[] => [
     stuck({ end: 2000, member: worker, producedPerMinute }),
   ]
-  t.match(findings({ members: [worker], partitions: behind(1000), commits })[0]?.sentences[0], /falls back further/)
-  t.match(findings({ members: [worker], partitions: behind(10), commits })[0]?.sentences[0], /level in about \d+ min/)
+  assertMatch(
+    t,
+    findings({ members: [worker], partitions: behind(1000), commits })[0]?.sentences[0],
+    /falls back further/,
+  )
+  assertMatch(
+    t,
+    findings({ members: [worker], partitions: behind(10), commits })[0]?.sentences[0],
+    /level in about \d+ min/,
+  )
   const big = [stuck({ end: 2000, member: worker, unread: [record(100, 'x'.repeat(100_000))] })]
   const quotas = [
     {
@@ -356,7 +380,7 @@ t.test('what is unusual about a record', (t) => {
   t.equal(said('{"id":7'), 'its value is no valid JSON')
   t.equal(said('{"id":"7"}'), 'its field "id" is a string, and otherwise a number')
   t.equal(said('{"name":"x"}'), 'it has no field "id"')
-  t.match(said(`{"id":${'1'.repeat(5000)}}`), /has 5007 bytes/)
+  assertMatch(t, said(`{"id":${'1'.repeat(5000)}}`), /has 5007 bytes/)
   t.equal(
     unusualRecord([], [record(0, ''), ...records(1, 9)])?.difference,
     'its value is empty',

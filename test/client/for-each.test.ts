@@ -3,7 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { Admin, Consumer, type ConsumerRecord, json, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
-import { seeded, chooseSeed } from '../support/seed.ts'
+import { assertRejects } from '../support/assertions.ts'
+import { chooseSeed, seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 
 const partitions = 6
@@ -93,13 +94,13 @@ t.test('an error ends the work in order, and its record comes again', async (t) 
       await delay(1)
       if (isBroken && record.partition === 2 && record.offset === 5) throw new Error('no stock')
     })
-  await t.rejects(consumer.forEach(work, { concurrency: 6 }), { message: 'no stock' })
+  await assertRejects(t, consumer.forEach(work, { concurrency: 6 }), { message: 'no stock' })
   t.equal(journal.ends.get(2), 5)
   await consumer.commit()
   t.equal(await committed(), journal.count, 'only what is processed is committed')
   isBroken = false
   const running = consumer.forEach(work, { concurrency: 3 })
-  await t.rejects(consumer.forEach(work), { message: /each loop needs a consumer of its own/ })
+  await assertRejects(t, consumer.forEach(work), { message: /each loop needs a consumer of its own/ })
   await until('it is read', () => journal.count === 10 * partitions)
   await consumer.close()
   await running
@@ -123,7 +124,7 @@ t.test('it goes on where a loop has ended, and the other way round', async (t) =
     note(record)
     if (seen.size > 30) throw stop
   })
-  await t.rejects(some, stop)
+  await assertRejects(t, some, stop)
   for await (const record of consumer) {
     count++
     note(record)
@@ -203,7 +204,6 @@ t.test('pause and seek count from the next record on', async (t) => {
 
 t.test('members that come and go process each partition in order', async (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} node --enable-source-maps dist-test/client/for-each.test.js`)
   const random = seeded(seed)
   await fill(200)
   const journal = new Journal()
@@ -306,7 +306,8 @@ t.test('records that a codec refuses are put aside', async (t) => {
     t.strictSame(aside, ['1: no', '2: JSON', '4: x'], how)
   }
   const strict = new Consumer({ ...options, groupId: undefined, topics: ['typed'], value: json<number>() })
-  await t.rejects(
+  await assertRejects(
+    t,
     strict.forEach(() => undefined),
     { code: 'INVALID_RECORD', offset: 1, ...place },
   )

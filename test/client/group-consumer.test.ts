@@ -10,6 +10,7 @@ import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import { listOffsets } from '../../lib/protocol/schemas/02-list-offsets.ts'
 import { offsetCommit } from '../../lib/protocol/schemas/08-offset-commit.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
+import { assertRejects } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 import { namesOf, World } from './group-world.ts'
 
@@ -57,7 +58,7 @@ for (const protocol of ['consumer', 'classic'] as const) {
     const world = new World(protocol, 2)
     const one = world.member({ onRevoked: () => Promise.reject(new Error('not saved')) })
     await world.until('one has all', () => namesOf(one).length === 2)
-    await t.rejects(one.close(), { message: 'not saved' })
+    await assertRejects(t, one.close(), { message: 'not saved' })
     const two = world.member()
     await world.until('two has all, before the session of the first ends', () => namesOf(two).length === 2, 20)
     await two.close()
@@ -200,7 +201,7 @@ t.test('only processed records are committed, also in the middle of a chunk', as
   )
   await third.close()
   const strict = new GroupConsumer(world.client(), { groupId: 'other', topics: ['t'], offsetReset: 'none' })
-  await t.rejects(strict.next(), /has no valid offset for partition 0 of "t"/)
+  await assertRejects(t, strict.next(), /has no valid offset for partition 0 of "t"/)
   await strict.close()
   world.end()
 })
@@ -245,7 +246,6 @@ t.test(
   'random histories: members join, hang, leave and die, coordinators move; every record is consumed, commits never decrease',
   async (t) => {
     const seed = chooseSeed()
-    t.comment(`seed ${seed}; again: SEED=${seed} node --enable-source-maps dist-test/client/group-consumer.test.js`)
     const sums = { joined: 0, left: 0, died: 0, moved: 0, hung: 0, records: 0 }
     for (let run = 0; run < 12; run++) {
       const random = seeded(seed + run)

@@ -4,6 +4,7 @@ import { describeHistory, isHistoryUnsupported } from '../../lib/client/admin/hi
 import { errorCode } from '../../lib/common/errors.ts'
 import type { RequestOf, ResponseInput } from '../../lib/protocol/schema.ts'
 import { describePartitionHistory } from '../../lib/protocol/schemas/10002-describe-partition-history.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 type Answer = ResponseInput<typeof describePartitionHistory>
@@ -50,7 +51,7 @@ t.test('pages are combined, oldest first, up to the limit', async (t) => {
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10],
   )
   t.notOk(all.isCutOff)
-  t.match(all, { logStart: { offset: 1 }, answeredBy: /^fake:900[12]$/ })
+  assertMatch(t, all, { logStart: { offset: 1 }, answeredBy: /^fake:900[12]$/ })
   const some = await describeHistory(fake.client({ bootstrap }), { ...question, maxEvents: 5 }, 5000)
   t.strictSame(
     some.events.map(({ offset }) => offset),
@@ -89,11 +90,11 @@ t.test('unknown values are null; unknown events are an error', async (t) => {
     after: { ...none, leader: -1, isr: [] },
   }
   fake.intercept(describePartitionHistory, () => answer([changed]))
-  t.match((await describeHistory(fake.client({ bootstrap }), question, 5000)).events, [
+  assertMatch(t, (await describeHistory(fake.client({ bootstrap }), question, 5000)).events, [
     { before: { leader: null, isr: null }, after: { leader: -1, isr: [] }, reason: null, because: -1 },
   ])
   fake.intercept(describePartitionHistory, () => answer([{ ...deleted(1), kind: 'improved' }]))
-  await t.rejects(describeHistory(fake.client({ bootstrap }), question, 5000), {
+  await assertRejects(t, describeHistory(fake.client({ bootstrap }), question, 5000), {
     kind: 'corrupt',
     message: /does not know: improved/,
   })
@@ -105,7 +106,7 @@ t.test('unknown values are null; unknown events are an error', async (t) => {
   const error: unknown = await describeHistory(fake.client({ bootstrap }), question, 5000).catch(
     (reason: unknown) => reason,
   )
-  t.match(error, { error: 'UNKNOWN_TOPIC_OR_PARTITION', detail: 'no such topic' })
+  assertMatch(t, error, { error: 'UNKNOWN_TOPIC_OR_PARTITION', detail: 'no such topic' })
   t.equal(
     fake.requests.filter(({ api }) => api === 'DescribePartitionHistory').length,
     3,

@@ -1,6 +1,7 @@
 /** Members whose application works too long leave their group, and come back with it, with both protocols. */
 import t from 'tap'
 import type { GroupConsumer } from '../../lib/client/consumer/group-consumer.ts'
+import { assertRejects } from '../support/assertions.ts'
 import { namesOf, World } from './group-world.ts'
 
 for (const protocol of ['consumer', 'classic'] as const) {
@@ -43,7 +44,7 @@ for (const protocol of ['consumer', 'classic'] as const) {
       1,
       'it says why',
     )
-    await t.rejects(stuck.commit(), /what is still in work here cannot be committed/, 'a late commit is refused')
+    await assertRejects(t, stuck.commit(), /what is still in work here cannot be committed/, 'a late commit is refused')
     t.equal(world.totalCommitted, 80)
 
     mustHang = false
@@ -87,7 +88,7 @@ t.test('a callback that fails when partitions are lost ends the consumer, not th
   await world.until('it hangs', () => release !== undefined)
   await world.until('it has left', () => namesOf(stuck).length === 0)
   release?.()
-  await t.rejects(stuck.next(), /no way/)
+  await assertRejects(t, stuck.next(), /no way/)
   await stuck.close()
   world.end()
 })

@@ -6,6 +6,7 @@ import { ReadableEnds } from '../../lib/client/admin/readable-ends.ts'
 import { openCluster } from '../../lib/client/api/open-cluster.ts'
 import { Admin, Consumer, Producer } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
+import { assertMatch } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
 
 const compacted = {
@@ -106,7 +107,7 @@ t.test('batches larger than a look at the end', async (t) => {
     partitions.map((partition) => ({ topic: 'large', partition, nextOffset: partition % 2 })),
   )
   const [found] = await groupLags(connection, ['large'], 10_000)
-  t.same(
+  t.strictSame(
     found?.result?.partitions.map(({ lag }) => lag),
     [1, 0, 1, 0, 1],
   )
@@ -128,7 +129,7 @@ t.test('unknown numbers have a reason', async (t) => {
     const found = (await groupLags(connection, ['held'], 10_000)).flatMap(({ result }) => result ?? [])
     return (found[0]?.partitions.length ?? 0) > 1 && (await lagReasons(connection, found)).get('held')
   })
-  t.match(reasons, [
+  assertMatch(t, reasons, [
     {
       partitions: [{ topic: 'other' }],
       text: /^transaction "bills" .* holds/,
@@ -136,7 +137,7 @@ t.test('unknown numbers have a reason', async (t) => {
     },
     { partitions: [{ topic: 'topic' }], text: 'nothing is committed yet' },
   ])
-  t.match(reasonOf(reasons, { topic: 'other', partition: 0 }), /^transaction "bills"/)
+  assertMatch(t, reasonOf(reasons, { topic: 'other', partition: 0 }), /^transaction "bills"/)
   await transaction.abort()
   await reader.close()
   await reading
@@ -148,7 +149,7 @@ t.test('many groups at once', async (t) => {
   for (const [at, groupId] of groupIds.entries())
     await admin.alterGroupOffsets(groupId, [{ topic: 'other', partition: 0, nextOffset: end - (at % 3) }])
   const found = await groupLags(connection, [...groupIds, 'missing'], 10_000)
-  t.same(
+  t.strictSame(
     found.slice(0, -1).map(({ name, result }) => [name, result?.partitions[0]?.lag]),
     groupIds.map((groupId, at) => [groupId, at % 3]),
   )
@@ -161,11 +162,11 @@ t.test('what was found is remembered until the partition grows', async (t) => {
   const end = await write('other', 5, 'abort')
   const range = { topic: 'other', partition: 0, from, end }
   const both = await Promise.all([0, 1].map(() => ends.find([range], 10_000)))
-  t.same(
+  t.strictSame(
     both.flatMap((found) => [...found.values()]),
     [from, from],
   )
   await cluster.stop()
-  t.same([...(await ends.find([range], 100)).values()], [from], 'nobody is asked')
-  t.same([...(await ends.find([{ ...range, end: end + 1 }], 100)).values()], [end + 1], 'a broker that is silent')
+  t.strictSame([...(await ends.find([range], 100)).values()], [from], 'nobody is asked')
+  t.strictSame([...(await ends.find([{ ...range, end: end + 1 }], 100)).values()], [end + 1], 'a broker that is silent')
 })

@@ -3,6 +3,7 @@ import t from 'tap'
 import { warningsFor } from '../../lib/client/api/warnings.ts'
 import { Admin, Consumer, Producer } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { VirtualClock } from './virtual-time.ts'
 
 t.test('errors name what they are about', async (t) => {
@@ -38,16 +39,16 @@ t.test('errors name what they are about', async (t) => {
   ]
   for (const [call, expected] of cases)
     t.ok((await call().then(String, ({ message }: Error) => message)).startsWith(expected), expected)
-  await t.rejects(producer.send('small', { value: value.repeat(5000) }), {
+  await assertRejects(t, producer.send('small', { value: value.repeat(5000) }), {
     code: 'MESSAGE_TOO_LARGE',
     message: /^A batch of 50\d\d bytes exceeds max.message.bytes of topic "small".$/,
   })
 
   const consumer = new Consumer({ bootstrapServers, topics: ['small'] })
   const first = consumer[Symbol.asyncIterator]().next()
-  await t.rejects(consumer[Symbol.asyncIterator]().next(), /each loop needs a consumer of its own/)
+  await assertRejects(t, consumer[Symbol.asyncIterator]().next(), /each loop needs a consumer of its own/)
   await consumer.close()
-  t.match(await first, { done: true }, 'and the first loop goes on')
+  assertMatch(t, await first, { done: true }, 'and the first loop goes on')
 })
 
 t.test('without onRetry, an error that lasts is one warning', async (t) => {

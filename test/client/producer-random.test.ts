@@ -1,16 +1,13 @@
-/** The producer on a fake cluster with random faults; SEED repeats a run. */
+/**  */
 import t from 'tap'
 import { errorCode, type ErrorName } from '../../lib/common/errors.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
-import { chooseSeed, seeded } from '../support/seed.ts'
+import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { after, numbers, setup, value } from './producer-setup.ts'
 
 t.test('every record is stored once and in order', async (t) => {
   const first = chooseSeed()
-  const seeds = process.env['SEED'] === undefined ? 60 : 1
-  t.comment(
-    `${seeds} seeds from ${first} (SEED=${first} node --enable-source-maps dist-test/client/producer-random.test.js)`,
-  )
+  const seeds = rounds(60)
   for (const patience of ['patient', 'impatient'] as const) {
     const sums: Met = {
       lostRequests: 0,

@@ -6,6 +6,7 @@ import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
 t.test('a lost response does not cause duplicates', async (t) => {
@@ -124,7 +125,7 @@ t.test('a rejected record does not renumber batches of other partitions', async 
     producer.send('t', { value: value(1), partition: 0 }),
     producer.send('t', { value: value(1), partition: 1 }),
   ]
-  await t.rejects(refused, { error: 'MESSAGE_TOO_LARGE', message: /./ })
+  await assertRejects(t, refused, { error: 'MESSAGE_TOO_LARGE', message: /./ })
   t.equal((await stored).offset, 1)
   await Promise.all([0, 1].map((partition) => producer.send('t', { value: value(2), partition })))
   t.strictSame(
@@ -147,7 +148,8 @@ t.test('records that time out are reported as possibly stored, and not sent with
   fake.stop(1)
   for (let at = 1; at < 4; at++) await producer.append('t', { value: value(`${at} ${'x'.repeat(100)}`) })
   await producer.flush()
-  t.match(
+  assertMatch(
+    t,
     outcomes.slice(1),
     [1, 2, 3].map(() => ({ error: { kind: 'timeout' }, mayBeStored: true })),
   )
@@ -159,7 +161,7 @@ t.test('records that time out are reported as possibly stored, and not sent with
   fake.intercept(produce, () => refusal('NOT_ENOUGH_REPLICAS'))
   await producer.append('t', { value: value(5) })
   await producer.flush()
-  t.match(outcomes.at(-1), { mayBeStored: false })
+  assertMatch(t, outcomes.at(-1), { mayBeStored: false })
 })
 
 t.test(
@@ -200,9 +202,12 @@ t.test(
     for (const [id, known] of before) log?.producers.set(id, known)
     let produces = 0
     fake.intercept(produce, () => (produces++ === 0 ? 'close' : undefined))
-    await t.rejects(producer.send('t', { value: value(2) }), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER', message: /./ })
-    t.match(outcomes.at(-1), { mayBeStored: true })
-    t.match(await producer.send('t', { value: value(3) }), { offset: 1 })
+    await assertRejects(t, producer.send('t', { value: value(2) }), {
+      error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      message: /./,
+    })
+    assertMatch(t, outcomes.at(-1), { mayBeStored: true })
+    assertMatch(t, await producer.send('t', { value: value(3) }), { offset: 1 })
     t.strictSame(numbers(fake, 0), [0, 3])
   },
 )

@@ -4,6 +4,7 @@ import { producerEpoch } from '../../lib/common/record-batch.ts'
 import { partitionForKey } from '../../lib/protocol/murmur2.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
 t.test('send returns partition and offset', async (t) => {
@@ -22,7 +23,7 @@ t.test('send returns partition and offset', async (t) => {
     deliveries,
     [0, 1, 2].map((offset) => ({ topic: 't', partition: 1, offset, timestamp: 5 + offset })),
   )
-  t.match(fake.records('t', 1)[2], {
+  assertMatch(t, fake.records('t', 1)[2], {
     offset: 2,
     timestamp: 7,
     key: null,
@@ -30,8 +31,10 @@ t.test('send returns partition and offset', async (t) => {
     headers: [{ key: 'h', value: value('x') }],
   })
   t.equal(fake.requests.filter(({ api }) => api === 'Produce').length, 1, 'in one request')
-  await t.rejects(producer.send('nope', { value: null }), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
-  await t.rejects(producer.send('t', { value: null, partition: 2 }), { message: 'Topic "t" has no partition 2.' })
+  await assertRejects(t, producer.send('nope', { value: null }), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
+  await assertRejects(t, producer.send('t', { value: null, partition: 2 }), {
+    message: 'Topic "t" has no partition 2.',
+  })
 })
 
 t.test('records that wait for a new topic keep their order (seed 8591 of the cluster simulator)', async (t) => {
@@ -57,12 +60,12 @@ t.test('a record that cannot be encoded is refused, and no other', async (t) => 
     { value: null, headers: [{ key: 'h', value: undefined }] },
   ]
   const refuse = (): Promise<unknown> =>
-    Promise.all(invalid.map((record) => t.rejects(producer.send('t', record as never), TypeError)))
+    Promise.all(invalid.map((record) => assertRejects(t, producer.send('t', record as never), TypeError)))
   await refuse()
   await producer.flush()
   const sent = producer.send('t', { value: value(1) })
   await refuse()
-  t.match(await sent, { offset: 0 })
+  assertMatch(t, await sent, { offset: 0 })
   t.strictSame(numbers(fake, 0), [1])
 })
 
@@ -132,7 +135,7 @@ t.test('a rejected batch does not block the ones behind it', async (t) => {
   await producer.flush()
   const failed = outcomes.filter(({ error }) => error !== undefined)
   t.equal(failed.length, 1)
-  t.match(failed[0]?.error, { error: 'MESSAGE_TOO_LARGE', detail: 'too large for me', broker: 'fake:9001' })
+  assertMatch(t, failed[0]?.error, { error: 'MESSAGE_TOO_LARGE', detail: 'too large for me', broker: 'fake:9001' })
   const numbers = fake.records('t', 0).map((record) => Number.parseInt(record.value?.toString() ?? '', 10))
   t.equal(numbers.length, 30 - (failed[0]?.records ?? 0))
   t.strictSame(
@@ -146,11 +149,11 @@ t.test('a rejected batch does not block the ones behind it', async (t) => {
 t.test('records fail after the delivery timeout, with the last error', async (t) => {
   const { producer, fake, outcomes } = setup(1, 1, { deliveryTimeoutMs: 3000, requestTimeoutMs: 500 })
   fake.intercept(produce, () => refusal('NOT_ENOUGH_REPLICAS'))
-  await t.rejects(producer.send('t', { value: value(1) }), { error: 'NOT_ENOUGH_REPLICAS', message: /./ })
+  await assertRejects(t, producer.send('t', { value: value(1) }), { error: 'NOT_ENOUGH_REPLICAS', message: /./ })
   t.ok(fake.clock.monotonic() < 5000)
   fake.network.servers.delete('fake:9001')
   fake.intercept(produce, () => 'close')
-  await t.rejects(producer.send('t', { value: value(2) }), {
+  await assertRejects(t, producer.send('t', { value: value(2) }), {
     error: 'REQUEST_TIMED_OUT',
     message: 'Partition 0 of "t" has not acknowledged the records within 3000 ms.',
   })
@@ -181,7 +184,7 @@ t.test('behind a quota, records wait as long as others are stored, and no longer
   fake.throttleMs = 0
   fake.intercept(produce, () => refusal('NOT_ENOUGH_REPLICAS'))
   const stoppedAt = fake.clock.monotonic()
-  await t.rejects(producer.send('t', { value: value(1) }), { error: 'NOT_ENOUGH_REPLICAS', message: /./ })
+  await assertRejects(t, producer.send('t', { value: value(1) }), { error: 'NOT_ENOUGH_REPLICAS', message: /./ })
   t.ok(fake.clock.monotonic() - stoppedAt < 25_000)
 })
 
@@ -192,10 +195,10 @@ t.test('the delivery timeout holds whatever a record waits for', async (t) => {
   await hung.producer.send('t', { value: value(1) })
   hung.fake.intercept(produce, () => 'silence')
   const startedAt = hung.fake.clock.monotonic()
-  await t.rejects(hung.producer.send('t', { value: value(2) }), timedOut, 'a broker that hangs with the request')
+  await assertRejects(t, hung.producer.send('t', { value: value(2) }), timedOut, 'a broker that hangs with the request')
   t.equal(hung.outcomes.at(-1)?.mayBeStored, true)
   t.ok(hung.fake.clock.monotonic() - startedAt <= 3000)
-  await t.rejects(hung.producer.send('t', { value: value(3) }), timedOut, 'and the next record')
+  await assertRejects(t, hung.producer.send('t', { value: value(3) }), timedOut, 'and the next record')
   await new Promise<void>((resolve) => void hung.fake.clock.after(40_000, resolve))
   hung.fake.intercepts.delete(produce.key)
   await hung.producer.send('t', { value: value(4) })
@@ -203,17 +206,22 @@ t.test('the delivery timeout holds whatever a record waits for', async (t) => {
 
   const silent = setup(1, 1, options)
   silent.fake.network.servers.set('fake:9001', 'silent')
-  await t.rejects(silent.producer.send('t', { value: value(1) }), timedOut, 'a broker that accepts no connection')
+  await assertRejects(
+    t,
+    silent.producer.send('t', { value: value(1) }),
+    timedOut,
+    'a broker that accepts no connection',
+  )
   t.ok(silent.fake.clock.monotonic() <= 3000)
   const none = setup(1, 1, options)
   none.fake.network.servers.clear()
-  await t.rejects(none.producer.send('t', { value: value(1) }), { code: 'NETWORK_EXCEPTION' }, 'no broker')
+  await assertRejects(t, none.producer.send('t', { value: value(1) }), { code: 'NETWORK_EXCEPTION' }, 'no broker')
   t.ok(none.fake.clock.monotonic() <= 3000)
 })
 
 t.test('acks=0 does not wait for responses; acks=1 keeps the order without idempotence', async (t) => {
   const none = setup(1, 1, { acks: 0, batchBytes: 300 })
-  t.match(await none.producer.send('t', { value: value(1) }), { offset: -1 })
+  assertMatch(t, await none.producer.send('t', { value: value(1) }), { offset: -1 })
   for (let at = 0; at < 20; at++) await none.producer.append('t', { value: value('x'.repeat(50)) })
   await none.producer.flush()
   await new Promise((resolve) => void none.fake.clock.after(5, () => resolve(undefined)))

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { Admin, Consumer, type ConsumerRecord, json, KafkaError, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
+import { assertMatch, assertRejects, assertThrows } from '../support/assertions.ts'
 
 const cluster = await createCluster({ topics: { orders: { partitions: 2 }, typed: { partitions: 1 } } })
 const bootstrapServers = cluster.bootstrap
@@ -102,7 +103,7 @@ t.test('a record that a codec refuses is named', async (t) => {
   const consumer = new Consumer({ ...options, groupId: undefined, topics: ['typed'], value: json<number>() })
   const read = async (): Promise<unknown> => (await take(consumer, 3)).map(({ value }) => value)
   const place = { topic: 'typed', partition: 0 }
-  await t.rejects(read(), { code: 'INVALID_RECORD', retriable: false, offset: 1, ...place })
+  await assertRejects(t, read(), { code: 'INVALID_RECORD', retriable: false, offset: 1, ...place })
   consumer.seek({ ...place, nextOffset: 2 })
   t.strictSame((await take(consumer, 1))[0]?.value, 3, 'seek skips it')
   await consumer.close()
@@ -111,17 +112,19 @@ t.test('a record that a codec refuses is named', async (t) => {
 t.test('errors have a code, and say whether to retry', async (t) => {
   const error = await producer.send('missing', { value: '' }).catch((error: unknown) => error)
   t.ok(error instanceof KafkaError)
-  t.match(error, { name: 'KafkaError', code: 'UNKNOWN_TOPIC_OR_PARTITION', errorCode: 3, retriable: true })
-  await t.rejects(producer.send('orders', { value: '' }, { signal: AbortSignal.abort() }), { name: 'AbortError' })
-  await t.rejects(admin.createTopic('orders'), { code: 'TOPIC_ALREADY_EXISTS', errorCode: 36, retriable: false })
+  assertMatch(t, error, { name: 'KafkaError', code: 'UNKNOWN_TOPIC_OR_PARTITION', errorCode: 3, retriable: true })
+  await assertRejects(t, producer.send('orders', { value: '' }, { signal: AbortSignal.abort() }), {
+    name: 'AbortError',
+  })
+  await assertRejects(t, admin.createTopic('orders'), { code: 'TOPIC_ALREADY_EXISTS', errorCode: 36, retriable: false })
 
   const lossy = new Producer({ bootstrapServers })
   cluster.fail({ api: 'Produce', error: 'MESSAGE_TOO_LARGE' })
   await lossy.enqueue('orders', { value: '' })
-  await t.rejects(lossy.flush(), { code: 'MESSAGE_TOO_LARGE' }, 'flush reports enqueued records')
+  await assertRejects(t, lossy.flush(), { code: 'MESSAGE_TOO_LARGE' }, 'flush reports enqueued records')
   await lossy.close()
-  await t.rejects(lossy.send('orders', { value: '' }), { code: 'CLIENT_CLOSED' })
-  t.throws(() => new Producer({ bootstrapServers: 'localhost:x' }), { message: /bootstrapServers/ })
+  await assertRejects(t, lossy.send('orders', { value: '' }), { code: 'CLIENT_CLOSED' })
+  assertThrows(t, () => new Producer({ bootstrapServers: 'localhost:x' }), { message: /bootstrapServers/ })
 })
 
 t.test('an expression chooses topics, also those that are created later', async (t) => {
@@ -135,7 +138,8 @@ t.test('an expression chooses topics, also those that are created later', async 
   t.equal((await take(consumer, 2))[1]?.value, 'black')
   await admin.createTopic('shop.cake', { configs: { 'retention.ms': '7d' } })
   const configs = await admin.describeConfigs({ type: 'topic', name: 'shop.cake' })
-  t.match(
+  assertMatch(
+    t,
     configs.find(({ name }) => name === 'retention.ms'),
     { value: '604800000' },
     'a duration is a number',
@@ -143,5 +147,5 @@ t.test('an expression chooses topics, also those that are created later', async 
   await producer.send('shop.cake', { value: 'apple' })
   t.equal((await take(consumer, 2))[1]?.value, 'apple')
   await consumer.close()
-  t.throws(() => new Consumer({ bootstrapServers, topics: /x/ }), { message: /needs a groupId/ })
+  assertThrows(t, () => new Consumer({ bootstrapServers, topics: /x/ }), { message: /needs a groupId/ })
 })

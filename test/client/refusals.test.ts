@@ -38,7 +38,7 @@ const refusals = [
 
 t.test('each names its resource and a command that parses', (t) => {
   for (const [error, about, text, command] of refusals) {
-    t.same(refusalOf(error, about), { text, command })
+    t.strictSame(refusalOf(error, about), { text, command })
     const words = withUser(command, 'app').match(/"[^"]*"|\S+/g) ?? []
     t.equal(parseAcls(words.slice(3).map((word) => word.replaceAll('"', '')))[0]?.principal, 'User:app')
   }

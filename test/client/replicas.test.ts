@@ -10,6 +10,7 @@ import { describeLogDirs } from '../../lib/protocol/schemas/35-describe-log-dirs
 import { alterPartitionReassignments } from '../../lib/protocol/schemas/45-alter-partition-reassignments.ts'
 import { listPartitionReassignments } from '../../lib/protocol/schemas/46-list-partition-reassignments.ts'
 import { describeTopicPartitions } from '../../lib/protocol/schemas/75-describe-topic-partitions.ts'
+import { assertMatch } from '../support/assertions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 const bootstrap = [1, 2].map((id) => ({ host: 'fake', port: 9000 + id }))
@@ -52,7 +53,7 @@ t.test('reassignments are grouped by topic, with a result for each partition', a
       { name: 'b', partitions: [{ partitionIndex: 0, replicas: null }] },
     ],
   ])
-  t.match(outcomes, [
+  assertMatch(t, outcomes, [
     { topic: 'a', partition: 0, error: undefined },
     { topic: 'a', partition: 3, error: { error: 'INVALID_REPLICA_ASSIGNMENT', detail: 'no' } },
     { topic: 'b', partition: 0, error: undefined },
@@ -81,11 +82,12 @@ t.test('a retried cancellation succeeds if the first attempt took effect', async
         },
   )
   const cluster = fake.client({ bootstrap })
-  t.match(await alterReassignments(cluster, [{ topic: 'a', partition: 0, replicas: null }], 5000), [
+  assertMatch(t, await alterReassignments(cluster, [{ topic: 'a', partition: 0, replicas: null }], 5000), [
     { error: undefined },
   ])
   t.equal(calls, 2)
-  t.match(
+  assertMatch(
+    t,
     await alterReassignments(cluster, [{ topic: 'a', partition: 0, replicas: null }], 5000),
     [{ error: { error: 'NO_REASSIGNMENT_IN_PROGRESS' } }],
     'without an earlier attempt it is an error',
@@ -174,7 +176,7 @@ t.test('partitions are read in pages; a repeated cursor does not cause an endles
   const [topic, ...others] = await describeTopics(cluster, ['a'], 5000)
   t.strictSame(cursors, [null, { topicName: 'a', partitionIndex: 1 }, { topicName: 'a', partitionIndex: 2 }])
   t.strictSame(others, [])
-  t.match(topic?.partitions, [
+  assertMatch(t, topic?.partitions, [
     { partition: 0, leader: 1, error: 'NONE', elr: [2], lastKnownElr: [], offline: [1] },
     { partition: 1, leader: -1, error: 'LEADER_NOT_AVAILABLE' },
     { partition: 2 },
@@ -193,7 +195,7 @@ t.test('brokers without eligible leader replicas return the other fields', async
   }))
   const cluster = fake.client()
   await cluster.metadata([])
-  t.match(await describeTopics(cluster, ['a', 'nope'], 5000), [
+  assertMatch(t, await describeTopics(cluster, ['a', 'nope'], 5000), [
     { name: 'a', partitions: [{ leader: 1, elr: null }, { elr: null }] },
     { name: 'nope', error: 'UNKNOWN_TOPIC_OR_PARTITION' },
   ])

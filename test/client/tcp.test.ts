@@ -3,6 +3,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { assertMatch } from '../support/assertions.ts'
 import { keepBusy, resolveBoth } from '../support/two-addresses.ts'
 
 /** Resolves with undefined once connected, or with the error. */
@@ -33,5 +34,5 @@ t.test('a busy client does not give up the address that answers', async (t) => {
 t.test('if no address answers, the error says why', async (t) => {
   const port = await freePort()
   resolveBoth(t)
-  t.match((await connectTo(port))?.message, /^connect ECONNREFUSED 127\.0\.0\.1:\d+.*; connect E.* ::1:\d+/)
+  assertMatch(t, (await connectTo(port))?.message, /^connect ECONNREFUSED 127\.0\.0\.1:\d+.*; connect E.* ::1:\d+/)
 })

@@ -6,6 +6,7 @@ import { GroupCoordinator } from '../../lib/client/group-coordinator.ts'
 import { Consumer, Producer, text, TransactionError } from '../../lib/client/index.ts'
 import { TransactionalProducer } from '../../lib/client/producer/transactional-producer.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { FakeGroups } from './fake-groups.ts'
 
@@ -46,9 +47,9 @@ t.test('records and offsets are committed or aborted together', async (t) => {
     await transaction.sendOffsets({ topic: 'orders', partition: 0, nextOffset: value.charCodeAt(0) }, group)
     if (isCommitted) await transaction.commit()
   }
-  t.same(await read('bills', 'read-committed'), ['a', 'c'])
-  t.same(await read('bills', 'read-uncommitted'), ['a', 'b', 'c', 'd'])
-  await t.rejects(producer.send('bills', { value: 'x' }), TypeError, 'outside of a transaction')
+  t.strictSame(await read('bills', 'read-committed'), ['a', 'c'])
+  t.strictSame(await read('bills', 'read-uncommitted'), ['a', 'b', 'c', 'd'])
+  await assertRejects(t, producer.send('bills', { value: 'x' }), TypeError, 'outside of a transaction')
   await producer.close()
 })
 
@@ -60,7 +61,7 @@ t.test('a newer instance ends what the older one has left open, and fences it', 
   await using transaction = await next.beginTransaction()
   const error = await left.commit().catch((error: unknown) => error)
   t.type(error, TransactionError)
-  t.match(error, { remedy: 'close' })
+  assertMatch(t, error, { remedy: 'close' })
   await transaction.send('bills', { value: 'next' })
   await transaction.commit()
 })
@@ -95,7 +96,7 @@ t.test('offsets of records, batches and positions are committed with the leader 
       await transaction.commit()
       const [stored] = await fetchOffsets(new GroupCoordinator(cluster, 'epochs'), null, 10_000)
       const offset = 'nextOffset' in upTo ? upTo.nextOffset : upTo.offset + 1
-      t.match(stored, { topic, partition, offset, leaderEpoch })
+      assertMatch(t, stored, { topic, partition, offset, leaderEpoch })
     }
     break
   }
@@ -113,7 +114,7 @@ t.test('a transaction begins within the limits of the producer, or not, while al
     for (const broker of [1, 2, 3]) fake.stop(broker)
     for (const _ of [1, 2]) {
       const begun = fake.clock.monotonic()
-      await t.rejects(transactions.begin(), { message: 'The transaction could not begin within 3000 ms.' })
+      await assertRejects(t, transactions.begin(), { message: 'The transaction could not begin within 3000 ms.' })
       t.equal(fake.clock.monotonic() - begun, 3000)
     }
     for (const broker of [1, 2, 3]) fake.resume(broker)

@@ -2,6 +2,7 @@
 import t, { type Test } from 'tap'
 import { Consumer, type ConsumerOptions, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
+import { assertMatch, containing } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
 import { CutTopic, cuttable } from './cut-topic.ts'
 
@@ -75,6 +76,6 @@ for (const groupProtocol of ['classic', 'consumer'] as const)
     t.strictSame(again.values, added, 'also from the committed offset')
     t.strictSame(afterTransaction.values, added, 'and from one that a transaction has committed')
     t.strictSame(running.values.slice(0, 10), kept)
-    t.match(running.retries.join('\n'), 'Partition 0 of "t" continues at offset 10 instead of 20')
+    assertMatch(t, running.retries.join('\n'), containing('Partition 0 of "t" continues at offset 10 instead of 20'))
     await Promise.all([running, again, afterTransaction].map(({ consumer }) => consumer.close()))
   })

@@ -6,7 +6,7 @@ import { crc32c, crc32cPortable } from '../../lib/common/crc32c.ts'
 import { chooseSeed } from '../support/seed.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} node --enable-source-maps dist-test/common/crc32c.test.js`
+const repeat = `SEED=${seed}`
 
 /** Bit by bit, as in the definition. */
 function bitwise(data: Uint8Array): number {

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { assert, AssertionError, unreachable } from '../../lib/common/assert.ts'
 import { ApiError, errorCode, errorName, errorTable, isRetriable } from '../../lib/common/errors.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 
 t.test('codes and names', async (t) => {
   t.equal(errorCode('NONE'), 0)
@@ -12,7 +13,7 @@ t.test('codes and names', async (t) => {
   t.equal(isRetriable('INVALID_REQUEST'), false)
   const codes = errorTable().map((each) => each.code)
   t.equal(new Set(codes).size, codes.length, 'no code twice')
-  t.same(
+  t.strictSame(
     codes,
     codes.map((_, i) => i - 1),
     'no code is missing',
@@ -20,7 +21,7 @@ t.test('codes and names', async (t) => {
 })
 
 t.test('an ApiError has a code and a message', async (t) => {
-  t.match(new ApiError('TOPIC_ALREADY_EXISTS', 'Topic "a" exists.'), {
+  assertMatch(t, new ApiError('TOPIC_ALREADY_EXISTS', 'Topic "a" exists.'), {
     code: 36,
     error: 'TOPIC_ALREADY_EXISTS',
     message: 'Topic "a" exists.',
@@ -31,6 +32,6 @@ t.test('an ApiError has a code and a message', async (t) => {
 
 t.test('assertions', async (t) => {
   assert(true, 'holds')
-  t.throws(() => assert(false, 'does not hold'), new AssertionError('does not hold'))
-  t.throws(() => unreachable('x' as never), /unreachable: "x"/)
+  assertThrows(t, () => assert(false, 'does not hold'), new AssertionError('does not hold'))
+  assertThrows(t, () => unreachable('x' as never), /unreachable: "x"/)
 })

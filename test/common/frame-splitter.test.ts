@@ -3,10 +3,11 @@ import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
 import { BadFrameError, FrameSplitter } from '../../lib/common/frame-splitter.ts'
+import { assertThrows } from '../support/assertions.ts'
 import { chooseSeed } from '../support/seed.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} node --enable-source-maps dist-test/common/frame-splitter.test.js`
+const repeat = `SEED=${seed}`
 
 const hex = (text: string): Buffer => Buffer.from(text.replace(/ /g, ''), 'hex')
 
@@ -48,21 +49,21 @@ t.test('frames inside one chunk are views of it, one across chunks is copied onc
   ])
   const splitter = new FrameSplitter(100)
   const frames = splitter.push(chunk)
-  t.same(frames.map(String), ['one', 'two'])
+  t.strictSame(frames.map(String), ['one', 'two'])
   t.ok(frames.every((frame) => frame.buffer === chunk.buffer))
   t.equal(splitter.pendingBytes, 2)
   t.equal(splitter.expectedBytes, 5)
-  t.same(splitter.push(Buffer.from('ree')).map(String), ['three'])
+  t.strictSame(splitter.push(Buffer.from('ree')).map(String), ['three'])
 })
 
 t.test('invalid lengths are rejected before memory is allocated', async (t) => {
   for (const length of ['00000000', 'ffffffff', '80000000', '00000065', '7fffffff']) {
-    t.throws(() => new FrameSplitter(100).push(hex(length)), BadFrameError, length)
+    assertThrows(t, () => new FrameSplitter(100).push(hex(length)), BadFrameError, length)
     const splitter = new FrameSplitter(100)
     splitter.push(hex(length).subarray(0, 3))
-    t.throws(() => splitter.push(hex(length).subarray(3)), BadFrameError, `${length} in two pieces`)
+    assertThrows(t, () => splitter.push(hex(length).subarray(3)), BadFrameError, `${length} in two pieces`)
   }
-  t.same(new FrameSplitter(100).push(frameOf(Buffer.alloc(100))).length, 1)
+  t.strictSame(new FrameSplitter(100).push(frameOf(Buffer.alloc(100))).length, 1)
 })
 
 t.test('memory grows with received bytes, not with the length', async (t) => {
@@ -89,5 +90,5 @@ t.test('the limit can change between frames of one chunk', async (t) => {
     sizes.push(frame.length)
     splitter.limit(50)
   })
-  t.same(sizes, [3, 50])
+  t.strictSame(sizes, [3, 50])
 })

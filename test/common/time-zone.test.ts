@@ -2,6 +2,7 @@
 import t from 'tap'
 import { TimeZone } from '../../lib/common/time-zone.ts'
 import { windowGrid } from '../../lib/tools/streams/core/window-grid.ts'
+import { assertThrows } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 
 const hourMs = 3_600_000
@@ -17,7 +18,7 @@ t.test('days begin when clocks show midnight, or jump over it', (t) => {
   t.equal(starts('Africa/Cairo', '2026-04-24'), '2026-04-23T22:00', 'the day begins at 01:00')
   t.equal(starts('America/Havana', '2026-11-01'), '2026-11-01T04:00', 'midnight comes twice')
   t.equal(starts('UTC', '1969-12-31'), '1969-12-31T00:00')
-  t.throws(() => new TimeZone('Europe/Kopenhagen'), RangeError)
+  assertThrows(t, () => new TimeZone('Europe/Kopenhagen'), RangeError)
   t.end()
 })
 

@@ -11,15 +11,15 @@ const options = { producerId: marker.producerId, producerEpoch: 7, transactional
 
 t.test('is a control batch with one record', async (t) => {
   const built = buildMarker(marker, 1_700_000_000_000)
-  t.same(built, buildBatch([{ key, value, timestamp: 1_700_000_000_000 }], options))
-  t.same(readMarker(built), marker)
+  t.strictSame(built, buildBatch([{ key, value, timestamp: 1_700_000_000_000 }], options))
+  t.strictSame(readMarker(built), marker)
   const aborted = { ...marker, outcome: 'abort' } as const
-  t.same(readMarker(buildMarker(aborted, 5)), aborted)
+  t.strictSame(readMarker(buildMarker(aborted, 5)), aborted)
 })
 
 t.test('is read where the record has another form', async (t) => {
   const later = buildBatch([{ key, value: Buffer.concat([value, Buffer.alloc(9)]) }], options)
-  t.same(readMarker(later), marker, 'a later version')
+  t.strictSame(readMarker(later), marker, 'a later version')
   t.equal(readMarker(withoutRecords(later)), undefined, 'without its record')
   t.equal(readMarker(buildBatch([{ key, value }], { ...options, control: false })), undefined, 'data')
   t.equal(readMarker(buildBatch([{ key: Buffer.from([0, 0, 0, 5]), value }], options)), undefined, 'another control')

@@ -16,6 +16,7 @@ import { groupConfigProblem, groupValue } from '../../lib/config/group-overrides
 import { initialSettings, managedTopics } from '../../lib/config/internal-topics.ts'
 import { configOf, explicit } from '../../lib/config/resolve.ts'
 import { configKey } from '../../lib/node/metadata/image.ts'
+import { assertMatch } from '../support/assertions.ts'
 
 const map = (entries: Record<string, string>): Map<string, string> => new Map(Object.entries(entries))
 
@@ -76,12 +77,13 @@ t.test('units: hours and minutes are converted, the smallest unit has priority, 
   const [described] = effectiveTopicConfigs(undefined, layers({ file: { 'log.retention.hours': '24' } }), [
     'retention.ms',
   ])
-  t.match(described, {
+  assertMatch(t, described, {
     value: '86400000',
     source: 'staticBroker',
     synonyms: [{ name: 'log.retention.hours', value: '24', source: 'staticBroker' }],
   })
-  t.match(
+  assertMatch(
+    t,
     effectiveTopicConfigs(undefined, layers({}), ['retention.ms'])[0],
     { value: '604800000', source: 'default', synonyms: [] },
     'as Kafka: log.retention.ms has no default',
@@ -121,7 +123,7 @@ t.test('brokers: dynamic values apply, and are described with their source', (t)
     'log.retention.ms',
     'nonsense',
   ])
-  t.match(described, [
+  assertMatch(t, described, [
     { name: 'log.retention.ms', value: null, source: 'default', readOnly: false, synonyms: [] },
     {
       name: 'message.max.bytes',
@@ -135,7 +137,7 @@ t.test('brokers: dynamic values apply, and are described with their source', (t)
     { name: 'num.partitions', value: '4', source: 'staticBroker', readOnly: true },
   ])
   t.equal(described.length, 4)
-  t.match(clusterDefaultConfigs(of.clusterDefault), [
+  assertMatch(t, clusterDefaultConfigs(of.clusterDefault), [
     { name: 'compression.type', value: 'lz4', source: 'dynamicDefaultBroker' },
     { name: 'message.max.bytes', value: '8' },
   ])
@@ -146,7 +148,7 @@ t.test('brokers: dynamic values apply, and are described with their source', (t)
 t.test('stored configs that need a restart have no effect; unknown ones are described without their value', (t) => {
   const of = layers({ broker: { listeners: 'PLAINTEXT://a:1', plugin: 'secret' }, all: { listeners: 'X://b:1' } })
   t.equal(effectiveBrokerConfig(of).listeners, of.node.listeners)
-  t.match(effectiveBrokerConfigs(of, ['listeners', 'plugin']), [
+  assertMatch(t, effectiveBrokerConfigs(of, ['listeners', 'plugin']), [
     { name: 'listeners', value: 'PLAINTEXT://127.0.0.1:9092', source: 'default', synonyms: { length: 1 } },
     { name: 'plugin', value: null, isSensitive: true, source: 'dynamicBroker' },
   ])
@@ -175,7 +177,7 @@ t.test("rejected changes have Kafka's error messages", (t) => {
     [brokerConfigProblem('', map({ 'segment.ms': '5' })), /; did you mean "log.roll.ms"\?$/],
     [brokerConfigProblem('', map({ 'remote.storage.enable': 'true' })), /; it is a topic config$/],
   ]
-  for (const [problem, hint] of hints) t.match(problem, hint)
+  for (const [problem, hint] of hints) assertMatch(t, problem, hint)
   t.equal(
     topicConfigProblem(map({ 'retention.ms': 'x' })),
     'Invalid value x for configuration retention.ms: Not a number of type LONG',
@@ -192,30 +194,30 @@ t.test("rejected changes have Kafka's error messages", (t) => {
     topicConfigProblem(map({ 'cleanup.policy': 'COMPACT' })),
     'Invalid value COMPACT for configuration cleanup.policy: String must be one of: compact, delete',
   )
-  t.match(topicConfigProblem(map({ 'remote.storage.enable': 'true' })), /tiered storage/)
-  t.match(topicConfigProblem(map({ 'min.compaction.lag.ms': '5', 'max.compaction.lag.ms': '4' })), /conflict/)
+  assertMatch(t, topicConfigProblem(map({ 'remote.storage.enable': 'true' })), /tiered storage/)
+  assertMatch(t, topicConfigProblem(map({ 'min.compaction.lag.ms': '5', 'max.compaction.lag.ms': '4' })), /conflict/)
   t.equal(
     topicConfigProblem(map({ 'local.retention.ms': '20', 'retention.ms': '10' })),
     undefined,
     'as Kafka, while tiered storage is off',
   )
-  t.match(topicConfigProblem(map({ 'compression.gzip.level': '0' })), /Value must be one of: -1, 1, 2/)
+  assertMatch(t, topicConfigProblem(map({ 'compression.gzip.level': '0' })), /Value must be one of: -1, 1, 2/)
   const throttled = 'leader.replication.throttled.replicas'
   for (const valid of ['*', '0:1', '0:1,1:2', '']) t.equal(topicConfigProblem(map({ [throttled]: valid })), undefined)
   for (const invalid of ['x', '0', '*,0:1']) {
-    t.match(topicConfigProblem(map({ [throttled]: invalid })), /invalid member/)
+    assertMatch(t, topicConfigProblem(map({ [throttled]: invalid })), /invalid member/)
     const texts = map({ [throttled]: invalid, 'retention.ms': '5' })
     t.equal(topicConfigProblem(texts, map({ [throttled]: invalid })), undefined, 'stored by an earlier release')
   }
   t.equal(brokerConfigProblem('', map({ 'log.cleaner.threads': '1' })), undefined)
-  t.match(brokerConfigProblem('', map({ 'cordoned.log.dirs': '/a' })), /default cluster level/)
-  t.match(brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /cannot keep new partitions off/)
+  assertMatch(t, brokerConfigProblem('', map({ 'cordoned.log.dirs': '/a' })), /default cluster level/)
+  assertMatch(t, brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /cannot keep new partitions off/)
   t.strictSame(readOnlyBrokerConfigs(['listeners', 'max.connections']), ['listeners'])
   t.equal(brokerConfigProblem('1', map({ nonsense: '1' })), undefined, "for plugins of Kafka's brokers")
-  t.match(brokerConfigProblem('1', map({ 'delegation.token.secret.key': 'a' })), /Samsa does not have it/)
+  assertMatch(t, brokerConfigProblem('1', map({ 'delegation.token.secret.key': 'a' })), /Samsa does not have it/)
   const stored = map({ 'max.connections.per.ip.overrides': 'invalid' })
   const noConnections = map({ 'max.connections.per.ip.overrides': 'invalid', 'max.connections.per.ip': '0' })
-  t.match(brokerConfigProblem('', noConnections, stored), /can be 0 only if/)
+  assertMatch(t, brokerConfigProblem('', noConnections, stored), /can be 0 only if/)
   t.equal(
     brokerConfigProblem('1', map({ 'message.max.byte': '1' })),
     'Unknown broker config name: message.max.byte; did you mean "message.max.bytes"?',

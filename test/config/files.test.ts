@@ -14,6 +14,7 @@ import {
   nodeIdOf,
   resolveConfig,
 } from '../../lib/config/resolve.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 
 const texts = (entries: ReadonlyMap<string, { readonly value: string }>): Record<string, string> =>
   Object.fromEntries([...entries].map(([key, { value }]) => [key, value]))
@@ -36,9 +37,10 @@ t.test('durations and sizes as people write them', (t) => {
   t.equal(config['log.segment.bytes'], 268_435_456)
   t.equal(config['offsets.retention.minutes'], 20_160)
   t.equal(config[explicit].get('log.retention.ms'), '604800000', 'nodes and clients see the number')
-  t.match(
+  assertMatch(
+    t,
     problems(() => fromProperties('log.retention.hours=90m')),
-    ['Invalid value 90m for configuration log.retention.hours'],
+    ['server.properties:1: Invalid value 90m for configuration log.retention.hours: Not a number of type INT'],
   )
   t.end()
 })
@@ -76,7 +78,12 @@ t.test('properties: comments, separators, continuation, escapes', (t) => {
   t.equal(entries.get('listeners')?.where, 'f:7')
   t.equal(entries.get('a=b')?.where, 'f:9', 'a continued line counts as the lines it is')
   t.strictSame(problems, [])
-  t.match(parseProperties('f', 'a=1\nb=2\na=3').entries.get('a'), { value: '3', where: 'f:3' }, 'the last one counts')
+  assertMatch(
+    t,
+    parseProperties('f', 'a=1\nb=2\na=3').entries.get('a'),
+    { value: '3', where: 'f:3' },
+    'the last one counts',
+  )
   t.strictSame(
     texts(parseProperties('f', '\uFEFFa=1\nb=2\\').entries),
     { a: '1', b: '2' },
@@ -98,10 +105,10 @@ t.test('YAML: flat and nested keys, lists, and invalid values', (t) => {
   })
   t.equal(entries.get('log.retention.ms')?.where, 'f.yaml:8')
   t.strictSame(problems, [])
-  t.match(parseYaml('f', 'a: [1, {b: 2}]').problems, ['f:1: a must be a list of plain values'])
-  t.match(parseYaml('f', 'a: 1\nb: "open').problems, [/^f:\d: /])
-  t.match(parseYaml('f', 'a.b: 1\na:\n  b: 2').problems, ['f:3: a.b is already set at f:1'])
-  t.match(parseYaml('f', 'a: &x 1\nb: *x').problems, [/must be a value/])
+  assertMatch(t, parseYaml('f', 'a: [1, {b: 2}]').problems, ['f:1: a must be a list of plain values'])
+  assertMatch(t, parseYaml('f', 'a: 1\nb: "open').problems, [/^f:\d: /])
+  assertMatch(t, parseYaml('f', 'a.b: 1\na:\n  b: 2').problems, ['f:3: a.b is already set at f:1'])
+  assertMatch(t, parseYaml('f', 'a: &x 1\nb: *x').problems, [/must be a value/])
   t.strictSame(parseYaml('f', '').problems, [])
   t.equal(parseYaml('server.yml', 'a: 1').entries.get('a')?.value, '1')
   t.equal(parseProperties('server.properties', 'a: 1').entries.get('a')?.value, '1')
@@ -129,7 +136,7 @@ t.test('configs are typed and frozen, and later sources have priority', (t) => {
     'num.partitions',
   ])
   t.equal(config[explicit].get('num.partitions'), '6')
-  t.throws(() => Object.assign(config, { 'num.partitions': 1 }))
+  assertThrows(t, () => Object.assign(config, { 'num.partitions': 1 }), TypeError)
   t.end()
 })
 
@@ -199,7 +206,7 @@ t.test('conflicts between configs', (t) => {
   for (const [text, pattern] of refused) {
     const found = problems(() => fromProperties(text))
     t.equal(found.length, 1, `${text}: ${found.join('; ')}`)
-    t.match(found[0], pattern)
+    assertMatch(t, found[0], pattern)
   }
   t.end()
 })
@@ -226,7 +233,7 @@ t.test('files in other encodings and with other line ends', (t) => {
   const problem = 'f:3: log.dirs has characters that are not UTF-8; save the file as UTF-8'
   for (const { entries } of [parseProperties('f', latin1), parseYaml('f', latin1.replaceAll('=', ': '))])
     t.strictSame(auditConfig(resolveConfig(entries)).refused, [problem], 'Latin-1 does no harm in comments')
-  t.match(parseYaml('f', 'node.id=1\nlog.dir=/x').problems, [/expected lines like/])
+  assertMatch(t, parseYaml('f', 'node.id=1\nlog.dir=/x').problems, [/expected lines like/])
   t.end()
 })
 
@@ -278,7 +285,8 @@ advertised.listeners=CONTROLLER://localhost:9093`,
   }
   const broker = listenersOf(fromProperties(`${files['broker, 4.x']}\n${common}`))
   t.strictSame(broker.peer, [{ name: 'CONTROLLER', host: 'localhost', port: 0 }], 'brokers have a peer listener')
-  t.match(
+  assertMatch(
+    t,
     problems(() => fromProperties('broker.id=0\nzookeeper.connect=localhost:2181\nzookeeper.connection.timeout.ms=1')),
     [/ZooKeeper is not used/, /ZooKeeper is not used/],
   )
@@ -311,7 +319,7 @@ t.test('settings that would not do what they say are refused', (t) => {
   for (const [text, pattern] of refused) {
     const { refused: found } = auditConfig(fromProperties(text))
     if (pattern === undefined) t.strictSame(found, [], text)
-    else t.match(found, [pattern], text)
+    else assertMatch(t, found, [pattern], text)
     t.equal(found.length, pattern === undefined ? 0 : 1)
   }
   const ignored =
@@ -328,10 +336,11 @@ t.test('settings that would not do what they say are refused', (t) => {
     'those with their default value are not worth a warning',
   )
   t.equal(fromProperties('max.connections=0')['max.connections'], 2147483647, 'the default applies')
-  t.match(auditStoredConfigs('topic', new Map([['leader.replication.throttled.replicas', 'x']])).refused, [
+  assertMatch(t, auditStoredConfigs('topic', new Map([['leader.replication.throttled.replicas', 'x']])).refused, [
     /invalid member: x/,
   ])
-  t.match(
+  assertMatch(
+    t,
     auditStoredConfigs(
       'broker',
       new Map([

@@ -9,6 +9,7 @@ import { type ConfigDefinition, parseValue } from '../../lib/config/define.ts'
 import { groupOverrides } from '../../lib/config/group-overrides.ts'
 import { nearest } from '../../lib/common/nearest.ts'
 import { topicConfigs, topicSynonyms } from '../../lib/config/topic-configs.ts'
+import { assertExcludes, assertMatch } from '../support/assertions.ts'
 import { configurationPage } from './configuration-page.ts'
 
 const maxLong = '9223372036854775807'
@@ -71,8 +72,8 @@ t.test('topic configs are those of Kafka', (t) => {
 t.test('every default is valid, and every config has a description', (t) => {
   for (const [name, definition] of Object.entries<ConfigDefinition>({ ...topicConfigs, ...brokerConfigs })) {
     if (definition.default !== null) t.equal(parseValue(definition, definition.default).problem, undefined, name)
-    t.match(definition.doc, /^[A-Za-z].*[.]$/, name)
-    t.notMatch(definition.doc, /\n/, name)
+    assertMatch(t, definition.doc, /^[A-Za-z].*[.]$/, name)
+    assertExcludes(t, definition.doc, /\n/, name)
   }
   t.end()
 })
@@ -97,7 +98,7 @@ t.test('every config works, is known to need no effect, or is refused with a rea
       `${name} is read by the code; otherwise declare its effect or refusal in its table`,
     )
   for (const [name, { effect, refusal }] of Object.entries<ConfigDefinition>({ ...topicConfigs, ...brokerConfigs }))
-    if (effect === 'refused') t.match(refusal, /^\w.*[^.]$/, name)
+    if (effect === 'refused') assertMatch(t, refusal, /^\w.*[^.]$/, name)
   t.end()
 })
 

@@ -1,5 +1,9 @@
-/** Clusters of real processes that start, stop and are killed. Times are told, not judged. */
+/**
+ * Clusters of real processes: what was acknowledged survives whatever dies, hangs or loses its data, and the rest goes
+ * on. Times are told, not judged.
+ */
 import t, { type Test } from 'tap'
+import { assertMatch } from '../support/assertions.ts'
 import { type ClusterNode, type Creation, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
 
@@ -32,6 +36,53 @@ async function haveAll(
   }
 }
 
+/**
+ * Creates topics one after the other through living nodes, and asks again under a new name when that fails, until told
+ * to stop.
+ */
+class CreationLoad {
+  readonly acknowledged = new Map<string, string>()
+  readonly gaps: number[] = []
+  #going = true
+  #lastAt = performance.now()
+  readonly done: Promise<void>
+
+  constructor(nodes: readonly ClusterNode[], prefix: string) {
+    this.done = this.#run(nodes, prefix)
+  }
+
+  async #run(nodes: readonly ClusterNode[], prefix: string): Promise<void> {
+    for (let i = 0; this.#going; i++) {
+      const node = nodes[i % nodes.length]
+      if (node?.running !== true) continue
+      const name = `${prefix}${i}`
+      const creation = await node.create(name, 5000).catch(() => undefined)
+      if (creation === undefined || !isCreated(creation)) {
+        await new Promise((resolve) => setImmediate(resolve))
+        continue
+      }
+      this.acknowledged.set(name, creation.topicId)
+      this.gaps.push(performance.now() - this.#lastAt)
+      this.#lastAt = performance.now()
+    }
+  }
+
+  /** The longest time without an acknowledgement since the last call. */
+  takeGap(): number {
+    return Math.round(Math.max(0, ...this.gaps.splice(0)))
+  }
+
+  async more(count: number): Promise<void> {
+    const wanted = this.acknowledged.size + count
+    await until(`${count} more creations`, () => this.acknowledged.size >= wanted)
+  }
+
+  async stop(): Promise<void> {
+    this.#going = false
+    await this.done
+  }
+}
+
 t.test('a topic that is created on any node is on all, under one id', async (t) => {
   const ids = new Map<string, string>()
   for (const node of three.nodes) {
@@ -55,6 +106,91 @@ t.test('a topic that is created on any node is on all, under one id', async (t) 
   )
 })
 
+t.test('the active controller is killed, and killed again, while topics are created', async (t) => {
+  const load = new CreationLoad(three.nodes, 'k')
+  for (let round = 0; round < 2; round++) {
+    await load.more(5)
+    load.takeGap()
+    const { controller } = three
+    await controller.kill()
+    await load.more(3)
+    t.comment(`killed node ${controller.id}: ${load.takeGap()} ms without an acknowledgement`)
+    const { brokers } = await until('the dead broker is fenced', async () => {
+      const node = three.nodes.find(({ running }) => running)
+      const seen = await node?.metadata()
+      return seen?.brokers.some(({ nodeId }) => nodeId === controller.id) === false ? seen : undefined
+    })
+    t.equal(brokers.length, 2)
+    await controller.start()
+  }
+  await load.stop()
+  t.comment(`${load.acknowledged.size} topics acknowledged`)
+  await haveAll(t, three.nodes, load.acknowledged)
+})
+
+t.test('the active controller hangs', async (t) => {
+  const { controller } = three
+  const others = three.nodes.filter((node) => node !== controller)
+  const load = new CreationLoad(others, 'h')
+  await load.more(5)
+  load.takeGap()
+  controller.signal('SIGSTOP')
+  await load.more(5)
+  t.comment(`${load.takeGap()} ms without an acknowledgement`)
+  await until('the hung broker is fenced', async () => (await others[0]?.metadata())?.brokers.length === 2)
+  controller.signal('SIGCONT')
+  await until('it is let in again', async () => (await others[0]?.metadata())?.brokers.length === 3)
+  await load.stop()
+  await haveAll(t, three.nodes, load.acknowledged)
+})
+
+t.test('two of three are killed: an error names them; with one back, the cluster works again', async (t) => {
+  const [one, two, three_] = three.nodes as [ClusterNode, ClusterNode, ClusterNode]
+  const before = await one.create('before')
+  t.ok(isCreated(before))
+  await Promise.all([two.kill(), three_.kill()])
+  const asked = performance.now()
+  const creation = await one.create('without', 3000)
+  t.comment(`refused after ${ms(asked)} ms: ${JSON.stringify(creation)}`)
+  assertMatch(t, creation, {
+    message:
+      /no majority of the voters is reachable: node 2 \(127\.0\.0\.1:\d+\) and node 3 \(127\.0\.0\.1:\d+\) do not answer/,
+  })
+  const back = performance.now()
+  await two.begin()
+  await until('it works again', async () => isCreated(await one.create(`again-${ms(back)}`, 2000)))
+  t.comment(`works again ${ms(back)} ms after the second node was started`)
+  await two.ready()
+  t.ok((await two.topics()).has('before'))
+})
+
+t.test('all are killed at once under load: what was acknowledged is there', async (t) => {
+  const load = new CreationLoad(three.nodes, 'a')
+  await load.more(30)
+  const stopped = load.stop()
+  await Promise.all(three.nodes.map((node) => node.kill()))
+  await stopped
+  const begun = performance.now()
+  await Promise.all(three.nodes.map((node) => node.start()))
+  t.comment(`${load.acknowledged.size} topics; all ready again after ${ms(begun)} ms`)
+  await haveAll(t, three.nodes, load.acknowledged)
+  t.ok(isCreated(await three.node(1).create('after')))
+})
+
+t.test('a node that lost its directory comes back as a new replica and votes', async (t) => {
+  t.ok(isCreated(await three.node(1).create('before-the-loss', 5000, 3)))
+  const lost = three.controller
+  await lost.kill()
+  await lost.wipe()
+  await lost.start()
+  await haveAll(t, [lost], await three.node(lost.id === 1 ? 2 : 1).topics())
+  // Now it counts: without one of the other two there is a majority only with its vote.
+  const [gone, left] = three.nodes.filter((node) => node !== lost) as [ClusterNode, ClusterNode]
+  await until('it has joined', () => lost.log.includes('"change":"addVoter"'))
+  await gone.kill()
+  t.ok(isCreated(await left.create('after-the-loss', 10_000)))
+})
+
 t.test('a broker is killed: what it led has no leader until it returns', async (t) => {
   const { controller } = three
   const lost = three.nodes.find((node) => node !== controller) as ClusterNode
@@ -76,4 +212,16 @@ t.test('a broker is killed: what it led has no leader until it returns', async (
   t.strictSame(await lost.stop(), { code: 0, signal: null })
   t.comment(`stopped in ${ms(stopping)} ms`)
   t.notOk((await leaders()).includes(lost.id), 'a broker that stops takes its leave first')
+})
+
+t.test('dedicated controllers and brokers', async (t) => {
+  const five = await startCluster({ roles: ['controller', 'controller', 'controller', 'broker', 'broker'] })
+  t.teardown(() => five.end())
+  const [four, last] = [five.node(4), five.node(5)]
+  t.ok(isCreated(await four.create('x', 5000, 2)))
+  await five.controller.kill()
+  const begun = performance.now()
+  t.ok(isCreated(await last.create('y', 10_000, 2)))
+  t.comment(`created ${ms(begun)} ms after the kill of the active controller`)
+  t.strictSame((await four.metadata()).brokers.map(({ nodeId }) => nodeId).sort(), [4, 5])
 })

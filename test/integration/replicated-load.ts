@@ -53,6 +53,7 @@ export async function sightOf(node: ClusterNode, topic: string): Promise<readonl
 export class ReplicatedLoad {
   readonly #topic: string
   readonly #random: Seeded
+  readonly #valueBytes: number
   readonly #cluster: Cluster
   readonly #producer: Producer
   readonly #lanes: readonly Lane[]
@@ -64,7 +65,9 @@ export class ReplicatedLoad {
   /** Records that were acknowledged. */
   acknowledged = 0
 
-  constructor(nodes: readonly ClusterNode[], topic: string, partitions: number, random: Seeded) {
+  /** Values have up to `valueBytes`. */
+  constructor(nodes: readonly ClusterNode[], topic: string, partitions: number, random: Seeded, valueBytes = 600) {
+    this.#valueBytes = valueBytes
     this.#topic = topic
     this.#random = random
     const bootstrap = nodes.map(({ port }) => ({ host: '127.0.0.1', port }))
@@ -129,7 +132,7 @@ export class ReplicatedLoad {
 
   #send(lane: Lane): void {
     const number = lane.sent.length
-    const value = Buffer.concat([Buffer.from(`${number}/`), this.#random.bytes(this.#random.below(600))])
+    const value = Buffer.concat([Buffer.from(`${number}/`), this.#random.bytes(this.#random.below(this.#valueBytes))])
     lane.sent.push(crc32c(value))
     lane.unanswered++
     const done = (): void => {

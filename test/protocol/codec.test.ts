@@ -25,12 +25,13 @@ import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { describeTopicPartitions } from '../../lib/protocol/schemas/75-describe-topic-partitions.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 import { arbitraryMessage } from './arbitrary-message.ts'
 import { plainCodec } from './plain-codec.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} node --enable-source-maps dist-test/protocol/codec.test.js`
+const repeat = `SEED=${seed}`
 t.comment(`repeat with: ${repeat}`)
 
 interface Subject {
@@ -67,8 +68,8 @@ t.test('golden bytes, old encoding: Metadata v1 request and response', async (t)
     0002 c3a9       // "é"
   `)
   const topics = [{ name: 'a' }, { name: 'é' }]
-  t.same(encode(codec(metadata.request, 1), { topics }), request)
-  t.match(codec(metadata.request, 1).decode(new Reader(request)), { topics, allowAutoTopicCreation: true })
+  t.strictSame(encode(codec(metadata.request, 1), { topics }), request)
+  assertMatch(t, codec(metadata.request, 1).decode(new Reader(request)), { topics, allowAutoTopicCreation: true })
   const response = hex(`
     00000001  00000007 0001 68 00002384 ffff    // broker 7, "h", 9092, no rack
     00000007                                    // controller
@@ -87,8 +88,8 @@ t.test('golden bytes, old encoding: Metadata v1 request and response', async (t)
       },
     ],
   }
-  t.same(encode(codec(metadata.response, 1), value), response)
-  t.match(codec(metadata.response, 1).decode(new Reader(response)), value)
+  t.strictSame(encode(codec(metadata.response, 1), value), response)
+  assertMatch(t, codec(metadata.response, 1).decode(new Reader(response)), value)
 })
 
 t.test('golden bytes, flexible encoding: Produce v9 and CreateTopics v7', async (t) => {
@@ -107,8 +108,8 @@ t.test('golden bytes, flexible encoding: Produce v9 and CreateTopics v7', async 
     timeoutMs: 30000,
     topicData: [{ name: 't', partitionData: [{ index: 3, records }] }],
   }
-  t.same(encode(codec(produce.request, 9), value), request)
-  t.match(codec(produce.request, 9).decode(new Reader(request)), value)
+  t.strictSame(encode(codec(produce.request, 9), value), request)
+  assertMatch(t, codec(produce.request, 9).decode(new Reader(request)), value)
   const response = hex(`
     00000000 02 02 74
     000102030405060708090a0b0c0d0e0f    // topic id
@@ -127,16 +128,16 @@ t.test('golden bytes, flexible encoding: Produce v9 and CreateTopics v7', async 
       replicationFactor: 3,
     },
   ]
-  t.same(encode(codec(createTopics.response, 7), { topics }), response)
-  t.match(codec(createTopics.response, 7).decode(new Reader(response)), { topics })
+  t.strictSame(encode(codec(createTopics.response, 7), { topics }), response)
+  assertMatch(t, codec(createTopics.response, 7).decode(new Reader(response)), { topics })
 })
 
 t.test('golden bytes: nullable structs, tagged fields of several kinds', async (t) => {
   const withCursor = hex('01 000007d0 01 02 74 00000005 00 00')
   const request = { topics: [], cursor: { topicName: 't', partitionIndex: 5 } }
-  t.same(encode(codec(describeTopicPartitions.request, 0), request), withCursor)
-  t.match(codec(describeTopicPartitions.request, 0).decode(new Reader(withCursor)), request)
-  t.same(encode(codec(describeTopicPartitions.request, 0), { topics: [] }), hex('01 000007d0 ff 00'))
+  t.strictSame(encode(codec(describeTopicPartitions.request, 0), request), withCursor)
+  assertMatch(t, codec(describeTopicPartitions.request, 0).decode(new Reader(withCursor)), request)
+  t.strictSame(encode(codec(describeTopicPartitions.request, 0), { topics: [] }), hex('01 000007d0 ff 00'))
   const features = hex(`
     0000 01 00000000
     02              // two tags; zkMigrationReady and supportedFeatures are at their defaults
@@ -149,8 +150,8 @@ t.test('golden bytes: nullable structs, tagged fields of several kinds', async (
     finalizedFeaturesEpoch: 9,
     finalizedFeatures: [{ name: 'f', maxVersionLevel: 3, minVersionLevel: 1 }],
   }
-  t.same(encode(codec(apiVersions.response, 3), response), features)
-  t.match(codec(apiVersions.response, 3).decode(new Reader(features)), {
+  t.strictSame(encode(codec(apiVersions.response, 3), response), features)
+  assertMatch(t, codec(apiVersions.response, 3).decode(new Reader(features)), {
     ...response,
     supportedFeatures: [],
     zkMigrationReady: false,
@@ -180,17 +181,18 @@ t.test('golden bytes: features that no API uses yet, such as nullable tagged fie
   }
   const expected = hex('3ff8000000000000 ffff 0001 6f ffffffff 02 01 03 01 00 00 02 02 02 62')
   for (const side of [codec(schema, 1), plainCodec(schema, 1)]) {
-    t.same(encode(side, value), expected)
-    t.same(side.decode(new Reader(expected)), value)
+    t.strictSame(encode(side, value), expected)
+    t.strictSame(side.decode(new Reader(expected)), value)
     const least = { plain: 0, small: 0, old: '', large: 7 }
-    t.same(side.decode(new Reader(encode(side, least))), { ...least, second: Buffer.alloc(0), first: null })
-    t.throws(
+    t.strictSame(side.decode(new Reader(encode(side, least))), { ...least, second: Buffer.alloc(0), first: null })
+    assertThrows(
+      t,
       () => side.decode(new Reader(hex('3ff8000000000000 ffff 0001 6f ffffffff 01 02 03 02 62 00'))),
       DecodeError,
       'a tag that is longer than its value',
     )
   }
-  t.same(encode(codec(schema, 0), value), hex('3ff8000000000000 ffff 0001 6f'))
+  t.strictSame(encode(codec(schema, 0), value), hex('3ff8000000000000 ffff 0001 6f'))
 })
 
 t.test('uuids that share a slot of the cache are distinguished', async (t) => {
@@ -210,16 +212,16 @@ t.test('uuids that share a slot of the cache are distinguished', async (t) => {
 
 t.test('tolerated as in Kafka: trailing bytes, other negative lengths, unknown tags, invalid UTF-8', async (t) => {
   const decode = (version: number, text: string) => codec(metadata.request, version).decode(new Reader(hex(text)))
-  t.same(
+  t.strictSame(
     decode(1, '00000001 0001 61 ffffff').topics?.map((each) => each.name),
     ['a'],
   )
   t.equal(decode(1, 'fffffffe').topics, null)
-  t.same(
+  t.strictSame(
     decode(1, '00000001 0001 ff').topics?.map((each) => each.name),
     ['�'],
   )
-  t.same(
+  t.strictSame(
     decode(9, '02 02 61 01 63 02 aabb 00 00 00 02 05 00 ff7f 01 00').topics?.map((each) => each.name),
     ['a'],
   )
@@ -227,12 +229,12 @@ t.test('tolerated as in Kafka: trailing bytes, other negative lengths, unknown t
 
 t.test('values that do not fit their type are internal bugs', async (t) => {
   const bad = (value: object) => () => encode(codec(metadata.response, 1), value)
-  t.throws(bad({ brokers: [{ nodeId: 2 ** 31, host: 'h', port: 1 }], topics: [] }), AssertionError)
-  t.throws(bad({ brokers: [{ nodeId: 1.5, host: 'h', port: 1 }], topics: [] }), AssertionError)
-  t.throws(bad({ brokers: [{ nodeId: 1, host: null, port: 1 }], topics: [] }), AssertionError)
-  t.throws(bad({ brokers: [{ nodeId: 1, host: 'x'.repeat(40000), port: 1 }], topics: [] }), AssertionError)
-  t.throws(bad({ brokers: null, topics: [] }), AssertionError)
-  t.throws(() => codec(metadata.request, 14), AssertionError)
+  assertThrows(t, bad({ brokers: [{ nodeId: 2 ** 31, host: 'h', port: 1 }], topics: [] }), AssertionError)
+  assertThrows(t, bad({ brokers: [{ nodeId: 1.5, host: 'h', port: 1 }], topics: [] }), AssertionError)
+  assertThrows(t, bad({ brokers: [{ nodeId: 1, host: null, port: 1 }], topics: [] }), AssertionError)
+  assertThrows(t, bad({ brokers: [{ nodeId: 1, host: 'x'.repeat(40000), port: 1 }], topics: [] }), AssertionError)
+  assertThrows(t, bad({ brokers: null, topics: [] }), AssertionError)
+  assertThrows(t, () => codec(metadata.request, 14), AssertionError)
 })
 
 t.test('a message that quotes a long name is cut', async (t) => {
@@ -258,8 +260,8 @@ t.test('int64 beyond 2^53: the nearest number, limited to 64 bits', async (t) =>
   }
   t.equal(written(2 ** 63), 2n ** 63n - 1n)
   t.equal(written(-(2 ** 70)), -(2n ** 63n))
-  t.throws(() => written(0.5), AssertionError)
-  t.throws(() => written(NaN), AssertionError)
+  assertThrows(t, () => written(0.5), AssertionError)
+  assertThrows(t, () => written(NaN), AssertionError)
 })
 
 t.test('unsigned varints have at most 32 bits', async (t) => {
@@ -268,9 +270,9 @@ t.test('unsigned varints have at most 32 bits', async (t) => {
     writer.uvarint(value)
     t.equal(new Reader(Buffer.concat(writer.finish())).uvarint(), value)
   }
-  t.throws(() => new Reader(hex('ffffffff10')).uvarint(), DecodeError)
-  t.throws(() => new Reader(hex('808080808001')).uvarint(), DecodeError)
-  t.throws(() => new Reader(hex('8080')).uvarint(), DecodeError)
+  assertThrows(t, () => new Reader(hex('ffffffff10')).uvarint(), DecodeError)
+  assertThrows(t, () => new Reader(hex('808080808001')).uvarint(), DecodeError)
+  assertThrows(t, () => new Reader(hex('8080')).uvarint(), DecodeError)
 })
 
 t.test('a growing frame keeps its content', async (t) => {
@@ -281,7 +283,7 @@ t.test('a growing frame keeps its content', async (t) => {
     writer.bool(i % 2 === 0)
     expected.push(i & 0x7f, i % 2 === 0 ? 1 : 0)
   }
-  t.same(Buffer.concat(writer.finish()), Buffer.from(expected))
+  t.strictSame(Buffer.concat(writer.finish()), Buffer.from(expected))
 })
 
 t.test('records are not copied', async (t) => {
@@ -297,11 +299,11 @@ t.test('records are not copied', async (t) => {
   const frame = Buffer.concat(pieces)
   const decoded = codec(produce.request, 9).decode(new Reader(frame)).topicData[0]?.partitionData[0]?.records
   t.equal(decoded?.buffer, frame.buffer, 'a decoded one is a view of the frame')
-  t.same(decoded, Buffer.concat([first, second]))
+  t.strictSame(decoded, Buffer.concat([first, second]))
   const both = Buffer.alloc(8192, 3)
   const joined = new Writer()
   joined.sized([both.subarray(0, 4096), both.subarray(4096)], true)
-  t.same(joined.finish().slice(1), [both], 'neighbors in memory are one piece')
+  t.strictSame(joined.finish().slice(1), [both], 'neighbors in memory are one piece')
 })
 
 t.test('every API and version: messages survive a round trip, and the plain codec agrees', async (t) => {
@@ -346,7 +348,7 @@ t.test('truncated or changed bytes: a message or a DecodeError, as from the plai
   for (const { name, schema, version } of subjects) {
     const generated = codec(schema, version)
     const plain = plainCodec(schema, version)
-    for (const value of fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 4 })) {
+    for (const value of fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 8 })) {
       const bytes = encode(generated, value)
       for (let round = 0; round < 40; round++) {
         const bad = mutated(bytes, below)
@@ -377,9 +379,9 @@ t.test('every truncated message is rejected', async (t) => {
 
 t.test('invalid array lengths are rejected before memory is allocated', async (t) => {
   const huge = (version: number, text: string) => () => codec(metadata.request, version).decode(new Reader(hex(text)))
-  t.throws(huge(1, '7fffffff 0001 61'), /array of 2147483647/)
-  t.throws(huge(9, 'ffffffff0f 02 61 00'), /array of 4294967294/)
+  assertThrows(t, huge(1, '7fffffff 0001 61'), /array of 2147483647/)
+  assertThrows(t, huge(9, 'ffffffff0f 02 61 00'), /array of 4294967294/)
   const manyEmpty = Buffer.concat([hex('000f4240'), Buffer.alloc(2_000_000)])
-  t.throws(() => codec(metadata.request, 1).decode(new Reader(manyEmpty, 500_000)), /too many array elements/)
+  assertThrows(t, () => codec(metadata.request, 1).decode(new Reader(manyEmpty, 500_000)), /too many array elements/)
   t.equal(codec(metadata.request, 1).decode(new Reader(manyEmpty)).topics?.length, 1_000_000)
 })

@@ -16,17 +16,18 @@ import {
 } from '../../lib/protocol/records/codecs.ts'
 import { lz4OutputBytes } from '../../lib/protocol/records/lz4-bytes.ts'
 import { loadWasmZstd, loadZstd, zstdCompress, zstdDecompress } from '../../lib/protocol/records/zstd.ts'
+import { assertThrows } from '../support/assertions.ts'
 import { startCpuTime } from '../support/cpu-time.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} node --enable-source-maps dist-test/protocol/compression.test.js`
+const repeat = `SEED=${seed}`
 t.comment(`repeat with: ${repeat}`)
 
 const packed: readonly CodecName[] = ['gzip', 'snappy', 'lz4', 'zstd']
 const mebibyte = 1024 * 1024
 
-t.throws(() => compress('zstd', Buffer.from('a')), /loadCodecs/)
+assertThrows(t, () => compress('zstd', Buffer.from('a')), /loadCodecs/)
 t.equal(
   String(decompress('snappy', compress('snappy', Buffer.from('a')), 1)),
   'a',
@@ -48,7 +49,7 @@ t.test('codec numbers and names', async (t) => {
     t.equal(codecName(i), name)
     t.equal(codecNumber(name), i)
   }
-  t.throws(() => codecName(5), CodecError)
+  assertThrows(t, () => codecName(5), CodecError)
 })
 
 t.test('data survives a round trip; the output limit is exact', async (t) => {
@@ -83,7 +84,7 @@ t.test('snappy: raw blocks (librdkafka), framed blocks (Java), concatenated stre
   const bytes = Buffer.from('a raw block, '.repeat(10_000))
   t.ok(decompress('snappy', snappy.compressSync(bytes), mebibyte).equals(bytes))
   const framed = compress('snappy', bytes)
-  t.same(framed.subarray(0, 16), Buffer.from('82534e41505059000000000100000001', 'hex'))
+  t.strictSame(framed.subarray(0, 16), Buffer.from('82534e41505059000000000100000001', 'hex'))
   t.ok(decompress('snappy', Buffer.concat([framed, framed]), mebibyte).equals(Buffer.concat([bytes, bytes])))
   t.equal(decompress('snappy', compress('snappy', Buffer.alloc(0)), 10).length, 0)
 })
@@ -110,7 +111,7 @@ t.test('zstd: unknown content size, several frames, skippable frames, in Node an
     const frame = zstdCompress(zstd, bytes)
     t.ok(zstdDecompress(zstd, frame, bytes.length).equals(bytes))
     t.ok(zstdDecompress(zstd, Buffer.concat([frame, frame]), mebibyte).equals(Buffer.concat([bytes, bytes])))
-    t.throws(() => zstdDecompress(zstd, Buffer.concat([frame, frame]), 2 * bytes.length - 1), {
+    assertThrows(t, () => zstdDecompress(zstd, Buffer.concat([frame, frame]), 2 * bytes.length - 1), {
       name: 'CodecError',
       kind: 'tooLarge',
     })
@@ -119,10 +120,10 @@ t.test('zstd: unknown content size, several frames, skippable frames, in Node an
     // A frame without content size, of one raw block "abc" and one of 5 times "x".
     const unsized = Buffer.from('28b52ffd0058180000616263' + '2b000078', 'hex')
     t.equal(String(zstdDecompress(zstd, unsized, 100)), 'abcxxxxx')
-    t.throws(() => zstdDecompress(zstd, unsized, 7), { name: 'CodecError', kind: 'tooLarge' })
+    assertThrows(t, () => zstdDecompress(zstd, unsized, 7), { name: 'CodecError', kind: 'tooLarge' })
     const lying = Buffer.from('28b52ffd e0 ffffffffff000000 190000616263'.replaceAll(' ', ''), 'hex')
-    t.throws(() => zstdDecompress(zstd, lying, mebibyte), { name: 'CodecError', kind: 'tooLarge' })
-    t.throws(() => zstdDecompress(zstd, lying, 2 ** 45), { name: 'CodecError', kind: 'garbage' })
+    assertThrows(t, () => zstdDecompress(zstd, lying, mebibyte), { name: 'CodecError', kind: 'tooLarge' })
+    assertThrows(t, () => zstdDecompress(zstd, lying, 2 ** 45), { name: 'CodecError', kind: 'garbage' })
     t.ok(zstdDecompress(zstd, frame, bytes.length).equals(bytes), 'still right afterwards')
   }
 })
@@ -137,7 +138,7 @@ t.test('decompression bombs are stopped early, without much memory', async (t) =
   ]
   for (const [codec, bomb] of bombs) {
     const cpuTime = startCpuTime()
-    t.throws(() => decompress(codec, bomb, 32 * mebibyte), { name: 'CodecError', kind: 'tooLarge' })
+    assertThrows(t, () => decompress(codec, bomb, 32 * mebibyte), { name: 'CodecError', kind: 'tooLarge' })
     const spent = cpuTime()
     t.ok(spent < 500, `${codec}: ${bomb.length} bytes stopped after ${spent.toFixed(1)} ms`)
   }
@@ -164,7 +165,7 @@ t.test('invalid data only raises CodecError', async (t) => {
       }
     }
     t.ok(decompress(codec, good, mebibyte).equals(bytes), `${codec} still works`)
-    t.throws(() => decompress(codec, Buffer.alloc(0), mebibyte), CodecError)
+    assertThrows(t, () => decompress(codec, Buffer.alloc(0), mebibyte), CodecError)
   }
   t.ok(refused > 2000, `${refused} refused`)
 })

@@ -12,6 +12,7 @@ import { DecodeError } from '../../lib/protocol/reader.ts'
 import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 
 function hex(text: string): Buffer {
   return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
@@ -19,41 +20,42 @@ function hex(text: string): Buffer {
 
 t.test('a request of each kind of header, byte by byte', async (t) => {
   const old = hex('00000011 0003 0001 00000007 0003 6b6361 00000000')
-  t.same(Buffer.concat(encodeRequest(metadata, 1, 7, 'kca', { topics: [] })), old)
+  t.strictSame(Buffer.concat(encodeRequest(metadata, 1, 7, 'kca', { topics: [] })), old)
   const header = readRequestHeader(old.subarray(4))
-  t.match(header, { apiKey: 3, apiVersion: 1, correlationId: 7, clientId: 'kca', api: { name: 'Metadata' } })
-  t.same(decodeRequest(metadata, 1, header.body).topics, [])
+  assertMatch(t, header, { apiKey: 3, apiVersion: 1, correlationId: 7, clientId: 'kca', api: { name: 'Metadata' } })
+  t.strictSame(decodeRequest(metadata, 1, header.body).topics, [])
 
   const flexible = hex('00000010 0003 0009 00000008 ffff 00 00 01 00 00 00')
-  t.same(Buffer.concat(encodeRequest(metadata, 9, 8, null, { topics: null })), flexible)
+  t.strictSame(Buffer.concat(encodeRequest(metadata, 9, 8, null, { topics: null })), flexible)
   const second = readRequestHeader(flexible.subarray(4))
-  t.match(second, { apiVersion: 9, correlationId: 8, clientId: null })
-  t.match(decodeRequest(metadata, 9, second.body), { topics: null, allowAutoTopicCreation: true })
+  assertMatch(t, second, { apiVersion: 9, correlationId: 8, clientId: null })
+  assertMatch(t, decodeRequest(metadata, 9, second.body), { topics: null, allowAutoTopicCreation: true })
 })
 
 t.test('tagged fields in headers are skipped; unknown later versions have flexible headers', async (t) => {
   const tagged = readRequestHeader(hex('0012 0003 00000001 0001 61 02 00 02 ffff 05 00 02 61 02 62 00'))
-  t.match(decodeRequest(apiVersions, 3, tagged.body), { clientSoftwareName: 'a', clientSoftwareVersion: 'b' })
-  t.match(readRequestHeader(hex('0012 0063 00000001 0001 61 00')), { apiVersion: 99, clientId: 'a' })
-  t.throws(() => readRequestHeader(hex('0012 0063 00000001 0001 61')), DecodeError)
+  assertMatch(t, decodeRequest(apiVersions, 3, tagged.body), { clientSoftwareName: 'a', clientSoftwareVersion: 'b' })
+  assertMatch(t, readRequestHeader(hex('0012 0063 00000001 0001 61 00')), { apiVersion: 99, clientId: 'a' })
+  assertThrows(t, () => readRequestHeader(hex('0012 0063 00000001 0001 61')), DecodeError)
 })
 
 t.test('unknown API keys are returned; truncated headers raise', async (t) => {
-  t.match(readRequestHeader(hex('03e7 0000 00000001')), { apiKey: 999, api: undefined, correlationId: 1 })
+  assertMatch(t, readRequestHeader(hex('03e7 0000 00000001')), { apiKey: 999, api: undefined, correlationId: 1 })
   const whole = hex('0003 0001 00000007 0003 6b6361')
-  for (let end = 0; end < whole.length; end++) t.throws(() => readRequestHeader(whole.subarray(0, end)), DecodeError)
+  for (let end = 0; end < whole.length; end++)
+    assertThrows(t, () => readRequestHeader(whole.subarray(0, end)), DecodeError)
 })
 
 t.test('responses: header v1 when flexible, but ApiVersions always v0', async (t) => {
-  t.same(
+  t.strictSame(
     Buffer.concat(encodeResponse(apiVersions, 3, 5, { errorCode: 35, apiKeys: [] })).subarray(4, 10),
     hex('00000005 0023'),
   )
-  t.same(
+  t.strictSame(
     Buffer.concat(encodeResponse(metadata, 9, 5, { brokers: [], topics: [] })).subarray(4, 13),
     hex('00000005 00 00000000'),
   )
-  t.same(
+  t.strictSame(
     Buffer.concat(encodeResponse(metadata, 1, 5, { brokers: [], topics: [] })).subarray(4, 12),
     hex('00000005 00000000'),
   )
@@ -66,7 +68,10 @@ t.test('responses: header v1 when flexible, but ApiVersions always v0', async (t
     )
     t.equal(frame.readInt32BE(0), frame.length - 4)
     t.equal(correlationIdOf(frame.subarray(4)), 6)
-    t.match(decodeResponse(apiVersions, version, frame.subarray(4)), { errorCode: 35, apiKeys: [{ apiKey: 18 }] })
+    assertMatch(t, decodeResponse(apiVersions, version, frame.subarray(4)), {
+      errorCode: 35,
+      apiKeys: [{ apiKey: 18 }],
+    })
   }
 })
 
@@ -86,5 +91,8 @@ t.test('a Fetch response references its batches, and its length includes them', 
   )
   const frame = Buffer.concat(pieces)
   t.equal(frame.readInt32BE(0), frame.length - 4)
-  t.same(decodeResponse(fetch, 12, frame.subarray(4)).responses[0]?.partitions[0]?.records, Buffer.concat(batches))
+  t.strictSame(
+    decodeResponse(fetch, 12, frame.subarray(4)).responses[0]?.partitions[0]?.records,
+    Buffer.concat(batches),
+  )
 })

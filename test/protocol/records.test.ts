@@ -30,10 +30,11 @@ import { type CodecName, loadCodecs } from '../../lib/protocol/records/codecs.ts
 import { splitBatches } from '../../lib/protocol/records/split.ts'
 import { RecordCursor } from '../../lib/protocol/records/record-cursor.ts'
 import { checkStructure } from '../../lib/protocol/records/structure.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} node --enable-source-maps dist-test/protocol/records.test.js`
+const repeat = `SEED=${seed}`
 t.comment(`repeat with: ${repeat}`)
 
 const codecNames: readonly CodecName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
@@ -58,7 +59,7 @@ t.test('golden bytes of a batch', async (t) => {
     { value: Buffer.alloc(0), timestamp: 101 },
   ])
   expected.writeUInt32BE(storedCrc(batch), 17)
-  t.same(batch, expected)
+  t.strictSame(batch, expected)
   t.equal(computedCrc(batch), storedCrc(batch))
 })
 
@@ -129,7 +130,7 @@ t.test('header fields that a builder sets', async (t) => {
     ],
     { logAppendTime: true },
   )
-  t.same(
+  t.strictSame(
     readRecords(stamped).map((each) => each.timestamp),
     [9, 9, 9],
   )
@@ -149,18 +150,18 @@ t.test('a records field is split into batches; a truncated one at its end is rep
     buildBatch([{ value: Buffer.from('a') }]),
     buildBatch([{ value: Buffer.from('b') }], { baseOffset: 1 }),
   ]
-  t.same(splitBatches(Buffer.concat([a, b])), { batches: [a, b], trailingBytes: 0, corrupt: false })
+  t.strictSame(splitBatches(Buffer.concat([a, b])), { batches: [a, b], trailingBytes: 0, corrupt: false })
   const cut = Buffer.concat([a, b]).subarray(0, a.length + 30)
-  t.same(splitBatches(cut), { batches: [a], trailingBytes: 30, corrupt: false })
-  t.same(splitBatches(Buffer.alloc(0)), { batches: [], trailingBytes: 0, corrupt: false })
+  t.strictSame(splitBatches(cut), { batches: [a], trailingBytes: 30, corrupt: false })
+  t.strictSame(splitBatches(Buffer.alloc(0)), { batches: [], trailingBytes: 0, corrupt: false })
   for (const length of [-1, 0, 13, -2147483648]) {
     const bad = Buffer.from(b)
     bad.writeInt32BE(length, 8)
-    t.same(splitBatches(Buffer.concat([a, bad])), { batches: [a], trailingBytes: b.length, corrupt: true })
+    t.strictSame(splitBatches(Buffer.concat([a, bad])), { batches: [a], trailingBytes: b.length, corrupt: true })
   }
   const huge = Buffer.from(b)
   huge.writeInt32BE(0x7fffffff, 8)
-  t.match(splitBatches(huge), { batches: [], corrupt: false })
+  assertMatch(t, splitBatches(huge), { batches: [], corrupt: false })
 })
 
 /** A batch of one record section given in hex, with a count. */
@@ -201,7 +202,7 @@ t.test('faults in the structure of records', async (t) => {
   ]
   for (const [name, section, count, fault, faultAt] of cases) {
     const batch = batchOf(section, count)
-    t.match(checkStructure(batch, recordsSection(batch)), { fault, faultAt }, name)
+    assertMatch(t, checkStructure(batch, recordsSection(batch)), { fault, faultAt }, name)
   }
 })
 
@@ -263,8 +264,9 @@ t.test('changed records: records without a fault can be read, others raise Decod
 t.test('a key or value that reaches into the next record is rejected', async (t) => {
   for (const section of ['0c 00 00 00 0e 01 00', '0c 00 00 00 01 0e 00']) {
     const batch = batchOf(`${section} 0c 00 00 02 01 01 00`, 2)
-    t.throws(() => readRecords(batch), DecodeError)
-    t.throws(
+    assertThrows(t, () => readRecords(batch), DecodeError)
+    assertThrows(
+      t,
       () => new RecordCursor(batch, recordsSection(batch)).next(),
       DecodeError,
       'whether headers are asked for or not',
@@ -282,11 +284,11 @@ t.test('a cursor shows one record at a time', async (t) => {
   )
   const cursor = new RecordCursor(batch, recordsSection(batch))
   t.ok(cursor.next())
-  t.match(cursor, { index: 0, offset: 10, timestamp: 3, key: null, value: Buffer.from('a') })
+  assertMatch(t, cursor, { index: 0, offset: 10, timestamp: 3, key: null, value: Buffer.from('a') })
   t.ok(cursor.next())
-  t.match(cursor, { index: 1, offset: 11, timestamp: 4, value: null })
-  t.same(cursor.headers(), [{ key: 'h', value: Buffer.from('x') }])
-  t.same(cursor.headers(), [{ key: 'h', value: Buffer.from('x') }], 'asked twice')
+  assertMatch(t, cursor, { index: 1, offset: 11, timestamp: 4, value: null })
+  t.strictSame(cursor.headers(), [{ key: 'h', value: Buffer.from('x') }])
+  t.strictSame(cursor.headers(), [{ key: 'h', value: Buffer.from('x') }], 'asked twice')
   t.notOk(cursor.next())
 })
 
@@ -294,7 +296,7 @@ t.test('unknown codecs', async (t) => {
   for (const number of [5, 6, 7]) {
     const batch = buildBatch([{ value: null }])
     batch.writeInt16BE(number, 21)
-    t.throws(() => recordsSection(batch), CodecError)
+    assertThrows(t, () => recordsSection(batch), CodecError)
   }
 })
 
@@ -323,9 +325,9 @@ t.test('batches that kafkajs builds', async (t) => {
     }
     const encoder = await makeBatch({ ...header, records: given.map(makeRecord) })
     const batch = encoder.buffer
-    t.match(splitBatches(batch), { batches: [batch], trailingBytes: 0 })
+    assertMatch(t, splitBatches(batch), { batches: [batch], trailingBytes: 0 })
     t.equal(computedCrc(batch), storedCrc(batch))
-    t.match(checkStructure(batch, recordsSection(batch)), {
+    assertMatch(t, checkStructure(batch, recordsSection(batch)), {
       fault: 'none',
       maxTimestampDelta: 29,
       maxTimestampAt: 29,
@@ -337,7 +339,7 @@ t.test('batches that kafkajs builds', async (t) => {
       timestamp,
       String(headers[0]?.value),
     ])
-    t.same(
+    t.strictSame(
       seen,
       given.map(({ key, value, timestampDelta }) => [key, value, 1000 + timestampDelta, 'x']),
     )
@@ -357,12 +359,12 @@ t.test('batches captured from librdkafka and Java clients', async (t) => {
   t.ok(captured.length >= 5)
   for (const { client, codec, batch: text } of captured) {
     const batch = Buffer.from(text, 'base64')
-    t.match(splitBatches(batch), { batches: [batch], trailingBytes: 0, corrupt: false }, `${client} ${codec}`)
+    assertMatch(t, splitBatches(batch), { batches: [batch], trailingBytes: 0, corrupt: false }, `${client} ${codec}`)
     t.equal(computedCrc(batch), storedCrc(batch))
     t.equal(codecNames[batch.readInt16BE(21) & 7], codec)
-    t.match(checkStructure(batch, recordsSection(batch)), { fault: 'none' })
+    assertMatch(t, checkStructure(batch, recordsSection(batch)), { fault: 'none' })
     const values = readRecords(batch).map((each) => String(each.value))
-    t.same(
+    t.strictSame(
       values,
       Array.from({ length: recordCount(batch) }, (_, i) => `${client} line ${i}: the same words again and again`),
     )

@@ -22,12 +22,13 @@ import {
   type VersionRange,
   versionRange,
 } from '../../lib/protocol/schema.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { defaultOf } from './arbitrary-message.ts'
 
 const folder = process.env['SAMSA_KAFKA_PROTOCOL'] ?? join('..', 'shared', 'kafka-protocol')
 const skip = existsSync(join(folder, 'messages.json'))
   ? false
-  : `no messages.json in ${folder}; set SAMSA_KAFKA_PROTOCOL to a folder that has it`
+  : "Kafka's protocol tables are missing: set SAMSA_KAFKA_PROTOCOL to a folder with messages.json"
 
 interface TheirField {
   readonly name: string
@@ -184,7 +185,7 @@ t.test('every field of every version is as in Kafka', { skip }, async (t) => {
     t.equal(api.name, their.name)
     const valid = versionRange(their.validVersions)
     const max = their.latestVersionUnstable ? valid.max - 1 : valid.max
-    t.same(api.versions, { min: valid.min, max }, `${api.name}: all of Kafka's stable versions`)
+    t.strictSame(api.versions, { min: valid.min, max }, `${api.name}: all of Kafka's stable versions`)
     const sides: readonly [MessageSchema, TheirMessage][] = [
       [api.request, their.request],
       [api.response, their.response],
@@ -196,7 +197,7 @@ t.test('every field of every version is as in Kafka', { skip }, async (t) => {
           inRange(versionRange(message.flexibleVersions), version),
           `${ours.name} v${version} flexible`,
         )
-        t.same(differences(`${ours.name} v${version}`, ours.fields, message.fields, message, version), [])
+        t.strictSame(differences(`${ours.name} v${version}`, ours.fields, message.fields, message, version), [])
       }
     }
   }
@@ -231,14 +232,14 @@ t.test('records of the offsets topic and the consumer protocol are as in Kafka',
       t.fail(`Kafka has no ${name}`)
       continue
     }
-    t.same(ours.versions, versionRange(their.validVersions), `${name}: versions`)
+    t.strictSame(ours.versions, versionRange(their.validVersions), `${name}: versions`)
     for (const version of numbers(ours.versions)) {
       t.equal(
         inRange(ours.flexible, version),
         inRange(versionRange(their.flexibleVersions), version),
         `${name} v${version} flexible`,
       )
-      t.same(differences(`${name} v${version}`, ours.fields, their.fields, their, version), [])
+      t.strictSame(differences(`${name} v${version}`, ours.fields, their.fields, their, version), [])
     }
   }
 })
@@ -246,7 +247,7 @@ t.test('records of the offsets topic and the consumer protocol are as in Kafka',
 t.test('every error is as in Kafka', { skip }, async (t) => {
   const theirs = read<{ errors: readonly TheirError[] }>('errors.json').errors
   const simple = ({ code, name, retriable }: TheirError) => `${code} ${name}${retriable ? ' retriable' : ''}`
-  t.same(errorTable().map(simple), theirs.map(simple))
+  t.strictSame(errorTable().map(simple), theirs.map(simple))
   for (const { code, name, retriable } of errorTable()) {
     t.equal(errorName(code), name)
     t.equal(isRetriable(name), retriable)
@@ -254,7 +255,7 @@ t.test('every error is as in Kafka', { skip }, async (t) => {
 })
 
 t.test('the table of APIs', async (t) => {
-  t.same(
+  t.strictSame(
     apis.map((api) => api.key),
     apis.map((api) => api.key).sort((a, b) => a - b),
     'in the order of the keys',
@@ -263,7 +264,7 @@ t.test('the table of APIs', async (t) => {
   t.equal(apiByKey(4), undefined)
   t.equal(apiByKey(-1), undefined)
   const ranges = Object.fromEntries(apis.map((api) => [api.name, advertised(api)]))
-  t.match(ranges, {
+  assertMatch(t, ranges, {
     Produce: { min: 0, max: 13 },
     Fetch: { min: 4, max: 18 },
     InitProducerId: { min: 0, max: 5 },
@@ -273,10 +274,10 @@ t.test('the table of APIs', async (t) => {
 })
 
 t.test('ranges of versions', async (t) => {
-  t.same(versionRange('3'), { min: 3, max: 3 })
-  t.same(versionRange('3-5'), { min: 3, max: 5 })
-  t.same(versionRange('3+'), { min: 3, max: Infinity })
+  t.strictSame(versionRange('3'), { min: 3, max: 3 })
+  t.strictSame(versionRange('3-5'), { min: 3, max: 5 })
+  t.strictSame(versionRange('3+'), { min: 3, max: Infinity })
   t.equal(inRange(versionRange('none'), 0), false)
   t.equal(inRange(undefined, 0), false)
-  t.throws(() => versionRange('3-'), TypeError)
+  assertThrows(t, () => versionRange('3-'), TypeError)
 })

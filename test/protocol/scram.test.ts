@@ -10,6 +10,7 @@ import {
   serverFinalMessage,
   serverFirstMessage,
 } from '../../lib/protocol/scram.ts'
+import { assertMatch } from '../support/assertions.ts'
 
 const mechanism = 'SCRAM-SHA-256'
 
@@ -24,7 +25,7 @@ const client = clientFinalMessage(mechanism, salted, clientFirst, serverFirst)
 t.test('both halves send the messages of the RFC', async (t) => {
   t.equal(clientFirst, `n,,n=user,r=${clientNonce}`)
   t.equal(asked === undefined ? '' : serverFirstMessage(asked), serverFirst)
-  t.match(client.message, /,p=dHzbZapWIk4jUhN\+Ute9ytag9zjfMHgsqmmiz7AndVQ=$/)
+  assertMatch(t, client.message, /,p=dHzbZapWIk4jUhN\+Ute9ytag9zjfMHgsqmmiz7AndVQ=$/)
   t.equal(client.expected, 'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=')
   const keys = scramKeys(mechanism, salted)
   t.equal(serverFinalMessage(mechanism, keys, clientFirst, serverFirst, client.message), client.expected)
@@ -48,12 +49,15 @@ t.test('older versions of librdkafka, which send their own nonce twice, can log 
   const signature = hmac(storedKey, `n=user,r=${clientNonce},${serverFirst},${withoutProof}`)
   const proof = Buffer.from(clientKey.map((byte, at) => byte ^ (signature[at] ?? 0))).toString('base64')
   const keys = scramKeys(mechanism, salted)
-  t.match(serverFinalMessage(mechanism, keys, clientFirst, serverFirst, `${withoutProof},p=${proof}`), /^v=/)
+  assertMatch(t, serverFinalMessage(mechanism, keys, clientFirst, serverFirst, `${withoutProof},p=${proof}`), /^v=/)
 })
 
 t.test('names with commas and equals signs survive; invalid messages do not', async (t) => {
-  t.match(parseClientFirst(clientFirstMessage('a=b,c', 'x')), { user: 'a=b,c', nonce: 'x', extensions: [] })
-  t.match(parseClientFirst('n,a=me,n=me,r=x,tokenauth=true'), { authorizationId: 'me', extensions: ['tokenauth=true'] })
+  assertMatch(t, parseClientFirst(clientFirstMessage('a=b,c', 'x')), { user: 'a=b,c', nonce: 'x', extensions: [] })
+  assertMatch(t, parseClientFirst('n,a=me,n=me,r=x,tokenauth=true'), {
+    authorizationId: 'me',
+    extensions: ['tokenauth=true'],
+  })
   t.equal(parseClientFirst('n,,n=a=b,r=x'), undefined)
   t.equal(parseClientFirst('p=tls-unique,,n=a,r=x'), undefined)
   t.equal(parseServerFirst(serverFirst, 'another'), undefined)

@@ -16,7 +16,7 @@ t.test('docs/protocol-support.md is up to date', async (t) => {
 
 t.test('no key is both served and missing, and none is listed twice', async (t) => {
   const keys = [...apis.map((api) => api.key), ...missing.flatMap((area) => area.apis.map(([key]) => key))]
-  t.same(
+  t.strictSame(
     [...keys].sort((a, b) => a - b),
     [...new Set(keys)].sort((a, b) => a - b),
   )
@@ -25,7 +25,7 @@ t.test('no key is both served and missing, and none is listed twice', async (t) 
 const folder = process.env['SAMSA_KAFKA_PROTOCOL'] ?? join('..', 'shared', 'kafka-protocol')
 const skip = existsSync(join(folder, 'messages.json'))
   ? false
-  : `no messages.json in ${folder}; set SAMSA_KAFKA_PROTOCOL to a folder that has it`
+  : "Kafka's protocol tables are missing: set SAMSA_KAFKA_PROTOCOL to a folder with messages.json"
 
 t.test('every API of Kafka is either served or listed as missing', { skip }, async (t) => {
   const theirs = JSON.parse(readFileSync(join(folder, 'messages.json'), 'utf8')) as {
@@ -36,5 +36,5 @@ t.test('every API of Kafka is either served or listed as missing', { skip }, asy
     ...apis.map((api) => `${api.key} ${api.name}`),
     ...missing.flatMap((area) => area.apis.map(([key, name]) => `${key} ${name}`)),
   ]
-  t.same(ours.sort(), live.sort())
+  t.strictSame(ours.sort(), live.sort())
 })

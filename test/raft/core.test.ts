@@ -9,6 +9,7 @@ import { optionErrors, type RaftOptions } from '../../raft/options.ts'
 import { Raft } from '../../raft/raft.ts'
 import { transitions } from '../../raft/roles.ts'
 import { SimulatedDisk } from '../simulation/disk.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 
 const self = { id: 1, directoryId: 'a', address: '' }
 const random = { below: () => 0 }
@@ -38,7 +39,7 @@ void test('messages for another cluster or replica are rejected', (t) => {
 })
 
 void test('each invalid option is reported', (t) => {
-  t.same(optionErrors(options), [])
+  t.strictSame(optionErrors(options), [])
   t.equal(optionErrors({ ...options, electionTicks: 0 }).length, 1)
   t.equal(optionErrors({ ...options, fetchTimeoutTicks: 10, checkQuorumTicks: 10 }).length, 2)
   t.end()
@@ -55,14 +56,14 @@ void test('there is one write at a time, persisted once', (t) => {
   raft.persisted(first)
   t.equal(raft.propose(2).kind, 'appended')
   const second = raft.ready()
-  t.match(second?.write, { hardState: undefined, epochStartOffset: 0, append: { from: 0, to: 3 } })
+  assertMatch(t, second?.write, { hardState: undefined, epochStartOffset: 0, append: { from: 0, to: 3 } })
   t.equal(raft.propose(1).kind, 'appended')
   t.equal(raft.ready(), undefined, 'no second write, and nothing is committed')
-  t.throws(() => raft.persisted(first), { name: 'AssertionError' })
+  assertThrows(t, () => raft.persisted(first), { name: 'AssertionError' })
   if (second !== undefined) raft.persisted(second)
   const third = raft.ready()
-  t.match(third, { highWatermark: 3, write: { epochStartOffset: undefined, append: { from: 3, to: 4 } } })
-  t.same(raft.status().isActive, true)
+  assertMatch(t, third, { highWatermark: 3, write: { epochStartOffset: undefined, append: { from: 3, to: 4 } } })
+  t.strictSame(raft.status().isActive, true)
   t.end()
 })
 
@@ -72,14 +73,19 @@ void test('messages that wait for a hung disk are limited', (t) => {
   const position = { offset: 0, epoch: 0 }
   raft.step(other, { type: 'voteRequest', epoch: 7, preVote: false, position })
   const hanging = raft.ready()
-  t.match(hanging, { write: { hardState: { epoch: 7 } }, messages: [] })
+  assertMatch(t, hanging, { write: { hardState: { epoch: 7 } }, messages: [] })
   for (let i = 0; i < 5000; i++)
     raft.step(other, { type: 'fetchRequest', epoch: 7, position: { offset: i, epoch: 0 }, highWatermark: 0 })
   t.equal(raft.ready(), undefined)
   if (hanging !== undefined) raft.persisted(hanging)
   const messages = raft.ready()?.messages ?? []
   t.equal(messages.length, 1000)
-  t.match(messages.at(-1)?.message, { type: 'fetchResponse', position: { offset: 4999 } }, 'the newest ones are kept')
+  assertMatch(
+    t,
+    messages.at(-1)?.message,
+    { type: 'fetchResponse', position: { offset: 4999 } },
+    'the newest ones are kept',
+  )
   t.end()
 })
 

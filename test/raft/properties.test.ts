@@ -1,4 +1,4 @@
-/** Compares the core's formulas with simple models, on random cases. SEED=… repeats a run. */
+/** Compares the core's formulas with simple models, on random cases. */
 import { test } from 'tap'
 import { EpochTable } from '../../raft/epochs.ts'
 import { Log } from '../../raft/log.ts'
@@ -10,7 +10,7 @@ import { SimulatedDisk } from '../simulation/disk.ts'
 import { chooseSeed, seeded, type Seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} npx tap dist-test/raft/properties.test.js`
+const repeat = `SEED=${seed}`
 
 /** Random epochs of a log's entries, in ascending order. */
 function randomEpochs(random: Seeded, most: number): number[] {

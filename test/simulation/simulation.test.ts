@@ -1,14 +1,12 @@
-/**
- * The Raft core in thousands of simulated clusters. SIMULATION_SEEDS (default 1000) and SIMULATION_FROM select the
- * seeds; a failing one prints the command that repeats it. All planted bugs are found by these.
- */
+/** The Raft core in thousands of simulated clusters. All planted bugs are found by these. */
 import { readFileSync } from 'node:fs'
 import { test } from 'tap'
+import { chooseSeed, rounds } from '../support/seed.ts'
 import { simulate } from './run.ts'
 
 const events = 6000
-const count = Number(process.env['SIMULATION_SEEDS'] ?? 500)
-const from = Number(process.env['SIMULATION_FROM'] ?? 1)
+const count = rounds(2000)
+const from = chooseSeed()
 
 /** Events that a run of many seeds must contain to be meaningful. */
 const sometimes = [

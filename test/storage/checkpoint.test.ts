@@ -8,6 +8,7 @@ import { logKey } from '../../storage/log/checkpoint.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { pageKey } from '../../storage/log/page-store.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
+import { assertRejects } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
 import { Disk, type Faults, noSpace, reserveOf, sound } from './failing-disk.ts'
 import { appendOne, openTestStore, partition, readAll } from './stores.ts'
@@ -114,7 +115,7 @@ t.test('the disk is full during a checkpoint', async (t) => {
   disk.faults.write = noSpace
   const lost = appendOne(log, { payload: Buffer.alloc(10_000) })
   const saving = checkpoint(store)
-  await t.rejects(lost, { message: /no space/ })
+  await assertRejects(t, lost, { message: /no space/ })
   disk.faults.write = undefined
   await until('there is space', () => store.logs.state === 'open')
   held.released.resolve()
@@ -198,7 +199,7 @@ t.test('the page below the log start is deleted during a verification and a trun
   await held.begun.promise
   t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
   await log.truncateTo(128)
-  t.same([log.logStartOffset, log.logEndOffset], [128, 128])
+  t.strictSame([log.logStartOffset, log.logEndOffset], [128, 128])
   held.released.resolve()
   await appendOne(log)
   await store.close()

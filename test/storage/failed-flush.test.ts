@@ -1,20 +1,20 @@
 /**
  * Flushes that fail, restarts, memory that is needed, and power losses, in random order: acknowledged records are
- * there, or the store says that it may lack some. In the page cache, what a failed flush left out looks stored. ROUNDS
- * sets the number of histories; SEED repeats the first.
+ * there, or the store says that it may lack some. In the page cache, what a failed flush left out looks stored.
  */
 import t from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
 import { type Database, openMemory } from '../../storage/database.ts'
 import { type PartitionLog, StorageError, type Store } from '../../storage/types.ts'
 import { Journal } from '../../storage/journal/journal.ts'
+import { assertRejects } from '../support/assertions.ts'
 import { CachedDisk } from '../support/page-cache.ts'
-import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { mortal, mortalFolder, type Process } from './failing-disk.ts'
 import { appendMetadata, appendOne, immortal, openTestStore, partition, small } from './stores.ts'
 
-const rounds = Number(process.env['ROUNDS'] ?? 20)
+const roundCount = rounds(40)
 const logNumbers = [1, 2, 3]
 
 /** What a log must have. */
@@ -212,7 +212,7 @@ t.test('no flush succeeds after a failed one', async (t) => {
   const flushes = [store.logs.flush()]
   await new Promise<void>((resolve) => process.nextTick(resolve))
   flushes.push(appendOne(log).then(() => store.logs.flush()))
-  for (const flushed of flushes) await t.rejects(flushed, { message: /EIO/ })
+  for (const flushed of flushes) await assertRejects(t, flushed, { message: /EIO/ })
   await store.close()
 })
 
@@ -224,7 +224,7 @@ t.test('a start that fails leaves a mark for the next', async (t) => {
   machine.kill()
   disk.isFailing = true
   disk.writeSome()
-  await t.rejects(machine.open(), { message: /EIO/ })
+  await assertRejects(t, machine.open(), { message: /EIO/ })
   machine.kill()
   disk.isFailing = false
   disk.evict(1)
@@ -248,30 +248,29 @@ t.test('a start on a full disk, which has no space for copies', async (t) => {
   machine.kill()
   disk.create('0000000000000001.failed')
   disk.isFull = true
-  await t.rejects(machine.open(), { message: /no space left/ }, 'a write has failed before')
+  await assertRejects(t, machine.open(), { message: /no space left/ }, 'a write has failed before')
 })
 
 const first = chooseSeed()
-t.setTimeout(60_000 + rounds * 2000)
+t.setTimeout(60_000 + roundCount * 2000)
 
-t.test(`${rounds} histories`, async (t) => {
+t.test(`${roundCount} histories`, async (t) => {
   const seen = new Map<string, number>()
-  for (let seed = first; seed < first + rounds; seed++) {
+  for (let seed = first; seed < first + roundCount; seed++) {
     const fault = await historyOf(seed, seen)
-    if (fault !== undefined)
-      t.fail(`${fault}: SEED=${seed} ROUNDS=1 node --enable-source-maps dist-test/storage/failed-flush.test.js`)
+    if (fault !== undefined) t.fail(`${fault}: ${repeatRoundCommand(seed)}`)
   }
   t.comment(JSON.stringify([...seen]))
-  t.ok(rounds < 20 || seen.size === 8, 'everything has happened')
+  t.ok(roundCount < 20 || seen.size === 8, 'everything has happened')
 })
 
 t.test('a store that trusts the page cache is found out', async (t) => {
   t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
   const faults: string[] = []
-  for (let seed = first; seed < first + rounds; seed++) {
+  for (let seed = first; seed < first + roundCount; seed++) {
     const fault = await historyOf(seed, new Map())
     if (fault !== undefined) faults.push(fault)
   }
-  t.comment(`${faults.length} of ${rounds} histories fail`)
-  t.ok(rounds < 20 || faults.length > 0)
+  t.comment(`${faults.length} of ${roundCount} histories fail`)
+  t.ok(roundCount < 20 || faults.length > 0)
 })

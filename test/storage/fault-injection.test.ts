@@ -5,7 +5,8 @@ import { type Database, openMemory } from '../../storage/database.ts'
 import { FaultyDatabase } from '../../storage/fault-injection.ts'
 import { ReopenableDatabase } from '../../storage/reopenable-database.ts'
 import type { DiskFault } from '../../storage/types.ts'
-import { until } from '../support/waiting.ts'
+import { assertRejects } from '../support/assertions.ts'
+import { until, within } from '../support/waiting.ts'
 import { Disk, noSpace, sound } from './failing-disk.ts'
 import {
   appendMetadata,
@@ -27,20 +28,20 @@ t.test('an injected full disk affects journal and index until the fault ends', a
   store.logs.onFull((full) => changes.push(full))
   await appendOne(log)
   faults.now = 'full'
-  await t.rejects(appendOne(log), { message: /no space left/ })
+  await assertRejects(t, appendOne(log), { message: /no space left/ })
   const waiting = appendMetadata(store, [{ epoch: 1, bytes: Buffer.from('waited') }])
   t.equal(store.logs.state, 'full')
   t.equal((await readAll(log)).length, 1, 'reads still work')
   faults.now = 'pass'
   await until('appends are accepted', () => store.logs.state === 'open')
-  t.same(changes, [true, false])
+  t.strictSame(changes, [true, false])
   await waiting
   await appendOne(log)
   await appendMetadata(store, [{ epoch: 2, bytes: Buffer.from('kept') }])
   await store.close()
   const again = await openTestStore(directory, small)
   t.equal((await again.logs.open(partition(0))).logEndOffset, 2)
-  t.same(
+  t.strictSame(
     (await again.metadata.read(0, 1000)).map((entry) => Buffer.from(entry.bytes).toString()),
     ['waited', 'kept'],
   )
@@ -56,16 +57,16 @@ t.test('like LevelDB, a faulty database loses writes after a failed one', async 
   const database = new FaultyDatabase(inside, 'index', faults, systemClock)
   await write(database, 'before')
   faults.now = 'full'
-  await t.rejects(database.clear({ gte: key, lt: Buffer.from('l') }), {
+  await assertRejects(t, database.clear({ gte: key, lt: Buffer.from('l') }), {
     message: /writing index: no space left on the device \(injected fault\)/,
   })
   faults.now = 'pass'
   await write(database, 'after')
   await database.clear({ gte: key, lt: Buffer.from('l') })
   await write(database, 'later')
-  t.same(await database.get(key), Buffer.from('later'))
+  t.strictSame(await database.get(key), Buffer.from('later'))
   await database.close()
-  t.same(await inside.get(key), Buffer.from('before'))
+  t.strictSame(await inside.get(key), Buffer.from('before'))
 })
 
 t.test('after a failed write all others fail until the database is reopened', async (t) => {
@@ -81,15 +82,15 @@ t.test('after a failed write all others fail until the database is reopened', as
   faults.write = noSpace
   const first = put('b')
   const behind = ['c', 'd'].map(put)
-  await t.rejects(first)
+  await assertRejects(t, first, { message: 'no space left on the device' })
   faults.write = undefined
   for (const one of [...behind, put('e'), database.clear({ gte: Buffer.from('a'), lt: Buffer.from('b') })])
-    await t.rejects(one, noSpace)
-  t.same(failures, [noSpace.message], 'reported once')
+    await assertRejects(t, one, noSpace)
+  t.strictSame(failures, [noSpace.message], 'reported once')
   await database.reopen()
   await put('f')
   await database.reopen()
-  t.same(
+  t.strictSame(
     (await database.getMany(['a', 'b', 'c', 'd', 'e', 'f'].map((key) => Buffer.from(key)))).map(
       (value) => value !== undefined,
     ),
@@ -111,8 +112,9 @@ t.test('an injected slow disk delays writes and syncs, but not reads', async (t)
   // The timers of the delays do not keep the process alive.
   const life = setInterval(() => undefined, 1000)
   t.teardown(() => clearInterval(life))
+  faults.now = { delayMs: 3_600_000 }
+  await t.resolves(within('reads are not delayed', readAll(log)))
   faults.now = { delayMs: 1000 }
-  t.ok((await took(readAll(log))) < 900)
   t.ok((await took(appendOne(log))) >= 999)
   t.ok((await took(store.logs.flush())) >= 999)
   t.ok((await took(appendMetadata(store, [{ epoch: 1, bytes: Buffer.from('x') }]))) >= 999)

@@ -11,6 +11,7 @@ import { systemClock } from '../../lib/common/system-ports.ts'
 import { type Database, openLevel } from '../../storage/database.ts'
 import type { StoreOptions } from '../../storage/open.ts'
 import { type Store, StorageError } from '../../storage/types.ts'
+import { assertMatch } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
 import { immortal, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
 
@@ -56,20 +57,20 @@ const open = (directory: string, options: Partial<StoreOptions> = {}): Promise<S
 
 async function check(t: Test, store: Store): Promise<void> {
   const [first, second] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
-  t.same([first.logStartOffset, first.logEndOffset], [7, 20])
+  t.strictSame([first.logStartOffset, first.logEndOffset], [7, 20])
   t.equal(first.producers.get(5)?.batches.at(-1)?.lastSequence, 19)
-  t.same(
+  t.strictSame(
     (await readAll(first)).map((batch) => baseOffset(batch)),
     [7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19],
   )
-  t.same(
+  t.strictSame(
     (await readAll(second)).map((batch) => baseOffset(batch)),
     [0, 1, 2, 4, 6, 8, 9, 10],
   )
   t.equal(second.epochs.latest, 2)
   t.equal(store.logs.savedHighWatermark(partition(1)), 9)
-  t.same(store.logs.partitions().length, 2, 'the third log was deleted')
-  t.same(Buffer.from((await store.metadata.read(0, 1000))[0]?.bytes ?? []).toString(), 'metadata')
+  t.strictSame(store.logs.partitions().length, 2, 'the third log was deleted')
+  t.strictSame(Buffer.from((await store.metadata.read(0, 1000))[0]?.bytes ?? []).toString(), 'metadata')
   t.equal(store.identity?.clusterId, 'c')
   for (const { topicPartition } of [first, second])
     t.strictSame(await store.logs.verify(topicPartition, () => undefined), [])
@@ -107,7 +108,7 @@ t.test('a process that is killed during the upgrade', async (t) => {
     const directory = await directoryWith(stores.killed)
     const failing = { openIndex: async (plain: () => Promise<Database>) => writing(writes, await plain()) }
     const store = await open(directory, { ...failing, onFailure: () => undefined }).catch((error: unknown) => {
-      t.match(error, { message: 'killed' })
+      assertMatch(t, error, { message: 'killed' })
       return undefined
     })
     isDone = store !== undefined

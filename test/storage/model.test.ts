@@ -8,7 +8,6 @@ import { openTestStore, partition, readAll, small, temporaryDirectory } from './
 
 t.setTimeout(90_000)
 const seed = chooseSeed()
-t.comment(`SEED=${seed} node --enable-source-maps dist-test/storage/model.test.js`)
 
 /** The expected state of a log. */
 interface Model {
@@ -272,13 +271,13 @@ async function history(
       await Promise.all(pending)
       const before = await twin.segments()
       twin.store = await open(twin.store)
-      t.same(await twin.segments(), before, 'the segments have not changed')
+      t.strictSame(await twin.segments(), before, 'the segments have not changed')
       for (const known of twin.models.keys()) await twin.check(known, await twin.log(known))
     }
     if (random.below(3) === 0) await Promise.all(pending)
   }
   for (const n of twin.models.keys()) await twin.check(n, await twin.log(n))
-  t.same(
+  t.strictSame(
     twin.store.logs
       .partitions()
       .map((one) => one.topicId)

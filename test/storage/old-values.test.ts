@@ -1,7 +1,6 @@
 /**
  * LevelDB 1.20 gives old values and deleted keys back if it compacts beside a snapshot that is older than a value. The
- * order of reads and writes keeps it from that. `WRITES=20000000 SCAN_MS=30000 TAP_TIMEOUT=3600` looks for old values
- * for a long time.
+ * order of reads and writes keeps it from that.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,7 +22,7 @@ import { emptyManifest, IndexWriter, readManifest } from '../../storage/index-wr
 import { table, tableKey, tableRange } from '../../storage/keys.ts'
 import { SnapshotOrder } from '../../storage/snapshot-order.ts'
 import { decodeValue, encodeValue } from '../../storage/value-codec.ts'
-import { chooseSeed, seeded } from '../support/seed.ts'
+import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 import { temporaryDirectory } from './stores.ts'
 
@@ -191,10 +190,9 @@ const valueOf = (count: number): Buffer => Buffer.from(`${count}${padding}`)
 
 /** Counts up, and compares, while slow scans follow each other. Half of the writes go to a few keys. */
 async function countBesideScans(t: Test, { write, read, scan }: Counts): Promise<void> {
-  const writes = Number(process.env['WRITES'] ?? 20_000)
-  const scanMs = Number(process.env['SCAN_MS'] ?? 500)
+  const writes = rounds(20_000)
+  const scanMs = rounds(500)
   const random = seeded(chooseSeed())
-  t.comment(`SEED=${random.seed}`)
   const hotKey = (n: number): number => (n * keyCount) / 50
   const counts = new Array<number>(keyCount).fill(0)
   const all = Array.from(counts.keys())

@@ -1,14 +1,12 @@
-/**
- * Random power losses: flushed data must survive, and each log must have a beginning of the rest, or be damaged. ROUNDS
- * sets the number of rounds; SEED repeats the first.
- */
+/** Random power losses: flushed data must survive, and each log must have a beginning of the rest, or be damaged. */
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
+import { assertRejects } from '../support/assertions.ts'
 import { losePower, NotingDatabase, notingFolder, type Survival, syncedFile } from '../support/power.ts'
-import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import {
   appendMetadata,
@@ -20,7 +18,7 @@ import {
   temporaryDirectory,
 } from './stores.ts'
 
-const rounds = Number(process.env['ROUNDS'] ?? 15)
+const roundCount = rounds(30)
 const logNumbers = [1, 2, 3]
 
 /** The expected content of a log. */
@@ -170,43 +168,41 @@ async function afterwards(
         `log ${at} has the written batches up to ${upTo}`,
       )
     if (!log.isDamaged) t.strictSame(await store.logs.verify(log.topicPartition, () => undefined), [])
-    if (log.isDamaged) await t.rejects(log.append([tinyBatch({ base: log.logEndOffset })]), { message: /are damaged/ })
+    if (log.isDamaged)
+      await assertRejects(t, log.append([tinyBatch({ base: log.logEndOffset })]), { message: /are damaged/ })
     else await log.append([tinyBatch({ base: log.logEndOffset })])
   }
   await store.close()
 }
 
-t.setTimeout(60_000 + rounds * 5000)
+t.setTimeout(60_000 + roundCount * 5000)
 const first = chooseSeed()
 for (const flushesBeforeAck of [false, true]) {
   t.test(
-    `${rounds} power losses, ${flushesBeforeAck ? 'acknowledged flushed' : 'acknowledged in the page cache'}`,
+    `${roundCount} power losses, ${flushesBeforeAck ? 'acknowledged flushed' : 'acknowledged in the page cache'}`,
     async (t) => {
-      for (let round = 0; round < rounds; round++) {
+      for (let round = 0; round < roundCount; round++) {
         const random = seeded(first + round)
-        await t.test(
-          `SEED=${random.seed} ROUNDS=1 node --enable-source-maps dist-test/storage/power-loss.test.js`,
-          async (t) => {
-            const directory = join(temporaryDirectory(), 'data')
-            const store = await start(directory, 'the first boot', flushesBeforeAck)
-            const logs = await Promise.all(logNumbers.map((number) => store.logs.open(partition(number))))
-            const machine = {
-              store,
-              directory,
-              logs,
-              expected: logs.map((): Expected => ({ crcs: new Map(), before: undefined, end: 0, flushed: 0 })),
-            }
-            await flush(machine)
-            await live(machine, random)
-            const copy = join(temporaryDirectory(), 'copy')
-            copyRunningStore(directory, copy, () => copyFileSync(syncedFile(directory), syncedFile(copy)))
-            const then = { ...machine, expected: machine.expected.map((known) => ({ ...known })) }
-            await store.close()
-            const survival = random.pick<Survival>(['nothing', 'beginning', 'beginning', 'scattered', 'everything'])
-            t.comment(`${survival}: ${await losePower(copy, survival, random)} bytes lost`)
-            await afterwards(t, copy, then, survival, { flushesBeforeAck, random })
-          },
-        )
+        await t.test(repeatRoundCommand(random.seed), async (t) => {
+          const directory = join(temporaryDirectory(), 'data')
+          const store = await start(directory, 'the first boot', flushesBeforeAck)
+          const logs = await Promise.all(logNumbers.map((number) => store.logs.open(partition(number))))
+          const machine = {
+            store,
+            directory,
+            logs,
+            expected: logs.map((): Expected => ({ crcs: new Map(), before: undefined, end: 0, flushed: 0 })),
+          }
+          await flush(machine)
+          await live(machine, random)
+          const copy = join(temporaryDirectory(), 'copy')
+          copyRunningStore(directory, copy, () => copyFileSync(syncedFile(directory), syncedFile(copy)))
+          const then = { ...machine, expected: machine.expected.map((known) => ({ ...known })) }
+          await store.close()
+          const survival = random.pick<Survival>(['nothing', 'beginning', 'beginning', 'scattered', 'everything'])
+          t.comment(`${survival}: ${await losePower(copy, survival, random)} bytes lost`)
+          await afterwards(t, copy, then, survival, { flushesBeforeAck, random })
+        })
       }
     },
   )

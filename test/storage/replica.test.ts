@@ -11,6 +11,7 @@ import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { producersKey } from '../../storage/log/page-store.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { Disk } from './failing-disk.ts'
 import { appendOne, openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
@@ -37,13 +38,13 @@ t.test('saved high watermarks survive a restart and a kill', async (t) => {
   ])
   await store.logs.saveHighWatermarks([{ topicPartition: a, highWatermark: 4 }])
   const saved = (from: Store) => [a, b].map((topicPartition) => from.logs.savedHighWatermark(topicPartition))
-  t.same(saved(store), [4, 1])
+  t.strictSame(saved(store), [4, 1])
   const killed = await openTestStore(copyOf(directory), small)
-  t.same(saved(killed), [4, 1])
+  t.strictSame(saved(killed), [4, 1])
   await killed.close()
   await store.close()
   const again = await openTestStore(directory, small)
-  t.same(saved(again), [4, 1])
+  t.strictSame(saved(again), [4, 1])
   await again.close()
 })
 
@@ -59,11 +60,11 @@ t.test('a truncation lowers the high watermark, and a reset removes it', async (
   await one.truncateTo(2)
   for (let i = 0; i < 5; i++) await appendOne(one, { epoch: 1 })
   await two.resetTo(20)
-  t.same([store.logs.savedHighWatermark(a), store.logs.savedHighWatermark(b)], [2, undefined])
+  t.strictSame([store.logs.savedHighWatermark(a), store.logs.savedHighWatermark(b)], [2, undefined])
   for (const directoryAfter of [copyOf(directory), directory]) {
     if (directoryAfter === directory) await store.close()
     const again = await openTestStore(directoryAfter, small)
-    t.same([again.logs.savedHighWatermark(a), again.logs.savedHighWatermark(b)], [2, undefined])
+    t.strictSame([again.logs.savedHighWatermark(a), again.logs.savedHighWatermark(b)], [2, undefined])
     await again.logs.delete(a)
     await again.logs.open(a)
     t.equal(again.logs.savedHighWatermark(a), undefined, 'a new log has none')
@@ -90,14 +91,21 @@ t.test('an empty log may begin inside its first batch', async (t) => {
   const log = await store.logs.open(a)
   await appendOne(log, { count: 3 })
   await log.resetTo(105)
-  await t.rejects(
+  await assertRejects(
+    t,
     async () => log.append([tinyBatch({ base: 100, count: 5, epoch: 4 })]),
+    /batch 100 to 105 does not follow the log end 105$/,
     'a batch that ends at the log start does not belong to the log',
   )
   await log.append([tinyBatch({ base: 103, count: 5, epoch: 4 }), tinyBatch({ base: 108, count: 2, epoch: 5 })])
-  await t.rejects(async () => log.append([tinyBatch({ base: 109, count: 5, epoch: 5 })]), 'only the first')
+  await assertRejects(
+    t,
+    async () => log.append([tinyBatch({ base: 109, count: 5, epoch: 5 })]),
+    /batch 109 to 114 does not follow the log end 110$/,
+    'only the first',
+  )
   const before = await shown(log)
-  t.match(before, {
+  assertMatch(t, before, {
     start: 105,
     end: 110,
     stored: 110,
@@ -111,11 +119,11 @@ t.test('an empty log may begin inside its first batch', async (t) => {
     if (directoryAfter === directory) await store.close()
     const again = await openTestStore(directoryAfter, small)
     const opened = await again.logs.open(a)
-    t.same(await shown(opened), before, 'the same when it is opened again')
+    t.strictSame(await shown(opened), before, 'the same when it is opened again')
     t.equal((await opened.read(105, { maxBytes: 1, endOffset: 110, atLeastOne: true })).batches.length, 1)
     await opened.deleteTo(107)
     await opened.truncateTo(108)
-    t.match(await shown(opened), { start: 107, end: 108, bases: [103] })
+    assertMatch(t, await shown(opened), { start: 107, end: 108, bases: [103] })
     await again.close()
   }
 })
@@ -129,14 +137,14 @@ t.test('a log that a truncation emptied may begin inside its first batch', async
     await log.append([tinyBatch({ base: 0 }), tinyBatch({ base: 1, count: 5 })])
     await log.deleteTo(3)
     await log.truncateTo(4)
-    t.same([log.logStartOffset, log.logEndOffset], [3, 3])
+    t.strictSame([log.logStartOffset, log.logEndOffset], [3, 3])
     await log.append([tinyBatch({ base, count: 6 - base, epoch: 1 })])
     const before = await shown(log)
-    t.match(before, { start: 3, end: 6, bases: [base] })
+    assertMatch(t, before, { start: 3, end: 6, bases: [base] })
     for (const directoryAfter of [copyOf(directory), directory]) {
       if (directoryAfter === directory) await store.close()
       const again = await openTestStore(directoryAfter, small)
-      t.same(await shown(await again.logs.open(a)), before, 'the same when it is opened again')
+      t.strictSame(await shown(await again.logs.open(a)), before, 'the same when it is opened again')
       t.strictSame(await again.logs.verify(a, () => undefined), [])
       await again.close()
     }
@@ -167,7 +175,7 @@ t.test('a truncation restores the producers, also below the cached batches', asy
         sequence: last,
         payload: new Uint8Array(300),
       })
-      t.match(log.producers.check(repeat), { kind: 'duplicate', batch: { firstOffset: id + 3 * last } })
+      assertMatch(t, log.producers.check(repeat), { kind: 'duplicate', batch: { firstOffset: id + 3 * last } })
     }
     await cut
     await store.close()
@@ -254,16 +262,16 @@ t.test('a truncation removes producers that are known only from below the log st
   await appendOne(log, { producerId: 1, producerEpoch: 0, sequence: 1 })
   for (const sequence of [0, 1]) await appendOne(log, { producerId: 2, producerEpoch: 0, sequence })
   await log.deleteTo(2)
-  t.same(lastSequences(log), [1, 1])
+  t.strictSame(lastSequences(log), [1, 1])
   for (const [to, expected] of [
     [3, [undefined, 0]],
     [2, [undefined, undefined]],
   ] as const) {
     await log.truncateTo(to)
-    t.same(lastSequences(log), expected)
+    t.strictSame(lastSequences(log), expected)
     await store.close()
     ;({ store, log } = await open())
-    t.same(lastSequences(log), expected, 'the same after a restart')
+    t.strictSame(lastSequences(log), expected, 'the same after a restart')
   }
   t.equal(log.producers.check(tinyBatch({ base: 2, producerId: 1, producerEpoch: 0, sequence: 2 })).kind, 'next')
   await store.close()
@@ -283,7 +291,7 @@ t.test('a log that misses what was stored says so, until it is emptied', async (
   log = await store.logs.open(a)
   t.ok(log.isDamaged)
   t.equal(log.logEndOffset, 5, 'its end does not show the loss')
-  await t.rejects(appendOne(log), { kind: 'corrupt', message: /are damaged/ })
+  await assertRejects(t, appendOne(log), { kind: 'corrupt', message: /are damaged/ })
   await log.resetTo(0)
   t.notOk(log.isDamaged)
   for (let i = 0; i < 3; i++) await appendOne(log, { epoch: 1 })

@@ -7,6 +7,7 @@ import { table, tableKey } from '../../storage/keys.ts'
 import { LeaderEpochs } from '../../storage/log/leader-epochs.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'
 import type { MetadataEntry, PartitionLog, Store } from '../../storage/types.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { appendMetadata, appendOne, openTestStore, partition, small, temporaryDirectory } from './stores.ts'
 
@@ -18,27 +19,27 @@ t.test('leader epochs', async (t) => {
   t.notOk(epochs.assign(1, 5))
   t.ok(epochs.assign(4, 10))
   t.ok(epochs.assign(5, 20))
-  t.same(epochs.endOffsetFor(0, 30), undefined, 'all epochs are above')
-  t.same(epochs.endOffsetFor(1, 30), { epoch: 1, endOffset: 10 })
-  t.same(epochs.endOffsetFor(3, 30), { epoch: 1, endOffset: 10 }, 'the largest that is not above')
-  t.same(epochs.endOffsetFor(5, 30), { epoch: 5, endOffset: 30 })
-  t.same(epochs.endOffsetFor(9, 30), { epoch: 5, endOffset: 30 })
+  t.strictSame(epochs.endOffsetFor(0, 30), undefined, 'all epochs are above')
+  t.strictSame(epochs.endOffsetFor(1, 30), { epoch: 1, endOffset: 10 })
+  t.strictSame(epochs.endOffsetFor(3, 30), { epoch: 1, endOffset: 10 }, 'the largest that is not above')
+  t.strictSame(epochs.endOffsetFor(5, 30), { epoch: 5, endOffset: 30 })
+  t.strictSame(epochs.endOffsetFor(9, 30), { epoch: 5, endOffset: 30 })
   t.ok(epochs.assign(7, 30))
   t.ok(epochs.assign(8, 30), 'an epoch without records is replaced')
-  t.same(
+  t.strictSame(
     epochs.entries.map((entry) => entry.epoch),
     [1, 4, 5, 8],
   )
-  t.throws(() => epochs.assign(6, 40), { message: /is out of order/ })
+  assertThrows(t, () => epochs.assign(6, 40), { message: /is out of order/ })
   epochs.truncateTo(30)
   t.equal(epochs.latest, 5)
   epochs.deleteTo(12)
-  t.same(epochs.entries, [
+  t.strictSame(epochs.entries, [
     { epoch: 4, startOffset: 12 },
     { epoch: 5, startOffset: 20 },
   ])
   epochs.deleteTo(100)
-  t.same(epochs.entries, [{ epoch: 5, startOffset: 100 }], 'an empty log keeps its last epoch')
+  t.strictSame(epochs.entries, [{ epoch: 5, startOffset: 100 }], 'an empty log keeps its last epoch')
 })
 
 t.test('leader epochs with a gap between them', async (t) => {
@@ -56,18 +57,18 @@ t.test('leader epochs with a gap between them', async (t) => {
     { epoch: 1, endOffset: 30 },
     { epoch: 2, endOffset: 61 },
   ]
-  t.same(seen(log), ends, 'for readers of the first epoch, and for replicas with its records')
+  t.strictSame(seen(log), ends, 'for readers of the first epoch, and for replicas with its records')
   const copy = temporaryDirectory()
   cpSync(directory, copy, { recursive: true })
   const killed = await openTestStore(copy, small)
-  t.same(seen(await killed.logs.open(partition(1))), ends, 'after a kill')
+  t.strictSame(seen(await killed.logs.open(partition(1))), ends, 'after a kill')
   await killed.close()
   await store.close()
   store = await openTestStore(directory, small)
   log = await store.logs.open(partition(1))
-  t.same(seen(log), ends, 'after a stop')
+  t.strictSame(seen(log), ends, 'after a stop')
   await log.truncateTo(45)
-  t.same(log.epochs.entries, [{ epoch: 1, startOffset: 0 }])
+  t.strictSame(log.epochs.entries, [{ epoch: 1, startOffset: 0 }])
   await store.close()
 })
 
@@ -78,25 +79,30 @@ t.test('producers', async (t) => {
   const states = new ProducerStates()
   t.equal(states.check(at(0, 17)).kind, 'next', 'an unknown producer starts anywhere')
   for (let i = 0; i < 7; i++) states.update(at(i * 2, 17 + i * 2, { count: 2, timestamp: 100 + i }))
-  t.match(states.check(at(14, 29, { count: 2 })), {
+  assertMatch(t, states.check(at(14, 29, { count: 2 })), {
     kind: 'duplicate',
     batch: { firstOffset: 12, lastOffset: 13, timestamp: 106 },
   })
-  t.match(states.check(at(14, 21, { count: 2 })), { kind: 'duplicate', batch: { firstOffset: 4 } }, 'the fifth back')
-  t.same(
+  assertMatch(
+    t,
+    states.check(at(14, 21, { count: 2 })),
+    { kind: 'duplicate', batch: { firstOffset: 4 } },
+    'the fifth back',
+  )
+  t.strictSame(
     states.check(at(14, 19, { count: 2 })),
     { kind: 'outOfOrder', expected: 31, got: 19 },
     'the sixth is forgotten',
   )
-  t.same(
+  t.strictSame(
     states.check(at(14, 29, { count: 1 })),
     { kind: 'outOfOrder', expected: 31, got: 29 },
     'the same start, another end',
   )
-  t.same(states.check(at(14, 32)), { kind: 'outOfOrder', expected: 31, got: 32 })
+  t.strictSame(states.check(at(14, 32)), { kind: 'outOfOrder', expected: 31, got: 32 })
   t.equal(states.check(at(14, 31)).kind, 'next')
-  t.same(states.check(at(14, 31, { producerEpoch: 1 })), { kind: 'staleEpoch', current: 2, got: 1 })
-  t.same(
+  t.strictSame(states.check(at(14, 31, { producerEpoch: 1 })), { kind: 'staleEpoch', current: 2, got: 1 })
+  t.strictSame(
     states.check(at(14, 31, { producerEpoch: 3 })),
     { kind: 'outOfOrder', expected: 0, got: 31 },
     'a new epoch starts at 0',
@@ -107,7 +113,12 @@ t.test('producers', async (t) => {
   t.equal(states.get(9)?.batches.length, 5, 'checks change nothing')
 
   states.update(at(14, 0x7ffffffe, { count: 3, producerId: 10 }))
-  t.match(states.get(10)?.batches[0], { firstSequence: 0x7ffffffe, lastSequence: 0 }, 'wraps behind the last number')
+  assertMatch(
+    t,
+    states.get(10)?.batches[0],
+    { firstSequence: 0x7ffffffe, lastSequence: 0 },
+    'wraps behind the last number',
+  )
   t.equal(states.check(at(17, 1, { producerId: 10 })).kind, 'next')
   states.update(at(17, 0x7fffffff, { producerId: 11 }))
   t.equal(states.check(at(18, 0, { producerId: 11 })).kind, 'next')
@@ -115,12 +126,13 @@ t.test('producers', async (t) => {
   states.update(at(18, 0, { producerEpoch: 3, attributes: 16 }))
   t.equal(states.get(9)?.currentTransactionFirstOffset, 18)
   states.update(at(19, -1, { producerEpoch: 4, attributes: 48 }))
-  t.match(
+  assertMatch(
+    t,
     states.get(9),
     { producerEpoch: 4, batches: [], currentTransactionFirstOffset: undefined },
     'a control batch ends it',
   )
-  t.same(states.check(at(20, 5, { producerEpoch: 4 })), { kind: 'outOfOrder', expected: 0, got: 5 })
+  t.strictSame(states.check(at(20, 5, { producerEpoch: 4 })), { kind: 'outOfOrder', expected: 0, got: 5 })
 
   states.expire(10 ** 12)
   t.equal(states.size, 0)
@@ -200,28 +212,29 @@ t.test('metadata: entries, vote, snapshots', async (t) => {
   t.equal((await store.metadata.read(10, 1)).length, 1, 'at least one')
   await store.metadata.write({ ...nothing, quorumState: voted, truncateTo: 90, append: [entry(500)] })
   await reopen()
-  t.match(store.identity, { initialVoters: [{ id: 3, directoryId: 'd', address: 'here:1' }] })
-  t.match(store.metadata, { startOffset: 0, endOffset: 91, lostEntries: false })
-  t.same(await textsFrom(store, 89), ['entry 89', 'entry 500'])
-  t.same(store.metadata.quorumState, voted)
+  assertMatch(t, store.identity, { initialVoters: [{ id: 3, directoryId: 'd', address: 'here:1' }] })
+  assertMatch(t, store.metadata, { startOffset: 0, endOffset: 91, lostEntries: false })
+  t.strictSame(await textsFrom(store, 89), ['entry 89', 'entry 500'])
+  t.strictSame(store.metadata.quorumState, voted)
   await store.metadata.saveSnapshot({ endOffset: 40, epoch: 4, bytes: Buffer.alloc(100_000, 40) }, 0)
   t.equal(store.metadata.startOffset, 0, 'the log may be kept')
   await store.metadata.saveSnapshot({ endOffset: 80, epoch: 4, bytes: Buffer.alloc(100_000, 80) }, 40)
   t.equal(store.metadata.startOffset, 40)
   await reopen()
-  t.match(await store.metadata.latestSnapshot(), { endOffset: 80, epoch: 4, bytes: Buffer.alloc(100_000, 80) })
-  t.same(await store.metadata.read(39, 100), [], 'entries below the start are deleted')
+  assertMatch(t, await store.metadata.latestSnapshot(), { endOffset: 80, epoch: 4, bytes: Buffer.alloc(100_000, 80) })
+  t.strictSame(await store.metadata.read(39, 100), [], 'entries below the start are deleted')
   t.equal((await textsFrom(store, 40)).length, 51)
   const install = { endOffset: 85, epoch: 9, bytes: Buffer.alloc(5) }
   await store.metadata.write({ ...nothing, install, append: [entry(900)] })
   await reopen()
-  t.match(
+  assertMatch(
+    t,
     store.metadata,
     { startOffset: 85, endOffset: 86, lostEntries: false },
     "a leader's snapshot replaces the whole log",
   )
-  t.same(await textsFrom(store, 85), ['entry 900'])
-  t.match(await store.metadata.latestSnapshot(), { endOffset: 85, epoch: 9 })
+  t.strictSame(await textsFrom(store, 85), ['entry 900'])
+  assertMatch(t, await store.metadata.latestSnapshot(), { endOffset: 85, epoch: 9 })
   await store.close()
 })
 
@@ -268,25 +281,26 @@ t.test(
     await tamper(directory, (index) => index.write([{ type: 'del', key: tableKey(table.metadataEntry, 10) }], true))
     for (const time of ['first', 'second']) {
       store = await openTestStore(directory)
-      t.match(
+      assertMatch(
+        t,
         store.metadata,
         { startOffset: 0, endOffset: 10, lostEntries: true },
         `the ${time} time: nothing is deleted yet`,
       )
-      t.match(store.metadata.quorumState, { epoch: 12, recovering: true })
+      assertMatch(t, store.metadata.quorumState, { epoch: 12, recovering: true })
       t.equal((await textsFrom(store, 0)).length, 10)
       if (time === 'first') await store.close()
     }
     await appendMetadata(store, [entry(500)])
-    t.same(await textsFrom(store, 9), ['entry 9', 'entry 500'])
+    t.strictSame(await textsFrom(store, 9), ['entry 9', 'entry 500'])
     await store.close()
     store = await openTestStore(directory)
-    t.match(store.metadata, { endOffset: 11, lostEntries: false })
-    t.match(store.metadata.quorumState, { epoch: 12, recovering: true }, 'until the next vote')
+    assertMatch(t, store.metadata, { endOffset: 11, lostEntries: false })
+    assertMatch(t, store.metadata.quorumState, { epoch: 12, recovering: true }, 'until the next vote')
     await store.metadata.write({ ...nothing, quorumState: voted })
     await store.close()
     store = await openTestStore(directory)
-    t.match(store.metadata.quorumState, { recovering: false })
+    assertMatch(t, store.metadata.quorumState, { recovering: false })
     await store.close()
   },
 )
@@ -301,21 +315,21 @@ t.test('metadata: entries that the snapshot covers may be lost; without the snap
     index.write([{ type: 'put', key: tableKey(table.metadataEntry, 7), value: Buffer.from('nonsense') }], true),
   )
   store = await openTestStore(directory)
-  t.match(store.metadata, { startOffset: 20, endOffset: 30, lostEntries: false })
+  assertMatch(t, store.metadata, { startOffset: 20, endOffset: 30, lostEntries: false })
   t.equal((await textsFrom(store, 20)).length, 10)
   await appendMetadata(store, [entry(30)])
   await store.close()
   store = await openTestStore(directory)
-  t.match(store.metadata, { startOffset: 20, endOffset: 31, lostEntries: false })
+  assertMatch(t, store.metadata, { startOffset: 20, endOffset: 31, lostEntries: false })
   await store.close()
   await tamper(directory, (index) => index.write([{ type: 'del', key: tableKey(table.metadataSnapshot, 20) }], true))
   store = await openTestStore(directory)
-  t.match(store.metadata, { startOffset: 0, endOffset: 0, lostEntries: true })
+  assertMatch(t, store.metadata, { startOffset: 0, endOffset: 0, lostEntries: true })
   t.equal(await store.metadata.latestSnapshot(), undefined)
-  t.match(store.metadata.quorumState, { epoch: 12, recovering: true })
+  assertMatch(t, store.metadata.quorumState, { epoch: 12, recovering: true })
   await store.metadata.write({ ...nothing, install: { endOffset: 50, epoch: 2, bytes: Buffer.from('new') } })
   await store.close()
   store = await openTestStore(directory)
-  t.match(store.metadata, { startOffset: 50, endOffset: 50, lostEntries: false })
+  assertMatch(t, store.metadata, { startOffset: 50, endOffset: 50, lostEntries: false })
   await store.close()
 })

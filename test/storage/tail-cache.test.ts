@@ -27,7 +27,7 @@ t.test('evicted batches leave the memory', async (t) => {
   await setImmediate()
   collect()
   const alive = buffers.flatMap((buffer, i) => (buffer.deref() === undefined ? [] : [i]))
-  t.same(alive, [40, 41, 42, 43, 44, 45, 46, 47, 48, 49])
+  t.strictSame(alive, [40, 41, 42, 43, 44, 45, 46, 47, 48, 49])
   t.equal(tail.firstOffset, 40)
   t.equal([...tail.from(0)].length, 10)
 })

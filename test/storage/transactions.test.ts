@@ -7,6 +7,7 @@ import { table, tableRange } from '../../storage/keys.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'
 import { TransactionIndex } from '../../storage/log/transaction-index.ts'
+import { assertRejects } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { openTestStore, partition, temporaryDirectory } from './stores.ts'
@@ -14,7 +15,6 @@ import { History } from './transaction-history.ts'
 
 t.setTimeout(90_000)
 const seed = chooseSeed()
-t.comment(`SEED=${seed} node --enable-source-maps dist-test/storage/transactions.test.js`)
 
 t.test('are those of a plain model', async (t) => {
   for (let round = 0; round < 3; round++) await History.run(seeded(seed + round))
@@ -52,7 +52,7 @@ t.test('a log that lost an aborted transaction does not serve its records', asyn
   store = await openTestStore(directory)
   log = await store.logs.open(partition(1))
   t.ok(log.isDamaged)
-  await t.rejects(log.read(0, { maxBytes: 1000, endOffset: 2, atLeastOne: true }), { name: 'StorageError' })
+  await assertRejects(t, log.read(0, { maxBytes: 1000, endOffset: 2, atLeastOne: true }), { name: 'StorageError' })
   await store.close()
 })
 

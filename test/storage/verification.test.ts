@@ -13,6 +13,7 @@ import { keyPart, table, tableRange } from '../../storage/keys.ts'
 import { encodeValue, decodeValue } from '../../storage/value-codec.ts'
 import { unpackPage } from '../../storage/log/index-page.ts'
 import type { LogFault, Store } from '../../storage/types.ts'
+import { assertMatch } from '../support/assertions.ts'
 import { appendOne, immortal, openTestStore, partition, temporaryDirectory } from './stores.ts'
 
 interface Opened {
@@ -76,7 +77,7 @@ t.test('an intact log, also during appends and compaction', async (t) => {
   await log.deleteTo(50)
   t.strictSame(await verified, [[], []])
   t.strictSame(await faultsOf(it), [])
-  t.match(await it.store.logs.verify(partition(9), () => undefined), [{ fault: 'there is no such log' }])
+  assertMatch(t, await it.store.logs.verify(partition(9), () => undefined), [{ fault: 'there is no such log' }])
 })
 
 t.test('a batch with a flipped bit, and a missing one', async (t) => {
@@ -97,17 +98,17 @@ t.test('a damaged, a missing and an outdated index page', async (t) => {
   const flipped = Buffer.from(value)
   flipped[20] = (flipped[20] as number) ^ 1
   await write(flipped)
-  t.match(await faultsOf(it), [{ from: 128, to: 256, fault: /index page 128 of log 1 is damaged/ }])
+  assertMatch(t, await faultsOf(it), [{ from: 128, to: 256, fault: /index page 128 of log 1 is damaged/ }])
   await it.index.write([{ type: 'del', key }], true)
-  t.match(await faultsOf(it), [{ from: 128, to: 256, fault: /is missing/ }])
+  assertMatch(t, await faultsOf(it), [{ from: 128, to: 256, fault: /is missing/ }])
   const page = unpackPage(decodeValue(key, value, 'a page'))
   await write(encodeValue(key, page.slice(0, 100).pack()))
-  t.match(await faultsOf(it), [{ from: 128, to: 256, fault: 'the index page is outdated' }])
+  assertMatch(t, await faultsOf(it), [{ from: 128, to: 256, fault: 'the index page is outdated' }])
   const moved = page.slice(0, page.count)
   moved.sizes[9] = 160
   moved.sizes[10] = 162
   await write(encodeValue(key, moved.pack()))
-  t.match(await faultsOf(it), [
+  assertMatch(t, await faultsOf(it), [
     { from: 137, to: 138, fault: 'the batch header does not match the index' },
     { from: 138, to: 139, fault: 'the batch header does not match the index' },
   ])

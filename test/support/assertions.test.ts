@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { assertExcludes, assertMatch, assertRejects, assertThrows, findMismatches } from './assertions.ts'
+import { assertExcludes, assertMatch, assertRejects, assertThrows, containing, findMismatches } from './assertions.ts'
 
 /** Stands in for a test, so that a failed assertion only returns false. */
 const silent = { pass: () => true, fail: () => false } as unknown as Test
@@ -10,6 +10,7 @@ const cases: readonly (readonly [pattern: unknown, accepted: unknown, ...rejecte
   [[1], [1], [1, 2], [], ['1'], new Set([1])],
   ['NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'],
   [/undefined|1/g, 'a 1', 'b', undefined, 1, ['1']],
+  [containing('a.(b)'), '-a.(b)-', 'a-b'],
   [1, 1, '1', 1n, true],
   [null, null, undefined, 0],
   [NaN, NaN, 0],

@@ -70,6 +70,11 @@ function report(t: Test, mismatches: readonly string[], message: string, diagnos
   return mismatches.length === 0 ? t.pass(message) : t.fail(message, { ...diagnostics, mismatches })
 }
 
+/** Returns a RegExp that matches any string that contains `text`. Use it for a part of an output that has variables. */
+export function containing(text: string): RegExp {
+  return new RegExp(text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`))
+}
+
 /** Asserts that a value matches a pattern, by the rules of {@link findMismatches}. */
 export function assertMatch(
   t: Test,

@@ -6,6 +6,7 @@ import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { Test } from 'tap'
+import { assertMatch } from './assertions.ts'
 import { type Child, startChild } from './children.ts'
 import { runCommand } from './commands.ts'
 import { program, removeFolder, temporaryFolder } from './node-process.ts'
@@ -159,7 +160,7 @@ export async function runPage(t: Test, path: string, page: PageRun): Promise<voi
     [],
     'the page still has all commands that the test names',
   )
-  for (const command of before) t.match(await shell.run(command), { code: 0 }, command)
+  for (const command of before) assertMatch(t, await shell.run(command), { code: 0 }, command)
   const run = found.filter(({ text }) => omitted[text] === undefined)
   for (const command of run) {
     const file = /^cat (\S+)$/.exec(command.text)?.[1]

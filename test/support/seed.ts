@@ -1,4 +1,9 @@
-/** Random numbers that can be had again: a test prints its seed, and SEED=… repeats it. */
+/**
+ * Seeds and round counts of randomized tests. Both are fixed by default, so a commit always gives the same result.
+ * `npm run test:soak` varies them with two environment variables: `SEED` replaces the first seed, and `ROUNDS_FACTOR`
+ * multiplies every round count.
+ */
+import { relative } from 'node:path'
 
 /** Numbers from a seed. */
 export interface Seeded {
@@ -10,10 +15,27 @@ export interface Seeded {
   bytes(count: number): Buffer
 }
 
-/** The seed that the environment names, or a new one. */
-export function chooseSeed(): number {
-  const given = process.env['SEED']
-  return given === undefined ? Math.floor(Math.random() * 2 ** 31) : Number(given)
+function readNumber(name: string): number | undefined {
+  const text = process.env[name]
+  if (text === undefined || text === '') return undefined
+  if (!(Number(text) >= 0)) throw new Error(`${name} must be a non-negative number, but is "${text}"`)
+  return Number(text)
+}
+
+/** Returns the first seed of a test: `SEED` if it is set, and otherwise the fixed seed. */
+export function chooseSeed(fixed = 1): number {
+  return readNumber('SEED') ?? fixed
+}
+
+/** Multiplies a number of rounds by `ROUNDS_FACTOR`. The result is at least 1, so a factor of 0 runs a single round. */
+export function rounds(standard: number): number {
+  return Math.max(1, Math.round(standard * (readNumber('ROUNDS_FACTOR') ?? 1)))
+}
+
+/** Returns the command that repeats one round of the running test, if each of its rounds has a separate seed. */
+export function repeatRoundCommand(seed: number): string {
+  const name = relative('dist-test', process.argv[1] ?? '').replace(/\.test\.js$/, '')
+  return `SEED=${seed} ROUNDS_FACTOR=0 npm run unit ${name}`
 }
 
 /** Mulberry32: small, fast, and the same everywhere. */

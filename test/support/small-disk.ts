@@ -11,4 +11,4 @@ const tried = spawnSync(withOwnMounts[0], [...withOwnMounts.slice(1), 'mount -t 
 
 /** For `skip` of a test: false, or why there is none. */
 export const noSmallDisk: string | false =
-  tried.status === 0 ? false : `no file system of its own: ${(tried.error?.message ?? tried.stderr).trim()}`
+  tried.status === 0 ? false : `cannot mount a file system: ${(tried.error?.message ?? tried.stderr).trim()}`

@@ -386,6 +386,31 @@ function isDoubleCast(node: ts.Node): boolean {
 const commented = (file: SourceFile, line: number): boolean =>
   file.lines.slice(Math.max(0, line - 4), line).some((text) => /\/\/|\*\/|^\s*\*/.test(text))
 
+/** Strict replacements for those assertions of tap that coerce types, or accept a part of an array or of a string. */
+const looseAssertions: readonly (readonly [loose: RegExp, strict: string])[] = [
+  [/^(match(Only)?(Strict)?|has(Strict)?|resolveMatch)$/, 'assertMatch'],
+  [/^not(Match(Only)?(Strict)?|Has(Strict)?)$/, 'assertExcludes'],
+  [/^same$/, 't.strictSame'],
+  [/^notSame$/, 't.strictNotSame'],
+  [/^throws$/, 'assertThrows'],
+  [/^rejects$/, 'assertRejects'],
+]
+
+/** Tests do not use the loose assertions of tap. */
+export const strictAssertions: Rule = (files) =>
+  files.flatMap((file) => {
+    if (!file.path.startsWith('test/')) return []
+    const found: string[] = []
+    walk(file.syntax, (node) => {
+      if (!ts.isPropertyAccessExpression(node) || !/^(t|tap)$/.test(node.expression.getText(file.syntax))) return
+      const [, strict] = looseAssertions.find(([loose]) => loose.test(node.name.text)) ?? []
+      if (strict === undefined) return
+      const where = `${file.path}:${lineOf(file.syntax, node)}`
+      found.push(`${where}: t.${node.name.text} compares loosely; use ${strict} (see test/support/assertions.ts)`)
+    })
+    return found
+  })
+
 /** Names say what a thing is. */
 export const names: Rule = (files) =>
   files.flatMap((file) => {

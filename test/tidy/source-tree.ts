@@ -36,7 +36,7 @@ const skipped = new Set(['node_modules', 'dist', 'dist-test', '.git', '.tap', '.
 export function filesBelow(folder: string): string[] {
   const found: string[] = []
   for (const entry of readdirSync(folder === '' ? '.' : folder, { withFileTypes: true })) {
-    if (skipped.has(entry.name) || /\.(tgz|cpuprofile)$/.test(entry.name)) continue
+    if (skipped.has(entry.name) || /^\.setup-|\.(tgz|cpuprofile)$/.test(entry.name)) continue
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`
     if (entry.isDirectory()) found.push(...filesBelow(path))
     else if (entry.isFile()) found.push(path)

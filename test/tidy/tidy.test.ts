@@ -1,6 +1,7 @@
 /** Holds the shape of the tree: who imports whom, what is pure, how long things are. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
+import { assertMatch } from '../support/assertions.ts'
 import { forbiddenWords } from './layers.ts'
 import {
   barrels,
@@ -16,6 +17,7 @@ import {
   reachable,
   type Rule,
   specifiers,
+  strictAssertions,
   types,
   width,
 } from './rules.ts'
@@ -45,6 +47,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'no barrels': barrels,
   'every file is used': reachable(Object.values(manifest.scripts)),
   'no way around the type checker': types,
+  'tests use strict assertions': strictAssertions,
   'names say something': names,
   'what is exported has a comment': documented,
   'comments are not too wide': width,
@@ -92,6 +95,9 @@ t.test('each rule finds what it forbids', (t) => {
   t.ok(complains(reachable([]), 'lib/tools/cli/a.ts', 'export const a = 1'))
   t.ok(complains(types, 'raft/a.ts', 'export const a = (x: any) => x'))
   t.ok(complains(types, 'raft/a.ts', 'export const a = 1 as unknown as string'))
+  for (const name of ['match', 'has', 'hasStrict', 'same', 'notMatch', 'notHas', 'notSame', 'throws', 'rejects'])
+    t.ok(complains(strictAssertions, 'test/a.test.ts', `t.${name}(a, b)`), name)
+  t.notOk(complains(strictAssertions, 'test/a.test.ts', 't.strictSame(text.match(a), set.has(b))'))
   t.ok(complains(names, 'raft/helpers.ts', ''))
   t.end()
 })
@@ -113,7 +119,7 @@ t.test('no file holds words that do not belong into the tree', (t) => {
 
 t.test('dependencies have exact versions', (t) => {
   for (const group of [manifest.dependencies, manifest.optionalDependencies, manifest.devDependencies]) {
-    for (const [name, version] of Object.entries(group)) t.match(version, /^(npm:\S+@)?\d+\.\d+\.\d+$/, name)
+    for (const [name, version] of Object.entries(group)) assertMatch(t, version, /^(npm:\S+@)?\d+\.\d+\.\d+$/, name)
   }
   t.end()
 })

@@ -1,7 +1,7 @@
 /**
  * Concurrent producers and consumers over a disk with random delays, which sometimes is full. Acknowledged records are
  * in the log once, at their offset, in their producer's order. All consumers read the same log without gaps, and new
- * records alone wake them. SEED=… repeats a run.
+ * records alone wake them.
  */
 import t from 'tap'
 import type { TopicPartition } from '../../../lib/common/ids.ts'
@@ -101,7 +101,6 @@ async function runConsumer(
 
 t.test('concurrent producers and consumers', async (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} npx tap dist-test/node/broker/concurrency.test.js`)
   for (let round = 0; round < 30; round++) {
     const random = seeded(seed + round)
     const { broker, topic, logs, clock } = await heldBroker({ flushBeforeAck: random.below(3) === 0 })
@@ -149,7 +148,7 @@ t.test('concurrent producers and consumers', async (t) => {
       // A consumer with a high `minBytes` waits for its deadline.
       if (i > 100) clock.advance(30_000)
     }
-    for (const read of reads) t.same(read, values, 'consumers read the stored records')
+    for (const read of reads) t.strictSame(read, values, 'consumers read the stored records')
     for (const { partition, offset, value } of acknowledged) {
       if (stored[partition]?.[offset]?.value !== value)
         t.fail(`${value} was acknowledged at ${offset}, where ${stored[partition]?.[offset]?.value} is`)
@@ -158,7 +157,7 @@ t.test('concurrent producers and consumers', async (t) => {
     for (const partition of values) {
       for (let id = 0; id < 6; id++) {
         const own = partition.filter((value) => value.startsWith(`${id}:`)).map((value) => Number(value.slice(2)))
-        t.same(
+        t.strictSame(
           own,
           own.toSorted((a, b) => a - b),
           "a producer's order is kept",
@@ -178,7 +177,6 @@ t.test('concurrent producers and consumers', async (t) => {
 
 t.test('new records wake a consumer in any order of append and wait', async (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} npx tap dist-test/node/broker/concurrency.test.js`)
   const random = seeded(seed)
   const { broker, topic, logs, produce } = await heldBroker()
   const tp = await topic('t', 3)
@@ -218,7 +216,7 @@ t.test('new records wake a consumer in any order of append and wait', async (t) 
     await turns(6)
     t.ok(answered, `SEED=${seed}: round ${i}: the consumer is woken`)
     if (!answered) break
-    t.same(
+    t.strictSame(
       (await fetching).map((result) => result.records.length),
       [0, 1, 2].map((index) => (index === partition ? 1 : 0)),
     )

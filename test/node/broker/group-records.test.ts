@@ -15,6 +15,7 @@ import type {
   GroupMetadata,
   StoredClassicMember,
 } from '../../../lib/node/coordinator/groups/records.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 
 const topicId = 'AQIDBAUGBwgJCgsMDQ4PEA'
@@ -278,7 +279,6 @@ t.test('what Kafka wrote is read, and written the same way', async (t) => {
     const read = decodeRecord(bytes(key), bytes(value))
     t.equal(read.kind, 'record', name)
     if (read.kind !== 'record') continue
-    // Not t.same: it takes bigints and numbers for equal.
     deepStrictEqual({ ...read.record }, { ...record }, name)
     const written = encodeRecord(record)
     deepStrictEqual(
@@ -304,22 +304,27 @@ t.test('nothing that was read points into the bytes that it came from', async (t
 })
 
 t.test('a kind that is not known is told apart from damage', async (t) => {
-  t.same(
+  t.strictSame(
     decodeRecord(bytes('000b000167'), bytes('000000000003000000000000000000')),
     { kind: 'other', type: 11 },
     'a share group',
   )
-  t.same(
+  t.strictSame(
     decodeRecord(bytes('0004000167'), null),
     { kind: 'other', type: 4 },
     'metadata of partitions, which Kafka wrote until 4.0',
   )
-  t.match(decodeRecord(null, bytes('00')), { kind: 'damaged' }, 'no key')
-  t.match(decodeRecord(bytes('00'), null), { kind: 'damaged' }, 'a key of one byte')
-  t.match(decodeRecord(bytes('000100016700016100'), null), { kind: 'damaged' }, 'a key that ends too early')
-  t.match(decodeRecord(bytes('0002000167'), bytes('0005')), { kind: 'damaged', why: /version 5/ }, 'a version of later')
-  t.match(decodeRecord(bytes('0002000167'), bytes('ffff')), { kind: 'damaged' }, 'a version below zero')
-  t.match(decodeRecord(bytes('000800016700026d31'), bytes('000000000003000000020301010000')), {
+  assertMatch(t, decodeRecord(null, bytes('00')), { kind: 'damaged' }, 'no key')
+  assertMatch(t, decodeRecord(bytes('00'), null), { kind: 'damaged' }, 'a key of one byte')
+  assertMatch(t, decodeRecord(bytes('000100016700016100'), null), { kind: 'damaged' }, 'a key that ends too early')
+  assertMatch(
+    t,
+    decodeRecord(bytes('0002000167'), bytes('0005')),
+    { kind: 'damaged', why: /version 5/ },
+    'a version of later',
+  )
+  assertMatch(t, decodeRecord(bytes('0002000167'), bytes('ffff')), { kind: 'damaged' }, 'a version below zero')
+  assertMatch(t, decodeRecord(bytes('000800016700026d31'), bytes('000000000003000000020301010000')), {
     kind: 'damaged',
     why: /state 3/,
   })
@@ -327,7 +332,6 @@ t.test('a kind that is not known is told apart from damage', async (t) => {
 
 t.test('mutated bytes are read or reported, and never throw', async (t) => {
   const seed = chooseSeed()
-  t.comment(`repeat with: SEED=${seed} node --enable-source-maps dist-test/node/broker/group-records.test.js`)
   const random = seeded(seed)
   const counts = { record: 0, other: 0, damaged: 0 }
   for (let round = 0; round < 20_000; round++) {
@@ -363,8 +367,10 @@ t.test('what no record has room for is found in the request', async (t) => {
   t.equal(hasStorableTexts(join('\u20ac'.repeat(10_922))), true)
   t.equal(hasStorableTexts(join('\u20ac'.repeat(10_923))), false)
   t.equal(hasStorableTexts({ kind: 'describeGroup', groupId: 'x'.repeat(40_000) }), false)
-  t.throws(
+  assertThrows(
+    t,
     () => encodeRecord({ kind: 'groupMetadata', groupId: 'x'.repeat(40_000), value: null }),
+    { message: 'invalid length of a string: 40000' },
     'the codec itself has no other way',
   )
   const rest = {
@@ -402,10 +408,10 @@ t.test('what members of classic groups say in bytes', async (t) => {
     ],
   ] as const
   for (const [text, subscription] of said) {
-    t.same(consumerProtocol.readSubscription(hex(text)), subscription)
+    t.strictSame(consumerProtocol.readSubscription(hex(text)), subscription)
     t.equal(consumerProtocol.writeSubscription(subscription).toString('hex'), hex(text).toString('hex'))
   }
-  t.same(
+  t.strictSame(
     consumerProtocol.readSubscription(hex('0009 00000001 0001 61 ffffffff 00000000 00000005 ffff 0102')),
     { ...plain, version: 3, generationId: 5 },
     'newer',
@@ -422,8 +428,8 @@ t.test('what members of classic groups say in bytes', async (t) => {
     t.equal(consumerProtocol.readSubscription(hex(text)), undefined, text)
   }
   const assignment = hex('0001 00000001 0001 61 00000002 00000000 00000003 ffffffff')
-  t.same(consumerProtocol.readAssignment(assignment), owned.ownedPartitions)
+  t.strictSame(consumerProtocol.readAssignment(assignment), owned.ownedPartitions)
   t.equal(consumerProtocol.writeAssignment(owned.ownedPartitions, 1).toString('hex'), assignment.toString('hex'))
-  t.same(consumerProtocol.readAssignment(Buffer.alloc(0)), [], 'nothing is what a member without partitions gets')
+  t.strictSame(consumerProtocol.readAssignment(Buffer.alloc(0)), [], 'nothing is what a member without partitions gets')
   t.equal(consumerProtocol.readAssignment(hex('0001 7fffffff')), undefined)
 })

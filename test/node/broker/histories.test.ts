@@ -1,15 +1,14 @@
 /**
  * Replicating brokers under random faults: killed processes, power and message loss, slow and full disks, nodes without
  * new metadata, fencing, leader changes. Idempotent producers retry, and consumers read from any replica. In the end,
- * all replicas have every acknowledged record once and in order, and no offset ever had two values. SEED=… repeats a
- * run.
+ * all replicas have every acknowledged record once and in order, and no offset ever had two values.
  */
 import t from 'tap'
 import type { NodeId, TopicPartition } from '../../../lib/common/ids.ts'
 import { baseOffset } from '../../../lib/common/record-batch.ts'
 import type { Broker, ProduceResult } from '../../../lib/node/broker/types.ts'
 import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
-import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../support/seed.ts'
 import { batchWith } from './batches.ts'
 import { turns } from './fixture.ts'
 import { world, type World } from './broker-world.ts'
@@ -230,8 +229,8 @@ function judge(
 
 t.test('histories', async (t) => {
   const seed = chooseSeed()
-  const rounds = Number(process.env['ROUNDS'] ?? 25)
-  for (let round = 0; round < rounds; round++) {
+  const roundCount = rounds(25)
+  for (let round = 0; round < roundCount; round++) {
     try {
       const { acknowledged, offsets } = await run(seed + round)
       t.ok(
@@ -239,9 +238,7 @@ t.test('histories', async (t) => {
         `SEED=${seed + round}: ${acknowledged} of ${offsets} acknowledged`,
       )
     } catch (error) {
-      t.fail(
-        `SEED=${seed + round} ROUNDS=1 npx tap dist-test/node/broker/histories.test.js: ${String((error as Error).stack)}`,
-      )
+      t.fail(`${repeatRoundCommand(seed + round)}: ${String((error as Error).stack)}`)
       break
     }
   }

@@ -3,6 +3,7 @@
  */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { batchOf, batchOfSize } from './batches.ts'
 import { brokerOver, heldBroker, plainConfig, TestQuorum, topicImage, turns } from './fixture.ts'
 import { HeldLogs } from './held-logs.ts'
@@ -19,9 +20,9 @@ t.test('a start opens the logs in the metadata and deletes others', async (t) =>
   t.equal(logs.partitions().length, 2)
 
   const after = await brokerOver(logs, quorum)
-  t.same(logs.partitions(), [a])
-  t.match(await after.fetch(a, 0), { error: 'NONE', highWatermark: 3, records: { length: 1 } })
-  t.match(await after.produce(stray, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  t.strictSame(logs.partitions(), [a])
+  assertMatch(t, await after.fetch(a, 0), { error: 'NONE', highWatermark: 3, records: { length: 1 } })
+  assertMatch(t, await after.produce(stray, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
 t.test('a log that cannot be opened affects only its partition', async (t) => {
@@ -33,10 +34,10 @@ t.test('a log that cannot be opened affects only its partition', async (t) => {
   await before.broker.close()
   logs.log(a).broken = true
   const { produce, fetch, broker } = await brokerOver(logs, quorum)
-  t.match(await produce(a, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR' })
-  t.match(await fetch(a, 0), { error: 'KAFKA_STORAGE_ERROR' })
-  t.match(await broker.listOffset(a, -1, -1, 'readUncommitted'), { error: 'KAFKA_STORAGE_ERROR' })
-  t.match(await produce(b, batchOf(1)), { error: 'NONE' })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await fetch(a, 0), { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await broker.listOffset(a, -1, -1, 'readUncommitted'), { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await produce(b, batchOf(1)), { error: 'NONE' })
 })
 
 t.test('requests for a new topic wait until its log is open', async (t) => {
@@ -49,10 +50,10 @@ t.test('requests for a new topic wait until its log is open', async (t) => {
     broker.listOffset(a, -2, -1, 'readUncommitted'),
     broker.deleteRecords(a, 0, 1000),
   ]
-  t.match(broker.endOffsetForEpoch(a, 3, -1), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, broker.endOffsetForEpoch(a, 3, -1), { error: 'NOT_LEADER_OR_FOLLOWER' })
   await turns()
   logs.releaseOpens()
-  for (const answer of await Promise.all(answers)) t.match(answer, { error: 'NONE' })
+  for (const answer of await Promise.all(answers)) assertMatch(t, answer, { error: 'NONE' })
   clock.advance(5000)
   await turns()
   t.equal(clock.timers, 1, 'the only timer is that of producer expiry')
@@ -66,36 +67,36 @@ t.test('deleted topics', async (t) => {
   const [all, one] = [produce(a, batchOf(1)), produce(a, batchOf(1), { acks: 1 })]
   const image = quorum.image.topicsByName.get('a')!
   quorum.remove(image)
-  t.match(await produce(a, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
-  t.match(await fetch(a, 0), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  assertMatch(t, await fetch(a, 0), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
   await turns()
   t.equal(logs.partitions().length, 1, 'the log is deleted after its pending writes')
   logs.release()
-  t.match(await all, { error: 'NOT_LEADER_OR_FOLLOWER' })
-  t.match(await one, { error: 'NONE' })
+  assertMatch(t, await all, { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await one, { error: 'NONE' })
   await turns()
-  t.same(logs.partitions(), [])
+  t.strictSame(logs.partitions(), [])
 
   logs.opensHeld = true
   const b = await topic('b')
   const waiting = produce(b, batchOf(1))
   quorum.remove(quorum.image.topicsByName.get('b')!)
-  t.match(await waiting, { error: 'UNKNOWN_TOPIC_OR_PARTITION' }, 'deleted while its log was opening')
+  assertMatch(t, await waiting, { error: 'UNKNOWN_TOPIC_OR_PARTITION' }, 'deleted while its log was opening')
   logs.releaseOpens()
   await turns()
-  t.same(logs.partitions(), [])
+  t.strictSame(logs.partitions(), [])
 })
 
 t.test('an added partition, and a replica that moves to another node', async (t) => {
   const { topic, produce, quorum, logs } = await heldBroker()
   const a = await topic('a', 1)
-  t.match(await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  assertMatch(t, await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
   quorum.put(topicImage('a', 2))
-  t.match(await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'NONE' })
+  assertMatch(t, await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'NONE' })
   quorum.put(topicImage('a', 2, { replicas: [2], isr: [2], leader: 2 }))
-  t.match(await produce(a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
   await turns()
-  t.same(logs.partitions(), [])
+  t.strictSame(logs.partitions(), [])
 })
 
 t.test('waits for replicas end with the leadership', async (t) => {
@@ -108,11 +109,11 @@ t.test('waits for replicas end with the leadership', async (t) => {
   const writing = produce(a, batchOf(1))
   await turns()
   quorum.put(topicImage('a', 1, { ...replicas, leader: 2, leaderEpoch: 8, partitionEpoch: 1 }))
-  t.match(await waiting, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'not known to be replicated')
+  assertMatch(t, await waiting, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'not known to be replicated')
   // Node 1 leads again before the write ends, but in between its offset may have got another record.
   quorum.put(topicImage('a', 1, { replicas: [1], isr: [1], leader: 1, leaderEpoch: 9, partitionEpoch: 2 }))
   logs.release()
-  t.match(await writing, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'appended in an earlier leader epoch')
+  assertMatch(t, await writing, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'appended in an earlier leader epoch')
 })
 
 t.test('configs take effect at once', async (t) => {
@@ -121,10 +122,11 @@ t.test('configs take effect at once', async (t) => {
   const b = await topic('b')
   for (const name of ['a', 'b']) configs.set(name, { ...plainConfig, maxMessageBytes: 1000 })
   quorum.configChanged('topic/a')
-  t.match(await produce(a, batchOfSize(2000)), { error: 'MESSAGE_TOO_LARGE' })
-  t.match(await produce(b, batchOfSize(2000)), { error: 'NONE' })
+  assertMatch(t, await produce(a, batchOfSize(2000)), { error: 'MESSAGE_TOO_LARGE' })
+  assertMatch(t, await produce(b, batchOfSize(2000)), { error: 'NONE' })
   quorum.configChanged('broker/')
-  t.match(
+  assertMatch(
+    t,
     await produce(b, batchOfSize(2000)),
     { error: 'MESSAGE_TOO_LARGE' },
     "a broker's configs are defaults of topics",
@@ -134,18 +136,19 @@ t.test('configs take effect at once', async (t) => {
 t.test('producer ids are unique, and blocks are requested ahead of time', async (t) => {
   const { broker, quorum } = await heldBroker()
   const ids = await Promise.all(Array.from({ length: 25 }, () => broker.nextProducerId()))
-  t.same(new Set(ids).size, 25)
+  t.strictSame(new Set(ids).size, 25)
   for (let i = 0; i < 4; i++) ids.push(await broker.nextProducerId())
   t.equal(quorum.blocks, 3)
   ids.push(await broker.nextProducerId())
   await turns()
   t.equal(quorum.blocks, 4, 'the fourth block comes before it is needed')
-  t.same(new Set(ids).size, 30)
+  t.strictSame(new Set(ids).size, 30)
 
   quorum.refusal = new ApiError('NOT_CONTROLLER')
   for (let i = 0; i < 10; i++) await broker.nextProducerId()
   await turns()
-  await t.rejects(
+  await assertRejects(
+    t,
     broker.nextProducerId(),
     new ApiError('COORDINATOR_LOAD_IN_PROGRESS', 'could not get producer ids from the controller: NOT_CONTROLLER'),
   )
@@ -164,7 +167,7 @@ t.test('idle producers expire', async (t) => {
   t.equal(logs.log(a).producers.size, 2)
   for (let i = 0; i < 2; i++) clock.advance(600_000)
   t.equal(logs.log(a).producers.size, 1)
-  t.match(await produce(a, batch(1, 7)), { error: 'NONE' }, 'an expired producer may continue with any sequence')
+  assertMatch(t, await produce(a, batch(1, 7)), { error: 'NONE' }, 'an expired producer may continue with any sequence')
 })
 
 t.test('close ends waits and timers, and finishes writes', async (t) => {
@@ -181,21 +184,21 @@ t.test('close ends waits and timers, and finishes writes', async (t) => {
   await turns()
   t.notOk(closed)
   logs.release()
-  t.match(await writing, { error: 'NONE' })
+  assertMatch(t, await writing, { error: 'NONE' })
   await closing
   t.equal(logs.savedHighWatermark(a), 1, 'the high watermark is saved')
   t.equal(clock.timers, 0)
-  t.match(await produce(a, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
 t.test('a write that throws midway leaves the log in doubt, which ends the node', async (t) => {
   const failures: string[] = []
   const { topic, produce, logs } = await heldBroker({ onFailure: ({ message }) => void failures.push(message) })
   const a = await topic('a')
-  t.match(await produce(a, batchOf(1)), { error: 'NONE' })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'NONE' })
   logs.log(a).append = () => {
     throw new TypeError('half written')
   }
-  await t.rejects(produce(a, batchOf(1)), { message: 'half written' })
+  await assertRejects(t, produce(a, batchOf(1)), { message: 'half written' })
   t.strictSame(failures, ['half written'])
 })

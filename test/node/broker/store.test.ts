@@ -9,6 +9,7 @@ import { baseOffset, nextOffset, setBaseOffset } from '../../../lib/common/recor
 import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
 import { openStore } from '../../../storage/open.ts'
 import type { LogStore, Store } from '../../../storage/types.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { batchOf, batchWith, someTime, edited, withSection } from './batches.ts'
 import { brokerOver, type Fixture, silent, TestQuorum } from './fixture.ts'
 
@@ -76,32 +77,37 @@ for (const kind of ['memory', 'disk'] as const) {
       )
     }
     for (const [i, result] of (await Promise.all(sent)).entries())
-      t.match(result, { error: 'NONE', baseOffset: Math.floor(i / 3) })
+      assertMatch(t, result, { error: 'NONE', baseOffset: Math.floor(i / 3) })
     const check = async (): Promise<void> => {
       for (let partition = 0; partition < 3; partition++)
-        t.same(await valuesOf(f, { ...tp, partition }), expected[partition])
-      t.match(await f.broker.listOffset({ ...tp, partition: 1 }, someTime + 301, -1, 'readUncommitted'), {
+        t.strictSame(await valuesOf(f, { ...tp, partition }), expected[partition])
+      assertMatch(t, await f.broker.listOffset({ ...tp, partition: 1 }, someTime + 301, -1, 'readUncommitted'), {
         offset: 100,
         timestamp: someTime + 301,
       })
-      t.match(await f.broker.listOffset({ ...tp, partition: 2 }, -3, -1, 'readUncommitted'), { offset: 199 })
+      assertMatch(t, await f.broker.listOffset({ ...tp, partition: 2 }, -3, -1, 'readUncommitted'), { offset: 199 })
       const repeat = batchWith([{ value: Buffer.from('again'), timestamp: someTime }], {
         producerId: 0,
         producerEpoch: 0,
         baseSequence: 199,
       })
-      t.match(await f.produce(tp, repeat), { error: 'NONE', baseOffset: 199 }, 'a duplicate from before the restart')
-      t.match(await f.produce(tp, batchOf(1, { producerId: 0, producerEpoch: 0, baseSequence: 300 })), {
+      assertMatch(
+        t,
+        await f.produce(tp, repeat),
+        { error: 'NONE', baseOffset: 199 },
+        'a duplicate from before the restart',
+      )
+      assertMatch(t, await f.produce(tp, batchOf(1, { producerId: 0, producerEpoch: 0, baseSequence: 300 })), {
         error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       })
-      t.match(f.broker.endOffsetForEpoch(tp, 3, -1), { leaderEpoch: 3, endOffset: 200 })
+      assertMatch(t, f.broker.endOffsetForEpoch(tp, 3, -1), { leaderEpoch: 3, endOffset: 200 })
       const producers = {
         error: 'NONE',
         producers: [
           { producerId: 0, producerEpoch: 0, lastSequence: 199, coordinatorEpoch: -1, currentTxnStartOffset: -1 },
         ],
       }
-      t.match(f.broker.activeProducers(tp), producers)
+      assertMatch(t, f.broker.activeProducers(tp), producers)
     }
     await check()
     if (directory !== undefined) {
@@ -111,13 +117,13 @@ for (const kind of ['memory', 'disk'] as const) {
       f = await brokerOver(store.logs, quorum)
       await check()
     }
-    t.same(await f.broker.deleteRecords(tp, 150, 1000), { error: 'NONE', logStartOffset: 150 })
-    t.match(await f.fetch(tp, 149), { error: 'OFFSET_OUT_OF_RANGE' })
-    t.same((await f.fetch(tp, 150)).records.map((batch) => baseOffset(batch))[0], 150)
+    t.strictSame(await f.broker.deleteRecords(tp, 150, 1000), { error: 'NONE', logStartOffset: 150 })
+    assertMatch(t, await f.fetch(tp, 149), { error: 'OFFSET_OUT_OF_RANGE' })
+    t.strictSame((await f.fetch(tp, 150)).records.map((batch) => baseOffset(batch))[0], 150)
     quorum.remove(quorum.image.topicsByName.get('t')!)
-    t.match(await f.fetch(tp, 150), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+    assertMatch(t, await f.fetch(tp, 150), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
     await f.broker.close()
-    t.same(store.logs.partitions(), [])
+    t.strictSame(store.logs.partitions(), [])
     await store.close()
     if (directory !== undefined) await rm(directory, { recursive: true })
   })
@@ -140,13 +146,13 @@ t.test('lookups by timestamp find only remaining records', async (t) => {
     })
   const listOffset = (timestamp: number) => f.broker.listOffset(tp, timestamp, -1, 'readUncommitted')
   t.ok(await log.replace(1, 2, [emptied(1)]))
-  t.match(await listOffset(-3), { offset: 3, timestamp: someTime + 4000 }, 'the next record of that time')
-  t.match(await listOffset(someTime + 3000), { offset: 3 })
+  assertMatch(t, await listOffset(-3), { offset: 3, timestamp: someTime + 4000 }, 'the next record of that time')
+  assertMatch(t, await listOffset(someTime + 3000), { offset: 3 })
   t.ok(await log.replace(3, 4, [emptied(3)]))
-  t.match(await listOffset(-3), { offset: 2, timestamp: someTime + 2000 }, 'the largest remaining timestamp')
-  t.match(await listOffset(someTime + 3000), { error: 'NONE', offset: -1 })
+  assertMatch(t, await listOffset(-3), { offset: 2, timestamp: someTime + 2000 }, 'the largest remaining timestamp')
+  assertMatch(t, await listOffset(someTime + 3000), { error: 'NONE', offset: -1 })
   t.ok(await log.replace(0, 3, [0, 1, 2].map(emptied)))
-  t.match(await listOffset(-3), { error: 'NONE', offset: -1, timestamp: -1 }, 'no records')
+  assertMatch(t, await listOffset(-3), { error: 'NONE', offset: -1, timestamp: -1 }, 'no records')
   await f.broker.close()
   await store.close()
 })
@@ -162,28 +168,28 @@ t.test('a log truncated inside a gap ends there, and readers reach its end', asy
   let log = await store.logs.open(tp)
   t.ok(await log.replace(10, 290, []))
   await f.broker.close()
-  t.same([log.lastBatchEnd, log.logEndOffset], [301, 301], 'the gap is not at the end')
+  t.strictSame([log.lastBatchEnd, log.logEndOffset], [301, 301], 'the gap is not at the end')
   await log.truncateTo(200)
   await store.close()
   store = await open(directory)
   log = await store.logs.open(tp)
-  t.same([log.lastBatchEnd, log.logEndOffset], [10, 200], 'also after a restart')
+  t.strictSame([log.lastBatchEnd, log.logEndOffset], [10, 200], 'also after a restart')
   f = await brokerOver(store.logs, quorum)
   for (const from of [10, 100, 199]) {
     const { records } = await f.fetch(tp, from)
-    t.same(
+    t.strictSame(
       records.map((batch) => [baseOffset(batch), nextOffset(batch), readRecords(batch).length]),
       [[199, 200, 0]],
       `from ${from}`,
     )
   }
-  t.same(
+  t.strictSame(
     (await f.fetch(tp, 9)).records.map((batch) => baseOffset(batch)),
     [9],
   )
-  t.same((await f.fetch(tp, 200)).records, [])
-  t.match(await f.produce(tp, batchOf(1)), { baseOffset: 200 })
-  t.same(
+  t.strictSame((await f.fetch(tp, 200)).records, [])
+  assertMatch(t, await f.produce(tp, batchOf(1)), { baseOffset: 200 })
+  t.strictSame(
     (await f.fetch(tp, 100)).records.map((batch) => baseOffset(batch)),
     [200],
     'the next record continues at the end',

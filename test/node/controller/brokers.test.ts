@@ -7,6 +7,7 @@ import { configOf } from '../../../lib/config/resolve.ts'
 import { activationRecords, bootstrapRecords } from '../../../lib/node/controller/activation.ts'
 import { maxAtomicRecords } from '../../../lib/node/controller/decision.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Cluster, refusalOf } from './cluster.ts'
 
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>
@@ -24,7 +25,7 @@ t.test('the offset of a registration is the broker epoch; a repeated registratio
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
   const { brokerEpoch } = cluster.do(registration(3, 'x'))
   t.equal(brokerEpoch, 3)
-  t.match(cluster.image.brokers.get(3), {
+  assertMatch(t, cluster.image.brokers.get(3), {
     brokerEpoch: 3,
     incarnationId: 'x',
     rack: 'r',
@@ -56,7 +57,12 @@ t.test(
       [duplicate, duplicate, ''],
     )
     cluster.do(registration(1, 'new', 'other'))
-    t.match(cluster.image.brokers.get(1), { incarnationId: 'new', directoryId: 'other', fenced: true, brokerEpoch: 2 })
+    assertMatch(t, cluster.image.brokers.get(1), {
+      incarnationId: 'new',
+      directoryId: 'other',
+      fenced: true,
+      brokerEpoch: 2,
+    })
     t.end()
   },
 )
@@ -201,7 +207,7 @@ t.test('a controlled shutdown transfers leadership first, and fences with the ne
     ['1 1/1,2', '2 1,2/1,2'],
     'it is alive and in sync',
   )
-  t.match(cluster.image.brokers.get(1), { fenced: false, isShuttingDown: true })
+  assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: true })
   cluster.create([{ name: 'meanwhile', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   t.equal(cluster.partition('meanwhile'), '2 2/1,2', 'it does not lead new partitions')
   t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { isFenced: true, isCaughtUp: true, shouldShutDown: true })
@@ -210,7 +216,7 @@ t.test('a controlled shutdown transfers leadership first, and fences with the ne
   t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { isFenced: true, isCaughtUp: true, shouldShutDown: true })
   t.equal(cluster.image, before)
   cluster.heartbeat(1)
-  t.match(cluster.image.brokers.get(1), { fenced: false, isShuttingDown: false })
+  assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: false })
   cluster.setIsr('both', [1, 2], 1)
   t.strictSame(
     cluster.heartbeat(1, { wantShutDown: true, wantFence: true }),
@@ -258,7 +264,7 @@ t.test(
         partitions.filter(({ leader }) => leader === -1),
       ).length
     const fencing = { kind: 'fenceBroker', brokerId: 1, brokerEpoch: 0, reason: 'sessionTimeout' } as const
-    t.match(cluster.decide(fencing), { atomic: false, records: { length: 12_001 } })
+    assertMatch(t, cluster.decide(fencing), { atomic: false, records: { length: 12_001 } })
     t.ok(maxAtomicRecords < 12_001)
     cluster.replay(cluster.decide(fencing).records.slice(0, 1000))
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [1000, false])

@@ -2,6 +2,7 @@
 import t from 'tap'
 import type { ConfigChange, ConfigOperation } from '../../../lib/node/controller/requests.ts'
 import type { ConfigResourceType } from '../../../lib/node/metadata/records.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Cluster } from './cluster.ts'
 
 const change = (name: string, operation: ConfigOperation = 'set', value: string | null = null): ConfigChange => ({
@@ -45,10 +46,10 @@ t.test('set, append, subtract, delete', (t) => {
     'appended to the default',
   )
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'append', 'compact')]), 'ok')
-  t.match(own(cluster), { 'cleanup.policy': 'delete,compact' }, 'a value is appended only once')
+  assertMatch(t, own(cluster), { 'cleanup.policy': 'delete,compact' }, 'a value is appended only once')
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'subtract', 'delete')]), 'ok')
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'subtract', 'delete')]), 'ok')
-  t.match(own(cluster), { 'cleanup.policy': 'compact' })
+  assertMatch(t, own(cluster), { 'cleanup.policy': 'compact' })
   t.equal(
     alter(cluster, topic, [
       change('cleanup.policy', 'delete'),
@@ -67,7 +68,7 @@ t.test('append starts from the effective value, wherever it is set', (t) => {
   const cluster = withTopic()
   t.equal(alter(cluster, ['broker', ''], [change('log.cleanup.policy', 'set', 'compact')]), 'ok')
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'append', 'delete')]), 'ok')
-  t.match(own(cluster), { 'cleanup.policy': 'compact,delete' })
+  assertMatch(t, own(cluster), { 'cleanup.policy': 'compact,delete' })
   t.end()
 })
 
@@ -138,7 +139,7 @@ t.test('each resource succeeds or fails separately, and only differences are wri
       { resourceType: 'topic', resourceName: 'nope', changes },
     ],
   } as const
-  t.match(cluster.do(request).resources, [
+  assertMatch(t, cluster.do(request).resources, [
     { resourceName: 'a', failed: undefined },
     { resourceName: 'nope', failed: { error: 'UNKNOWN_TOPIC_OR_PARTITION' } },
   ])
@@ -162,7 +163,7 @@ t.test('configs that an earlier release accepted do not block changes of others'
   const stored = { type: 'config', resourceType: 'broker', resourceName: '', name: 'max.connections' } as const
   cluster.replay([{ ...stored, value: '0' }])
   t.equal(alter(cluster, all, [change('num.io.threads', 'set', '9')]), 'ok')
-  t.match(alter(cluster, all, [change('max.connections', 'set', '0')]), /^INVALID_CONFIG: .* must be at least 1/)
+  assertMatch(t, alter(cluster, all, [change('max.connections', 'set', '0')]), /^INVALID_CONFIG: .* must be at least 1/)
   const same = [change('max.connections', 'set', '0')]
   t.equal(alter(cluster, all, same, { replace: true }), 'ok', 'such a request repeats all others')
   t.end()

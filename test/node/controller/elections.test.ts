@@ -1,6 +1,7 @@
 /** Requested elections, and ISR changes by leaders. */
 import t from 'tap'
 import type { ElectionType, IsrChange } from '../../../lib/node/controller/requests.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Cluster, noChange, refusalOf } from './cluster.ts'
 
 function three(): Cluster {
@@ -131,7 +132,8 @@ t.test('a leader can change the ISR only with the current epochs', (t) => {
   )
   t.equal(cluster.image, before, 'nothing is written')
   t.equal(alter({ isr: [2, 1] }), 'ok')
-  t.match(
+  assertMatch(
+    t,
     cluster.found('a'),
     { isr: [1, 2], leaderEpoch, partitionEpoch: partitionEpoch + 1 },
     'an unchanged ISR is written too, which invalidates older requests',

@@ -3,6 +3,7 @@ import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import { initialFeatures } from '../../../lib/node/controller/features.ts'
 import type { FeatureUpgradeType } from '../../../lib/node/controller/requests.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Cluster } from './cluster.ts'
 
 const all =
@@ -78,7 +79,8 @@ t.test('one invalid level rejects all changes', (t) => {
   for (const [one, sentence] of refused) t.equal(update(cluster, [['kraft.version', 1], one]), `${all}${sentence}`)
   t.equal(cluster.image, before)
   const older = new Cluster([{ id: 1 }], {}, [])
-  t.match(
+  assertMatch(
+    t,
     update(older, [['metadata.version', 29, 'safeDowngrade']]),
     /29 for feature metadata.version. Can't downgrade to a newer version\.$/,
   )
@@ -93,7 +95,8 @@ t.test('enabling ELR sets a cluster-wide min.insync.replicas and removes those o
   t.equal(update(cluster, [['eligible.leader.replicas.version', 1]]), 'eligible.leader.replicas.version ok')
   t.equal(cluster.image.configs.get('broker/')?.get('min.insync.replicas'), '2')
   t.notOk(cluster.image.configs.has('broker/1'))
-  t.match(
+  assertMatch(
+    t,
     update(cluster, [['eligible.leader.replicas.version', 0, 'unsafeDowngrade']]),
     /Refusing to perform the requested downgrade/,
   )

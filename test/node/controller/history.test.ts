@@ -15,7 +15,7 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { imageOf, replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems, snapshotRecords } from '../../../lib/node/metadata/snapshot.ts'
 import { decodeRecords, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
-import { chooseSeed, type Seeded, seeded } from '../../support/seed.ts'
+import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { Holders } from './holders.ts'
 import { randomRequest } from './random-request.ts'
 
@@ -148,7 +148,7 @@ class History {
 
 t.test('random histories', (t) => {
   const seed = chooseSeed()
-  const command = `SEED=${seed} node --enable-source-maps dist-test/node/controller/history.test.js`
+  const command = `SEED=${seed}`
   t.comment(`seed ${seed}; again: ${command}`)
   const random = seeded(seed)
   const kinds = new Map<string, number>()

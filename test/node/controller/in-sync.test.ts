@@ -2,6 +2,8 @@
 import t from 'tap'
 import type { ConfigChange, DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
+import { assertMatch } from '../../support/assertions.ts'
+import { startCpuTime } from '../../support/cpu-time.ts'
 import { Cluster } from './cluster.ts'
 
 /** Three brokers, and a topic on all of them with min.insync.replicas=2. */
@@ -137,7 +139,8 @@ t.test(
         },
       ],
     }
-    t.match(
+    assertMatch(
+      t,
       cluster.decide(lower).records,
       [{ type: 'partitionChange', elr: [], reason: 'configChanged' }, { type: 'config' }],
       'it comes first, in case the records are split',
@@ -187,7 +190,7 @@ t.test('a broker with a full disk leads only partitions that no other can lead, 
   cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('b', [1], 1)
   cluster.heartbeat(1, { isDiskFull: true })
-  t.match(cluster.image.brokers.get(1), { fenced: false, isDiskFull: true })
+  assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isDiskFull: true })
   t.strictSame([cluster.partition('a'), cluster.partition('b')], ['2 2,3/1,2,3', '1 1/1,2'])
   const before = cluster.image
   cluster.heartbeat(1, { isDiskFull: true })
@@ -347,9 +350,9 @@ t.test('a broker of 10,000 partitions is fenced in well under a second', (t) => 
       },
     ])
   }
-  const begin = process.hrtime.bigint()
+  const cpuTime = startCpuTime()
   cluster.fence(1)
-  const took = Number(process.hrtime.bigint() - begin) / 1e6
+  const took = cpuTime()
   t.comment(`${took.toFixed(0)} ms with replay and checks`)
   t.equal(
     [...cluster.image.topicsById.values()]

@@ -18,7 +18,6 @@ function count(ids: readonly number[], among: readonly number[]): Map<number, nu
 
 t.test('replicas are distinct and spread over racks, leaders are alive and balanced', (t) => {
   const seed = chooseSeed()
-  t.comment(`seed ${seed}; again: SEED=${seed} node --enable-source-maps dist-test/node/controller/placement.test.js`)
   const random = seeded(seed)
   for (let run = 0; run < 500; run++) {
     const brokers = 1 + random.below(12)

@@ -137,7 +137,7 @@ t.test('a manual change of the replication factor disables the increase', (t) =>
   const cancelled = grown([2, 3], 1)
   raise(cancelled)
   reassign(cancelled, 0, null)
-  t.same(shapes(cancelled), [[1]])
+  t.strictSame(shapes(cancelled), [[1]])
   t.equal(raise(cancelled), 0, 'a cancelled reassignment counts as a manual change')
 
   const other = grown([2, 3], 1)

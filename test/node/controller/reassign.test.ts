@@ -1,6 +1,7 @@
 /** Reassignments (KIP-455): started, redirected, cancelled, and completed by ISR changes. */
 import t from 'tap'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { Cluster } from './cluster.ts'
 
@@ -79,7 +80,7 @@ t.test('the old replicas are removed once all new ones are in sync', (t) => {
   t.equal(shown(on, 'a'), '4 4,5/4,5 + -')
   t.equal(on.found('a').leaderEpoch, leaderEpoch + 1, 'a new leader starts a new leader epoch')
   t.equal(on.records.at(-1)?.type, 'partitionChange')
-  t.match(on.records.at(-1), { reason: 'reassignmentStep', because: 1, election: 'inSync', leader: 4 })
+  assertMatch(t, on.records.at(-1), { reason: 'reassignmentStep', because: 1, election: 'inSync', leader: 4 })
   t.end()
 })
 
@@ -94,7 +95,7 @@ t.test('a reassignment to in-sync replicas completes immediately', (t) => {
   t.equal(shown(on, 'a'), '1 1,3/3,1 + -')
   reassign(on, 'a', [3])
   t.equal(shown(on, 'a'), '3 3/3 + -')
-  t.match(on.records.at(-1), { reason: 'reassignment', leader: 3 })
+  assertMatch(t, on.records.at(-1), { reason: 'reassignment', leader: 3 })
   const before = on.image
   reassign(on, 'a', [3])
   t.equal(on.image, before)
@@ -149,23 +150,24 @@ t.test('a redirected reassignment removes the replicas that it no longer needs',
 t.test('a cancelled reassignment restores the original replicas', (t) => {
   const on = cluster()
   topic(on, 'a', [1, 2])
-  t.match(reassign(on, 'a', null), /^NO_REASSIGNMENT_IN_PROGRESS/)
+  assertMatch(t, reassign(on, 'a', null), /^NO_REASSIGNMENT_IN_PROGRESS/)
   reassign(on, 'a', [3, 4])
   changeIsr(on, 'a', [1, 2, 3])
   t.equal(reassign(on, 'a', null), 'ok')
   t.equal(shown(on, 'a'), '1 1,2/1,2 + -')
-  t.match(on.records.at(-1), { reason: 'reassignmentCancelled', leader: undefined })
+  assertMatch(t, on.records.at(-1), { reason: 'reassignmentCancelled', leader: undefined })
   reassign(on, 'a', [3, 4])
   changeIsr(on, 'a', [1, 2, 3])
   on.fence(1)
   on.fence(2)
   t.equal(shown(on, 'a'), '3 3/3,4,1,2 +3,4 -1,2', 'a new replica that is in sync may lead')
-  t.match(
+  assertMatch(
+    t,
     reassign(on, 'a', null),
     /^INVALID_REPLICA_ASSIGNMENT: .* \(3\) have all records/,
     'only 3 has all acknowledged records',
   )
-  t.match(reassign(on, 'a', [1, 2]), /^INVALID_REPLICA_ASSIGNMENT/, 'a redirection without it is rejected too')
+  assertMatch(t, reassign(on, 'a', [1, 2]), /^INVALID_REPLICA_ASSIGNMENT/, 'a redirection without it is rejected too')
   on.heartbeat(1)
   changeIsr(on, 'a', [3, 1])
   t.equal(reassign(on, 'a', null), 'ok')
@@ -191,7 +193,7 @@ t.test('fenced brokers, deleted topics and elections during a reassignment', (t)
   reassign(on, 'a', [1])
   const { topicId = '' } = on.image.topicsByName.get('a') ?? {}
   on.do({ kind: 'deleteTopics', topicIds: [topicId] })
-  t.match(reassign(on, 'a', null), /^UNKNOWN_TOPIC_OR_PARTITION/)
+  assertMatch(t, reassign(on, 'a', null), /^UNKNOWN_TOPIC_OR_PARTITION/)
   t.end()
 })
 
@@ -202,8 +204,8 @@ t.test('invalid reassignments are rejected separately', (t) => {
     [[], [1, 1], [9], [-1]].map((replicas) => reassign(on, 'a', replicas).split(':')[0]),
     Array(4).fill('INVALID_REPLICA_ASSIGNMENT'),
   )
-  t.match(reassign(on, 'nope', [1]), 'UNKNOWN_TOPIC_OR_PARTITION: Unable to find a topic named nope.')
-  t.match(reassign(on, 'a', [1], true, 7), 'UNKNOWN_TOPIC_OR_PARTITION: Unable to find partition a:7.')
+  assertMatch(t, reassign(on, 'nope', [1]), 'UNKNOWN_TOPIC_OR_PARTITION: Unable to find a topic named nope.')
+  assertMatch(t, reassign(on, 'a', [1], true, 7), 'UNKNOWN_TOPIC_OR_PARTITION: Unable to find partition a:7.')
   t.equal(
     reassign(on, 'a', [1, 2, 3], false),
     'INVALID_REPLICATION_FACTOR: The replication factor is changed from 2 to 3',

@@ -1,6 +1,7 @@
 /** CreateTopics, CreatePartitions and DeleteTopics, with Kafka's rules and messages. */
 import t from 'tap'
 import { maxPartitionsPerRequest } from '../../../lib/node/controller/decision.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Cluster, refusalOf } from './cluster.ts'
 
 const three = (): Cluster =>
@@ -39,15 +40,16 @@ t.test('names', (t) => {
     ['a.b', /^TOPIC_ALREADY_EXISTS: Topic 'a\.b' already exists\.$/],
     ['a_b', /^INVALID_TOPIC_EXCEPTION: Topic 'a_b' collides with existing topic: a\.b$/],
   ]
-  for (const [name, pattern] of refused) t.match(cluster.create([{ name }])[0], pattern)
-  t.match(
+  for (const [name, pattern] of refused) assertMatch(t, cluster.create([{ name }])[0], pattern)
+  assertMatch(
+    t,
     cluster.create([{ name: 'n_1' }, { name: 'n.1' }]),
     ['4×2', /collides with existing topic: n_1/],
     'within one request too',
   )
   t.strictSame(cluster.create([{ name: 'nab' }]), ['4×2'], 'a name without dot and underscore collides with none')
   const twice = cluster.create([{ name: 'q' }, { name: 'r' }, { name: 'q' }])
-  t.match(twice, ['INVALID_REQUEST: Duplicate topic name.', '4×2', 'INVALID_REQUEST: Duplicate topic name.'])
+  assertMatch(t, twice, ['INVALID_REQUEST: Duplicate topic name.', '4×2', 'INVALID_REQUEST: Duplicate topic name.'])
   t.notOk(cluster.image.topicsByName.has('q'))
   t.end()
 })
@@ -55,20 +57,24 @@ t.test('names', (t) => {
 t.test('invalid numbers of partitions and replicas are rejected', (t) => {
   const cluster = three()
   for (const partitions of [0, -2, -5])
-    t.match(
+    assertMatch(
+      t,
       cluster.create([{ name: 'p', partitions }])[0],
       /^INVALID_PARTITIONS: Number of partitions was set to an invalid non-positive value/,
     )
   for (const replicationFactor of [0, -2])
-    t.match(
+    assertMatch(
+      t,
       cluster.create([{ name: 'p', replicationFactor }])[0],
       /^INVALID_REPLICATION_FACTOR: Replication factor must be larger than 0/,
     )
-  t.match(
+  assertMatch(
+    t,
     cluster.create([{ name: 'p', replicationFactor: 4 }])[0],
     /^INVALID_REPLICATION_FACTOR: .*target replication factor of 4 .*only 3 broker/,
   )
-  t.match(
+  assertMatch(
+    t,
     cluster.create([{ name: 'p', partitions: 0, replicationFactor: 0 }])[0],
     /^INVALID_REPLICATION_FACTOR/,
     'Kafka checks the replicas first',
@@ -81,11 +87,12 @@ t.test('invalid numbers of partitions and replicas are rejected', (t) => {
     refusalOf(() => cluster.create([{ name: 'p', partitions: 2147483647 }])),
     'POLICY_VIOLATION',
   )
-  t.match(
+  assertMatch(
+    t,
     new Cluster([{ id: 1, fenced: true }]).create([{ name: 'p' }])[0],
     /^INVALID_REPLICATION_FACTOR: .*All brokers are currently fenced/,
   )
-  t.match(new Cluster([]).create([{ name: 'p' }])[0], /^INVALID_REPLICATION_FACTOR: .*only 0 broker/)
+  assertMatch(t, new Cluster([]).create([{ name: 'p' }])[0], /^INVALID_REPLICATION_FACTOR: .*only 0 broker/)
   t.equal(cluster.image.topicsById.size, 0)
   t.end()
 })
@@ -125,14 +132,16 @@ t.test('topics with explicit assignments', (t) => {
       /1 replica\(s\), but this is not consistent with previous partitions, which have 2/,
     ],
   ]
-  for (const [topic, pattern] of refused) t.match(cluster.create([{ name: 'p', ...topic }])[0], pattern)
+  for (const [topic, pattern] of refused) assertMatch(t, cluster.create([{ name: 'p', ...topic }])[0], pattern)
   const half = new Cluster([{ id: 1, fenced: true }, { id: 2 }])
-  t.match(
+  assertMatch(
+    t,
     half.create([{ name: 'p', assignments: [at(0, 1)] }])[0],
     /^INVALID_REPLICA_ASSIGNMENT: All brokers specified in the manual partition assignment for partition 0 are fenced/,
   )
   t.strictSame(half.create([{ name: 'q', assignments: [at(0, 1, 2)] }]), ['1×2'])
-  t.match(
+  assertMatch(
+    t,
     half.image.topicsByName.get('q')?.partitions,
     [{ replicas: [1, 2], isr: [2], leader: 2 }],
     'a fenced replica is neither leader nor in sync',
@@ -153,7 +162,8 @@ t.test('configs at creation', (t) => {
     create([{ name: 'retention.ms', value: null }]),
     'INVALID_CONFIG: Null value not supported for topic configs: retention.ms',
   )
-  t.match(
+  assertMatch(
+    t,
     create([
       { name: 'retention.ms', value: '1' },
       { name: 'retention.ms', value: '1' },
@@ -178,8 +188,8 @@ t.test('validateOnly changes nothing; valid topics are created beside invalid on
     topics: [{ name: 'u', topicId: undefined, partitions: 2, replicationFactor: 2, assignments: [], configs: [] }],
   })
   t.strictSame(records, [])
-  t.match(response.topics, [{ name: 'u', partitions: 2, replicationFactor: 2, topicId: /^uuid/ }])
-  t.match(cluster.create([{ name: 'good' }, { name: 'bad', partitions: 0 }]), ['4×2', /^INVALID_PARTITIONS/])
+  assertMatch(t, response.topics, [{ name: 'u', partitions: 2, replicationFactor: 2, topicId: /^uuid/ }])
+  assertMatch(t, cluster.create([{ name: 'good' }, { name: 'bad', partitions: 0 }]), ['4×2', /^INVALID_PARTITIONS/])
   t.ok(cluster.image.topicsByName.has('good'))
   t.strictSame(cluster.create([]), [])
   t.end()
@@ -218,9 +228,10 @@ t.test(
     t.strictSame(cluster.create([{ ...request, name: 'b' }]), [
       'INVALID_REQUEST: Topic id chosen belongs to another topic.',
     ])
-    t.match(cluster.create([request, request]), [/Duplicate topic name/, /Duplicate topic name/])
+    assertMatch(t, cluster.create([request, request]), [/Duplicate topic name/, /Duplicate topic name/])
     t.equal(cluster.image, before, 'nothing is written')
-    t.match(
+    assertMatch(
+      t,
       cluster.create([
         { name: 'c', topicId: 'x' },
         { name: 'd', topicId: 'x' },
@@ -235,8 +246,8 @@ t.test('colliding names are found among many topics, whatever their number of se
   const cluster = three()
   for (let i = 0; i < 20; i++) cluster.create([{ name: `t.${i}_x`, partitions: 1 }])
   cluster.create([{ name: 'a._b'.repeat(20), partitions: 1 }])
-  t.match(cluster.create([{ name: 't_7.x' }]), [/collides with existing topic: t\.7_x/])
-  t.match(cluster.create([{ name: 'a_.b'.repeat(20) }]), [/collides with existing topic: a\._b/])
+  assertMatch(t, cluster.create([{ name: 't_7.x' }]), [/collides with existing topic: t\.7_x/])
+  assertMatch(t, cluster.create([{ name: 'a_.b'.repeat(20) }]), [/collides with existing topic: a\._b/])
   t.strictSame(
     cluster.create([
       { name: 't.7', partitions: 1 },
@@ -252,7 +263,7 @@ t.test('deletion', (t) => {
   cluster.create([{ name: 'a', configs: [{ name: 'retention.ms', value: '1' }] }, { name: 'b' }])
   const id = cluster.image.topicsByName.get('a')?.topicId ?? ''
   const { topics } = cluster.do({ kind: 'deleteTopics', topicIds: [id, 'unknown', id] })
-  t.match(topics, [
+  assertMatch(t, topics, [
     { topicId: id, failed: undefined },
     { failed: { error: 'UNKNOWN_TOPIC_ID' } },
     { failed: { error: 'INVALID_REQUEST' } },
@@ -284,15 +295,16 @@ t.test('CreatePartitions adds partitions', (t) => {
     )
   t.equal(grow(9, null, 'a', true), 'ok')
   t.equal(cluster.image.topicsByName.get('a')?.partitions.length, 5)
-  t.match(grow(9, null, 'nope'), /^UNKNOWN_TOPIC_OR_PARTITION/)
-  t.match(
+  assertMatch(t, grow(9, null, 'nope'), /^UNKNOWN_TOPIC_OR_PARTITION/)
+  assertMatch(
+    t,
     grow(7, [[1, 2, 3]]),
     /^INVALID_REPLICA_ASSIGNMENT: Attempted to add 2 additional partition\(s\), but only 1 assignment\(s\) were specified\./,
   )
-  t.match(grow(6, []), /but only 0 assignment/)
-  t.match(grow(6, [[1]]), /1 replica\(s\), but this is not consistent with previous partitions, which have 3/)
-  t.match(grow(6, [[1, 2, 4]]), /broker 4, but no such broker is registered/)
-  t.match(grow(6, [[1, 1, 2]]), /broker 1 more than once/)
+  assertMatch(t, grow(6, []), /but only 0 assignment/)
+  assertMatch(t, grow(6, [[1]]), /1 replica\(s\), but this is not consistent with previous partitions, which have 3/)
+  assertMatch(t, grow(6, [[1, 2, 4]]), /broker 4, but no such broker is registered/)
+  assertMatch(t, grow(6, [[1, 1, 2]]), /broker 1 more than once/)
   t.equal(grow(6, [[3, 2, 1]]), 'ok')
   t.strictSame(cluster.image.topicsByName.get('a')?.partitions[5]?.replicas, [3, 2, 1])
   const both = cluster.do({
@@ -303,7 +315,10 @@ t.test('CreatePartitions adds partitions', (t) => {
       { name: 'a', count: 8, assignments: null },
     ],
   })
-  t.match(both.topics, [{ failed: { message: 'Duplicate topic name.' } }, { failed: { error: 'INVALID_REQUEST' } }])
+  assertMatch(t, both.topics, [
+    { failed: { message: 'Duplicate topic name.' } },
+    { failed: { error: 'INVALID_REQUEST' } },
+  ])
   t.equal(
     refusalOf(() => grow(6 + maxPartitionsPerRequest + 1)),
     'POLICY_VIOLATION',

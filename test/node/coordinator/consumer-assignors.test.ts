@@ -1,4 +1,4 @@
-/** Server-side assignors: valid, balanced and sticky for random groups, and fast for large ones. Repeat with SEED=… */
+/** Server-side assignors: valid, balanced and sticky for random groups, and fast for large ones. */
 import t from 'tap'
 import { type PartitionSet, noPartitions, sizeOf } from '../../../lib/node/coordinator/groups/consumer/partition-set.ts'
 import type {
@@ -12,7 +12,6 @@ import { startCpuTime } from '../../support/cpu-time.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed}`)
 
 /** Partition counts, and members with their topics and targets. */
 function input(counts: Readonly<Record<string, number>>, members: readonly AssignorMember[]): AssignorInput {

@@ -2,6 +2,7 @@
  * ConsumerGroupHeartbeat and ConsumerGroupDescribe. Responses are those of Kafka 4.3.1 to the same requests.
  */
 import t from 'tap'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatError, heartbeatResponse, leaveResponse, parts } from './consumer-members.ts'
 
 t.test('a member joins, sends heartbeats, changes its subscription and leaves', (t) => {
@@ -64,7 +65,7 @@ coordinator (2). The member must abandon all its partitions and rejoin.',
   t.strictSame(c.request({ kind: 'deleteGroup', groupId: 'g' }), { error: 'NON_EMPTY_GROUP' })
   t.strictSame(c.beat(id, -1), leaveResponse(id, -1))
   t.strictSame(c.beat(id, -1), heartbeatError('UNKNOWN_MEMBER_ID', `Member ${id} is not a member of group g.`))
-  t.match(c.describe(), {
+  assertMatch(t, c.describe(), {
     error: 'NONE',
     groupState: 'Empty',
     groupEpoch: 4,
@@ -73,7 +74,7 @@ coordinator (2). The member must abandon all its partitions and rejoin.',
     members: [],
   })
   t.strictSame(c.request({ kind: 'deleteGroup', groupId: 'g' }), { error: 'NONE' })
-  t.match(c.describe(), { error: 'GROUP_ID_NOT_FOUND', errorMessage: 'Group g not found.' })
+  assertMatch(t, c.describe(), { error: 'GROUP_ID_NOT_FOUND', errorMessage: 'Group g not found.' })
   c.reload(true)
   t.strictSame(c.shard.list(), [], 'the log has only tombstones')
   t.end()
@@ -107,20 +108,20 @@ t.test('invalid heartbeats', (t) => {
   t.strictSame(c.beat('own-x', -3), invalid('MemberEpoch is invalid.'))
   t.strictSame(join({ instanceId: '' }), invalid("InstanceId can't be empty."))
   t.strictSame(join({ rackId: '' }), invalid("RackId can't be empty."))
-  t.match(join({}, 'x'.repeat(10_001)), { error: 'INVALID_REQUEST' }, 'too long to be stored')
-  t.match(join({ subscribedTopicNames: Array.from({ length: 2000 }, (_, at) => `${'n'.repeat(200)}${at}`) }), {
+  assertMatch(t, join({}, 'x'.repeat(10_001)), { error: 'INVALID_REQUEST' }, 'too long to be stored')
+  assertMatch(t, join({ subscribedTopicNames: Array.from({ length: 2000 }, (_, at) => `${'n'.repeat(200)}${at}`) }), {
     error: 'INVALID_REQUEST',
   })
   t.strictSame(c.beat('own-x', 4), heartbeatError('GROUP_ID_NOT_FOUND', 'Consumer group g not found.'))
   t.strictSame(c.beat('own-x', -1), heartbeatError('GROUP_ID_NOT_FOUND', 'Group g not found.'))
-  t.match(join({ subscribedTopicNames: null, subscribedTopicRegex: 'a[' }, 'own-x'), {
+  assertMatch(t, join({ subscribedTopicNames: null, subscribedTopicRegex: 'a[' }, 'own-x'), {
     error: 'INVALID_REGULAR_EXPRESSION',
     errorMessage: 'SubscribedTopicRegex `a[` is not a valid regular expression: missing closing ].',
   })
   t.strictSame(c.log, [], 'nothing was written')
   t.strictSame(c.shard.list(), [])
   t.strictSame(c.join('u', ['nope']), heartbeatResponse('u', 2, {}), 'the topic need not exist')
-  t.match(c.join('w', ['a'], { groupId: 'w', serverAssignor: 'range' }), heartbeatResponse('w', 2, { a: [0] }))
+  assertMatch(t, c.join('w', ['a'], { groupId: 'w', serverAssignor: 'range' }), heartbeatResponse('w', 2, { a: [0] }))
   t.equal(c.describe('w').assignorName, 'range')
   t.end()
 })
@@ -132,7 +133,7 @@ t.test('a second member gets a partition once the first has revoked it', (t) => 
   t.strictSame(c.join('own-2', ['a']), heartbeatResponse('own-2', 3, {}))
   t.strictSame(c.beat('own-1', 2, { topicPartitions: parts({ a: [0, 1] }) }), heartbeatResponse('own-1', 2, { a: [0] }))
   const reconciling = c.describe()
-  t.match(reconciling, { groupState: 'Reconciling', groupEpoch: 3, assignmentEpoch: 3 })
+  assertMatch(t, reconciling, { groupState: 'Reconciling', groupEpoch: 3, assignmentEpoch: 3 })
   t.strictSame(
     reconciling.members.map((m) => [m.memberId, m.memberEpoch, m.assignment, m.targetAssignment]),
     [
@@ -167,7 +168,7 @@ t.test('a static member keeps its partitions while it is away', (t) => {
     ),
   )
   t.strictSame(c.beat('own-1', -2, i1), leaveResponse('own-1', -2))
-  t.match(c.describe(), {
+  assertMatch(t, c.describe(), {
     groupState: 'Reconciling',
     groupEpoch: 2,
     members: [{ memberId: 'own-1', memberEpoch: -2, assignment: parts({ a: [0] }) }],
@@ -199,14 +200,14 @@ t.test('an administrator removes members by LeaveGroup', (t) => {
   const c = new Coordinator({ a: 2 })
   c.join('own-1', ['a'])
   c.join('own-2', ['a'], { instanceId: 'i2' })
-  t.match(c.classicLeave('own-3'), { members: [{ error: 'UNKNOWN_MEMBER_ID' }] })
-  t.match(c.classicLeave('own-1', 'i2'), { members: [{ error: 'FENCED_INSTANCE_ID' }] })
-  t.match(c.classicLeave('own-1'), { error: 'NONE', members: [{ memberId: 'own-1', error: 'NONE' }] })
+  assertMatch(t, c.classicLeave('own-3'), { members: [{ error: 'UNKNOWN_MEMBER_ID' }] })
+  assertMatch(t, c.classicLeave('own-1', 'i2'), { members: [{ error: 'FENCED_INSTANCE_ID' }] })
+  assertMatch(t, c.classicLeave('own-1'), { error: 'NONE', members: [{ memberId: 'own-1', error: 'NONE' }] })
   t.strictSame(
     c.describe().members.map(({ memberId }) => memberId),
     ['own-2'],
   )
-  t.match(c.classicLeave('', 'i2'), { members: [{ memberId: '', groupInstanceId: 'i2', error: 'NONE' }] })
+  assertMatch(t, c.classicLeave('', 'i2'), { members: [{ memberId: '', groupInstanceId: 'i2', error: 'NONE' }] })
   t.equal(c.state(), 'Empty')
   t.end()
 })
@@ -216,9 +217,9 @@ t.test('a heartbeat with the previous epoch is accepted if the response was lost
   c.join('x', ['a'])
   c.beat('x', 2, { subscribedTopicNames: ['a', 'b'] })
   t.strictSame(c.beat('x', 2, { topicPartitions: parts({ a: [0] }) }), heartbeatResponse('x', 3))
-  t.match(c.beat('x', 2), { error: 'FENCED_MEMBER_EPOCH' })
-  t.match(c.beat('x', 2, { topicPartitions: parts({ a: [0, 5] }) }), { error: 'FENCED_MEMBER_EPOCH' })
-  t.match(c.beat('x', 1, { topicPartitions: [] }), {
+  assertMatch(t, c.beat('x', 2), { error: 'FENCED_MEMBER_EPOCH' })
+  assertMatch(t, c.beat('x', 2, { topicPartitions: parts({ a: [0, 5] }) }), { error: 'FENCED_MEMBER_EPOCH' })
+  assertMatch(t, c.beat('x', 1, { topicPartitions: [] }), {
     error: 'FENCED_MEMBER_EPOCH',
     errorMessage: /smaller member epoch \(1\)/,
   })
@@ -233,18 +234,18 @@ t.test('a heartbeat with the previous epoch is accepted if the response was lost
 t.test('the end of a rebalance is reported once, when all members have reached the group epoch', (t) => {
   const c = new Coordinator({ a: 2 }, { consumerAssignmentIntervalMs: 0 })
   c.join('x', ['a'])
-  t.same(c.rebalances.splice(0), [{ groupId: 'g', epoch: 2, members: 1, ms: 0 }])
+  t.strictSame(c.rebalances.splice(0), [{ groupId: 'g', epoch: 2, members: 1, ms: 0 }])
   c.join('y', ['a'])
   c.beat('x', 2, { topicPartitions: parts({ a: [0, 1] }) })
   c.pass(700)
   c.beat('x', 2, { topicPartitions: parts({ a: [0] }) })
-  t.same(c.rebalances, [], 'y still waits for a partition')
+  t.strictSame(c.rebalances, [], 'y still waits for a partition')
   c.beat('y', 3)
   c.beat('y', 3)
-  t.same(c.rebalances.splice(0), [{ groupId: 'g', epoch: 3, members: 2, ms: 700 }])
+  t.strictSame(c.rebalances.splice(0), [{ groupId: 'g', epoch: 3, members: 2, ms: 700 }])
   c.beat('x', -1)
-  t.same(c.rebalances, [])
+  t.strictSame(c.rebalances, [])
   c.beat('y', -1)
-  t.same(c.rebalances, [{ groupId: 'g', epoch: 5, members: 0, ms: 0 }])
+  t.strictSame(c.rebalances, [{ groupId: 'g', epoch: 5, members: 0, ms: 0 }])
   t.end()
 })

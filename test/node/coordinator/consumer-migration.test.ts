@@ -1,5 +1,6 @@
 /** Online migration between the classic and the consumer protocol. */
 import t from 'tap'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, parts } from './consumer-members.ts'
 
 const topic = (partitions: readonly number[]) => [{ topic: 'a', partitions }]
@@ -30,7 +31,7 @@ t.test('upgrade: a consumer joins a classic group, and the classic member revoke
   const { c, id } = classicGroup()
   t.equal(kinds(c), 'g classic Stable')
   const answer = c.join('new', ['a'])
-  t.match(answer, { error: 'NONE', memberEpoch: 2, assignment: [] }, 'the classic member still owns everything')
+  assertMatch(t, answer, { error: 'NONE', memberEpoch: 2, assignment: [] }, 'the classic member still owns everything')
   t.equal(kinds(c), 'g consumer Reconciling')
   t.strictSame(
     c.describe().members.map((m) => [m.memberId, m.memberEpoch, m.memberType, m.targetAssignment]),
@@ -41,7 +42,7 @@ t.test('upgrade: a consumer joins a classic group, and the classic member revoke
   )
   t.equal(c.classicBeat(id, 1), 'REBALANCE_IN_PROGRESS')
   const revoking = c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1, 2, 3]) }))
-  t.match(revoking, {
+  assertMatch(t, revoking, {
     error: 'NONE',
     generationId: 1,
     protocolType: 'consumer',
@@ -51,13 +52,13 @@ t.test('upgrade: a consumer joins a classic group, and the classic member revoke
     members: [],
   })
   t.strictSame(c.synced(c.classicSync(id, 1)), topic([0, 1]), 'the partitions that it keeps')
-  t.match(c.beat('new', 2), { assignment: undefined }, 'the revocation is not confirmed yet')
+  assertMatch(t, c.beat('new', 2), { assignment: undefined }, 'the revocation is not confirmed yet')
   t.equal(c.classicBeat(id, 1), 'REBALANCE_IN_PROGRESS', 'the member has to confirm its revocation')
   c.reload(true)
-  t.match(c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) })), { error: 'NONE', generationId: 2 })
+  assertMatch(t, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) })), { error: 'NONE', generationId: 2 })
   t.strictSame(c.synced(c.classicSync(id, 2)), topic([0, 1]))
   t.equal(c.classicBeat(id, 2), 'NONE')
-  t.match(c.beat('new', 2), { assignment: parts({ a: [2, 3] }) })
+  assertMatch(t, c.beat('new', 2), { assignment: parts({ a: [2, 3] }) })
   t.equal(kinds(c), 'g consumer Stable')
   t.end()
 })
@@ -79,7 +80,7 @@ t.test('upgrade: offsets stay, and pending requests end', (t) => {
   const waiting = c.classicJoin('', ['a'])
   t.equal(c.joined(waiting), undefined, 'it waits for the first member to rejoin')
   c.join('new', ['a'])
-  t.match(c.joined(waiting), { error: 'REBALANCE_IN_PROGRESS' })
+  assertMatch(t, c.joined(waiting), { error: 'REBALANCE_IN_PROGRESS' })
   t.equal(commit(id, 1), 'NONE', 'classic members commit with their generation')
   t.equal(commit(id, 9), 'ILLEGAL_GENERATION')
   const [fetched] = c.request({
@@ -90,23 +91,26 @@ t.test('upgrade: offsets stay, and pending requests end', (t) => {
     topics: undefined,
     requireStable: false,
   }).topics
-  t.match(fetched, { topic: 'a', partitions: [{ partition: 0, offset: 7 }] })
+  assertMatch(t, fetched, { topic: 'a', partitions: [{ partition: 0, offset: 7 }] })
   t.end()
 })
 
 t.test("upgrade: depends on the policy, the members' protocol and the group's size, unless the group is empty", (t) => {
   for (const policy of ['disabled', 'downgrade'] as const) {
     const { c } = classicGroup({ consumerMigrationPolicy: policy })
-    t.match(c.join('new', ['a']), { error: 'GROUP_ID_NOT_FOUND', errorMessage: 'Group g is not a consumer group.' })
+    assertMatch(t, c.join('new', ['a']), {
+      error: 'GROUP_ID_NOT_FOUND',
+      errorMessage: 'Group g is not a consumer group.',
+    })
     t.equal(kinds(c), 'g classic Stable')
   }
-  t.match(classicGroup({ consumerMaxSize: 1 }).c.join('new', ['a']), { error: 'GROUP_MAX_SIZE_REACHED' })
+  assertMatch(t, classicGroup({ consumerMaxSize: 1 }).c.join('new', ['a']), { error: 'GROUP_MAX_SIZE_REACHED' })
   const other = new Coordinator({ a: 1 })
   other.classicJoin('', ['a'], { protocolType: 'connect' })
-  t.match(other.join('new', ['a']), { error: 'GROUP_ID_NOT_FOUND' })
+  assertMatch(t, other.join('new', ['a']), { error: 'GROUP_ID_NOT_FOUND' })
   const { c, id } = classicGroup({ consumerMigrationPolicy: 'disabled' })
   c.classicLeave(id)
-  t.match(c.join('new', ['a']), { error: 'NONE', memberEpoch: 2 })
+  assertMatch(t, c.join('new', ['a']), { error: 'NONE', memberEpoch: 2 })
   t.equal(kinds(c), 'g consumer Stable')
   c.reload(true)
   t.equal(kinds(c), 'g consumer Stable')
@@ -135,10 +139,11 @@ t.test('a group that was migrated and deleted does not return with the next coor
       c.beat('new', -1)
       if (last === 'classic') c.classicLeave(id)
       t.equal(kinds(c), `g ${last} Empty`)
-      t.match(c.request({ kind: 'deleteGroup', groupId: 'g' }), { error: 'NONE' })
+      assertMatch(t, c.request({ kind: 'deleteGroup', groupId: 'g' }), { error: 'NONE' })
       c.reload(isCompacted)
       t.equal(kinds(c), '')
-      t.match(
+      assertMatch(
+        t,
         c.request({
           kind: 'offsetFetch',
           groupId: 'g',
@@ -160,11 +165,11 @@ t.test('after a coordinator failure during a migration, the offsets remain as a 
   t.equal(commit(c, 'new', 2), 'NONE')
   c.beat('new', -1)
   t.equal(kinds(c), 'g consumer Empty')
-  t.match(c.joined(c.classicJoin('', ['a'], { requiresKnownMemberId: true })), { error: 'MEMBER_ID_REQUIRED' })
+  assertMatch(t, c.joined(c.classicJoin('', ['a'], { requiresKnownMemberId: true })), { error: 'MEMBER_ID_REQUIRED' })
   t.equal(kinds(c), 'g classic Empty')
   c.reload()
   t.equal(kinds(c), 'g classic Empty', 'its offsets expire and can be deleted')
-  t.match(c.request({ kind: 'offsetDelete', groupId: 'g', partitions: [{ topic: 'a', partition: 0 }] }), {
+  assertMatch(t, c.request({ kind: 'offsetDelete', groupId: 'g', partitions: [{ topic: 'a', partition: 0 }] }), {
     error: 'NONE',
     errors: ['NONE'],
   })
@@ -194,7 +199,7 @@ t.test('downgrade: without consumers the group is classic again, and one of its 
   c.classicSync(id, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))?.generationId ?? -1)
   c.beat('new', 2)
   t.equal(kinds(c), 'g consumer Stable')
-  t.match(c.beat('new', -1), { error: 'NONE', memberEpoch: -1 })
+  assertMatch(t, c.beat('new', -1), { error: 'NONE', memberEpoch: -1 })
   t.equal(kinds(c), 'g classic PreparingRebalance')
   t.notOk(c.log.slice(-1)[0]?.kind !== 'groupMetadata')
   c.reload(true)
@@ -202,7 +207,7 @@ t.test('downgrade: without consumers the group is classic again, and one of its 
   t.equal(c.classicBeat(id, 2), 'REBALANCE_IN_PROGRESS')
   const token = c.classicJoin(id, ['a'], { owned: topic([0, 1]) })
   c.pass(0)
-  t.match(c.joined(token), { error: 'NONE', generationId: 3, leader: id, members: [{ memberId: id }] })
+  assertMatch(t, c.joined(token), { error: 'NONE', generationId: 3, leader: id, members: [{ memberId: id }] })
   t.strictSame(c.synced(c.classicSync(id, 3, { [id]: topic([0, 1, 2, 3]) })), topic([0, 1, 2, 3]))
   t.end()
 })
@@ -224,7 +229,7 @@ t.test('downgrade: also after a session timeout, but not if the policy forbids i
   kept.c.beat('new', -1)
   t.equal(kinds(kept.c), 'g consumer Assigning')
   t.equal(kept.c.classicBeat(kept.id, 1), 'REBALANCE_IN_PROGRESS')
-  t.match(kept.c.joined(kept.c.classicJoin(kept.id, ['a'], { owned: topic([0, 1, 2, 3]) })), { generationId: 3 })
+  assertMatch(t, kept.c.joined(kept.c.classicJoin(kept.id, ['a'], { owned: topic([0, 1, 2, 3]) })), { generationId: 3 })
   t.strictSame(kept.c.synced(kept.c.classicSync(kept.id, 3)), topic([0, 1, 2, 3]))
   t.end()
 })
@@ -241,12 +246,12 @@ t.test('a classic member is removed if it does not sync, rejoin or send heartbea
   }
   const join = (): string => {
     const joined = c.joined(c.classicJoin('', ['a']))
-    t.match(joined, { error: 'NONE', members: [], leader: '' })
+    assertMatch(t, joined, { error: 'NONE', members: [], leader: '' })
     return joined?.memberId ?? ''
   }
   const isIn = (id: string): boolean => c.describe().members.some((m) => m.memberId === id)
   const unsynced = join()
-  t.match(unsynced, /^old-fresh-/)
+  assertMatch(t, unsynced, /^old-fresh-/)
   alive(19_000)
   t.ok(isIn(unsynced))
   alive(1000)
@@ -291,8 +296,11 @@ t.test('errors for classic members of a consumer group', (t) => {
   t.equal(c.synced(c.classicSync(id, 7)), 'ILLEGAL_GENERATION')
   t.equal(c.synced(c.classicSync(id, 1)), 'REBALANCE_IN_PROGRESS', 'there is a newer epoch')
   t.equal(c.synced(c.classicSync('nobody', 1)), 'UNKNOWN_MEMBER_ID')
-  t.match(c.classicLeave('nobody'), { error: 'NONE', members: [{ memberId: 'nobody', error: 'UNKNOWN_MEMBER_ID' }] })
-  t.match(c.classicLeave(id), { error: 'NONE', members: [{ memberId: id, error: 'NONE' }] })
+  assertMatch(t, c.classicLeave('nobody'), {
+    error: 'NONE',
+    members: [{ memberId: 'nobody', error: 'UNKNOWN_MEMBER_ID' }],
+  })
+  assertMatch(t, c.classicLeave(id), { error: 'NONE', members: [{ memberId: id, error: 'NONE' }] })
   t.strictSame(
     c.describe().members.map((m) => m.memberId),
     ['new'],
@@ -302,7 +310,8 @@ t.test('errors for classic members of a consumer group', (t) => {
 
 t.test('static members change protocols by instance id, and administrators remove them by it', (t) => {
   const { c, id } = classicGroup({}, 'i1')
-  t.match(
+  assertMatch(
+    t,
     c.join('up', ['a'], { instanceId: 'i1' }),
     { error: 'NONE', memberEpoch: 2, assignment: parts({ a: [0, 1, 2, 3] }) },
     'it keeps its partitions',
@@ -311,11 +320,12 @@ t.test('static members change protocols by instance id, and administrators remov
     c.describe().members.map((m) => m.memberId),
     ['up'],
   )
-  t.match(c.classicLeave(id, 'i1'), { members: [{ error: 'FENCED_INSTANCE_ID' }] })
+  assertMatch(t, c.classicLeave(id, 'i1'), { members: [{ error: 'FENCED_INSTANCE_ID' }] })
   t.strictSame(c.shard.list()[0]?.state, 'Stable')
   const token = c.classicJoin('', ['a'], { groupInstanceId: 'i1' })
   c.pass(0)
-  t.match(
+  assertMatch(
+    t,
     c.joined(token),
     { error: 'NONE', leader: c.joined(token)?.memberId },
     'the last consumer becomes classic, and so does the group',
@@ -326,7 +336,7 @@ t.test('static members change protocols by instance id, and administrators remov
   mixed.join('s', ['a'], { instanceId: 'i1' })
   mixed.join('d', ['a'])
   const down = mixed.joined(mixed.classicJoin('', ['a'], { groupInstanceId: 'i1' }))
-  t.match(down, { error: 'NONE', memberId: /^i1-fresh-/ })
+  assertMatch(t, down, { error: 'NONE', memberId: /^i1-fresh-/ })
   t.strictSame(
     mixed.describe().members.map((m) => [m.memberId, m.memberType]),
     [
@@ -335,8 +345,8 @@ t.test('static members change protocols by instance id, and administrators remov
     ],
   )
   t.equal(mixed.joined(mixed.classicJoin('s', ['a'], { groupInstanceId: 'i1' }))?.error, 'FENCED_INSTANCE_ID')
-  t.match(mixed.classicLeave('', 'i9'), { members: [{ error: 'UNKNOWN_MEMBER_ID' }] })
-  t.match(mixed.classicLeave('', 'i1'), { members: [{ error: 'NONE' }] })
+  assertMatch(t, mixed.classicLeave('', 'i9'), { members: [{ error: 'UNKNOWN_MEMBER_ID' }] })
+  assertMatch(t, mixed.classicLeave('', 'i1'), { members: [{ error: 'NONE' }] })
   t.end()
 })
 
@@ -346,7 +356,7 @@ t.test('an empty consumer group becomes a classic one when a classic member join
   c.beat('x', -1)
   const token = c.classicJoin('', ['a'])
   c.pass(0)
-  t.match(c.joined(token), { error: 'NONE', generationId: 1 })
+  assertMatch(t, c.joined(token), { error: 'NONE', generationId: 1 })
   t.equal(kinds(c), 'g classic CompletingRebalance')
   t.end()
 })

@@ -1,5 +1,6 @@
 /** Offset commits and fetches of members of consumer groups. */
 import t from 'tap'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, parts } from './consumer-members.ts'
 
 t.test('a commit with a previous epoch is accepted only for partitions that the member has held since then', (t) => {
@@ -29,7 +30,7 @@ t.test('a commit with a previous epoch is accepted only for partitions that the 
   t.strictSame(commit(2, [0]), ['NONE'], 'held since epoch 2')
   t.strictSame(commit(1, [0]), ['STALE_MEMBER_EPOCH'])
   t.strictSame(commit(2, [0, 1]), ['STALE_MEMBER_EPOCH', 'STALE_MEMBER_EPOCH'], 'one stale partition rejects all')
-  t.match(c.beat('y', 3), { assignment: parts({ a: [1] }) })
+  assertMatch(t, c.beat('y', 3), { assignment: parts({ a: [1] }) })
   t.strictSame(commit(2, [1], 'y'), ['STALE_MEMBER_EPOCH'], 'it was not the owner then')
   c.reload()
   t.strictSame([...commit(2, [0]), ...commit(2, [1])], ['NONE', 'STALE_MEMBER_EPOCH'], 'also after a failover')

@@ -1,6 +1,6 @@
 /**
  * Reconciliation in random histories: members revoke slowly, lose responses, leave, expire and return; topics and
- * coordinators change. No partition may ever have two owners. Repeat with SEED=…
+ * coordinators change. No partition may ever have two owners.
  */
 import t from 'tap'
 import type { TopicPartitions } from '../../../lib/node/coordinator/groups/records.ts'
@@ -9,7 +9,6 @@ import { Coordinator, lastOfEachKey } from './consumer-members.ts'
 
 const seed = chooseSeed()
 const random = seeded(seed)
-t.comment(`SEED=${seed}`)
 
 const sessionMs = 45_000
 /** The coordinator's limit for revocations. Consumers give up earlier, even if they hear of it a session too late. */

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { createMatchTopics } from '../../../lib/node/broker/groups/match-topics.ts'
 import type { MatchTopics } from '../../../lib/node/coordinator/groups/shard-types.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatResponse, parts } from './consumer-members.ts'
 
 t.test('regular expressions are resolved when they are new and when topics change', (t) => {
@@ -21,11 +22,12 @@ t.test('regular expressions are resolved when they are new and when topics chang
   c.setTopic('orders-1', 0)
   t.strictSame(c.beat('x', 4).memberEpoch, 4, 'it has to revoke the deleted topic first')
   t.strictSame(c.beat('x', 4, { topicPartitions: parts({ 'orders-22': [0], 'orders-3': [0, 1] }) }).memberEpoch, 5)
-  t.match(
+  assertMatch(
+    t,
     c.describe().members.find((m) => m.memberId === 'x'),
     { subscribedTopicRegex: 'orders-\\d+', assignment: parts({ 'orders-22': [0], 'orders-3': [0, 1] }) },
   )
-  t.match(c.beat('x', 5, { subscribedTopicRegex: '(' }), {
+  assertMatch(t, c.beat('x', 5, { subscribedTopicRegex: '(' }), {
     error: 'INVALID_REGULAR_EXPRESSION',
     errorMessage: 'SubscribedTopicRegex `(` is not a valid regular expression: missing closing ).',
   })
@@ -54,7 +56,7 @@ t.test('slow regular expressions are resolved over several operations', (t) => {
   t.strictSame(c.beat('x', 0, join), heartbeatResponse('x', 2, {}), 'nothing yet')
   c.pass(0)
   t.equal(calls, 5, 'one call for validation, and four for matches')
-  t.match(c.describe(), { groupEpoch: 3 })
+  assertMatch(t, c.describe(), { groupEpoch: 3 })
   t.strictSame(c.beat('x', 2), heartbeatResponse('x', 3, Object.fromEntries(names.map((name) => [name, [0]]))))
 
   c.setTopic('a9x', 1)
@@ -63,8 +65,8 @@ t.test('slow regular expressions are resolved over several operations', (t) => {
   t.strictSame(c.beat('x', 3), heartbeatResponse('x', 3))
   t.equal(c.log.length, before, 'the old result stays until all names are checked')
   c.pass(0)
-  t.match(c.describe(), { groupEpoch: 4 })
-  t.match(c.beat('x', 3), { memberEpoch: 4, assignment: { length: 11 } })
+  assertMatch(t, c.describe(), { groupEpoch: 4 })
+  assertMatch(t, c.beat('x', 3), { memberEpoch: 4, assignment: { length: 11 } })
   calls = 0
   c.pass(5000)
   c.beat('x', 4)
@@ -76,6 +78,6 @@ t.test('slow regular expressions are resolved over several operations', (t) => {
   c.beat('x', 4)
   c.beat('x', -1)
   c.pass(0)
-  t.match(c.describe(), { members: { length: 0 } }, 'the member may have left meanwhile')
+  assertMatch(t, c.describe(), { members: { length: 0 } }, 'the member may have left meanwhile')
   t.end()
 })

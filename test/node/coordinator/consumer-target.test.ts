@@ -1,5 +1,6 @@
 /** When consumer groups compute new target assignments. */
 import t from 'tap'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatError, heartbeatResponse, parts } from './consumer-members.ts'
 import { ShardWorld } from './shard-world.ts'
 
@@ -7,7 +8,7 @@ t.test('target assignments are computed once an interval; meanwhile the group is
   const c = new Coordinator({ a: 4 })
   c.join('x', ['a'])
   t.strictSame(c.join('y', ['a']), heartbeatResponse('y', 2, {}), 'the new epoch has no target assignment yet')
-  t.match(c.describe(), { groupState: 'Assigning', groupEpoch: 3, assignmentEpoch: 2 })
+  assertMatch(t, c.describe(), { groupState: 'Assigning', groupEpoch: 3, assignmentEpoch: 2 })
   c.pass(999)
   t.strictSame(c.beat('x', 2), heartbeatResponse('x', 2))
   c.pass(1)
@@ -15,7 +16,7 @@ t.test('target assignments are computed once an interval; meanwhile the group is
     c.beat('x', 2, { topicPartitions: parts({ a: [0, 1, 2, 3] }) }),
     heartbeatResponse('x', 2, { a: [0, 1] }),
   )
-  t.match(c.describe(), { groupState: 'Reconciling', groupEpoch: 3, assignmentEpoch: 3 })
+  assertMatch(t, c.describe(), { groupState: 'Reconciling', groupEpoch: 3, assignmentEpoch: 3 })
   const [target] = c.log.filter((record) => record.kind === 'targetAssignment').slice(-1)
   t.strictSame(target?.value?.assignmentTimestamp, c.nowMs)
   t.end()

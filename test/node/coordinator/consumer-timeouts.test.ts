@@ -1,5 +1,6 @@
 /** Session and rebalance timeouts of consumer groups. */
 import t from 'tap'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatResponse, parts } from './consumer-members.ts'
 
 t.test('a member that does not revoke partitions within its rebalance timeout is removed', (t) => {
@@ -18,7 +19,7 @@ t.test('a member that does not revoke partitions within its rebalance timeout is
     c.describe().members.map((m) => m.memberId),
     ['y'],
   )
-  t.match(c.beat('x', 2), { error: 'UNKNOWN_MEMBER_ID' })
+  assertMatch(t, c.beat('x', 2), { error: 'UNKNOWN_MEMBER_ID' })
   t.strictSame(c.beat('y', 3), heartbeatResponse('y', 4, { a: [0, 1] }))
 
   c.join('x', ['a'], { rebalanceTimeoutMs: 3000 })

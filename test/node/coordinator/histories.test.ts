@@ -1,10 +1,10 @@
-/** Random histories of groups of both protocols (history.ts). HISTORIES sets their number, SEED repeats one. */
+/** Random histories of groups of both protocols (history.ts). */
 import t from 'tap'
-import { chooseSeed, seeded } from '../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { type Flavour, flavours, History, type Stickiness } from './history.ts'
 
 const seed = chooseSeed()
-const histories = process.env['SEED'] === undefined ? Number(process.env['HISTORIES'] ?? 40) : 1
+const histories = rounds(60)
 
 t.test('no partition has two owners, no commit is lost, groups become stable, and the log restores them', async (t) => {
   const stickiness = new Map<Flavour, Stickiness>()
@@ -18,7 +18,7 @@ t.test('no partition has two owners, no commit is lost, groups become stable, an
         history.settle()
       }
     } catch (error) {
-      t.comment(`repeat with: SEED=${own} node --enable-source-maps dist-test/node/coordinator/histories.test.js`)
+      t.comment(`repeat with: ${repeatRoundCommand(own)}`)
       throw error
     }
     for (const key of Object.keys(sums) as (keyof typeof sums)[]) sums[key] += history.counts[key]

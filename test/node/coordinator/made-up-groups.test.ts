@@ -7,6 +7,7 @@ import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { GroupRequest, RequestKind } from '../../../lib/node/coordinator/groups/requests.ts'
 import { createShard } from '../../../lib/node/coordinator/groups/shard.ts'
 import type { Shard, CoordinatorResult, ShardContext } from '../../../lib/node/coordinator/groups/shard-types.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { defaultSettings, ShardWorld } from './shard-world.ts'
 
 const joining = {
@@ -179,7 +180,7 @@ t.test('requests to unknown groups leave nothing behind once pending members tim
   const names = Math.ceil(50_000 / round('first'))
   const cycle = (): void => {
     plain.pass(30_000)
-    t.same(plain.shard.list(), [], 'pending members are removed after their session timeout, without a cleanup')
+    t.strictSame(plain.shard.list(), [], 'pending members are removed after their session timeout, without a cleanup')
     const before = used()
     let answered = 0
     for (let at = 0; at < names; at++) answered += round(`made-up-${at}`)
@@ -198,7 +199,7 @@ t.test('requests to unknown groups leave nothing behind once pending members tim
     cycle()
     return (used() - before) / names
   })
-  t.same(plain.shard.list(), [])
+  t.strictSame(plain.shard.list(), [])
   t.equal(plain.records, 0)
   t.ok(Math.min(...left) < 100, `${left.map((bytes) => bytes.toFixed(0)).join(', ')} bytes are left of each`)
   t.end()
@@ -212,16 +213,16 @@ t.test('a group is deleted with its last pending member, unless it is stored', (
     world.request('leaveGroup', { groupId, members: [{ memberId, groupInstanceId: null, reason: null }] }).members
   const listed = (): readonly string[] => world.shard.list().map(({ groupId }) => groupId)
   const [one, two] = [giveOut('g'), giveOut('g')]
-  t.match(leave('g', one), [{ error: 'NONE' }])
-  t.same(listed(), ['g'], 'another pending member is left')
-  t.match(leave('g', two), [{ error: 'NONE' }])
-  t.same(listed(), [])
-  t.match(leave('g', two), [{ error: 'UNKNOWN_MEMBER_ID' }])
+  assertMatch(t, leave('g', one), [{ error: 'NONE' }])
+  t.strictSame(listed(), ['g'], 'another pending member is left')
+  assertMatch(t, leave('g', two), [{ error: 'NONE' }])
+  t.strictSame(listed(), [])
+  assertMatch(t, leave('g', two), [{ error: 'UNKNOWN_MEMBER_ID' }])
 
   const deleted = giveOut('deleted')
-  t.match(world.request('deleteGroup', { groupId: 'deleted' }), { error: 'NONE' })
-  t.match(leave('deleted', deleted), [{ error: 'UNKNOWN_MEMBER_ID' }])
-  t.same(listed(), [])
+  assertMatch(t, world.request('deleteGroup', { groupId: 'deleted' }), { error: 'NONE' })
+  assertMatch(t, leave('deleted', deleted), [{ error: 'UNKNOWN_MEMBER_ID' }])
+  t.strictSame(listed(), [])
   t.ok((world.shard.nextDeadlineMs ?? 0) > world.nowMs + 30_000, 'its timer is cancelled')
 
   world.request('offsetCommit', {
@@ -232,7 +233,7 @@ t.test('a group is deleted with its last pending member, unless it is stored', (
     offsets: [offset],
   })
   leave('offsets', giveOut('offsets'))
-  t.same(listed(), ['offsets'], 'a group with offsets stays')
+  t.strictSame(listed(), ['offsets'], 'a group with offsets stays')
 
   const token = world.send('joinGroup', { ...joining, groupId: 'members', memberId: giveOut('members') })
   world.pass(3000)
@@ -240,6 +241,6 @@ t.test('a group is deleted with its last pending member, unless it is stored', (
   leave('members', memberId)
   giveOut('members')
   world.pass(30_000)
-  t.same(listed(), ['offsets', 'members'], 'so does a stored group, until the next cleanup')
+  t.strictSame(listed(), ['offsets', 'members'], 'so does a stored group, until the next cleanup')
   t.end()
 })

@@ -8,6 +8,7 @@ import { encodeRecords } from '../../../lib/node/broker/coordinator/pending-batc
 import { groupFormat } from '../../../lib/node/broker/groups/group-format.ts'
 import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -103,11 +104,11 @@ function leave(world: ShardWorld, groupId: string, memberId: string): void {
 t.test('a commit without a member creates a simple group', async (t) => {
   const world = new ShardWorld()
   const id = world.topic('a', 3)
-  t.same(
+  t.strictSame(
     commit(world, 'g', [offset('a', 0, 12, { metadata: 'm', leaderEpoch: 4 }), offset('a', 2, 7, { metadata: null })]),
     ['NONE', 'NONE'],
   )
-  t.same(
+  t.strictSame(
     world.request('offsetFetch', {
       groupId: 'g',
       memberId: null,
@@ -133,37 +134,37 @@ t.test('a commit without a member creates a simple group', async (t) => {
       ],
     },
   )
-  t.same(all(world, 'g'), ['a/0=12', 'a/2=7'])
-  t.same(all(world, 'nobody'), [], 'an unknown group has no offsets')
-  t.same(world.shard.list(), [{ groupId: 'g', protocolType: '', state: 'Empty', type: 'classic' }])
+  t.strictSame(all(world, 'g'), ['a/0=12', 'a/2=7'])
+  t.strictSame(all(world, 'nobody'), [], 'an unknown group has no offsets')
+  t.strictSame(world.shard.list(), [{ groupId: 'g', protocolType: '', state: 'Empty', type: 'classic' }])
   const stored = world.log.map(({ key, value }) => decodeRecord(key, value))
-  t.match(stored, [
+  assertMatch(t, stored, [
     { record: { value: { offset: 12, topicId: id, expireTimestamp: -1, commitTimestamp: world.wallMs } } },
     { record: { partition: 2 } },
   ])
   world.reload()
-  t.same(all(world, 'g'), ['a/0=12', 'a/2=7'], 'a new coordinator has them')
-  t.same(world.shard.list(), [{ groupId: 'g', protocolType: '', state: 'Empty', type: 'classic' }])
-  t.same(
+  t.strictSame(all(world, 'g'), ['a/0=12', 'a/2=7'], 'a new coordinator has them')
+  t.strictSame(world.shard.list(), [{ groupId: 'g', protocolType: '', state: 'Empty', type: 'classic' }])
+  t.strictSame(
     commit(world, 'g', [offset('a', 0, 3)], { memberId: 'x' }),
     ['NONE'],
     'without a generation the member id does not count',
   )
-  t.same(commit(world, 'g', [offset('a', 1, -1)]), ['NONE'], '-1 is allowed, as in Kafka')
-  t.same(all(world, 'g'), ['a/0=3', 'a/1=-1', 'a/2=7'], 'offsets may go back')
+  t.strictSame(commit(world, 'g', [offset('a', 1, -1)]), ['NONE'], '-1 is allowed, as in Kafka')
+  t.strictSame(all(world, 'g'), ['a/0=3', 'a/1=-1', 'a/2=7'], 'offsets may go back')
 })
 
 t.test('a commit with a generation for an unknown group fails with the error of its version', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const asMember = { memberId: 'x', generationIdOrMemberEpoch: 3 }
-  t.same(commit(world, 'g', [offset('a', 0, 1)], { ...asMember, apiVersion: 8 }), ['ILLEGAL_GENERATION'])
-  t.same(commit(world, 'g', [offset('a', 0, 1), offset('a', 0, 2)], { ...asMember, apiVersion: 9 }), [
+  t.strictSame(commit(world, 'g', [offset('a', 0, 1)], { ...asMember, apiVersion: 8 }), ['ILLEGAL_GENERATION'])
+  t.strictSame(commit(world, 'g', [offset('a', 0, 1), offset('a', 0, 2)], { ...asMember, apiVersion: 9 }), [
     'GROUP_ID_NOT_FOUND',
     'GROUP_ID_NOT_FOUND',
   ])
-  t.same(world.log, [])
-  t.same(world.shard.list(), [])
+  t.strictSame(world.log, [])
+  t.strictSame(world.shard.list(), [])
 })
 
 t.test('only partitions with too much metadata are rejected', async (t) => {
@@ -174,16 +175,16 @@ t.test('only partitions with too much metadata are rejected', async (t) => {
     offset('a', 1, 1, { metadata: 'm'.repeat(4096) }),
     offset('a', 2, 1),
   ]
-  t.same(commit(world, 'g', offsets), ['OFFSET_METADATA_TOO_LARGE', 'NONE', 'NONE'])
-  t.same(all(world, 'g'), ['a/1=1', 'a/2=1'])
+  t.strictSame(commit(world, 'g', offsets), ['OFFSET_METADATA_TOO_LARGE', 'NONE', 'NONE'])
+  t.strictSame(all(world, 'g'), ['a/1=1', 'a/2=1'])
   world.settings = { ...world.settings, offsetMetadataMaxBytes: 1_000_000 }
-  t.same(commit(world, 'g', [offset('a', 0, 1, { metadata: '\u20ac'.repeat(40_000) })]), ['NONE'])
-  t.same(
+  t.strictSame(commit(world, 'g', [offset('a', 0, 1, { metadata: '\u20ac'.repeat(40_000) })]), ['NONE'])
+  t.strictSame(
     commit(world, 'g', [offset('a', 0, 2, { metadata: '\u20ac'.repeat(10_923) })], { retentionTimeMs: 1 }),
     ['OFFSET_METADATA_TOO_LARGE'],
     'an expiry leaves less room',
   )
-  t.same(commit(world, 'g', [offset('a', 0, 2, { metadata: '\u20ac'.repeat(10_922) })], { retentionTimeMs: 1 }), [
+  t.strictSame(commit(world, 'g', [offset('a', 0, 2, { metadata: '\u20ac'.repeat(10_922) })], { retentionTimeMs: 1 }), [
     'NONE',
   ])
 })
@@ -192,20 +193,26 @@ t.test('members of a classic group commit with their generation', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const member = join(world, 'g', ['a'])
-  t.same(
+  t.strictSame(
     commit(world, 'g', [offset('a', 0, 1)]),
     ['UNKNOWN_MEMBER_ID'],
     'a commit without a member needs an empty group',
   )
-  t.same(commit(world, 'g', [offset('a', 0, 2)], member), ['NONE'])
-  t.same(commit(world, 'g', [offset('a', 0, 3)], { ...member, generationIdOrMemberEpoch: 2 }), ['ILLEGAL_GENERATION'])
-  t.same(commit(world, 'g', [offset('a', 0, 3)], { ...member, memberId: 'nobody' }), ['UNKNOWN_MEMBER_ID'])
-  t.same(all(world, 'g'), ['a/0=2'])
+  t.strictSame(commit(world, 'g', [offset('a', 0, 2)], member), ['NONE'])
+  t.strictSame(commit(world, 'g', [offset('a', 0, 3)], { ...member, generationIdOrMemberEpoch: 2 }), [
+    'ILLEGAL_GENERATION',
+  ])
+  t.strictSame(commit(world, 'g', [offset('a', 0, 3)], { ...member, memberId: 'nobody' }), ['UNKNOWN_MEMBER_ID'])
+  t.strictSame(all(world, 'g'), ['a/0=2'])
   leave(world, 'g', member.memberId)
-  t.same(commit(world, 'g', [offset('a', 0, 4)], member), ['UNKNOWN_MEMBER_ID'])
-  t.same(commit(world, 'g', [offset('a', 0, 5)]), ['NONE'], 'an administrator may commit when all members have left')
+  t.strictSame(commit(world, 'g', [offset('a', 0, 4)], member), ['UNKNOWN_MEMBER_ID'])
+  t.strictSame(
+    commit(world, 'g', [offset('a', 0, 5)]),
+    ['NONE'],
+    'an administrator may commit when all members have left',
+  )
   world.reload()
-  t.same(all(world, 'g'), ['a/0=5'])
+  t.strictSame(all(world, 'g'), ['a/0=5'])
 })
 
 t.test('commits keep a member alive', async (t) => {
@@ -214,35 +221,35 @@ t.test('commits keep a member alive', async (t) => {
   const member = join(world, 'g', ['a'])
   for (let i = 0; i < 10; i++) {
     world.pass(20_000)
-    t.same(commit(world, 'g', [offset('a', 0, i)], member), ['NONE'])
+    t.strictSame(commit(world, 'g', [offset('a', 0, i)], member), ['NONE'])
   }
   world.pass(31_000)
-  t.same(commit(world, 'g', [offset('a', 0, 99)], member), ['UNKNOWN_MEMBER_ID'], 'a silent member expires')
+  t.strictSame(commit(world, 'g', [offset('a', 0, 99)], member), ['UNKNOWN_MEMBER_ID'], 'a silent member expires')
 })
 
 t.test('OffsetDelete', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 2)
   world.topic('b', 1)
-  t.same(remove(world, 'none', 'a', 0), { error: 'GROUP_ID_NOT_FOUND', errors: ['NONE'] })
+  t.strictSame(remove(world, 'none', 'a', 0), { error: 'GROUP_ID_NOT_FOUND', errors: ['NONE'] })
   commit(world, 'g', [offset('a', 0, 1), offset('a', 1, 2)])
-  t.same(remove(world, 'g', 'a', 0), { error: 'NONE', errors: ['NONE'] })
+  t.strictSame(remove(world, 'g', 'a', 0), { error: 'NONE', errors: ['NONE'] })
   const records = world.log.length
-  t.same(remove(world, 'g', 'a', 0), { error: 'NONE', errors: ['NONE'] })
+  t.strictSame(remove(world, 'g', 'a', 0), { error: 'NONE', errors: ['NONE'] })
   t.equal(world.log.length, records, 'an unknown offset needs no tombstone')
-  t.same(all(world, 'g'), ['a/1=2'])
+  t.strictSame(all(world, 'g'), ['a/1=2'])
   const member = join(world, 'm', ['a'])
   commit(world, 'm', [offset('a', 0, 1), offset('b', 0, 1)], member)
-  t.same(remove(world, 'm', 'a', 0, 1), {
+  t.strictSame(remove(world, 'm', 'a', 0, 1), {
     error: 'NONE',
     errors: ['GROUP_SUBSCRIBED_TO_TOPIC', 'GROUP_SUBSCRIBED_TO_TOPIC'],
   })
-  t.same(remove(world, 'm', 'b', 0), { error: 'NONE', errors: ['NONE'] })
-  t.same(all(world, 'm'), ['a/0=1'])
+  t.strictSame(remove(world, 'm', 'b', 0), { error: 'NONE', errors: ['NONE'] })
+  t.strictSame(all(world, 'm'), ['a/0=1'])
   join(world, 'o', [], 'connect')
-  t.same(remove(world, 'o', 'a', 0).error, 'NON_EMPTY_GROUP', "the members' subscriptions are unknown")
+  t.strictSame(remove(world, 'o', 'a', 0).error, 'NON_EMPTY_GROUP', "the members' subscriptions are unknown")
   world.reload()
-  t.same(all(world, 'g'), ['a/1=2'])
+  t.strictSame(all(world, 'g'), ['a/1=2'])
 })
 
 t.test('DeleteGroups deletes the offsets in small steps', async (t) => {
@@ -256,17 +263,17 @@ t.test('DeleteGroups deletes the offsets in small steps', async (t) => {
   const before = world.steps.length
   const token = world.send('deleteGroup', { groupId: 'g' })
   world.pass(1)
-  t.same(world.answer('deleteGroup', token), { error: 'NONE' })
+  t.strictSame(world.answer('deleteGroup', token), { error: 'NONE' })
   const sizes = world.steps.slice(before).map(({ records }) => records.length)
   t.ok(
     sizes.every((size) => size <= 2001),
     `${sizes.join(', ')} records`,
   )
-  t.same(all(world, 'g'), [])
-  t.same(world.shard.list(), [])
+  t.strictSame(all(world, 'g'), [])
+  t.strictSame(world.shard.list(), [])
   world.reload()
-  t.same(world.shard.list(), [])
-  t.same(world.request('deleteGroup', { groupId: 'g' }), { error: 'GROUP_ID_NOT_FOUND' })
+  t.strictSame(world.shard.list(), [])
+  t.strictSame(world.request('deleteGroup', { groupId: 'g' }), { error: 'GROUP_ID_NOT_FOUND' })
 })
 
 t.test('offsets of a simple group expire by their own age, and the group with the last one', async (t) => {
@@ -276,16 +283,16 @@ t.test('offsets of a simple group expire by their own age, and the group with th
   world.pass(5 * day)
   commit(world, 'g', [offset('a', 1, 1)])
   world.pass(2 * day - minute)
-  t.same(all(world, 'g'), ['a/0=1', 'a/1=1'])
+  t.strictSame(all(world, 'g'), ['a/0=1', 'a/1=1'])
   world.pass(11 * minute)
-  t.same(all(world, 'g'), ['a/1=1'])
+  t.strictSame(all(world, 'g'), ['a/1=1'])
   world.reload()
   world.pass(5 * day + minute)
-  t.same(all(world, 'g'), [])
-  t.same(world.shard.list(), [])
+  t.strictSame(all(world, 'g'), [])
+  t.strictSame(world.shard.list(), [])
   world.compactLog()
   world.reload()
-  t.same(world.shard.list(), [])
+  t.strictSame(world.shard.list(), [])
 })
 
 t.test('old clients choose the retention', async (t) => {
@@ -296,9 +303,9 @@ t.test('old clients choose the retention', async (t) => {
   commit(world, 'g', [offset('a', 2, 1)], { retentionTimeMs: Number.MAX_SAFE_INTEGER, apiVersion: 4 })
   world.reload()
   world.pass(day + 10 * minute)
-  t.same(all(world, 'g'), ['a/1=1', 'a/2=1'])
+  t.strictSame(all(world, 'g'), ['a/1=1', 'a/2=1'])
   world.pass(30 * day)
-  t.same(all(world, 'g'), ['a/2=1'])
+  t.strictSame(all(world, 'g'), ['a/2=1'])
 })
 
 t.test(
@@ -320,20 +327,20 @@ t.test(
       world.pass(10_000)
       if (beat().error !== 'NONE') t.fail('the member has expired')
     }
-    t.same(all(world, 'g'), ['a/0=1'], 'b has no subscriber')
+    t.strictSame(all(world, 'g'), ['a/0=1'], 'b has no subscriber')
     leave(world, 'g', member.memberId)
     world.pass(6 * day)
-    t.same(all(world, 'g'), ['a/0=1'])
+    t.strictSame(all(world, 'g'), ['a/0=1'])
     world.reload()
     world.pass(day - minute)
-    t.same(all(world, 'g'), ['a/0=1'], 'a new coordinator knows when the group became empty')
+    t.strictSame(all(world, 'g'), ['a/0=1'], 'a new coordinator knows when the group became empty')
     commit(world, 'g', [offset('b', 0, 5)])
     world.pass(11 * minute)
-    t.same(all(world, 'g'), ['b/0=5'], 'a later commit by an administrator stays')
+    t.strictSame(all(world, 'g'), ['b/0=5'], 'a later commit by an administrator stays')
     world.pass(7 * day)
-    t.same(world.shard.list(), [], 'the group is deleted with its last offset')
+    t.strictSame(world.shard.list(), [], 'the group is deleted with its last offset')
     world.reload()
-    t.same(world.shard.list(), [])
+    t.strictSame(world.shard.list(), [])
   },
 )
 
@@ -351,12 +358,12 @@ t.test("offsets do not expire while the members' subscriptions are unknown", asy
       groupInstanceId: null,
     })
   }
-  t.same(all(world, 'g'), ['a/0=1'])
+  t.strictSame(all(world, 'g'), ['a/0=1'])
   leave(world, 'g', member.memberId)
   world.pass(50_000)
-  t.same(all(world, 'g'), ['a/0=1'])
+  t.strictSame(all(world, 'g'), ['a/0=1'])
   world.pass(20_000)
-  t.same(all(world, 'g'), [])
+  t.strictSame(all(world, 'g'), [])
 })
 
 t.test('offsets are deleted with their topic, but not those of a new topic with its name', async (t) => {
@@ -366,18 +373,18 @@ t.test('offsets are deleted with their topic, but not those of a new topic with 
   commit(world, 'g', [offset('a', 0, 1), offset('b', 0, 1)])
   commit(world, 'h', [offset('a', 0, 2)])
   world.deleteTopics('a')
-  t.same([all(world, 'g'), all(world, 'h')], [['b/0=1'], []])
+  t.strictSame([all(world, 'g'), all(world, 'h')], [['b/0=1'], []])
   world.topic('a', 1)
-  t.same(all(world, 'h'), [])
+  t.strictSame(all(world, 'h'), [])
   commit(world, 'h', [offset('a', 0, 3)])
   world.recreateTopic('a', 1)
-  t.same(all(world, 'h'), [], 'the topic was recreated before the shard heard of it')
+  t.strictSame(all(world, 'h'), [], 'the topic was recreated before the shard heard of it')
   commit(world, 'h', [offset('a', 0, 4, { topicId: first })])
-  t.same(all(world, 'h'), [], 'offsets of the old topic do not count')
+  t.strictSame(all(world, 'h'), [], 'offsets of the old topic do not count')
   commit(world, 'h', [offset('a', 0, 5)])
-  t.same(all(world, 'h'), ['a/0=5'])
+  t.strictSame(all(world, 'h'), ['a/0=5'])
   world.reload()
-  t.same([all(world, 'g'), all(world, 'h')], [['b/0=1'], ['a/0=5']])
+  t.strictSame([all(world, 'g'), all(world, 'h')], [['b/0=1'], ['a/0=5']])
 })
 
 t.test('many offsets of a deleted topic are removed in small steps', async (t) => {
@@ -426,7 +433,7 @@ t.test('steps are small for long group ids too', async (t) => {
     if (way === 'deleted topic') world.deleteTopics(topic)
     if (way === 'deleted group') for (const groupId of [...groupIds, 'short']) world.send('deleteGroup', { groupId })
     world.pass(10 * minute)
-    t.same(world.shard.list(), [], way)
+    t.strictSame(world.shard.list(), [], way)
     const sizes = world.steps
       .slice(before)
       .filter(({ records }) => records.length > 0)

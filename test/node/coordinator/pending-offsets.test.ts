@@ -2,8 +2,9 @@
 import t from 'tap'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { TxnOffsetCommitRequest } from '../../../lib/node/coordinator/groups/requests.ts'
+import { assertThrows } from '../../support/assertions.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
-import { chooseSeed } from '../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { runPendingHistory } from './pending-history.ts'
 import { ShardWorld } from './shard-world.ts'
 
@@ -45,21 +46,29 @@ function oneTopic(settings = {}): ShardWorld {
 
 t.test('an offset is valid once its transaction is committed', async (t) => {
   const world = oneTopic()
-  t.same(pend(world, 7, 5), ['NONE'])
-  t.same([fetched(world), fetched(world, true)], [-1, 'UNSTABLE_OFFSET_COMMIT'])
+  t.strictSame(pend(world, 7, 5), ['NONE'])
+  t.strictSame([fetched(world), fetched(world, true)], [-1, 'UNSTABLE_OFFSET_COMMIT'])
   world.reload()
-  t.same([fetched(world), fetched(world, true)], [-1, 'UNSTABLE_OFFSET_COMMIT'], 'a new coordinator has it pending')
+  t.strictSame(
+    [fetched(world), fetched(world, true)],
+    [-1, 'UNSTABLE_OFFSET_COMMIT'],
+    'a new coordinator has it pending',
+  )
   world.endTransaction(7, 'commit')
-  t.same([fetched(world), fetched(world, true)], [5, 5])
+  t.strictSame([fetched(world), fetched(world, true)], [5, 5])
   pend(world, 7, 6)
-  t.same([fetched(world), fetched(world, true)], [5, 'UNSTABLE_OFFSET_COMMIT'])
+  t.strictSame([fetched(world), fetched(world, true)], [5, 'UNSTABLE_OFFSET_COMMIT'])
   world.endTransaction(7, 'abort')
-  t.same([fetched(world), fetched(world, true)], [5, 5])
+  t.strictSame([fetched(world), fetched(world, true)], [5, 5])
 })
 
 t.test('members, generations and instances are checked if the request names them', async (t) => {
   const world = oneTopic()
-  t.same(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: 3 }), ['ILLEGAL_GENERATION'], 'no such group')
+  t.strictSame(
+    pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: 3 }),
+    ['ILLEGAL_GENERATION'],
+    'no such group',
+  )
   const join = {
     sessionTimeoutMs: 30_000,
     rebalanceTimeoutMs: 30_000,
@@ -74,11 +83,11 @@ t.test('members, generations and instances are checked if the request names them
   world.pass(3000)
   const memberId = world.answer('joinGroup', token)?.memberId ?? ''
   const member = { memberId, generationIdOrMemberEpoch: 1, groupInstanceId: 'i' }
-  t.same(pend(world, 7, 1, member), ['NONE'], 'also while the group completes its rebalance')
-  t.same(pend(world, 7, 1), ['NONE'], 'older clients name no member')
-  t.same(pend(world, 7, 1, { ...member, generationIdOrMemberEpoch: 0 }), ['ILLEGAL_GENERATION'])
-  t.same(pend(world, 7, 1, { ...member, memberId: 'other' }), ['FENCED_INSTANCE_ID'])
-  t.same(pend(world, 7, 1, { ...member, memberId: 'other', groupInstanceId: null }), ['UNKNOWN_MEMBER_ID'])
+  t.strictSame(pend(world, 7, 1, member), ['NONE'], 'also while the group completes its rebalance')
+  t.strictSame(pend(world, 7, 1), ['NONE'], 'older clients name no member')
+  t.strictSame(pend(world, 7, 1, { ...member, generationIdOrMemberEpoch: 0 }), ['ILLEGAL_GENERATION'])
+  t.strictSame(pend(world, 7, 1, { ...member, memberId: 'other' }), ['FENCED_INSTANCE_ID'])
+  t.strictSame(pend(world, 7, 1, { ...member, memberId: 'other', groupInstanceId: null }), ['UNKNOWN_MEMBER_ID'])
 })
 
 t.test('a stale epoch of a consumer group is an illegal generation', async (t) => {
@@ -97,8 +106,8 @@ t.test('a stale epoch of a consumer group is an illegal generation', async (t) =
   }
   const { memberEpoch } = world.request('consumerGroupHeartbeat', { ...beat, memberEpoch: 0 })
   const offsets = [{ topicId: zeroUuid, topic: 'b', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }]
-  t.same(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: memberEpoch }), ['NONE'])
-  t.same(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: memberEpoch - 1, offsets }), [
+  t.strictSame(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: memberEpoch }), ['NONE'])
+  t.strictSame(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: memberEpoch - 1, offsets }), [
     'ILLEGAL_GENERATION',
   ])
 })
@@ -113,7 +122,7 @@ t.test('offsets with a pending one do not expire, and their group stays', async 
   world.endTransaction(7, 'abort')
   world.pass(20 * minute)
   t.equal(fetched(world), -1)
-  t.same(world.shard.list(), [])
+  t.strictSame(world.shard.list(), [])
   pend(world, 7, 3)
   world.pass(120 * minute)
   t.equal(world.shard.list().length, 1, 'a group with nothing but a pending offset')
@@ -122,12 +131,12 @@ t.test('offsets with a pending one do not expire, and their group stays', async 
 const seed = chooseSeed()
 
 t.test('random histories: offsets are what the log says', (t) => {
-  const count = process.env['SEED'] === undefined ? 20 : 1
+  const count = rounds(60)
   for (let number = 0; number < count; number++) {
     try {
       runPendingHistory((seed + number) | 0)
     } catch (error) {
-      t.comment(`repeat with: SEED=${(seed + number) | 0} node dist-test/node/coordinator/pending-offsets.test.js`)
+      t.comment(`repeat with: ${repeatRoundCommand((seed + number) | 0)}`)
       throw error
     }
   }
@@ -183,8 +192,12 @@ for (const [name, edit] of Object.entries(bugs)) {
     const mutant = (await loadMutant(name, [edit], 'test/node/coordinator/pending-history.ts')) as {
       readonly runPendingHistory: typeof runPendingHistory
     }
-    t.throws(() => {
-      for (let number = 0; number < 20; number++) mutant.runPendingHistory(number)
-    })
+    assertThrows(
+      t,
+      () => {
+        for (let number = 0; number < 60; number++) mutant.runPendingHistory(number)
+      },
+      { name: 'AssertionError' },
+    )
   })
 }

@@ -1,6 +1,7 @@
 /** Shared lists of topic names. */
 import t from 'tap'
 import { SharedLists } from '../../../lib/node/coordinator/groups/consumer/shared-lists.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator } from './consumer-members.ts'
 
 t.test('equal lists are shared while they are in use', (t) => {
@@ -10,14 +11,14 @@ t.test('equal lists are shared while they are in use', (t) => {
   const other = lists.take(['a\nb'])
   t.not(other, first, 'names may contain any separator')
   t.not(lists.take(['a","b']), first)
-  t.same([...lists.values()], [['a', 'b'], ['a\nb'], ['a","b']])
+  t.strictSame([...lists.values()], [['a', 'b'], ['a\nb'], ['a","b']])
   lists.giveBack(first)
   t.equal(lists.take(['a', 'b']), first, 'there is one user left')
   lists.giveBack(first)
   lists.giveBack(first)
   lists.giveBack(other)
   lists.giveBack(['never', 'taken'])
-  t.same([...lists.values()], [['a","b']])
+  t.strictSame([...lists.values()], [['a","b']])
   t.not(lists.take(['a', 'b']), first, 'the list was released')
   t.end()
 })
@@ -26,8 +27,8 @@ t.test('names with separators do not mix up subscriptions', (t) => {
   const c = new Coordinator({ a: 1, b: 1 }, { consumerAssignmentIntervalMs: 0 })
   const join = (memberId: string, subscribedTopicNames: readonly string[]) =>
     c.beat(memberId, 0, { subscribedTopicNames, rebalanceTimeoutMs: 5000, topicPartitions: [] })
-  t.match(join('odd', ['a\nb']), { error: 'NONE', assignment: [] })
-  t.match(join('plain', ['a', 'b']), { error: 'NONE', assignment: { length: 2 } })
+  assertMatch(t, join('odd', ['a\nb']), { error: 'NONE', assignment: [] })
+  assertMatch(t, join('plain', ['a', 'b']), { error: 'NONE', assignment: { length: 2 } })
   t.end()
 })
 
@@ -41,14 +42,14 @@ t.test('a group drops subscriptions of removed members only', (t) => {
     )
   beat('x', 0, ['a', 'b'])
   const { memberEpoch } = beat('y', 0, ['b', 'a'])
-  t.match(beat('y', memberEpoch, ['c']), { error: 'NONE' })
+  assertMatch(t, beat('y', memberEpoch, ['c']), { error: 'NONE' })
   const subscribed = (): readonly string[] =>
     ['a', 'b', 'c'].filter((topic) => {
       const answer = c.request({ kind: 'offsetDelete', groupId: 'g', partitions: [{ topic, partition: 0 }] })
       return answer.errors[0] === 'GROUP_SUBSCRIBED_TO_TOPIC'
     })
-  t.same(subscribed(), ['a', 'b', 'c'])
+  t.strictSame(subscribed(), ['a', 'b', 'c'])
   c.beat('x', -1)
-  t.same(subscribed(), ['c'])
+  t.strictSame(subscribed(), ['c'])
   t.end()
 })

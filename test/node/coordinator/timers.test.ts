@@ -15,7 +15,6 @@ interface Plain {
 
 void test('timers run at their deadlines, in order, once', (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} node dist-test/node/coordinator/timers.test.js`)
   const random = seeded(seed)
   const timers = new Timers<number[]>()
   const plain: Plain[] = []
@@ -82,10 +81,10 @@ void test('timers run at their deadlines, in order, once', (t) => {
   const few = new Timers<undefined>()
   for (const deadlineMs of [30, 10, 20, 10]) few.start(deadlineMs, () => void order.push(deadlineMs))
   few.runDue(30, 2, undefined)
-  t.same(order, [10, 10], 'the limit holds')
+  t.strictSame(order, [10, 10], 'the limit holds')
   t.equal(few.nextMs, 20, 'the others are due')
   few.runDue(30, 9, undefined)
-  t.same(order, [10, 10, 20, 30], 'earliest first')
+  t.strictSame(order, [10, 10, 20, 30], 'earliest first')
   t.end()
 })
 
@@ -118,7 +117,7 @@ void test('cancelled timers free their memory and leave the heap', async (t) => 
   for (let i = 0; i < 10_000; i++) timers.cancel(timers.start(200_000 + i, () => undefined))
   t.ok(timers.size < 400, `${timers.size} entries of 110 timers`)
   timers.runDue(2000, 1000, undefined)
-  t.same(
+  t.strictSame(
     ran,
     Array.from({ length: 100 }, (_, i) => 99 - i),
     'the remaining timers run in order',

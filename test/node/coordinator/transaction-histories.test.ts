@@ -1,14 +1,11 @@
-/**
- * Random histories: in the end no transaction may be torn, and none may end otherwise than its producer was told.
- * HISTORIES sets their number, SEED repeats one.
- */
+/** Random histories: in the end no transaction may be torn, and none may end otherwise than its producer was told. */
 import t from 'tap'
-import { chooseSeed } from '../../support/seed.ts'
+import { chooseSeed, rounds } from '../../support/seed.ts'
 import { runTransactionHistory } from './transaction-history.ts'
 
 t.test('no transaction is torn, and each ends as its producer was told', async (t) => {
   const seed = chooseSeed()
-  const histories = process.env['SEED'] === undefined ? Number(process.env['HISTORIES'] ?? 100) : 1
+  const histories = rounds(100)
   let ended = 0
   for (let number = 0; number < histories; number++) {
     try {

@@ -1,5 +1,6 @@
 /** The JSON API of the page, health checks, metrics, and records with curl, on one node. */
 import t from 'tap'
+import { assertMatch, containing } from '../../support/assertions.ts'
 import { eventsUntil, nodeWithHttp } from './node-http.ts'
 
 const { url, ask, cluster } = await nodeWithHttp(t)
@@ -9,32 +10,44 @@ t.test('health, and who may ask', async (t) => {
   t.strictSame((await ask('GET', '/ready')).json, { status: 'ok' })
   t.equal((await ask('GET', '/health', undefined, { host: 'evil.example' })).status, 403)
   const foreign = await ask('POST', '/api/topics', { name: 'evil' }, { origin: 'http://evil.example' })
-  t.match(foreign, { status: 403, json: { error: 'FORBIDDEN' } })
+  assertMatch(t, foreign, { status: 403, json: { error: 'FORBIDDEN' } })
   t.equal(foreign.headers['access-control-allow-origin'], undefined)
-  t.match((await ask('GET', '/api/session')).json, { nodeId: 1, token: null }, 'no faults without samsa up')
+  assertMatch(t, (await ask('GET', '/api/session')).json, { nodeId: 1, token: null }, 'no faults without samsa up')
   t.equal((await ask('POST', '/api/chaos', { action: 'kill', nodes: [1] })).status, 403)
 })
 
 t.test('topics: create, change, delete', async (t) => {
-  t.match(await ask('POST', '/api/topics', { name: 'orders', partitions: 2 }), { status: 201, json: { partitions: 2 } })
-  t.match(await ask('POST', '/api/topics', { name: 'orders' }), {
+  assertMatch(t, await ask('POST', '/api/topics', { name: 'orders', partitions: 2 }), {
+    status: 201,
+    json: { partitions: 2 },
+  })
+  assertMatch(t, await ask('POST', '/api/topics', { name: 'orders' }), {
     status: 409,
     json: { error: 'TOPIC_ALREADY_EXISTS' },
   })
   for (const body of [{ name: 'x', partitons: 3 }, { name: 7 }, 'no JSON', '[]'])
-    t.match(await ask('POST', '/api/topics', body), { status: 400, json: { error: 'INVALID_REQUEST' } })
+    assertMatch(t, await ask('POST', '/api/topics', body), { status: 400, json: { error: 'INVALID_REQUEST' } })
   const changed = await ask('PATCH', '/api/topics/orders', { partitions: 3, configs: { 'retention.ms': '1000s' } })
-  t.match(changed.json, { name: 'orders', partitions: [{ partition: 0, leader: 1, start: 0, end: 0 }, {}, {}] })
+  assertMatch(t, changed.json, {
+    name: 'orders',
+    partitions: [{ partition: 0, leader: 1, start: 0, end: 0 }, Object, Object],
+  })
   const refused = await ask('PATCH', '/api/topics/orders', { partitions: 4, configs: { 'retention.ms': 'x' } })
-  t.match(refused, { status: 400, json: { error: 'INVALID_CONFIG' } })
-  t.match((await ask('GET', '/api/topics')).json, { topics: [{ name: 'orders', partitions: 3 }] }, 'all or nothing')
+  assertMatch(t, refused, { status: 400, json: { error: 'INVALID_CONFIG' } })
+  assertMatch(
+    t,
+    (await ask('GET', '/api/topics')).json,
+    { topics: [{ name: 'orders', partitions: 3 }] },
+    'all or nothing',
+  )
   const { configs } = (await ask('GET', '/api/configs/topic/orders')).json as { configs: { name: string }[] }
-  t.match(
+  assertMatch(
+    t,
     configs.find(({ name }) => name === 'retention.ms'),
     { value: '1000000', source: 'topic' },
   )
   const inWords = await ask('PATCH', '/api/configs/topic/orders', { 'retention.ms': '3d' })
-  t.match(inWords.text, '"name":"retention.ms","value":"259200000"')
+  assertMatch(t, inWords.text, containing('"name":"retention.ms","value":"259200000"'))
   await ask('POST', '/api/topics', { name: 'old' })
   t.equal((await ask('DELETE', '/api/topics/old')).status, 204)
   t.equal((await ask('GET', '/api/topics/old')).status, 404)
@@ -43,10 +56,13 @@ t.test('topics: create, change, delete', async (t) => {
 t.test('what users write stays text', async (t) => {
   const script = '<script>alert(1)</script>'
   const record = { key: script, value: script, headers: [{ key: script, value: script }], partition: 0 }
-  t.match(await ask('POST', '/api/topics/orders/records', record), { status: 201, json: { partition: 0, offset: 0 } })
+  assertMatch(t, await ask('POST', '/api/topics/orders/records', record), {
+    status: 201,
+    json: { partition: 0, offset: 0 },
+  })
   for (const path of ['/api/topics/orders/records', '/topics/orders/records?from=beginning&until=end']) {
     const { headers, text } = await ask('GET', path)
-    t.match(headers, {
+    assertMatch(t, headers, {
       'content-type': /^application\/(json|x-ndjson)$/,
       'x-content-type-options': 'nosniff',
       'content-security-policy': /default-src 'none'/,
@@ -60,7 +76,7 @@ t.test('records: send with curl, newest, search, follow', async (t) => {
     t.equal((await ask('POST', '/topics/orders/records?key=k&partition=1', value)).status, 201)
   await ask('POST', '/api/topics/orders/records', { value: { base64: '//8=' }, partition: 1 })
   const newest = (await ask('GET', '/api/topics/orders/records?limit=2&partition=1')).json
-  t.match(newest, {
+  assertMatch(t, newest, {
     records: [
       { offset: 3, value: { base64: '//8=' } },
       { offset: 2, key: 'k', value: 'milk' },
@@ -88,12 +104,12 @@ t.test('a topic is emptied, and says why it has no record', async (t) => {
   await ask('POST', '/topics/full/records', 'tea')
   t.equal((await ask('DELETE', '/api/topics/full/records')).status, 204)
   const reasonAt = async (offset: number) => (await ask('GET', `/api/topics/full/partitions/0/records/${offset}`)).json
-  t.match(await reasonAt(0), { message: 'Partition 0 has no record at offset 0: it is empty.' })
+  assertMatch(t, await reasonAt(0), { message: 'Partition 0 has no record at offset 0: it is empty.' })
   await ask('POST', '/topics/full/records', 'milk')
-  t.match(await reasonAt(0), { message: /: it begins at 1\.$/ })
-  t.match(await reasonAt(7), { message: /: it ends at 1\.$/ })
+  assertMatch(t, await reasonAt(0), { message: /: it begins at 1\.$/ })
+  assertMatch(t, await reasonAt(7), { message: /: it ends at 1\.$/ })
   await ask('PATCH', '/api/topics/full', { configs: { 'cleanup.policy': 'compact' } })
-  t.match(await ask('DELETE', '/api/topics/full/records'), {
+  assertMatch(t, await ask('DELETE', '/api/topics/full/records'), {
     status: 409,
     json: { message: /"full" is compacted, .* set its cleanup\.policy to "compact,delete" first/ },
   })
@@ -128,25 +144,27 @@ t.test('groups: lag, reset with a preview', async (t) => {
   await consumer.commit()
   const reset = (execute: boolean) =>
     ask('POST', '/api/groups/billing/reset', { to: { kind: 'latest' }, topic: 'orders', partitions: [1], execute })
-  t.match(await reset(true), { status: 409, json: { error: 'NON_EMPTY_GROUP' } })
+  assertMatch(t, await reset(true), { status: 409, json: { error: 'NON_EMPTY_GROUP' } })
   await consumer.close()
   const lag = async () => {
     const { partitions } = (await ask('GET', '/api/groups/billing')).json as { partitions: unknown[] }
     return partitions[1]
   }
-  t.match(await lag(), { topic: 'orders', partition: 1, committed: 2, end: 5, lag: 3, lagMs: Number })
-  t.match((await reset(false)).json, { executed: false, offsets: [{ partition: 1, before: 2, after: 5 }] })
-  t.match(await lag(), { committed: 2 }, 'only shown')
-  t.match((await reset(true)).json, { executed: true })
-  t.match(await lag(), { committed: 5, lag: 0, lagMs: 0 })
-  t.match((await ask('GET', '/api/lags')).json, { groups: [{ group: 'billing', members: 0, topics: ['orders'] }] })
+  assertMatch(t, await lag(), { topic: 'orders', partition: 1, committed: 2, end: 5, lag: 3, lagMs: Number })
+  assertMatch(t, (await reset(false)).json, { executed: false, offsets: [{ partition: 1, before: 2, after: 5 }] })
+  assertMatch(t, await lag(), { committed: 2 }, 'only shown')
+  assertMatch(t, (await reset(true)).json, { executed: true })
+  assertMatch(t, await lag(), { committed: 5, lag: 0, lagMs: 0 })
+  assertMatch(t, (await ask('GET', '/api/lags')).json, {
+    groups: [{ group: 'billing', members: 0, topics: ['orders'] }],
+  })
   const { json } = await ask('GET', '/api/groups/billing/explanation')
-  t.match(json, { findings: [{ cause: 'none', sentences: [/billing is well: it has read everything/] }] })
+  assertMatch(t, json, { findings: [{ cause: 'none', sentences: [/billing is well: it has read everything/] }] })
 })
 
 t.test('metrics agree with what was done', async (t) => {
   const { headers, text } = await ask('GET', '/metrics')
-  t.match(headers['content-type'], 'text/plain; version=0.0.4')
+  assertMatch(t, headers['content-type'], 'text/plain; version=0.0.4; charset=utf-8')
   const value = (series: string): number | undefined => {
     const line = text.split('\n').find((each) => each.startsWith(`${series} `))
     return line === undefined ? undefined : Number(line.slice(series.length + 1))

@@ -6,6 +6,7 @@ import type { Address } from '../../../lib/common/address.ts'
 import { Kafka } from '../../../lib/node/http/kafka.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { systemRandom } from '../../../lib/common/system-ports.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { testNode } from '../server/node.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
@@ -22,7 +23,7 @@ t.test('a page that is open while its node starts', async (t) => {
   )
   const ask = askAt(url)
   const early = await until('its port is open', () => ask('GET', '/api/topics').catch(() => undefined))
-  t.match(early, { status: 503, json: { message: 'The node is starting.' } })
+  assertMatch(t, early, { status: 503, json: { message: 'The node is starting.' } })
   await testNode(
     t,
     { ...common, 'node.id': '9', 'process.roles': 'controller', listeners: `PEERS://${address}` },
@@ -30,13 +31,13 @@ t.test('a page that is open while its node starts', async (t) => {
   )
   const { port } = await starting
   t.equal((await ask('POST', '/api/topics', { name: 'orders' })).status, 201)
-  t.match((await ask('GET', '/api/topics')).json, { topics: [{ name: 'orders' }] })
+  assertMatch(t, (await ask('GET', '/api/topics')).json, { topics: [{ name: 'orders' }] })
 
   const known: Address[] = []
   const options = { bootstrap: () => known, allowedHosts: [], node: undefined }
   const kafka = new Kafka(options, { ...clientPorts(), logger: silentLogger })
   t.teardown(() => kafka.close())
-  await t.rejects(kafka.cluster.metadata([]), /None of 0 brokers/)
+  await assertRejects(t, kafka.cluster.metadata([]), /None of 0 brokers/)
   known.push({ host: '127.0.0.1', port })
   t.equal((await kafka.cluster.metadata([])).brokers.length, 1)
 })

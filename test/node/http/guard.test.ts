@@ -1,6 +1,7 @@
 /** Which requests the HTTP listener refuses, so that pages of other sites cannot use a cluster. */
 import t from 'tap'
 import { refusal } from '../../../lib/node/http/guard.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const none = { host: undefined, origin: undefined, site: undefined, mode: undefined }
 const isPage = (origin: string): boolean => origin === 'http://127.0.0.1:9593'
@@ -33,6 +34,6 @@ t.test('pages', (t) => {
 t.test('links to the page work, images of other sites do not', (t) => {
   const from = { ...none, host: '127.0.0.1:9592', site: 'cross-site' }
   t.equal(refusal({ ...from, mode: 'navigate' }, [], isPage), undefined)
-  t.match(refusal({ ...from, mode: 'no-cors' }, [], isPage), /other sites/)
+  assertMatch(t, refusal({ ...from, mode: 'no-cors' }, [], isPage), /other sites/)
   t.end()
 })

@@ -8,6 +8,7 @@ import { HttpListener } from '../../../lib/node/http/listener.ts'
 import { HttpServer } from '../../../lib/node/http/server.ts'
 import { streamed } from '../../../lib/node/http/stream.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
@@ -51,7 +52,7 @@ t.test('a server that cannot be loaded, and a port that cannot accept', async (t
   t.teardown(() => listener.stop())
   const port = await listener.bind({ host: '127.0.0.1', port: 0 })
   for (const count of [1, 2]) {
-    await t.rejects(askAt(`http://127.0.0.1:${port}`)('GET', '/health'))
+    await assertRejects(t, askAt(`http://127.0.0.1:${port}`)('GET', '/health'), { code: /^(ECONNRESET|EPIPE)$/ })
     t.equal(loads, count, 'each connection tries again')
   }
   const { _getActiveHandles: handles } = process as unknown as { _getActiveHandles(): readonly unknown[] }
@@ -71,6 +72,10 @@ t.test('if a part of a stream fails, the others end', async (t) => {
       return Promise.reject(new Error('a bug'))
     }),
   )
-  t.match(await (await app.request('/')).text(), 'UNKNOWN_SERVER_ERROR')
+  assertMatch(
+    t,
+    await (await app.request('/')).text(),
+    '{"error":"UNKNOWN_SERVER_ERROR","message":"An internal error; the log of the node has the details."}\n',
+  )
   t.equal(others?.aborted, true)
 })

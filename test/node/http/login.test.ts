@@ -12,6 +12,7 @@ import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { scramCredentials } from '../../../lib/client/admin/users.ts'
 import { standardAuthorizer } from '../../../lib/config/security-configs.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { assertExcludes, assertMatch, assertRejects } from '../../support/assertions.ts'
 import { Authority, withoutOpenssl } from '../../support/certificates.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { type Ask, askAt, eventsUntil } from './node-http.ts'
@@ -58,7 +59,7 @@ t.test('users', async (t) => {
   await t.test('without a login there is only health, and the page without data', async (t) => {
     for (const path of ['/health', '/ready']) t.equal((await ask('GET', path)).status, 200, path)
     for (const path of ['/metrics', '/topics', '/brokers', '/api/session', '/api/cluster', '/api/live?topics=', '/x'])
-      t.match(await ask('GET', path), { status: 401, headers: { 'www-authenticate': /^Basic / } }, path)
+      assertMatch(t, await ask('GET', path), { status: 401, headers: { 'www-authenticate': /^Basic / } }, path)
     t.equal((await ask('POST', '/topics/orders/records', 'tea')).status, 401)
     for (const [user, password] of [
       ['admin', 'app'],
@@ -77,17 +78,18 @@ t.test('users', async (t) => {
       (event, data) => (event === 'topics' ? data['topics'] : undefined),
       headersOf('app'),
     )
-    t.match(seen, [{ name: 'orders' }])
+    assertMatch(t, seen, [{ name: 'orders' }])
     t.equal((seen as unknown[]).length, 1, 'the page too')
     t.equal((await app('POST', '/topics/orders/records', 'tea')).status, 201)
-    t.match(await app('POST', '/topics/secrets/records', 'tea'), {
+    assertMatch(t, await app('POST', '/topics/secrets/records', 'tea'), {
       status: 403,
       json: { message: /^This user may not write to topic "secrets"\. .*acl allow USER to write secrets$/ },
     })
     t.equal((await guest('GET', '/topics/orders/records?from=beginning&until=end')).status, 403)
     const figures = /^process_cpu_seconds_total /m
-    t.match((await admin('GET', '/metrics')).text, figures)
-    t.notMatch(
+    assertMatch(t, (await admin('GET', '/metrics')).text, figures)
+    assertExcludes(
+      t,
       (await app('GET', '/metrics')).text,
       figures,
       'the node itself is for those who may describe the cluster',
@@ -137,5 +139,10 @@ t.test('with TLS', { skip: withoutOpenssl }, async (t) => {
     )
   })
   t.equal(status, 200)
-  await t.rejects(askAt(`http://127.0.0.1:${port}`)('GET', '/topics'), 'nothing without TLS')
+  await assertRejects(
+    t,
+    askAt(`http://127.0.0.1:${port}`)('GET', '/topics'),
+    { code: 'ECONNRESET' },
+    'nothing without TLS',
+  )
 })

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { Producer } from '../../../lib/client/index.ts'
 import type { RecordJson } from '../../../lib/client/consumer/record-json.ts'
+import { assertMatch, containing } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { nodeWithHttp } from './node-http.ts'
 
@@ -73,8 +74,13 @@ t.test('the newest of all partitions, in pages without a gap', async (t) => {
   const rest = await page(`/api/topics/orders/records?limit=30&after=${forth.newer}`)
   t.strictSame([rest.records.length, rest.more], [20, false])
   await ask('POST', '/topics/orders/records?partition=3', 'new')
-  t.match((await page(`/api/topics/orders/records?after=${newest.newer}`)).records, [{ partition: 3, value: 'new' }])
-  t.match((await page('/api/topics/orders/records?partition=0&before=2')).records, [{ offset: 1 }, { offset: 0 }])
+  assertMatch(t, (await page(`/api/topics/orders/records?after=${newest.newer}`)).records, [
+    { partition: 3, value: 'new' },
+  ])
+  assertMatch(t, (await page('/api/topics/orders/records?partition=0&before=2')).records, [
+    { offset: 1 },
+    { offset: 0 },
+  ])
 })
 
 t.test('a stream goes on where it was, in all partitions', async (t) => {
@@ -100,7 +106,7 @@ t.test('a stream goes on where it was, in all partitions', async (t) => {
 
   // A browser that has got nothing yet knows where it was.
   const [first] = await follow('/topics/orders/records', '', () => true)
-  t.match(first, { event: 'progress', id: /./, data: { done: true } })
+  assertMatch(t, first, { event: 'progress', id: /./, data: { done: true } })
   await ask('POST', '/topics/orders/records?partition=2', 'while it was away')
   await ask('PATCH', '/api/topics/orders', { partitions: 5 })
   await ask('POST', '/topics/orders/records?partition=4', 'in a new partition')
@@ -132,7 +138,7 @@ t.test('a stream goes on where it was, in all partitions', async (t) => {
   })
   const [, newest] = await follow('/topics/orders/records', id, ({ event }) => event === 'message')
   t.equal(newest?.data.value, 'of the new topic', 'a topic that was created again has only new records')
-  t.match((await gone).at(-1), { event: 'failure' }, 'who follows a deleted topic hears of it')
+  assertMatch(t, (await gone).at(-1), { event: 'failure' }, 'who follows a deleted topic hears of it')
 })
 
 t.test('a search finds what one sees, and says when it has read all', async (t) => {
@@ -153,9 +159,10 @@ t.test('a search finds what one sees, and says when it has read all', async (t) 
   t.strictSame(await found({ search: 'j\u00fcrgen' }), [2], 'the same letter in two spellings')
   t.strictSame(await found({ where: "n > 5 or city like '%京'" }), [0, 3])
   const bad = await ask('GET', '/topics/cities/records?where=n%20>')
-  t.match(bad, { status: 400, json: { message: /Expected a value/ } })
+  assertMatch(t, bad, { status: 400, json: { message: /Expected a value/ } })
   const events = await follow('/topics/cities/records?from=beginning&where=m=1', '', ({ data }) => data.done === true)
-  t.match(
+  assertMatch(
+    t,
     events.at(-1)?.data,
     { read: 4, found: 0, total: 4, hint: /no record has a value for "m"/ },
     'also if it goes on',
@@ -164,10 +171,10 @@ t.test('a search finds what one sees, and says when it has read all', async (t) 
 
 t.test('long values are cut in lists, and whole at their address', async (t) => {
   const value = 'ü'.repeat(1000)
-  t.match((await ask('POST', '/topics/cities/records', value)).json, { offset: 4 })
+  assertMatch(t, (await ask('POST', '/topics/cities/records', value)).json, { offset: 4 })
   const [record] = (await page('/api/topics/cities/records?limit=1&cut=101')).records
-  t.match(record, { value: 'ü'.repeat(50), cut: { value: 2000 } })
-  t.match((await ask('GET', '/api/topics/cities/partitions/0/records/4')).json, { value, offset: 4 })
+  assertMatch(t, record, { value: 'ü'.repeat(50), cut: { value: 2000 } })
+  assertMatch(t, (await ask('GET', '/api/topics/cities/partitions/0/records/4')).json, { value, offset: 4 })
   for (const place of ['0/records/5', '1/records/0'])
     t.equal((await ask('GET', `/api/topics/cities/partitions/${place}`)).status, 404, place)
 })
@@ -178,11 +185,11 @@ t.test('misspelt parameters are refused, others change nothing', async (t) => {
     ['offset=3', 'from'],
     ['Partition=0', 'partition'],
   ])
-    t.match(await ask('GET', `/topics/cities/records?until=end&${given}`), {
+    assertMatch(t, await ask('GET', `/topics/cities/records?until=end&${given}`), {
       status: 400,
-      json: { message: `Did you mean "${meant}"?` },
+      json: { message: containing(`Did you mean "${meant}"?`) },
     })
-  t.match(await ask('GET', '/topics/cities/records?until=end&_=17'), {
+  assertMatch(t, await ask('GET', '/topics/cities/records?until=end&_=17'), {
     status: 200,
     headers: { 'samsa-ignored-parameters': '_' },
   })
@@ -191,6 +198,6 @@ t.test('misspelt parameters are refused, others change nothing', async (t) => {
 t.test('pages of an allowed origin may ask', async (t) => {
   const from = (origin: string) => ask('GET', '/api/topics', undefined, { origin })
   const allowed = await from('http://localhost:5173')
-  t.match(allowed, { status: 200, headers: { 'access-control-allow-origin': 'http://localhost:5173' } })
-  t.match(await from('http://localhost:5174'), { status: 403, json: { message: /samsa.http.allowed.origins/ } })
+  assertMatch(t, allowed, { status: 200, headers: { 'access-control-allow-origin': 'http://localhost:5173' } })
+  assertMatch(t, await from('http://localhost:5174'), { status: 403, json: { message: /samsa.http.allowed.origins/ } })
 })

@@ -1,6 +1,7 @@
 /** The common REST API for Kafka (v2), as its clients use it. */
 import t from 'tap'
-import { until } from '../../support/waiting.ts'
+import { assertMatch } from '../../support/assertions.ts'
+import { until, within } from '../../support/waiting.ts'
 import { type Answer, nodeWithHttp } from './node-http.ts'
 
 const { url, ask } = await nodeWithHttp(t)
@@ -13,13 +14,17 @@ t.test('topics and partitions', async (t) => {
   t.strictSame((await ask('GET', '/topics')).json, ['orders'])
   t.strictSame((await ask('GET', '/brokers')).json, { brokers: [1] })
   const partition = { partition: 0, leader: 1, replicas: [{ broker: 1, leader: true, in_sync: true }] }
-  const topic = { name: 'orders', configs: { 'cleanup.policy': 'delete' }, partitions: [partition, {}] }
-  t.match((await ask('GET', '/topics/orders')).json, topic)
+  const topic = {
+    name: 'orders',
+    configs: { 'cleanup.policy': 'delete' },
+    partitions: [partition, { ...partition, partition: 1 }],
+  }
+  assertMatch(t, (await ask('GET', '/topics/orders')).json, topic)
   t.strictSame((await ask('GET', '/topics/orders/partitions/0')).json, partition)
   const offsets = { beginning_offset: 0, end_offset: 0 }
   t.strictSame((await ask('GET', '/topics/orders/partitions/0/offsets')).json, offsets)
-  t.match(await ask('GET', '/topics/none'), { status: 404, json: { error_code: 40401 } })
-  t.match(await ask('GET', '/topics/orders/partitions/7'), { status: 404, json: { error_code: 40402 } })
+  assertMatch(t, await ask('GET', '/topics/none'), { status: 404, json: { error_code: 40401 } })
+  assertMatch(t, await ask('GET', '/topics/orders/partitions/7'), { status: 404, json: { error_code: 40402 } })
 })
 
 t.test('produce: JSON as it was typed, base64, errors', async (t) => {
@@ -31,7 +36,7 @@ t.test('produce: JSON as it was typed, base64, errors', async (t) => {
     value_schema_id: null,
   })
   const bytes = { records: [{ value: '//8=' }] }
-  t.match((await ask('POST', '/topics/orders/partitions/1', bytes, binary)).json, {
+  assertMatch(t, (await ask('POST', '/topics/orders/partitions/1', bytes, binary)).json, {
     offsets: [{ partition: 1, offset: 0 }],
   })
   const statusOf = async (answer: Promise<Answer>) => (await answer).status
@@ -48,15 +53,19 @@ t.test('a type that names no format never changes bytes', async (t) => {
   await ask('POST', '/api/topics', { name: 'logins' })
   const send = (type: string, record: object) =>
     ask('POST', '/topics/logins', { records: [record] }, { 'content-type': type })
-  t.match((await send('application/json', { key: 'j', value: { name: 'Jürgen' } })).json, { offsets: [{ offset: 0 }] })
+  assertMatch(t, (await send('application/json', { key: 'j', value: { name: 'Jürgen' } })).json, {
+    offsets: [{ offset: 0 }],
+  })
   for (const type of ['application/json', 'application/x-www-form-urlencoded'])
-    t.match(await send(type, { value: 'Gold' }), {
+    assertMatch(t, await send(type, { value: 'Gold' }), {
       status: 415,
       json: { message: /^Send the header "Content-Type: \S+\.json\.v2\+json" if "Gold" is text, or .*\.binary\.v2/ },
     })
-  t.match((await send('Application/VND.Kafka.JSON.v2+json', { value: 'Gold' })).json, { offsets: [{ offset: 1 }] })
-  t.match((await send('application/vnd.kafka.v2+json', { value: '//8=' })).json, { offsets: [{ offset: 2 }] })
-  t.match((await ask('GET', '/api/topics/logins/records')).json, {
+  assertMatch(t, (await send('Application/VND.Kafka.JSON.v2+json', { value: 'Gold' })).json, {
+    offsets: [{ offset: 1 }],
+  })
+  assertMatch(t, (await send('application/vnd.kafka.v2+json', { value: '//8=' })).json, { offsets: [{ offset: 2 }] })
+  assertMatch(t, (await ask('GET', '/api/topics/logins/records')).json, {
     records: [{ value: { base64: '//8=' } }, { value: '"Gold"' }, { key: '"j"', value: '{"name":"Jürgen"}' }],
   })
 })
@@ -65,10 +74,10 @@ t.test('a consumer in a group', async (t) => {
   const wanted = { name: 'c', format: 'json', 'auto.offset.reset': 'earliest', 'auto.commit.enable': 'false' }
   const created = await ask('POST', '/consumers/g', wanted, plain)
   t.strictSame(created.json, { instance_id: 'c', base_uri: `${url}/consumers/g/instances/c` })
-  t.match(await ask('POST', '/consumers/g', wanted, plain), { status: 409, json: { error_code: 40902 } })
+  assertMatch(t, await ask('POST', '/consumers/g', wanted, plain), { status: 409, json: { error_code: 40902 } })
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/g/instances/c${path}`, body, plain)
-  t.match(await c('GET', '/records'), { status: 409, json: { error_code: 40903 } })
+  assertMatch(t, await c('GET', '/records'), { status: 409, json: { error_code: 40903 } })
   t.equal((await c('POST', '/subscription', { topics: ['orders'] })).status, 204)
   t.strictSame((await c('GET', '/subscription')).json, { topics: ['orders'] })
   const texts: string[] = []
@@ -81,14 +90,14 @@ t.test('a consumer in a group', async (t) => {
   const mismatch = await ask('GET', '/consumers/g/instances/c/records', undefined, {
     accept: 'application/vnd.kafka.binary.v2+json',
   })
-  t.match(mismatch, { status: 406, json: { error_code: 40601 } })
+  assertMatch(t, mismatch, { status: 406, json: { error_code: 40601 } })
   const partitions = [{ topic: 'orders', partition: 0 }]
   t.strictSame((await c('GET', '/offsets', { partitions })).json, { offsets: [] })
   t.equal((await c('POST', '/offsets')).status, 200)
   const committed = [{ topic: 'orders', partition: 0, offset: 1, metadata: '' }]
   t.strictSame((await c('GET', '/offsets', { partitions })).json, { offsets: committed })
   t.equal((await c('DELETE', '')).status, 204)
-  t.match(await c('GET', '/records'), { status: 404, json: { error_code: 40403 } })
+  assertMatch(t, await c('GET', '/records'), { status: 404, json: { error_code: 40403 } })
 })
 
 t.test('a consumer that chooses its partitions', async (t) => {
@@ -103,20 +112,20 @@ t.test('a consumer that chooses its partitions', async (t) => {
   t.strictSame((await c('GET', '/records?timeout=1000')).json, [record])
   t.equal((await c('POST', '/positions', { offsets: [{ topic: 'orders', partition: 1, offset: 0 }] })).status, 204)
   t.strictSame((await c('GET', '/records?timeout=1000')).json, [record])
-  t.match(await c('POST', '/positions/end', { partitions: [{ topic: 'orders', partition: 0 }] }), { status: 409 })
-  t.match(await c('POST', '/subscription', { topics: ['orders'] }), { status: 409, json: { error_code: 40903 } })
+  assertMatch(t, await c('POST', '/positions/end', { partitions: [{ topic: 'orders', partition: 0 }] }), {
+    status: 409,
+  })
+  assertMatch(t, await c('POST', '/subscription', { topics: ['orders'] }), { status: 409, json: { error_code: 40903 } })
   await c('DELETE', '')
 })
 
 t.test('a consumer that is deleted while it waits for records', async (t) => {
-  await ask('POST', '/consumers/w', { name: 'c', 'consumer.request.timeout.ms': 20_000 }, plain)
+  await ask('POST', '/consumers/w', { name: 'c', 'consumer.request.timeout.ms': 3_600_000 }, plain)
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/w/instances/c${path}`, body, plain)
   await c('POST', '/subscription', { topics: ['orders'] })
   const waiting = c('GET', '/records')
   await until('it has joined the group', async () => /orders/.test((await c('GET', '/assignments')).text))
-  const deletedAt = performance.now()
-  t.equal((await c('DELETE', '')).status, 204)
-  t.strictSame((await waiting).json, [])
-  t.ok(performance.now() - deletedAt < 10_000, 'the node is not held up')
+  t.equal((await within('the consumer is deleted', c('DELETE', ''))).status, 204)
+  t.strictSame((await within('the waiting request ends', waiting)).json, [])
 })

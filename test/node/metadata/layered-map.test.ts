@@ -6,7 +6,6 @@ import { chooseSeed, seeded } from '../../support/seed.ts'
 
 t.test('random changes give the same result as with a plain map', (t) => {
   const seed = chooseSeed()
-  t.comment(`seed ${seed}; again: SEED=${seed} node --enable-source-maps dist-test/node/metadata/layered-map.test.js`)
   const random = seeded(seed)
   for (let run = 0; run < 30; run++) {
     const keys = 1 + random.below(200)

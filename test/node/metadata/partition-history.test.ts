@@ -10,6 +10,7 @@ import {
 } from '../../../lib/node/metadata/partition-history.ts'
 import type { MetadataRecord, PartitionChangeRecord, PartitionState } from '../../../lib/node/metadata/records.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { randomGroup } from './records.ts'
@@ -119,8 +120,13 @@ t.test('the history has each leader and the reason of each change', (t) => {
     ['created@2', 'changed@3', 'changed@6', 'changed@7', 'configured@8', 'changed@10'],
     'unchanged ISRs and other topics are left out',
   )
-  t.match(at(history, 2), { timestamp: 2000, partition: 0, leaderEpoch: 5, after: { leader: 1, isr: [1, 2, 3] } })
-  t.match(at(history, 3), {
+  assertMatch(t, at(history, 2), {
+    timestamp: 2000,
+    partition: 0,
+    leaderEpoch: 5,
+    after: { leader: 1, isr: [1, 2, 3] },
+  })
+  assertMatch(t, at(history, 3), {
     leaderEpoch: 6,
     partitionEpoch: 1,
     reason: 'brokerFenced',
@@ -130,7 +136,7 @@ t.test('the history has each leader and the reason of each change', (t) => {
     before: { leader: 1, isr: [1, 2, 3] },
     after: { leader: 2, isr: [2, 3], replicas: [1, 2, 3] },
   })
-  t.match(at(history, 6), {
+  assertMatch(t, at(history, 6), {
     leaderEpoch: 6,
     partitionEpoch: 3,
     reason: 'leaderAsked',
@@ -138,16 +144,17 @@ t.test('the history has each leader and the reason of each change', (t) => {
     fencing: undefined,
     after: { isr: [2, 3, 1] },
   })
-  t.match(
+  assertMatch(
+    t,
     at(history, 7),
     { leaderEpoch: 7, before: { leader: 2 }, after: { leader: 2 } },
     'the same leader in another epoch',
   )
-  t.match(at(history, 8), { kind: 'configured', scope: 'topic', name: 'min.insync.replicas', value: '1' })
-  t.match(at(history, 10), { leaderEpoch: 8, after: { leader: -1, isr: [], elr: [2, 3], lastKnownElr: [2] } })
+  assertMatch(t, at(history, 8), { kind: 'configured', scope: 'topic', name: 'min.insync.replicas', value: '1' })
+  assertMatch(t, at(history, 10), { leaderEpoch: 8, after: { leader: -1, isr: [], elr: [2, 3], lastKnownElr: [2] } })
   t.strictSame(history.leaderSince.get(0), { offset: 10, timestamp: 10_000 })
   t.strictSame(history.isrSince.get(0), { offset: 10, timestamp: 10_000 })
-  t.match(history.brokers.get(1), { state: 'alive', reason: undefined, offset: 5 })
+  assertMatch(t, history.brokers.get(1), { state: 'alive', reason: undefined, offset: 5 })
   t.strictSame(history.logStart, { offset: 0, timestamp: 0 })
   t.notOk(history.isCutOff)
   t.end()
@@ -157,18 +164,18 @@ t.test('if the log starts later, the earlier state is unknown, but not the epoch
   const log = failoverLog()
   const history = log.request({}, 5)
   t.strictSame(kinds(history), ['changed@6', 'changed@7', 'configured@8', 'changed@10'])
-  t.match(at(history, 6), {
+  assertMatch(t, at(history, 6), {
     leaderEpoch: 6,
     partitionEpoch: 3,
     before: { leader: undefined, isr: undefined },
     after: { leader: undefined, isr: [2, 3, 1] },
   })
-  t.match(at(history, 7), {
+  assertMatch(t, at(history, 7), {
     leaderEpoch: 7,
     before: { leader: undefined },
     after: { leader: 2, isr: [2, 3, 1], replicas: undefined },
   })
-  t.match(at(history, 10), { leaderEpoch: 8, before: { leader: 2 } })
+  assertMatch(t, at(history, 10), { leaderEpoch: 8, before: { leader: 2 } })
   t.strictSame(history.logStart, { offset: 5, timestamp: 5000 })
   const nothing = log.request({}, 11)
   t.strictSame([nothing.events, nothing.logStart, nothing.leaderSince.size], [[], undefined, 0])
@@ -196,7 +203,8 @@ t.test('the history spans a deleted topic and its successor', (t) => {
 t.test('queries are limited by time, offset and number of events', (t) => {
   const log = failoverLog()
   t.strictSame(kinds(log.request({ since: 7000 })), ['changed@7', 'configured@8', 'changed@10'])
-  t.match(
+  assertMatch(
+    t,
     at(log.request({ since: 7000 }), 7),
     { leaderEpoch: 7, before: { isr: [2, 3, 1] } },
     'the earlier state is known all the same',
@@ -243,9 +251,6 @@ function agrees(known: PartitionState, real: PartitionState | undefined): boolea
 
 t.test('histories of random logs agree with the replayed images, from any log start', (t) => {
   const seed = chooseSeed()
-  t.comment(
-    `seed ${seed}; again: SEED=${seed} node --enable-source-maps dist-test/node/metadata/partition-history.test.js`,
-  )
   const random = seeded(seed)
   let checked = 0
   for (let round = 0; round < 30; round++) {

@@ -4,6 +4,7 @@ import { configKey, emptyImage, type MetadataImage } from '../../../lib/node/met
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { imageOf, type RecordGroup, replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems, snapshotRecords } from '../../../lib/node/metadata/snapshot.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { noChange } from '../controller/cluster.ts'
 import { randomGroup } from './records.ts'
@@ -65,14 +66,16 @@ t.test("a broker's epoch is the offset of its group, unless the record says one"
     isDiskFull: true,
     isShuttingDown: false,
   })
-  t.match(full.brokers.get(1), { fenced: false, isDiskFull: true, isShuttingDown: false })
-  t.match(
+  assertMatch(t, full.brokers.get(1), { fenced: false, isDiskFull: true, isShuttingDown: false })
+  assertMatch(
+    t,
     after(full, registration(1)).brokers.get(1),
     { fenced: true, isDiskFull: false },
     'a new incarnation starts anew',
   )
   t.notOk(after(unfenced, { type: 'unregisterBroker', brokerId: 1, brokerEpoch: 1 }).brokers.has(1))
-  t.throws(
+  assertThrows(
+    t,
     () => after(image, { type: 'fenceBroker', brokerId: 1, brokerEpoch: 0, fenced: false, reason: undefined }),
     /not registered with epoch 0/,
   )
@@ -95,25 +98,27 @@ t.test("a partition's epochs rise with its changes", (t) => {
   const before = after(emptyImage, ...topic('a'))
   const change = { ...noChange, topicId: 'id-a', partition: 0 }
   const shrunk = after(before, { ...change, isr: [1] })
-  t.match(shrunk.topicsByName.get('a')?.partitions, [
+  assertMatch(t, shrunk.topicsByName.get('a')?.partitions, [
     { isr: [1], replicas: [1, 2], leader: 1, leaderEpoch: 7, partitionEpoch: 1 },
   ])
   const led = after(shrunk, { ...change, leader: 1 })
-  t.match(
+  assertMatch(
+    t,
     led.topicsByName.get('a')?.partitions,
     [{ isr: [1], leader: 1, leaderEpoch: 8, partitionEpoch: 2 }],
     'naming the same leader again starts a new epoch',
   )
   const lists = { elr: [2], lastKnownElr: [1], addingReplicas: [2], removingReplicas: [1] }
-  t.match(after(before, { ...change, isr: [1], ...lists }).topicsByName.get('a')?.partitions, [lists])
-  t.match(
+  assertMatch(t, after(before, { ...change, isr: [1], ...lists }).topicsByName.get('a')?.partitions, [lists])
+  assertMatch(
+    t,
     after(before, { ...change, isr: [1], ...lists }, change).topicsByName.get('a')?.partitions,
     [lists],
     'omitted fields stay the same',
   )
-  t.throws(() => after(before, { ...change, partition: 1 }), /has no partition 1/)
-  t.throws(() => after(before, topic('a')[1] as MetadataRecord), /out of turn/)
-  t.throws(() => after(before, ...topic('a', 'other')), /there already/)
+  assertThrows(t, () => after(before, { ...change, partition: 1 }), /has no partition 1/)
+  assertThrows(t, () => after(before, topic('a')[1] as MetadataRecord), /out of turn/)
+  assertThrows(t, () => after(before, ...topic('a', 'other')), /there already/)
   t.end()
 })
 
@@ -124,7 +129,7 @@ t.test('deleting a topic removes its configs, and the delta has its last state',
   const { image: without, delta } = replay(image, [{ epoch: 1, records: [{ type: 'removeTopic', topicId: 'id-a' }] }])
   t.equal(without.configs.size, 0)
   t.equal(without.topicsByName.size, 0)
-  t.match(delta.deletedTopics, [{ name: 'a', partitions: [{ leader: 1 }] }])
+  assertMatch(t, delta.deletedTopics, [{ name: 'a', partitions: [{ leader: 1 }] }])
   t.strictSame([...delta.configs], ['topic/a'])
   t.ok(delta.topics.has('id-a'))
   t.strictSame(imageProblems(after(without, ...topic('a', 'second'))), [], 'the name is available again')
@@ -148,7 +153,7 @@ t.test('replay copies only the maps that change', (t) => {
   const deleted = after(before, { type: 'removeTopic', topicId: 'id-a' })
   t.equal(deleted.configs, before.configs)
   t.equal(deleted.topicsByName.get('b'), before.topicsByName.get('b'))
-  t.throws(() => replay({ ...before, epoch: 5 }, [{ epoch: 4, records: [] }]), /epoch 4 after epoch 5/)
+  assertThrows(t, () => replay({ ...before, epoch: 5 }, [{ epoch: 4, records: [] }]), /epoch 4 after epoch 5/)
   t.end()
 })
 
@@ -159,7 +164,6 @@ t.test(
   'random histories: images are immutable, snapshots survive a round trip, and replaying groups together or one by one is equal',
   (t) => {
     const seed = chooseSeed()
-    t.comment(`seed ${seed}; again: SEED=${seed} node --enable-source-maps dist-test/node/metadata/replay.test.js`)
     const random = seeded(seed)
     const text = (image: MetadataImage): string =>
       JSON.stringify(image, (_, value: unknown) => (isMap(value) ? [...value].sort() : value))

@@ -4,6 +4,7 @@ import type { PartitionFigures } from '../../../lib/node/http/live/partition-fig
 import type { LiveEvent } from '../../../lib/node/page/live/picture.ts'
 import { silenceOf } from '../../../lib/node/page/live/picture.ts'
 import { Recording } from '../../../lib/node/page/live/recording.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const cluster = (at: number, down: readonly number[] = []): LiveEvent => ({
   kind: 'cluster',
@@ -63,7 +64,7 @@ t.test('a failover in sentences, and nothing about what was not known before', a
 
 t.test('without a leader', async (t) => {
   const { moments } = recorded([partitions(1, {}), partitions(2, { leader: -1 })])
-  t.match(moments, [{ at: 2, tone: 'bad', text: /no leader/ }])
+  assertMatch(t, moments, [{ at: 2, tone: 'bad', text: /no leader/ }])
 })
 
 t.test('back in time', async (t) => {
@@ -94,7 +95,7 @@ t.test('the history of a partition stands beside the moments, once', async (t) =
     return { kind: 'history', data: { at, topic: 'orders', partition: 0, events } }
   }
   const recording = recorded([...failover, history(6200, ['a']), history(6300, ['a', 'b'])])
-  t.match(recording.moments, [
+  assertMatch(t, recording.moments, [
     { text: 'a', partition: 'orders/0', tone: 'bad' },
     { text: 'b' },
     ...sentences.map((text) => ({ text })),
@@ -106,8 +107,5 @@ t.test('old events are forgotten, with their moments', async (t) => {
   const recording = recorded(failover, 500)
   t.equal(recording.range.to, 6100)
   t.ok(recording.range.from >= 2100)
-  t.notMatch(
-    recording.moments.map(({ text }) => text),
-    [sentences[0]],
-  )
+  t.notOk(recording.moments.some(({ text }) => text === sentences[0]))
 })

@@ -3,11 +3,13 @@ import { readFile } from 'node:fs/promises'
 import t from 'tap'
 import { statusOf } from '../../../lib/node/page/records/list-status.ts'
 import { lineOf } from '../../../lib/node/page/records/values.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 t.test('a list of records says what is missing', async (t) => {
   const silent = [2, 5].map((partition) => ({ partition, leader: 2 }))
   t.equal(statusOf({ records: [], silent }, ''), 'Waiting for node 2: records of partitions 2, 5 are missing.')
-  t.match(
+  assertMatch(
+    t,
     statusOf({ records: [{}], silent: [{ partition: 0, leader: -1 }] }, ''),
     /^Waiting for a new leader: records of partition 0 are/,
   )

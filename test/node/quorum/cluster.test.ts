@@ -1,12 +1,12 @@
 /** A quorum of several voters: requests through any node survive controller failures, and dead brokers are fenced. */
 import t from 'tap'
+import { assertMatch, containing } from '../../support/assertions.ts'
 import { chooseSeed } from '../../support/seed.ts'
 import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'
 import { encodeRequest } from '../../../lib/node/quorum/controller-codec.ts'
 import { create, QuorumWorld, refusal } from './quorum-world.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed} repeats this run of test/node/quorum/cluster.test.ts`)
 
 /** Three voters that are also brokers. */
 async function three(): Promise<{
@@ -26,12 +26,13 @@ t.test('any node accepts requests, and has applied the change when it responds',
   const { world } = await three()
   for (const id of [1, 2, 3]) {
     const { topics } = await world.done(`node ${id} creates`, world.quorum(id).request(create(`t${id}`), 1000))
-    t.match(topics, [{ name: `t${id}`, topicId: /./, failed: undefined }])
+    assertMatch(t, topics, [{ name: `t${id}`, topicId: /./, failed: undefined }])
     t.ok(world.quorum(id).image.topicsByName.has(`t${id}`))
-    t.match(await world.done('again', world.quorum(id).request(create(`t${id}`), 1000)), {
+    assertMatch(t, await world.done('again', world.quorum(id).request(create(`t${id}`), 1000)), {
       topics: [{ failed: { error: 'TOPIC_ALREADY_EXISTS' } }],
     })
-    t.match(
+    assertMatch(
+      t,
       await world.done('refused', refusal(world.quorum(id).request({ kind: 'unregisterBroker', brokerId: 9 }))),
       'BROKER_ID_NOT_REGISTERED: Broker ID 9 is not currently registered',
     )
@@ -72,7 +73,7 @@ t.test('a lost request or response is retried in time, and takes effect once', a
   ] as const) {
     const begun = world.clock.monotonic()
     world.lose[lost] = 2
-    t.match(await world.done('created', world.quorum(a).request(create(name, `id-${name}`), 30_000)), {
+    assertMatch(t, await world.done('created', world.quorum(a).request(create(name, `id-${name}`), 30_000)), {
       topics: [{ name, topicId: `id-${name}`, failed: undefined }],
     })
     const took = world.clock.monotonic() - begun
@@ -135,7 +136,7 @@ t.test('requests during a controller failover are decided once, by the next cont
   t.ok(world.clock.monotonic() - killedAt < 1000)
   await world.settled()
   for (const [i, { topics }] of answers.entries()) {
-    t.match(topics, [{ topicId: `id-${i}`, failed: undefined }])
+    assertMatch(t, topics, [{ topicId: `id-${i}`, failed: undefined }])
     for (const { image } of world.running) t.equal(image.topicsByName.get(`k${i}`)?.topicId, `id-${i}`)
   }
 })
@@ -191,7 +192,7 @@ t.test('a node does not report voters as unreachable that it never connected to'
   world.cut.clear()
   world.hang(leader)
   const why = await world.done('refused', refusal(observer.request(create('x'), 300)))
-  t.match(why, `REQUEST_TIMED_OUT: node ${leader}`)
+  assertMatch(t, why, containing(`REQUEST_TIMED_OUT: node ${leader}`))
   t.strictSame(
     observer.status().voters.filter(({ reachable }) => !reachable),
     [],
@@ -210,7 +211,7 @@ t.test('no attempt begins when the time of a request is over', async (t) => {
   } = await three()
   world.cut.add(`${a}>${leader}`)
   const error = await world.done('refused', refusal(world.quorum(a).request(create('never'), 25)))
-  t.match(error, /^NOT_CONTROLLER: .*did not answer: node is down$/, 'so the outcome and its reason stay known')
+  assertMatch(t, error, /^NOT_CONTROLLER: .*did not answer: node is down$/, 'so the outcome and its reason stay known')
 })
 
 t.test('a leader that has lost its majority reports the outcome as unknown', async (t) => {
@@ -222,7 +223,7 @@ t.test('a leader that has lost its majority reports the outcome as unknown', asy
   world.kill(a)
   world.kill(b)
   const error = await world.done('refused', refusal(world.quorum(leader).request(create('maybe'), 3000)))
-  t.match(error, /^REQUEST_TIMED_OUT: no majority .* may or may not have taken effect$/)
+  assertMatch(t, error, /^REQUEST_TIMED_OUT: no majority .* may or may not have taken effect$/)
 })
 
 t.test('a killed broker is fenced soon, a hung one when its session expires; both return', async (t) => {

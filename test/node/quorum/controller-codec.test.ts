@@ -18,13 +18,13 @@ import {
   requestKinds,
 } from '../../../lib/node/quorum/controller-codec.ts'
 import { MalformedMessageError, messageCodec } from '../../../lib/node/rpc/message-codec.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { randomAcl, randomCredential, randomFilter } from '../metadata/security.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 
 type Kind = ControllerRequest['kind']
 const seed = chooseSeed()
 const random = seeded(seed)
-t.comment(`SEED=${seed} repeats this run of test/node/quorum/controller-codec.test.ts`)
 
 const text = (): string =>
   random.pick(['', 'a', 'ü€𝄞', '__proto__', 'x'.repeat(300), random.bytes(6).toString('base64url')])
@@ -213,7 +213,7 @@ t.test('errors and unknown outcomes survive a round trip', (t) => {
     'createTopics',
     encodeOutcome('createTopics', { kind: 'refused', error: new ApiError('DUPLICATE_VOTER', 'why'), endOffset: 7 }),
   )
-  t.match(refused, { kind: 'refused', endOffset: 7, error: { error: 'DUPLICATE_VOTER', message: 'why' } })
+  assertMatch(t, refused, { kind: 'refused', endOffset: 7, error: { error: 'DUPLICATE_VOTER', message: 'why' } })
   for (const kind of ['notActive', 'unknown'] as const)
     t.strictSame(decodeOutcome('addVoter', encodeOutcome('addVoter', { kind })), { kind })
   t.equal(decodeRequest(oneNumber.encode({ number: 5 })).request, undefined, 'a kind of a later release')
@@ -221,7 +221,8 @@ t.test('errors and unknown outcomes survive a round trip', (t) => {
 })
 
 t.test('malformed messages are rejected', (t) => {
-  const malformed = (what: string, decode: () => unknown): void => void t.throws(decode, MalformedMessageError, what)
+  const malformed = (what: string, decode: () => unknown): void =>
+    void assertThrows(t, decode, MalformedMessageError, what)
   malformed('another kind', () =>
     decodeOutcome('addVoter', encodeOutcome('removeVoter', { kind: 'answered', response: {}, endOffset: 0 })),
   )

@@ -6,6 +6,7 @@ import { replay } from '../../../lib/node/metadata/replay.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { NodeVersions } from '../../../lib/node/quorum/node-versions.ts'
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
+import { assertThrows, containing } from '../../support/assertions.ts'
 import { randomAcl } from '../metadata/security.ts'
 import { seeded } from '../../support/seed.ts'
 
@@ -37,7 +38,7 @@ t.test('an ACL needs all nodes to be connected and upgraded', (t) => {
   const version = entryVersionOf([acl])
   t.equal(version, metadataEntryVersion)
   const refused = (why: RegExp): void =>
-    void t.throws(() => versions.require(version, image), { error: 'UNSUPPORTED_VERSION', message: why })
+    void assertThrows(t, () => versions.require(version, image), { error: 'UNSUPPORTED_VERSION', message: why })
   versions.connected(peer(2, version))
   refused(/node 3 is not connected/)
   versions.connected(peer(3))
@@ -64,7 +65,10 @@ t.test('a broker without transactions is not admitted to a cluster with transact
   for (const id of [2, 3, 4]) t.doesNotThrow(() => versions.admit(id, image), 'the cluster has none yet')
   for (const cluster of [enabled, created]) {
     for (const id of [2, 4])
-      t.throws(() => versions.admit(id, cluster), { error: 'UNSUPPORTED_VERSION', message: `node ${id} does not know` })
+      assertThrows(t, () => versions.admit(id, cluster), {
+        error: 'UNSUPPORTED_VERSION',
+        message: containing(`node ${id} does not know`),
+      })
     t.doesNotThrow(() => versions.admit(3, cluster), 'it is at work, and has to be fenced first')
     t.doesNotThrow(() => versions.admit(1, cluster), 'this node')
   }

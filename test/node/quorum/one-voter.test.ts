@@ -5,6 +5,7 @@ import { ApiError } from '../../../lib/common/errors.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import type { NodeQuorum } from '../../../lib/node/quorum/quorum.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { create, QuorumWorld, refusal } from './quorum-world.ts'
 import type { SimulatedStore } from './simulated-store.ts'
 
@@ -27,10 +28,10 @@ t.test('a new cluster starts with the default records and its first voter', asyn
   const { quorum, world } = await singleVoter({ 'min.insync.replicas': '2' })
   t.equal(quorum.leader, 1)
   t.equal(quorum.epoch, 1)
-  t.match(world.node(1).disk.quorumState, { epoch: 1, votedFor: 1 })
+  assertMatch(t, world.node(1).disk.quorumState, { epoch: 1, votedFor: 1 })
   t.equal(quorum.image.configs.get('broker/')?.get('min.insync.replicas'), '2')
-  t.match(quorum.image.voters.voters, [{ id: 1, address: 'n1:1' }])
-  t.match(quorum.status(), { role: 'leader', isVoter: true, voters: [{ id: 1, reachable: true }] })
+  assertMatch(t, quorum.image.voters.voters, [{ id: 1, address: 'n1:1' }])
+  assertMatch(t, quorum.status(), { role: 'leader', isVoter: true, voters: [{ id: 1, reachable: true }] })
 })
 
 t.test('changes become visible, and responses are sent, only when durable', async (t) => {
@@ -52,7 +53,7 @@ t.test('changes become visible, and responses are sent, only when durable', asyn
   t.equal(answered, false)
   t.equal(quorum.image, before)
   t.equal(images.length, 0)
-  t.match(await world.done('created', creation), { topics: [{ name: 'a', partitions: 2 }] })
+  assertMatch(t, await world.done('created', creation), { topics: [{ name: 'a', partitions: 2 }] })
 })
 
 t.test('decisions build on earlier ones that are not durable yet, and share writes', async (t) => {
@@ -63,24 +64,29 @@ t.test('decisions build on earlier ones that are not durable yet, and share writ
   const others = Array.from({ length: 20 }, (_, i) => quorum.request(create(`b${i}`)))
   const again = quorum.request(create('a'))
   await world.done('all are created', Promise.all([first, ...others]))
-  t.match(await world.done('refused', again), { topics: [{ failed: { error: 'TOPIC_ALREADY_EXISTS' } }] })
+  assertMatch(t, await world.done('refused', again), { topics: [{ failed: { error: 'TOPIC_ALREADY_EXISTS' } }] })
   t.equal(store.writes - writes, 2, 'the first one, then all others together')
   t.equal(quorum.image.topicsById.size, 21)
 })
 
 t.test('an error rejects the whole request, and the next one is served', async (t) => {
   const { world, quorum, brokerEpoch } = await singleVoter()
-  t.match(
+  assertMatch(
+    t,
     await world.done(
       'refused',
       refusal(quorum.request({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 1e6 })),
     ),
     /^STALE_BROKER_EPOCH/,
   )
-  t.match(await world.done('allocated', quorum.request({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch })), {
-    first: 0,
-    count: 1000,
-  })
+  assertMatch(
+    t,
+    await world.done('allocated', quorum.request({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch })),
+    {
+      first: 0,
+      count: 1000,
+    },
+  )
 })
 
 t.test('after a restart the epoch is higher and the state the same', async (t) => {
@@ -111,7 +117,7 @@ t.test('snapshots are taken by size, and restarts load them', async (t) => {
   await world.start(1)
   await world.leader()
   t.equal(world.quorum(1).image.topicsById.size, 30)
-  t.match(await world.done('refused', world.quorum(1).request(create('t3'))), {
+  assertMatch(t, await world.done('refused', world.quorum(1).request(create('t3'))), {
     topics: [{ failed: { error: 'TOPIC_ALREADY_EXISTS' } }],
   })
 })
@@ -122,13 +128,17 @@ t.test('a failed write stops the node: pending requests have unknown outcomes, a
   store.failures.push(new Error('no such disk'))
   const waiting = [quorum.request(create('a'), 200), quorum.request(create('b'), 200)]
   const errors = await world.done('all are refused', Promise.all(waiting.map(refusal)))
-  for (const one of errors) t.match(one, /^REQUEST_TIMED_OUT.*may or may not/)
+  for (const one of errors) assertMatch(t, one, /^REQUEST_TIMED_OUT.*may or may not/)
   t.strictSame(
     world.failures.map(({ message }) => message),
     ['no such disk'],
   )
   t.equal(quorum.image, before)
-  t.match(await world.done('refused', refusal(quorum.request(create('d'), 100))), /^(NOT_CONTROLLER|REQUEST_TIMED_OUT)/)
+  assertMatch(
+    t,
+    await world.done('refused', refusal(quorum.request(create('d'), 100))),
+    /^(NOT_CONTROLLER|REQUEST_TIMED_OUT)/,
+  )
   await quorum.close()
   t.equal(world.failures.length, 1)
 })
@@ -136,7 +146,7 @@ t.test('a failed write stops the node: pending requests have unknown outcomes, a
 t.test('a closed quorum rejects requests', async (t) => {
   const { quorum } = await singleVoter()
   await quorum.close()
-  await t.rejects(quorum.request(create('b')), ApiError)
+  await assertRejects(t, quorum.request(create('b')), ApiError)
 })
 
 t.test('requests beyond the limit of pending ones are rejected immediately', async (t) => {

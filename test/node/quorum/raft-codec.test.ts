@@ -11,11 +11,11 @@ import { message, sint32 } from '../../../lib/common/message.ts'
 import { MalformedMessageError, messageCodec } from '../../../lib/node/rpc/message-codec.ts'
 import type { Payload } from '../../../lib/node/rpc/types.ts'
 import type { Message } from '../../../raft/messages.ts'
-import { chooseSeed, type Seeded, seeded } from '../../support/seed.ts'
+import { assertThrows } from '../../support/assertions.ts'
+import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { ReplicaWorld, set } from './replica-world.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/quorum/raft-codec.test.js`)
 
 const leader = { id: 2, directoryId: 'two', address: 'host:2' }
 const position = { offset: 7, epoch: 3 }
@@ -134,7 +134,10 @@ t.test('invalid messages are rejected', async (t) => {
   const header = (body: Fields['body'], toDirectoryId = ''): Uint8Array =>
     raftCodec.encode({ toId: 1, toDirectoryId, epoch: 4, body })
   const refused = (body: Fields['body'], attachments: readonly Uint8Array[], message: RegExp): void => {
-    t.throws(() => decodeMessage({ header: header(body), attachments }), { name: 'MalformedMessageError', message })
+    assertThrows(t, () => decodeMessage({ header: header(body), attachments }), {
+      name: 'MalformedMessageError',
+      message,
+    })
   }
   const epochs = [{ epoch: 4, startOffset: 7 }]
   const answer = (fields: object): Fields['body'] => {
@@ -145,7 +148,7 @@ t.test('invalid messages are rejected', async (t) => {
   const three = [Buffer.from('abc')]
   t.doesNotThrow(() => decodeMessage({ header: header(answer({})), attachments: three }))
   const withoutBody = messageCodec(message({ toId: [1, sint32] })).encode({ toId: 1 })
-  t.throws(() => decodeMessage({ header: withoutBody, attachments: [] }), { message: /body is missing/ })
+  assertThrows(t, () => decodeMessage({ header: withoutBody, attachments: [] }), { message: /body is missing/ })
   refused(fetch({ offset: -1, epoch: 0 }), [], /instead of an integer/)
   refused(fetch({ offset: 1, epoch: 0x80000000 }), [], /epoch/)
   refused(answer({ lengths: [4] }), three, /attachment of 3/)
@@ -165,10 +168,10 @@ t.test('invalid messages are rejected', async (t) => {
   refused({ type: 'fetchSnapshotRequest', snapshot: { endOffset: 0, epoch: 0 }, bytePosition: 0 }, [], /empty snapshot/)
   refused({ type: 'beginEpochRequest', leader: { ...leader, directoryId: '' } }, [], /without a directory/)
   refused({ type: 'beginEpochRequest', leader: { ...leader, id: -1 } }, [], /replica with id -1/)
-  t.throws(() => decodeMessage({ header: header(fetch(position), 'x'.repeat(301)), attachments: [] }), {
+  assertThrows(t, () => decodeMessage({ header: header(fetch(position), 'x'.repeat(301)), attachments: [] }), {
     message: /301 characters/,
   })
-  t.throws(() => decodeMessage({ header: Buffer.from([0xff, 0xff]), attachments: [] }), MalformedMessageError)
+  assertThrows(t, () => decodeMessage({ header: Buffer.from([0xff, 0xff]), attachments: [] }), MalformedMessageError)
 })
 
 /** A corrupted message, close enough to a valid one that some are accepted. */

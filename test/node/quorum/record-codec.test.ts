@@ -5,6 +5,7 @@ import type { ElectionKind, MetadataRecord, PartitionChangeReason } from '../../
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { decodeRecords, encodeRecords, UnknownFormatError } from '../../../lib/node/quorum/record-codec.ts'
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
+import { assertThrows } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
 import { randomGroup } from '../metadata/records.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
@@ -153,7 +154,6 @@ t.test('every kind of record survives a round trip', (t) => {
 
 t.test('the records of random histories survive a round trip', (t) => {
   const seed = chooseSeed()
-  t.comment(`seed ${seed}; again: SEED=${seed} node --enable-source-maps dist-test/node/quorum/record-codec.test.js`)
   const random = seeded(seed)
   let image = emptyImage
   for (let i = 0; i < 300; i++) {
@@ -183,6 +183,6 @@ t.test('unknown formats of later releases are errors', (t) => {
       later([0x08, 1, 0x12, 12, 0x4a, 10, 0x10, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f, 0x08, 2]),
     ],
   ]
-  for (const [what, bytes] of refused) t.throws(() => decodeRecords(bytes), UnknownFormatError, what)
+  for (const [what, bytes] of refused) assertThrows(t, () => decodeRecords(bytes), UnknownFormatError, what)
   t.end()
 })

@@ -16,7 +16,7 @@ import { until } from '../../support/waiting.ts'
 import { set, settings } from './replica-world.ts'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {}, child: () => silent }
-const commits = Number(process.env['COMMITS'] ?? 200)
+const commits = 200
 const voters: readonly Voter[] = [1, 2, 3].map((id) => ({ id, directoryId: `directory-${id}`, address: `n${id}:1` }))
 
 interface Node {

@@ -1,17 +1,15 @@
 /**
  * Random histories of replicas: lost messages, crashes, lost and damaged disks, voter changes, isolated leaders. In the
- * end all images are equal and have every acknowledged entry. HISTORIES sets their number (default 40), SEED repeats
- * one.
+ * end all images are equal and have every acknowledged entry.
  */
 import t from 'tap'
 import type { MetadataReplica } from '../../../lib/node/quorum/replica-types.ts'
 import type { Voter } from '../../../raft/replica.ts'
-import { seeded } from '../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { ReplicaWorld, set, settings } from './replica-world.ts'
 
-const given = process.env['SEED']
-const count = given === undefined ? Number(process.env['HISTORIES'] ?? 40) : 1
-const base = given === undefined ? Math.floor(Math.random() * 2 ** 30) : Number(given)
+const count = rounds(40)
+const base = chooseSeed()
 const steps = 120
 
 interface Tally {
@@ -246,7 +244,7 @@ t.test(`${count} histories`, async (t) => {
     try {
       await new History(seed, tally).run()
     } catch (error) {
-      t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/quorum/replica-histories.test.js`)
+      t.comment(repeatRoundCommand(seed))
       throw error
     }
   }

@@ -9,6 +9,7 @@ import { decodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import { encodeMessage, noAttachment } from '../../../lib/node/quorum/raft-codec.ts'
 import { LeadershipLostError, type MetadataReplica } from '../../../lib/node/quorum/replica-types.ts'
 import { StorageError } from '../../../storage/types.ts'
+import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 import { ReplicaWorld, set, setting, settings } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
 
@@ -35,7 +36,7 @@ t.test('a single voter leads immediately, also after a restart', async (t) => {
   const world = new ReplicaWorld(1)
   await world.form(1)
   const leader = await world.leader(200)
-  t.match(leader.status(), { role: 'leader', epoch: 1, isVoter: true, voters: [{ id: 1, address: 'n1:1' }] })
+  assertMatch(t, leader.status(), { role: 'leader', epoch: 1, isVoter: true, voters: [{ id: 1, address: 'n1:1' }] })
   t.equal(leader.image.voters.offset, 0, 'the first entry has the voters')
   await finish(world, 'a commit', set(leader, 'a'))
   t.equal(settings(leader.image).get('a'), 'a')
@@ -115,10 +116,10 @@ t.test('a replica does not replay entries again that it has proposed', async (t)
   const bytes = setting('a', '1')
   const made = replay(leader.image, [{ epoch: leader.status().epoch, records: decodeRecords(bytes) }])
   const proposed = leader.propose([{ bytes, replayed: made }])
-  t.match(proposed, { kind: 'appended', baseOffset: 1 })
+  assertMatch(t, proposed, { kind: 'appended', baseOffset: 1 })
   await finish(world, 'replayed', leader.replayed(2).done)
   t.equal(leader.image, made.image, 'the same object')
-  t.throws(() => leader.propose([{ bytes, replayed: made }]), { message: /made for another offset/ })
+  assertThrows(t, () => leader.propose([{ bytes, replayed: made }]), { message: /made for another offset/ })
 })
 
 t.test('all replicas restart from their disks', async (t) => {
@@ -182,14 +183,14 @@ t.test('a node with a wiped directory is a new replica, which replaces the old v
   const { self } = world.node(lost.id)
   t.not(self.directoryId, lost.directoryId)
   await world.settled(leader)
-  t.match(world.replica(lost.id).status(), { isVoter: false, role: 'follower' })
+  assertMatch(t, world.replica(lost.id).status(), { isVoter: false, role: 'follower' })
   t.equal(leader.addVoter(self).kind, 'duplicateVoter')
   t.equal(leader.removeVoter(lost).kind, 'appended')
   t.equal(leader.addVoter(self).kind, 'changePending', 'one change at a time')
   await world.settled(leader)
   t.equal(leader.addVoter(self).kind, 'appended')
   await world.settled(leader)
-  t.match(world.replica(lost.id).status(), { isVoter: true })
+  assertMatch(t, world.replica(lost.id).status(), { isVoter: true })
   t.equal(leader.image.voters.voters.length, 3)
   const third = [1, 2, 3].find((id) => id !== lost.id && id !== world.leaderId()) as number
   world.crash(third)
@@ -240,7 +241,7 @@ t.test('a replica with lost entries does not vote until it has fetched them agai
   await world.start(third)
   await world.clock.pass(5000)
   t.equal(world.activeLeader(), undefined, 'it neither votes nor stands for election')
-  t.match(world.replica(hurt).status(), { isRecovering: true })
+  assertMatch(t, world.replica(hurt).status(), { isRecovering: true })
   t.equal(world.node(hurt).disk.quorumState?.recovering, true)
   await world.start(led)
   const again = await world.leader()
@@ -260,7 +261,7 @@ t.test('a single voter with lost entries does not start', async (t) => {
   await finish(world, 'a', set(await world.leader(), 'a'))
   world.crash(1)
   world.node(1).disk.holeAt = 1
-  await t.rejects(world.start(1), { kind: 'corrupt', message: /only voter/ })
+  await assertRejects(t, world.start(1), { kind: 'corrupt', message: /only voter/ })
 })
 
 t.test('a leader with a hung disk still commits with the other voters, and resigns after a while', async () => {
@@ -292,7 +293,7 @@ t.test('a failed write stops the node', async (t) => {
   const leader = await world.leader()
   world.node(1).store?.failures.push(new StorageError('io', 'Input/output error'))
   t.ok((await finish(world, 'it fails', failureOf(set(leader, 'b')))) instanceof LeadershipLostError)
-  t.match(world.node(1).failures, [{ message: 'Input/output error' }])
+  assertMatch(t, world.node(1).failures, [{ message: 'Input/output error' }])
   t.equal(leader.propose([{ bytes: setting('c', 'c'), replayed: undefined }]).kind, 'notLeader')
 })
 
@@ -331,13 +332,13 @@ t.test('an observer finds the quorum by address, and never votes', async (t) => 
   await finish(world, 'a', set(leader, 'a'))
   await world.join(9)
   await world.settled(leader)
-  t.match(world.replica(9).status(), { isVoter: false, role: 'follower', leader: { id: world.leaderId() } })
+  assertMatch(t, world.replica(9).status(), { isVoter: false, role: 'follower', leader: { id: world.leaderId() } })
   world.crash(9)
   await world.start(9)
   await world.settled(leader)
   for (const id of [1, 2, 3]) world.crash(id)
   await world.clock.pass(10_000)
-  t.match(world.replica(9).status(), { isVoter: false, role: 'unattached' })
+  assertMatch(t, world.replica(9).status(), { isVoter: false, role: 'unattached' })
   t.equal(settings(world.replica(9).image).get('a'), 'a', 'its image stays')
 })
 
@@ -355,7 +356,7 @@ t.test('messages for another directory are dropped', async (t) => {
   world.replica(id).message(from, encodeMessage(old, request, noAttachment))
   await world.clock.pass(100)
   t.ok(world.replica(id).status().epoch < 50)
-  t.match(world.warnings, [/it is for replica/])
+  assertMatch(t, world.warnings, [/it is for replica/])
   world.replica(id).message(from, encodeMessage(world.node(id).self, request, noAttachment))
   t.equal(world.replica(id).status().epoch, 50)
   t.equal(world.node(id).disk.quorumState?.votedFor, undefined, 'a vote is sent only once it is durable')
@@ -406,7 +407,7 @@ t.test('a leader with a slow disk takes snapshots only of durable entries', asyn
 t.test('a proposal fails if an entry of a later epoch has replaced it', async (t) => {
   const waits = new PendingCommits()
   const log = { highWatermark: 9, leaderEpoch: undefined, epochAt: () => 2 }
-  await t.rejects(waits.committed(5, 1, log), LeadershipLostError)
+  await assertRejects(t, waits.committed(5, 1, log), LeadershipLostError)
   await waits.committed(5, 2, log)
   const later = waits.committed(12, 2, { ...log, leaderEpoch: 2 })
   waits.update({ ...log, highWatermark: 12, leaderEpoch: 2 })

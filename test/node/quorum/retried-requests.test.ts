@@ -4,6 +4,7 @@ import { ApiError } from '../../../lib/common/errors.ts'
 import type { DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { RequestOutcome } from '../../../lib/node/quorum/controller-codec.ts'
 import { outcomeOfRetry } from '../../../lib/node/quorum/retried-requests.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Cluster } from '../controller/cluster.ts'
 
 function outcomeOf(cluster: Cluster, request: DecidedRequest): RequestOutcome {
@@ -46,8 +47,8 @@ for (const request of requests)
     const first = outcomeOf(on, request)
     t.equal(first.kind, 'answered')
     const again = outcomeOf(on, request)
-    t.notSame(again, { ...first, endOffset: on.image.endOffset }, 'by itself, the retry fails')
-    t.match(outcomeOfRetry(request, again, before, on.image), {
+    t.strictNotSame(again, { ...first, endOffset: on.image.endOffset }, 'by itself, the retry fails')
+    assertMatch(t, outcomeOfRetry(request, again, before, on.image), {
       kind: 'answered',
       response: first.kind === 'answered' ? first.response : {},
     })
@@ -58,7 +59,7 @@ t.test('what the first attempt did not do still fails', (t) => {
   const on = cluster()
   on.do(reassign(null))
   const before = on.image
-  t.match(outcomeOfRetry(reassign(null), outcomeOf(on, reassign(null)), before, on.image), {
+  assertMatch(t, outcomeOfRetry(reassign(null), outcomeOf(on, reassign(null)), before, on.image), {
     response: { partitions: [{ failed: { error: 'NO_REASSIGNMENT_IN_PROGRESS' } }] },
   })
   t.end()

@@ -5,11 +5,11 @@
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import { decodeOutcome, encodeRequest } from '../../../lib/node/quorum/controller-codec.ts'
+import { assertMatch, containing } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { create, QuorumWorld, refusal } from './quorum-world.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed} repeats this run of test/node/quorum/voters.test.ts`)
 const autoJoin = { 'controller.quorum.auto.join.enable': 'true' }
 
 const voterIds = (world: QuorumWorld, at: number): number[] =>
@@ -66,17 +66,23 @@ t.test("changes that cannot be made are refused with Kafka's errors", async (t) 
     request: Parameters<ReturnType<QuorumWorld['quorum']>['request']>[0],
     timeoutMs = 300,
   ): Promise<string> => world.done('refused', refusal(world.quorum(1).request(request, timeoutMs)))
-  t.match(await send({ kind: 'addVoter', voter: { id: 2, directoryId: 'other', address: 'n9:1' } }), /^DUPLICATE_VOTER/)
-  t.match(
+  assertMatch(
+    t,
+    await send({ kind: 'addVoter', voter: { id: 2, directoryId: 'other', address: 'n9:1' } }),
+    /^DUPLICATE_VOTER/,
+  )
+  assertMatch(
+    t,
     await send({ kind: 'addVoter', voter: { id: 9, directoryId: 'd', address: 'n9:1' } }),
     /^REQUEST_TIMED_OUT: .*is it running\?$/,
   )
-  t.match(await send({ kind: 'removeVoter', id: 2, directoryId: 'other' }), /^VOTER_NOT_FOUND/)
-  t.match(await send({ kind: 'transferLeadership', id: 9 }), /^VOTER_NOT_FOUND/)
+  assertMatch(t, await send({ kind: 'removeVoter', id: 2, directoryId: 'other' }), /^VOTER_NOT_FOUND/)
+  assertMatch(t, await send({ kind: 'transferLeadership', id: 9 }), /^VOTER_NOT_FOUND/)
   const one = new QuorumWorld(seed)
   await one.form(1)
   await one.leader()
-  t.match(
+  assertMatch(
+    t,
     await one.done(
       'refused',
       refusal(one.quorum(1).request({ kind: 'removeVoter', id: 1, directoryId: one.node(1).self.directoryId })),
@@ -95,7 +101,7 @@ t.test('any node describes the quorum', async (t) => {
   await world.clock.pass(1000)
   const now = world.clock.now()
   const view = await world.done('described', world.quorum(4).request({ kind: 'describeQuorum' }, 1000))
-  t.match(view, {
+  assertMatch(t, view, {
     leaderId: leader,
     leaderEpoch: world.quorum(leader).epoch,
     highWatermark: world.quorum(leader).image.endOffset,
@@ -109,7 +115,7 @@ t.test('any node describes the quorum', async (t) => {
     t.equal(replica.logEndOffset, view.highWatermark)
     t.ok(now - replica.lastFetchTimestamp < 1000 && replica.lastCaughtUpTimestamp > now - 1000, `node ${replica.id}`)
   }
-  t.match(world.quorum(4).status(), { role: 'observer', isVoter: false })
+  assertMatch(t, world.quorum(4).status(), { role: 'observer', isVoter: false })
 })
 
 t.test('leadership is transferred on request, and before a shutdown', async (t) => {
@@ -117,9 +123,13 @@ t.test('leadership is transferred on request, and before a shutdown', async (t) 
   await world.form(3)
   const leader = await world.leader()
   const next = leader === 1 ? 2 : 1
-  t.match(await world.done('transferred', world.quorum(3).request({ kind: 'transferLeadership', id: next }, 3000)), {
-    leaderId: next,
-  })
+  assertMatch(
+    t,
+    await world.done('transferred', world.quorum(3).request({ kind: 'transferLeadership', id: next }, 3000)),
+    {
+      leaderId: next,
+    },
+  )
   t.equal(await world.leader(), next)
   const begun = world.clock.monotonic()
   await world.done('resigned', world.quorum(next).resign(1000))
@@ -161,9 +171,12 @@ t.test('a voter is not removed if the remaining ones have no live majority', asy
     world.quorum(leader).request({ kind: 'removeVoter', id, directoryId: world.node(id).self.directoryId }, timeoutMs)
   await world.done('created', world.quorum(leader).request(create('before')))
   world.kill(dead)
-  t.match(
+  assertMatch(
+    t,
     await world.done('refused', refusal(remove(other, 1000))),
-    `REQUEST_TIMED_OUT: removing node ${other} would leave no majority of live voters: no contact with ${dead}`,
+    containing(
+      `REQUEST_TIMED_OUT: removing node ${other} would leave no majority of live voters: no contact with ${dead}`,
+    ),
   )
   t.equal(await world.leader(), leader)
   await world.done('created', world.quorum(other).request(create('after')))
@@ -184,14 +197,17 @@ t.test('a second node with the id of a live voter does not replace it', async (t
     return decodeOutcome('removeVoter', header)
   }
   await world.clock.pass(5000)
-  t.match(await send(), {
+  assertMatch(t, await send(), {
     kind: 'refused',
-    error: { error: 'DUPLICATE_VOTER', message: `node ${id} is alive and votes with directory ${directoryId}` },
+    error: {
+      error: 'DUPLICATE_VOTER',
+      message: containing(`node ${id} is alive and votes with directory ${directoryId}`),
+    },
   })
   t.strictSame(voterIds(world, leader), [1, 2, 3])
   world.kill(id)
   await world.clock.pass(2500)
-  t.match(await send(), { kind: 'answered' }, 'it replaces a dead voter')
+  assertMatch(t, await send(), { kind: 'answered' }, 'it replaces a dead voter')
 })
 
 t.test('a removed voter rejoins only after a restart, and a new address is registered', async (t) => {
@@ -266,7 +282,7 @@ t.test('random histories: acknowledged topics exist exactly once, on all nodes',
         if (outcome === 'created') t.ok(image.topicsById.has(id), `seed ${seed + run}: ${id} was acknowledged`)
         else if (outcome === 'TOPIC_ALREADY_EXISTS')
           t.notOk(image.topicsById.has(id), `seed ${seed + run}: ${id} was refused`)
-        else t.match(outcome, /^(NOT_CONTROLLER|REQUEST_TIMED_OUT|INVALID_REPLICATION_FACTOR)$/)
+        else assertMatch(t, outcome, /^(NOT_CONTROLLER|REQUEST_TIMED_OUT|INVALID_REPLICATION_FACTOR)$/)
       }
     }
     t.strictSame(world.failures, [])

@@ -4,6 +4,7 @@ import { type ClientQuotas, quotaKey } from '../../../lib/node/metadata/security
 import type { QuotaEntity } from '../../../lib/node/metadata/security-records.ts'
 import { clientQuota, ipQuota } from '../../../lib/node/quotas/rules.ts'
 import { TokenBucket, WindowedUsage } from '../../../lib/node/quotas/usage.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const windows = { count: 11, sizeMs: 1000 }
 
@@ -33,7 +34,7 @@ t.test("names come before defaults, and the user's quotas before those of its cl
   }
   t.equal(clientQuota(quotas, 'consumer_byte_rate', 'app', 'c'), undefined, 'each key has its own rules')
   add({ ip: null }, 'connection_creation_rate', 5)
-  t.match(ipQuota(quotas, '10.0.0.1'), { limit: 5, scope: quotaKey({ ip: '10.0.0.1' }) })
+  assertMatch(t, ipQuota(quotas, '10.0.0.1'), { limit: 5, scope: quotaKey({ ip: '10.0.0.1' }) })
   add({ ip: '10.0.0.1' }, 'connection_creation_rate', 7)
   t.equal(ipQuota(quotas, '10.0.0.1')?.limit, 7)
   t.end()

@@ -1,4 +1,4 @@
-/** Unit tests of the replication core, some against simple models. SEED=… repeats a run. */
+/** Unit tests of the replication core, some against simple models. */
 import { test } from 'tap'
 import { compare, truncationFor } from '../../../lib/node/replication/divergence.ts'
 import type { FetchPosition, FetchResult } from '../../../lib/node/replication/fetch-messages.ts'
@@ -13,11 +13,12 @@ import {
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
 import { ReplicaFetchSession } from '../../../lib/node/replication/replica-fetch-session.ts'
 import type { Effect } from '../../../lib/node/replication/state.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { ModelLog, type Entry } from './model-log.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} npx tap dist-test/node/replication/core.test.js`
+const repeat = `SEED=${seed}`
 
 const options = { minInSyncReplicas: 1, lagMs: 10, flushMessages: Infinity, isrRetryMs: 5, isCompacted: false }
 const cluster = { ownBrokerEpoch: 1, brokers: new Map([1, 2, 3].map((id) => [id, { brokerEpoch: 1, fenced: false }])) }
@@ -201,10 +202,13 @@ void test('impossible offsets of a follower do not count', (t) => {
   replica.updateFollower(9, 1, position(1e9, { leaderEpoch: 6 }), 1)
   replica.updateFollower(2, 1, position(1e9, { leaderEpoch: 9 }), 1)
   t.equal(replica.highWatermark, 1)
-  t.same(replica.pendingResponse(2, 1, position(1e9, { leaderEpoch: 6 })), { kind: 'outOfRange', logStartOffset: 0 })
+  t.strictSame(replica.pendingResponse(2, 1, position(1e9, { leaderEpoch: 6 })), {
+    kind: 'outOfRange',
+    logStartOffset: 0,
+  })
   t.equal(replica.pendingResponse(9, 1, position(0, { leaderEpoch: 6 })), undefined, 'not a replica')
   t.equal(replica.pendingResponse(2, 1, position(0, { leaderEpoch: 9 })), undefined, 'a later epoch')
-  t.same(replica.pendingResponse(2, 1, position(0)), { kind: 'refused', error: 'FENCED_LEADER_EPOCH' })
+  t.strictSame(replica.pendingResponse(2, 1, position(0)), { kind: 'refused', error: 'FENCED_LEADER_EPOCH' })
   t.end()
 })
 
@@ -226,7 +230,7 @@ void test('a session names only changed partitions', (t) => {
   let looked = 0
   const due = (key: string): FetchResult | undefined => (looked++, key === 'p7' ? records(9) : undefined)
   const response = leader.nextResponse(due, 100)
-  t.same(
+  t.strictSame(
     response?.partitions.map(({ key }) => key),
     ['p7'],
   )
@@ -238,7 +242,7 @@ void test('a session names only changed partitions', (t) => {
   t.equal(follower.receive(response).length, 1)
   follower.setPosition('p7', position(9))
   const second = follower.nextRequest()
-  t.same(
+  t.strictSame(
     second?.changed.map(({ key }) => key),
     ['p7'],
   )
@@ -249,16 +253,17 @@ void test('a session names only changed partitions', (t) => {
   t.equal(looked, 2, 'only changed partitions are checked')
   follower.setPosition('p9', undefined)
   const third = follower.nextRequest()
-  t.same(third?.forgotten, ['p9'])
+  t.strictSame(third?.forgotten, ['p9'])
   if (third === undefined) throw new Error('expected a third request')
-  t.match(leader.receive({ ...third, sequence: 7 }), { response: { unknown: true }, accepted: false }, 'a gap')
-  t.match(
+  assertMatch(t, leader.receive({ ...third, sequence: 7 }), { response: { unknown: true }, accepted: false }, 'a gap')
+  assertMatch(
+    t,
     leader.receive({ ...third, brokerEpoch: 2 }),
     { response: { unknown: true }, accepted: false },
     'another process',
   )
-  t.match(leader.receive({ ...third, sequence: 0 }), { accepted: true }, 'a new session')
-  t.same(follower.receive({ ...response, brokerEpoch: 2, sequence: third.sequence }), [], 'for another process')
+  assertMatch(t, leader.receive({ ...third, sequence: 0 }), { accepted: true }, 'a new session')
+  t.strictSame(follower.receive({ ...response, brokerEpoch: 2, sequence: third.sequence }), [], 'for another process')
   follower.failed(third)
   t.equal(follower.nextRequest()?.changed.length, 999)
   t.end()

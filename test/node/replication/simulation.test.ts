@@ -1,14 +1,15 @@
 /**
- * The replication core in simulated clusters, with a simple controller and with the real one. REPLICATION_SEEDS
- * (default 1500) and REPLICATION_FROM select the seeds. A failing seed prints a command that repeats it with a trace.
+ * The replication core in simulated clusters, with a simple controller and with the real one. A failing seed prints a
+ * command that repeats it with a trace.
  */
 import { readFileSync } from 'node:fs'
 import { test } from 'tap'
+import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { simulate } from './run.ts'
 
 const steps = 1500
-const count = Number(process.env['REPLICATION_SEEDS'] ?? 1000)
-const from = Number(process.env['REPLICATION_FROM'] ?? 1)
+const count = rounds(1500)
+const from = chooseSeed()
 
 /** Events that a run of many seeds must contain to be meaningful. */
 const sometimes = [
@@ -62,9 +63,7 @@ for (const hasElr of [false, true]) {
       const outcome = simulate(seed, steps, process.env['REPLICATION_TRACE'] === '1', hasElr)
       for (const line of outcome.trace) t.comment(line)
       if (outcome.failure !== undefined)
-        t.fail(
-          `seed ${seed}: ${outcome.failure}\nrepeat with: REPLICATION_FROM=${seed} REPLICATION_SEEDS=1 REPLICATION_TRACE=1 node dist-test/node/replication/simulation.test.js`,
-        )
+        t.fail(`seed ${seed}: ${outcome.failure}\nrepeat with: REPLICATION_TRACE=1 ${repeatRoundCommand(seed)}`)
       for (const [name, times] of outcome.marks) marks.set(name, (marks.get(name) ?? 0) + times)
     }
     if (count >= 1000)

@@ -13,6 +13,7 @@ import {
 } from '../../../lib/node/rpc/handshake.ts'
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
 import type { LocalPeer } from '../../../lib/node/rpc/ports.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const uuid = (letter: string): string => letter.repeat(22)
 const local: LocalPeer = {
@@ -75,7 +76,7 @@ t.test('results of handshakes', (t) => {
   for (const [title, said, wanted, expected] of table) {
     const verdict = checkHello(local, said, wanted)
     if (expected instanceof RegExp)
-      t.match('reason' in verdict ? `${verdict.kind} ${verdict.reason}` : verdict, expected, title)
+      assertMatch(t, 'reason' in verdict ? `${verdict.kind} ${verdict.reason}` : verdict, expected, title)
     else t.strictSame(verdict, expected, title)
   }
   t.end()

@@ -23,10 +23,10 @@ import {
   wordOf,
 } from '../../../lib/common/message.ts'
 import { messageCodec } from '../../../lib/node/rpc/message-codec.ts'
-import { chooseSeed, type Seeded, seeded } from '../../support/seed.ts'
+import { assertThrows } from '../../support/assertions.ts'
+import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/rpc/message-codec.test.js`)
 
 const scalars = [text, bool, uint32, sint32, uint64, sint64, double]
 
@@ -117,7 +117,7 @@ t.test('what is omitted, boxed, mapped to words and codes', async (t) => {
   t.strictSame(codec.decode(codec.encode(full)), full)
 
   const refuses = (bytes: Uint8Array | string, why: RegExp): void =>
-    void t.throws(() => codec.decode(Buffer.from(bytes as string, 'hex')), {
+    void assertThrows(t, () => codec.decode(Buffer.from(bytes as string, 'hex')), {
       name: 'MalformedMessageError',
       message: why,
     })
@@ -133,7 +133,7 @@ t.test('what is omitted, boxed, mapped to words and codes', async (t) => {
 
   const later = Buffer.from(`${sound}a20600`, 'hex')
   t.strictSame(codec.decode(later), plain, 'a field of a later release is ignored')
-  t.throws(() => messageCodec(type, 'refuse').decode(later), { message: /unknown field 100/ })
+  assertThrows(t, () => messageCodec(type, 'refuse').decode(later), { message: /unknown field 100/ })
 })
 
 t.test('numbers that are not packed are read too', async (t) => {

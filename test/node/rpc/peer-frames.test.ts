@@ -3,13 +3,13 @@ import t from 'tap'
 import { BadFrameError, FrameSplitter } from '../../../lib/common/frame-splitter.ts'
 import { decodeFrame, encodeFrame, frameKinds, frameSize, maxAttachments } from '../../../lib/node/rpc/peer-frames.ts'
 import type { Payload } from '../../../lib/node/rpc/types.ts'
+import { assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 
 const bytesOf = (pieces: readonly Uint8Array[]): Buffer => Buffer.concat(pieces)
 
 t.test('frames are read as they were written', (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/rpc/peer-frames.test.js`)
   const random = seeded(seed)
   for (let round = 0; round < 300; round++) {
     const sent: Payload[] = Array.from({ length: 1 + random.below(5) }, () => ({
@@ -82,11 +82,11 @@ t.test('inconsistent lengths are rejected', (t) => {
     'an attachment less': changed((frame) => frame.writeUInt32BE(1, 16)),
   }
   for (const [title, bytes] of Object.entries(cases)) {
-    t.throws(() => new FrameSplitter(1000).push(bytes).map(decodeFrame), BadFrameError, title)
+    assertThrows(t, () => new FrameSplitter(1000).push(bytes).map(decodeFrame), BadFrameError, title)
   }
   const many = Buffer.alloc(20 + 4 * (maxAttachments + 1))
   many.writeInt32BE(many.length - 4, 0)
   many.writeUInt32BE(maxAttachments + 1, 16)
-  t.throws(() => decodeFrame(many.subarray(4)), /attachments/, 'more attachments than allowed, each empty')
+  assertThrows(t, () => decodeFrame(many.subarray(4)), /attachments/, 'more attachments than allowed, each empty')
   t.end()
 })

@@ -1,7 +1,7 @@
 /** Invalid bytes must not stop a node, block its other connections, or stay in its memory. */
 import t from 'tap'
 import { encodeFrame, frameKinds } from '../../../lib/node/rpc/peer-frames.ts'
-import { chooseSeed, type Seeded, seeded } from '../../support/seed.ts'
+import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { until, within } from '../../support/waiting.ts'
 import { startPeer, text, textOf } from './peer-nodes.ts'
 import { RawPeer } from './raw-peer.ts'
@@ -52,7 +52,6 @@ function brokenFrame(random: Seeded): Buffer {
 
 t.test('noise', async (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/rpc/peer-fuzz.test.js`)
   const random = seeded(seed)
   const one = await startPeer((close) => t.teardown(close), { nodeId: 1 })
   const two = await startPeer((close) => t.teardown(close), { nodeId: 2 })

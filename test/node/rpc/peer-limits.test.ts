@@ -2,13 +2,13 @@
 import t, { type Test } from 'tap'
 import type { FaultDecision, PeerFaults } from '../../../lib/node/rpc/ports.ts'
 import type { PeerError, Payload } from '../../../lib/node/rpc/types.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { type PeerNodeOptions, startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
 import { RawPeer } from './raw-peer.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/rpc/peer-limits.test.js`)
 
 const start = (t: Test, nodeId: number, options: PeerNodeOptions = {}): Promise<TestPeer> =>
   startPeer((close) => t.teardown(close), { ...options, nodeId })
@@ -66,7 +66,7 @@ t.test('a frame over the limit closes the connection', async (t) => {
   t.equal((await raw.next('response')).payload.attachments[0]?.length, 49_000)
   raw.request(2, 'too large', Buffer.alloc(51_000))
   await raw.whenClosed()
-  t.match(one.reasons[0], /invalid frame: frame of \d+ bytes exceeds the limit of 50000/)
+  assertMatch(t, one.reasons[0], /invalid frame: frame of \d+ bytes exceeds the limit of 50000/)
 })
 
 t.test('limits of connections, per node and in total', async (t) => {
@@ -96,7 +96,7 @@ t.test('limits of connections, per node and in total', async (t) => {
   for (const nodeId of [20, 21]) await (await openRaw(t, one)).greet(nodeId)
   const more = await openRaw(t, one)
   more.hello({ nodeId: 22 })
-  t.match(textOf((await more.next('rejection')).payload), /too many connections/)
+  assertMatch(t, textOf((await more.next('rejection')).payload), /too many connections/)
   await more.whenClosed()
   t.strictSame(one.events, ['connected 8', 'connected 20', 'connected 21'])
 })
@@ -143,7 +143,7 @@ t.test('a peer that sends requests without reading is disconnected', async (t) =
       raw.request(++asked, 'x', asked < 200 ? large : Buffer.alloc(0))
     return one.events.includes('disconnected 9')
   })
-  t.match(one.reasons[0], /the peer does not read responses/)
+  assertMatch(t, one.reasons[0], /the peer does not read responses/)
 })
 
 t.test('requests in flight', async (t) => {
@@ -153,7 +153,8 @@ t.test('requests in flight', async (t) => {
   const two = await start(t, 2, { limits, respond: () => new Promise((done) => answers.push(done)) })
   const asked = [1, 2, 3].map(() => request(one, two, 'x'))
   await until('all are there', () => answers.length === 3)
-  await t.rejects(
+  await assertRejects(
+    t,
     one.peers.request(two.target, 'raft', text('one more'), 5000),
     { kind: 'busy', message: 'too many requests to node 2 are in flight' },
     'not even sent',
@@ -282,7 +283,7 @@ t.test('faults: dropped frames do not keep a connection alive', async (t) => {
     two.peers.send(one.target, 'raft', text('unheard'))
     return one.events.includes('disconnected 2')
   })
-  t.match(one.reasons[0], /nothing received/)
+  assertMatch(t, one.reasons[0], /nothing received/)
 })
 
 t.test('faults: retries succeed if every tenth frame is lost, without duplicates', async (t) => {

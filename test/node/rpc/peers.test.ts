@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import t, { type Test } from 'tap'
 import type { PeerError, Payload, PeerTarget } from '../../../lib/node/rpc/types.ts'
 import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { SimulatedClock } from '../quorum/simulated-time.ts'
 import { startChild } from '../../support/children.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
@@ -112,7 +113,7 @@ t.test('a negative id stands for the node at an address', async (t) => {
   await until('it is noticed', () => one.events.length === 3)
   t.strictSame(one.events, ['connected 2', 'disconnected 2', 'disconnected -3'])
   t.notOk(one.peers.isConnected(-3))
-  t.match(await send(one, bootstrap, 'nobody', 500), /^unreachable: node -3 at /)
+  assertMatch(t, await send(one, bootstrap, 'nobody', 500), /^unreachable: node -3 at /)
 })
 
 t.test('a name with two addresses: each gets a fair time, and failures name both', async (t) => {
@@ -120,7 +121,8 @@ t.test('a name with two addresses: each gets a fair time, and failures name both
   const unused = await freePort()
   resolveBoth(t, keepBusy)
   t.equal(await send(one, { nodeId: 2, address: `node:${two.port}` }, 'busy'), 'busy')
-  t.match(
+  assertMatch(
+    t,
     await send(one, { nodeId: 3, address: `node:${unused}` }, 'refused'),
     /^unreachable: .+ connection failed: connect ECONNREFUSED 127\.0\.0\.1:\d+; connect E.* ::1:\d+/,
   )
@@ -142,29 +144,34 @@ t.test('failed requests have a reason', async (t) => {
   })
   t.equal(await send(one, two.target, 'fail'), 'failed: there is no such thing')
   t.equal(await send(one, two.target, 'throw'), 'failed: thrown')
-  t.match(await send(one, two.target, 'large'), /^failed: response of 100025 bytes is too large/)
-  t.match(
+  assertMatch(t, await send(one, two.target, 'large'), /^failed: response of 100025 bytes is too large/)
+  assertMatch(
+    t,
     await outcome(one.peers.request(two.target, 'raft', text('', Buffer.alloc(100_001)), 5000)),
     /^failed: request of 100025 bytes is too large/,
   )
-  t.match(await send(one, two.target, 'late', 50), /^timeout: no response from node 2 within/)
+  assertMatch(t, await send(one, two.target, 'late', 50), /^timeout: no response from node 2 within/)
   for (const answer of late) answer()
   t.equal(await send(one, two.target, 'after'), 'after', 'a late response does no harm')
   const { port } = await start(t, 3)
-  t.match(
+  assertMatch(
+    t,
     await send(one, { nodeId: 4, address: undefined }, 'x'),
     /^unreachable: no connection with node 4, and no address/,
   )
-  t.match(
+  assertMatch(
+    t,
     await send(one, { nodeId: 4, address: 'nonsense' }, 'x'),
     /^unreachable: node 4 at nonsense: invalid address "nonsense"/,
   )
-  t.match(await send(one, one.target, 'x'), /^unreachable: no connection to itself/)
-  t.match(
+  assertMatch(t, await send(one, one.target, 'x'), /^unreachable: no connection to itself/)
+  assertMatch(
+    t,
     await send(one, { nodeId: 5, address: `127.0.0.1:${await freePort()}` }, 'x'),
     /^unreachable: node 5 at .*ECONNREFUSED/,
   )
-  t.match(
+  assertMatch(
+    t,
     await send(one, { nodeId: 4, address: `127.0.0.1:${port}` }, 'x'),
     /^refused: node 4 at .*is node 3, not node 4/,
   )
@@ -175,21 +182,25 @@ t.test('requests in flight fail when the connection closes', async (t) => {
   const asked = [send(one, two.target, 'a'), send(one, two.target, 'b')]
   await until('connected', () => one.peers.isConnected(2))
   two.peers.cut()
-  for (const each of await Promise.all(asked)) t.match(each, /^closed: connection with node 2 closed/)
+  for (const each of await Promise.all(asked)) assertMatch(t, each, /^closed: connection with node 2 closed/)
 })
 
 t.test('failed handshakes are logged once by both sides', async (t) => {
   const [one, stranger] = [await start(t, 1), await start(t, 3, { clusterId: 'BBBBBBBBBBBBBBBBBBBBBB' })]
   for (let i = 0; i < 4; i++)
-    t.match(await send(stranger, one.target, 'x'), /^refused: .*belongs to cluster A+Q, node 3 to cluster B+/)
-  t.match(stranger.events, ['disconnected 1', 'disconnected 1'])
+    assertMatch(t, await send(stranger, one.target, 'x'), /^refused: .*belongs to cluster A+Q, node 3 to cluster B+/)
+  t.strictSame(stranger.events, Array<string>(4).fill('disconnected 1'), 'one event for each attempt')
   t.strictSame([one.warnings.length, stranger.warnings.length], [1, 1], 'once on each side')
-  t.match(one.warnings[0], /belongs to cluster/)
-  t.match(stranger.warnings[0], /belongs to cluster/)
+  assertMatch(t, one.warnings[0], /belongs to cluster/)
+  assertMatch(t, stranger.warnings[0], /belongs to cluster/)
   t.strictSame(one.events, [], 'node 1 never saw a connection')
   const twin = await start(t, 1)
-  t.match(await send(twin, { nodeId: -1, address: one.target.address }, 'x'), /^refused: .*two nodes have id 1/)
-  t.match(await send(one, { nodeId: -1, address: one.target.address }, 'x'), /^refused: .*has connected to itself/)
+  assertMatch(t, await send(twin, { nodeId: -1, address: one.target.address }, 'x'), /^refused: .*two nodes have id 1/)
+  assertMatch(
+    t,
+    await send(one, { nodeId: -1, address: one.target.address }, 'x'),
+    /^refused: .*has connected to itself/,
+  )
   t.equal(one.warnings.length, 2, 'the list of bootstrap servers has this node as well: not worth a warning')
 })
 
@@ -202,14 +213,15 @@ t.test('nodes of different releases use their common version', async (t) => {
   t.equal(textOf((await later.next('response')).payload), 'request')
   const muchLater = await openRaw(t, one)
   muchLater.hello({ nodeId: 9, versions: { oldest: 6, newest: 7 } })
-  t.match(
+  assertMatch(
+    t,
     textOf((await muchLater.next('rejection')).payload),
     /supports peer protocol 1 to 1 \(release 0\.1\.0\), node 9 6 to 7/,
   )
   await muchLater.whenClosed()
   later.write(3, undefined, 0, text('a service of a later release'))
   later.write(4, undefined, 2, text('a request of it'))
-  t.match(textOf((await later.next('error')).payload), /no service 0/)
+  assertMatch(t, textOf((await later.next('error')).payload), /no service 0/)
   t.strictSame(one.events, ['connected 8'])
 })
 
@@ -233,7 +245,7 @@ t.test('messages before a stop arrive, later ones do not', async (t) => {
   for (let i = 0; i < 5; i++) one.peers.send(two.target, 'raft', text(String(i), large))
   await within('the stop', one.peers.stop(5000))
   one.peers.send(two.target, 'raft', text('dead'))
-  t.match(await send(one, two.target, 'dead'), /^unreachable: this node is stopping/)
+  assertMatch(t, await send(one, two.target, 'dead'), /^unreachable: this node is stopping/)
   await until('the end', () => two.events.includes('disconnected 1'))
   t.strictSame(two.events, [
     'connected 1',
@@ -259,7 +271,7 @@ t.test('early connections wait for serve()', async (t) => {
   t.equal(await early.listen('127.0.0.1', port), port)
   const two = await start(t, 2)
   const asked = send(two, { nodeId: 1, address: `127.0.0.1:${port}` }, 'early')
-  t.match(await outcome(early.request(two.target, 'raft', text('x'), 100)), /^unreachable/)
+  assertMatch(t, await outcome(early.request(two.target, 'raft', text('x'), 100)), /^unreachable/)
   early.serve(
     {
       nodeId: 1,
@@ -276,7 +288,7 @@ t.test('early connections wait for serve()', async (t) => {
     },
   )
   t.equal(await asked, 'early')
-  await t.rejects(start(t, 3, { port }), { code: 'EADDRINUSE' })
+  await assertRejects(t, start(t, 3, { port }), { code: 'EADDRINUSE' })
 })
 
 t.test('a killed process is detected at once, a hung one by its silence', async (t) => {
@@ -294,15 +306,16 @@ t.test('a killed process is detected at once, a hung one by its silence', async 
     const asked = send(one, node.target, 'wait', 20_000)
     node.kill(signal)
     await until('it is noticed', () => one.events.includes(`disconnected ${nodeId}`))
-    t.match(await asked, /^closed: /)
+    assertMatch(t, await asked, /^closed: /)
     return one.reasons.at(-1)
   }
-  t.match(
+  assertMatch(
+    t,
     await noticed('SIGKILL', 2),
     /connection (closed|failed)|the peer closed the connection/,
     'by the end of the connection, not by silence',
   )
-  t.match(await noticed('SIGSTOP', 3), /nothing received for/, 'by silence')
+  assertMatch(t, await noticed('SIGSTOP', 3), /nothing received for/, 'by silence')
 })
 
 t.test('a silent connection is kept alive', async (t) => {
@@ -313,7 +326,7 @@ t.test('a silent connection is kept alive', async (t) => {
   await silent.greet()
   await silent.next('ping')
   await silent.whenClosed()
-  t.match(one.reasons[0], /nothing received for/)
+  assertMatch(t, one.reasons[0], /nothing received for/)
   t.strictSame(
     [one.events.filter((event) => event.endsWith(' 2')), two.events],
     [['connected 2'], ['connected 1']],
@@ -382,12 +395,14 @@ t.test('a connection without a hello in response times out', async (t) => {
   )
   t.teardown(() => server.close())
   const one = await start(t, 1, { limits: { connectTimeoutMs: 100 } })
-  t.match(
+  assertMatch(
+    t,
     await send(one, { nodeId: 2, address: `127.0.0.1:${port}` }, 'x'),
     /^unreachable: node 2 at .*: no response within 100 ms/,
   )
   t.strictSame(one.events, ['disconnected 2'])
-  t.match(
+  assertMatch(
+    t,
     await send(one, { nodeId: 2, address: `127.0.0.1:${port}` }, 'x', 30),
     /^unreachable: no connection with node 2 at .* within 30 ms/,
   )

@@ -5,6 +5,7 @@ import { apis } from '../../../lib/protocol/apis.ts'
 import { findCoordinator } from '../../../lib/protocol/schemas/10-find-coordinator.ts'
 import { describeGroups } from '../../../lib/protocol/schemas/15-describe-groups.ts'
 import { createTopics } from '../../../lib/protocol/schemas/19-create-topics.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { connectedNode, createTopic, testNode } from './node.ts'
 import { samples } from './samples.ts'
@@ -26,7 +27,7 @@ t.test('every version of every API responds', async (t) => {
   for (const { api, send, expect } of samples) {
     for (let version = api.versions.min; version <= api.versions.max; version++) {
       const topic = await createTopic(wire, `${api.name}.${version}`)
-      t.match(await send(wire, version, topic), expect, `${api.name} ${version}`)
+      assertMatch(t, await send(wire, version, topic), expect(version), `${api.name} ${version}`)
     }
   }
   t.strictSame(node.failures, [])

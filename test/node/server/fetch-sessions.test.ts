@@ -10,6 +10,7 @@ import {
   type SessionRequest,
   type RequestedPartition,
 } from '../../../lib/node/server/fetch-sessions.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 /** Hands out 1, 2, 3 … */
 function counting(): Random {
@@ -61,14 +62,14 @@ const partitionsOf = (scope: FetchContext) =>
 t.test('epoch -1 ends a session, epoch 0 creates one', async (t) => {
   const sessions = sessionsOf()
   const plain = sessions.begin(request(0, -1, [want(0)]), 0)
-  t.match(plain, { kind: 'full', session: undefined })
+  assertMatch(t, plain, { kind: 'full', session: undefined })
   t.equal(sessions.size, 0)
   const first = sessionOf(sessions.begin(request(0, 0, [want(0)]), 0))
   t.equal(first.id, 1)
   const second = sessionOf(sessions.begin(request(1, 0, [want(0)]), 0))
   t.equal(second.id, 2, 'epoch 0 with an id replaces that session')
   t.equal(sessions.size, 1)
-  t.match(sessions.begin(request(2, -1, [want(0)]), 0), { kind: 'full', session: undefined })
+  assertMatch(t, sessions.begin(request(2, -1, [want(0)]), 0), { kind: 'full', session: undefined })
   t.equal(sessions.size, 0)
   t.equal(sessionOf(sessions.begin(request(0, 0), 0)).size, 0, 'an empty session is one')
 })
@@ -87,7 +88,7 @@ t.test('incremental requests update, add and remove partitions', async (t) => {
   t.strictSame(partitionsOf(sessions.begin(request(1, 3, [want(1, 7), want(2)]), 0)), ['0@0', '1@7', '2@0'])
   t.strictSame(partitionsOf(sessions.begin(request(1, 4, [], { forgotten: [want(0)] }), 0)), ['1@7', '2@0'])
   const emptied = sessions.begin(request(1, 5, [], { forgotten: [want(1), want(2)] }), 0)
-  t.match(emptied, { kind: 'full', session: undefined })
+  assertMatch(t, emptied, { kind: 'full', session: undefined })
   t.equal(sessions.size, 0, 'a session without partitions ends')
 })
 
@@ -158,7 +159,8 @@ t.test('a full cache evicts idle sessions, and old ones that are smaller', async
   const sessions = sessionsOf(2)
   sessions.begin(request(0, 0, [want(0)]), 0)
   sessions.begin(request(0, 0, [want(0), want(1)]), 500)
-  t.match(
+  assertMatch(
+    t,
     sessions.begin(request(0, 0, [want(0), want(1), want(2)]), 900),
     { kind: 'full', session: undefined },
     'no room: all are young',

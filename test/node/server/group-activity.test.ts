@@ -12,6 +12,7 @@ import { consumerGroupHeartbeat } from '../../../lib/protocol/schemas/68-consume
 import { GroupActivity } from '../../../lib/node/server/group-activity.ts'
 import type { ApiHandler, RequestContext } from '../../../lib/node/server/handler.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { testNode } from './node.ts'
 
@@ -82,8 +83,8 @@ t.test('members: seen, gone, removed', (t) => {
     ok,
     third.signal,
   )
-  t.match(node.known('g').ended, [/a/, /b/, 'c left 4-5', 'd left 5-5'])
-  t.match(node.activity.describe('g', []).ended.at(-1), { reason: 'poll timeout' })
+  assertMatch(t, node.known('g').ended, [/a/, /b/, 'c left 4-5', 'd left 5-5'])
+  assertMatch(t, node.activity.describe('g', []).ended.at(-1), { reason: 'poll timeout' })
   t.strictSame(node.known('other'), { members: [], ended: [] })
   t.end()
 })

@@ -17,6 +17,7 @@ import { deleteGroups } from '../../../lib/protocol/schemas/42-delete-groups.ts'
 import { offsetDelete } from '../../../lib/protocol/schemas/47-offset-delete.ts'
 import { consumerGroupHeartbeat } from '../../../lib/protocol/schemas/68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribe } from '../../../lib/protocol/schemas/69-consumer-group-describe.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { errorsIn } from '../../support/response-errors.ts'
 import { NodeOfSeveral } from './several-nodes.ts'
 
@@ -127,8 +128,9 @@ t.test('unexpected errors are UNKNOWN_SERVER_ERROR in every version', async (t) 
       errorsIn(await node.request(offsetFetch, version, fetchOf(version))).includes('UNKNOWN_SERVER_ERROR'),
       `version ${version}`,
     )
-  t.match(errorsIn(await node.request(describeGroups, 6, { groups: ['g'] })), ['UNKNOWN_SERVER_ERROR'])
-  t.match(
+  assertMatch(t, errorsIn(await node.request(describeGroups, 6, { groups: ['g'] })), ['UNKNOWN_SERVER_ERROR'])
+  assertMatch(
+    t,
     await node.request(joinGroup, 6, {
       groupId: 'g',
       sessionTimeoutMs: 1,
@@ -158,7 +160,7 @@ t.test('requests are validated before they reach the coordinator', async (t) => 
     errorsIn(await node.request(consumerGroupDescribe, 1, { groupIds: [''], includeAuthorizedOperations: false })),
     ['INVALID_GROUP_ID'],
   )
-  t.match(await node.request(consumerGroupHeartbeat, 1, { groupId: '', memberId: 'm', memberEpoch: 0 }), {
+  assertMatch(t, await node.request(consumerGroupHeartbeat, 1, { groupId: '', memberId: 'm', memberEpoch: 0 }), {
     errorCode: 42,
     errorMessage: "GroupId can't be empty.",
     memberId: null,
@@ -178,7 +180,7 @@ t.test('requests are validated before they reach the coordinator', async (t) => 
   )
   t.strictSame(node.groups.asked, [])
   node.replay({ type: 'featureLevel', name: 'group.version', level: 0 })
-  t.match(await node.request(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 0 }), {
+  assertMatch(t, await node.request(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 0 }), {
     errorCode: errorCode('UNSUPPORTED_VERSION'),
   })
 })
@@ -204,7 +206,7 @@ t.test('errors and results keep the order of the partitions', async (t) => {
       ['u', 'OFFSET_METADATA_TOO_LARGE', 'UNKNOWN_TOPIC_OR_PARTITION'],
     ],
   )
-  t.match(node.groups.asked, [
+  assertMatch(t, node.groups.asked, [
     {
       kind: 'offsetCommit',
       retentionTimeMs: -1,
@@ -228,7 +230,7 @@ t.test('errors and results keep the order of the partitions', async (t) => {
       },
     ],
   })
-  t.match(byId.groups[0]?.topics, [
+  assertMatch(t, byId.groups[0]?.topics, [
     {
       topicId,
       partitions: [{ partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: 3, metadata: 'm', errorCode: 0 }],
@@ -240,7 +242,7 @@ t.test('errors and results keep the order of the partitions', async (t) => {
   ])
   node.groups.answers.set('offsetFetch', offsets('long gone'))
   const all = { groups: [{ groupId: 'g', topics: null }] }
-  t.match((await node.request(offsetFetch, 9, all)).groups, [
+  assertMatch(t, (await node.request(offsetFetch, 9, all)).groups, [
     { topics: [{ name: 'long gone', partitions: [{ committedOffset: 5 }] }] },
   ])
   t.strictSame((await node.request(offsetFetch, 10, all)).groups[0]?.topics, [], 'the topic has no id any more')
@@ -257,7 +259,7 @@ t.test('FindCoordinator creates the offsets topic and returns coordinators that 
     return { topics: request.topics.map(({ name }) => ({ name, topicId, partitions: 50, replicationFactor: 3 })) }
   })
   for (let version = 0; version <= 3; version++) {
-    t.match(await node.request(findCoordinator, version, { key: 'g' }), {
+    assertMatch(t, await node.request(findCoordinator, version, { key: 'g' }), {
       errorCode: 0,
       nodeId: 2,
       host: '127.0.0.1',
@@ -265,14 +267,15 @@ t.test('FindCoordinator creates the offsets topic and returns coordinators that 
       errorMessage: version === 0 ? '' : 'NONE',
     })
   }
-  t.match(
+  assertMatch(
+    t,
     made,
     [
       {
         name: offsetsTopic,
         partitions: 50,
         replicationFactor: 3,
-        configs: [{ name: 'cleanup.policy', value: 'compact' }, {}, {}],
+        configs: [{ name: 'cleanup.policy', value: 'compact' }, Object, Object],
       },
     ],
     'created once',
@@ -289,12 +292,12 @@ t.test('FindCoordinator creates the offsets topic and returns coordinators that 
     'a fenced coordinator is not returned',
   )
   for (const keyType of [2, 9]) {
-    t.match(await node.request(findCoordinator, 3, { key: 'g', keyType }), {
+    assertMatch(t, await node.request(findCoordinator, 3, { key: 'g', keyType }), {
       errorCode: errorCode('INVALID_REQUEST'),
       nodeId: -1,
       port: -1,
     })
-    t.match((await node.request(findCoordinator, 4, { keyType, coordinatorKeys: ['g'] })).coordinators, [
+    assertMatch(t, (await node.request(findCoordinator, 4, { keyType, coordinatorKeys: ['g'] })).coordinators, [
       { key: 'g', errorCode: errorCode('INVALID_REQUEST'), nodeId: -1 },
     ])
   }
@@ -303,7 +306,9 @@ t.test('FindCoordinator creates the offsets topic and returns coordinators that 
 t.test('FindCoordinator returns COORDINATOR_NOT_AVAILABLE if it cannot create the topic', async (t) => {
   const node = several()
   node.quorum.answers.set('createTopics', new ApiError('NOT_CONTROLLER'))
-  t.match(await node.request(findCoordinator, 2, { key: 'g' }), { errorCode: errorCode('COORDINATOR_NOT_AVAILABLE') })
+  assertMatch(t, await node.request(findCoordinator, 2, { key: 'g' }), {
+    errorCode: errorCode('COORDINATOR_NOT_AVAILABLE'),
+  })
 })
 
 t.test('DescribeGroups and ListGroups by version', async (t) => {
@@ -316,8 +321,10 @@ t.test('DescribeGroups and ListGroups by version', async (t) => {
     protocolData: '',
     members: [],
   })
-  t.match((await node.request(describeGroups, 5, { groups: ['g'] })).groups, [{ errorCode: 0, groupState: 'Dead' }])
-  t.match((await node.request(describeGroups, 6, { groups: ['g'] })).groups, [
+  assertMatch(t, (await node.request(describeGroups, 5, { groups: ['g'] })).groups, [
+    { errorCode: 0, groupState: 'Dead' },
+  ])
+  assertMatch(t, (await node.request(describeGroups, 6, { groups: ['g'] })).groups, [
     { errorCode: 69, errorMessage: 'Group g not found.', groupState: 'Dead' },
   ])
   node.groups.answers.set('describeGroup', {
@@ -328,7 +335,7 @@ t.test('DescribeGroups and ListGroups by version', async (t) => {
     protocolData: 'range',
     members: [],
   })
-  t.match((await node.request(describeGroups, 3, { groups: ['g'], includeAuthorizedOperations: true })).groups, [
+  assertMatch(t, (await node.request(describeGroups, 3, { groups: ['g'], includeAuthorizedOperations: true })).groups, [
     { authorizedOperations: 3400 },
   ])
   node.groups.listed = [

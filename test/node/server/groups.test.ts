@@ -17,6 +17,7 @@ import { incrementalAlterConfigs } from '../../../lib/protocol/schemas/44-increm
 import { offsetDelete } from '../../../lib/protocol/schemas/47-offset-delete.ts'
 import { consumerGroupHeartbeat } from '../../../lib/protocol/schemas/68-consumer-group-heartbeat.ts'
 import { listConfigResources } from '../../../lib/protocol/schemas/74-list-config-resources.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import type { Wire } from '../../support/wire.ts'
 import { testNode } from './node.ts'
@@ -57,7 +58,7 @@ t.test('two members of a classic group, each with its own connection', async (t)
   const join = async (on: Wire): Promise<string> => (await on.request(joinGroup, 9, joinOf(''))).memberId
   const a = await join(wire)
   const alone = await wire.request(joinGroup, 9, joinOf(a, Buffer.from('of a')))
-  t.match(alone, {
+  assertMatch(t, alone, {
     errorCode: 0,
     generationId: 1,
     leader: a,
@@ -76,7 +77,10 @@ t.test('two members of a classic group, each with its own connection', async (t)
     protocolName: 'range',
     assignments: assignments.map(([member, text]) => ({ memberId: member, assignment: Buffer.from(text) })),
   })
-  t.match(await wire.request(syncGroup, 5, sync(a, 1, [a, 'all'])), { errorCode: 0, assignment: Buffer.from('all') })
+  assertMatch(t, await wire.request(syncGroup, 5, sync(a, 1, [a, 'all'])), {
+    errorCode: 0,
+    assignment: Buffer.from('all'),
+  })
   const b = await join(second)
   const joining = second.request(joinGroup, 9, joinOf(b, Buffer.from('of b')))
   const behind = second.request(heartbeat, 4, { groupId: 'g', generationId: 2, memberId: b })
@@ -87,24 +91,28 @@ t.test('two members of a classic group, each with its own connection', async (t)
       'REBALANCE_IN_PROGRESS',
   )
   t.equal(second.inFlight, 2, 'requests on one connection are answered in order')
-  t.match(await wire.request(joinGroup, 9, joinOf(a)), { errorCode: 0, generationId: 2, members: [{}, {}] })
-  t.match(await joining, { errorCode: 0, generationId: 2, leader: a, members: [] })
-  t.match(await behind, { errorCode: 0 })
+  assertMatch(t, await wire.request(joinGroup, 9, joinOf(a)), {
+    errorCode: 0,
+    generationId: 2,
+    members: [Object, Object],
+  })
+  assertMatch(t, await joining, { errorCode: 0, generationId: 2, leader: a, members: [] })
+  assertMatch(t, await behind, { errorCode: 0 })
   const waiting = second.request(syncGroup, 5, sync(b, 2))
   await wire.request(syncGroup, 5, sync(a, 2, [a, 'one'], [b, 'other']))
-  t.match(await waiting, { errorCode: 0, assignment: Buffer.from('other') })
-  t.match((await wire.request(describeGroups, 6, { groups: ['g'] })).groups, [
-    { groupState: 'Stable', members: [{ clientHost: '/127.0.0.1', clientId: 'samsa-test' }, {}] },
+  assertMatch(t, await waiting, { errorCode: 0, assignment: Buffer.from('other') })
+  assertMatch(t, (await wire.request(describeGroups, 6, { groups: ['g'] })).groups, [
+    { groupState: 'Stable', members: [{ clientHost: '/127.0.0.1', clientId: 'samsa-test' }, Object] },
   ])
-  t.match(await wire.request(leaveGroup, 2, { groupId: 'g', memberId: b }), { errorCode: 0 })
-  t.match(await wire.request(leaveGroup, 2, { groupId: 'g', memberId: b }), {
+  assertMatch(t, await wire.request(leaveGroup, 2, { groupId: 'g', memberId: b }), { errorCode: 0 })
+  assertMatch(t, await wire.request(leaveGroup, 2, { groupId: 'g', memberId: b }), {
     errorCode: errorCode('UNKNOWN_MEMBER_ID'),
   })
-  t.match(await wire.request(leaveGroup, 5, { groupId: 'g', members: [{ memberId: a }, { memberId: 'x' }] }), {
+  assertMatch(t, await wire.request(leaveGroup, 5, { groupId: 'g', members: [{ memberId: a }, { memberId: 'x' }] }), {
     errorCode: 0,
     members: [{ errorCode: 0 }, { errorCode: 25 }],
   })
-  t.match((await wire.request(listGroups, 5, { statesFilter: ['Empty'] })).groups, [
+  assertMatch(t, (await wire.request(listGroups, 5, { statesFilter: ['Empty'] })).groups, [
     { groupId: 'g', groupType: 'classic' },
   ])
   t.strictSame(failures, [])
@@ -121,7 +129,7 @@ t.test('a JoinGroup ends with its connection', async (t) => {
   )
   second.close()
   t.ok((await lost) instanceof Error)
-  t.match(await wire.request(joinGroup, 3, joinOf(a)), { errorCode: 0, generationId: 2 })
+  assertMatch(t, await wire.request(joinGroup, 3, joinOf(a)), { errorCode: 0, generationId: 2 })
   t.strictSame(failures, [])
 })
 
@@ -148,7 +156,8 @@ t.test('offsets by topic name and topic id, in every version', async (t) => {
         ],
       },
     ]
-    t.match(
+    assertMatch(
+      t,
       await wire.request(offsetCommit, version, { groupId: 'g', topics }),
       { topics: [{ partitions: [{ partitionIndex: 1, errorCode: 0 }] }] },
       `commit ${version}`,
@@ -167,13 +176,15 @@ t.test('offsets by topic name and topic id, in every version', async (t) => {
         ],
       })
     ).groups
-    if (old !== undefined) t.match(old, { errorCode: 0, topics: [{ name: 't', partitions }] }, `fetch ${version}`)
-    t.match(groups, [
+    if (old !== undefined)
+      assertMatch(t, old, { errorCode: 0, topics: [{ name: 't', partitions }] }, `fetch ${version}`)
+    assertMatch(t, groups, [
       { errorCode: 0, topics: [{ partitions }] },
       { errorCode: 0, topics: [] },
     ])
   }
-  t.match(
+  assertMatch(
+    t,
     await wire.request(offsetDelete, 0, {
       groupId: 'g',
       topics: [{ name: 't', partitions: [{ partitionIndex: 1 }, { partitionIndex: 2 }] }],
@@ -209,9 +220,9 @@ t.test('configs of a group', async (t) => {
     ])
   }
   t.strictSame(await shown(), [['5000', 5, [`group.${name}`]]])
-  t.match(await set(name, '100'), { responses: [{ errorCode: 0 }] })
+  assertMatch(t, await set(name, '100'), { responses: [{ errorCode: 0 }] })
   t.strictSame(await shown(), [['100', 8, [name, `group.${name}`]]])
-  t.match((await wire.request(listConfigResources, 1, { resourceTypes: [32] })).configResources, [
+  assertMatch(t, (await wire.request(listConfigResources, 1, { resourceTypes: [32] })).configResources, [
     { resourceName: 'g', resourceType: 32 },
   ])
   const beat = () =>
@@ -231,12 +242,13 @@ t.test('configs of a group', async (t) => {
     ['retention.ms', '1', 'g', 'INVALID_CONFIG'],
     [name, '100', '', 'INVALID_REQUEST'],
   ] as const)
-    t.match(
+    assertMatch(
+      t,
       (await set(key, value, group)).responses,
       [{ errorCode: errorCode(error) }],
       `${key}=${value} of "${group}"`,
     )
-  t.match(await set(name, null), { responses: [{ errorCode: 0 }] })
+  assertMatch(t, await set(name, null), { responses: [{ errorCode: 0 }] })
   t.strictSame(await shown(), [['5000', 5, [`group.${name}`]]])
   t.strictSame(failures, [])
 })

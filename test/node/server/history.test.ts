@@ -4,6 +4,7 @@
 import t from 'tap'
 import { errorName } from '../../../lib/common/errors.ts'
 import { describePartitionHistory } from '../../../lib/protocol/schemas/10002-describe-partition-history.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
 import { NodeOfSeveral } from './several-nodes.ts'
 
@@ -35,7 +36,7 @@ const request = (node: NodeOfSeveral, more: object = {}) =>
 t.test('events, current partitions and their brokers', async (t) => {
   const answer = await request(failover())
   t.equal(answer.errorCode, 0)
-  t.match(answer.events, [
+  assertMatch(t, answer.events, [
     {
       kind: 'created',
       offset: 2,
@@ -71,7 +72,7 @@ t.test('events, current partitions and their brokers', async (t) => {
     },
   ])
   t.strictSame(answer.logStart, { offset: 0, timestamp: 0 })
-  t.match(answer.partitions, [
+  assertMatch(t, answer.partitions, [
     {
       partition: 0,
       state: { leader: 2, isr: [2], elr: [1] },
@@ -81,7 +82,7 @@ t.test('events, current partitions and their brokers', async (t) => {
     { partition: 1, leaderSince: { offset: 2 } },
   ])
   t.equal(answer.minInsyncReplicas, 1)
-  t.match(answer.brokers, [
+  assertMatch(t, answer.brokers, [
     { brokerId: 1, state: 'fenced', reason: 'sessionTimeout', since: { offset: 3 } },
     { brokerId: 2, state: 'alive', reason: null, since: { offset: 1 } },
     { brokerId: 3, state: 'unregistered', since: { offset: -1, timestamp: -1 } },
@@ -92,23 +93,24 @@ t.test('unknown values are encoded', async (t) => {
   const node = failover()
   node.quorum.log.splice(0, 3)
   const { events, partitions, logStart } = await request(node, { partition: 0 })
-  t.match(events[0], {
+  assertMatch(t, events[0], {
     kind: 'changed',
     leaderEpoch: 5,
     before: { leader: -2, replicas: null, isr: null },
     after: { leader: 2, replicas: null, isr: [2] },
   })
   t.strictSame(logStart, { offset: 3, timestamp: 3000 })
-  t.match((await request(node, { partition: 1 })).partitions, [{ leaderSince: { offset: -1, timestamp: -1 } }])
+  assertMatch(t, (await request(node, { partition: 1 })).partitions, [{ leaderSince: { offset: -1, timestamp: -1 } }])
   t.equal(partitions.length, 1)
 })
 
 t.test('pages and limits', async (t) => {
   const node = failover()
   const last = await request(node, { maxEvents: 1 })
-  t.match(last, { isCutOff: true, events: [{ offset: 4 }] })
-  t.match(await request(node, { maxEvents: 1, beforeOffset: 4 }), { isCutOff: true, events: [{ offset: 3 }] })
-  t.match(
+  assertMatch(t, last, { isCutOff: true, events: [{ offset: 4 }] })
+  assertMatch(t, await request(node, { maxEvents: 1, beforeOffset: 4 }), { isCutOff: true, events: [{ offset: 3 }] })
+  assertMatch(
+    t,
     (await request(node, { sinceMs: 3000 })).events.map(({ offset }) => offset),
     [3, 4],
   )
@@ -117,21 +119,21 @@ t.test('pages and limits', async (t) => {
 
 t.test('unknown topics and partitions', async (t) => {
   const node = failover()
-  t.match(await request(node, { topic: 'no' }), {
+  assertMatch(t, await request(node, { topic: 'no' }), {
     errorCode: 3,
     errorMessage: 'Topic "no" does not exist, and the metadata log has no events of it.',
   })
-  t.match(await request(node, { partition: 2 }), {
+  assertMatch(t, await request(node, { partition: 2 }), {
     errorCode: 3,
     errorMessage: 'Topic "t" has no partition 2, only 0 to 1.',
   })
   node.replay({ type: 'removeTopic', topicId })
-  t.match((await request(node)).events.at(-1), { kind: 'deleted' })
+  assertMatch(t, (await request(node)).events.at(-1), { kind: 'deleted' })
   node.quorum.log.splice(0, 3)
-  t.match(await request(node), { errorCode: 3 }, 'it is gone, and the log says its name no more')
+  assertMatch(t, await request(node), { errorCode: 3 }, 'it is gone, and the log says its name no more')
   node.topic('again', 'topicBAAAAAAAAAAAAAAAA', '1 1/1')
   node.replay({ type: 'removeTopic', topicId: 'topicBAAAAAAAAAAAAAAAA' })
-  t.match(await request(node, { topic: 'again' }), {
+  assertMatch(t, await request(node, { topic: 'again' }), {
     errorCode: 0,
     partitions: [],
     events: [{ kind: 'created' }, { kind: 'deleted' }],

@@ -8,6 +8,7 @@ import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
 import { describeConfigs } from '../../../lib/protocol/schemas/32-describe-configs.ts'
 import { incrementalAlterConfigs } from '../../../lib/protocol/schemas/44-incremental-alter-configs.ts'
 import { describeTopicPartitions } from '../../../lib/protocol/schemas/75-describe-topic-partitions.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { connectedNode, createTopic, testNode } from './node.ts'
 
@@ -55,20 +56,26 @@ t.test('metadata by id', async (t) => {
   const { topicId } = await createTopic(wire, 'x')
   const byId = (version: number, id: string) =>
     wire.request(metadata, version, { topics: [{ name: version < 12 ? '' : null, topicId: id }] })
-  t.match((await byId(12, topicId)).topics, [{ name: 'x', errorCode: 0 }])
-  t.match((await byId(12, 'B'.repeat(22).slice(0, 21) + 'A')).topics, [
+  assertMatch(t, (await byId(12, topicId)).topics, [{ name: 'x', errorCode: 0 }])
+  assertMatch(t, (await byId(12, 'B'.repeat(22).slice(0, 21) + 'A')).topics, [
     { name: null, errorCode: errorCode('UNKNOWN_TOPIC_ID') },
   ])
-  t.match((await byId(12, zeroUuid)).topics, [{ errorCode: errorCode('UNKNOWN_SERVER_ERROR') }])
-  t.match((await byId(10, topicId)).topics, [{ errorCode: errorCode('INVALID_REQUEST') }])
+  assertMatch(t, (await byId(12, zeroUuid)).topics, [{ errorCode: errorCode('UNKNOWN_SERVER_ERROR') }])
+  assertMatch(t, (await byId(10, topicId)).topics, [{ errorCode: errorCode('INVALID_REQUEST') }])
 })
 
 t.test('features: the metadata version, from ApiVersions 3', async (t) => {
   const { wire } = await connectedNode(t)
   const answer = await wire.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
-  t.match(answer, {
+  assertMatch(t, answer, {
     supportedFeatures: [{ name: 'metadata.version' }],
-    finalizedFeatures: [{ name: 'metadata.version', maxVersionLevel: 30 }],
+    finalizedFeatures: [
+      { name: 'metadata.version', maxVersionLevel: 30 },
+      { name: 'kraft.version', maxVersionLevel: 1 },
+      { name: 'eligible.leader.replicas.version', maxVersionLevel: 1 },
+      { name: 'group.version', maxVersionLevel: 1 },
+      { name: 'transaction.version', maxVersionLevel: 2 },
+    ],
   })
   t.ok(answer.finalizedFeaturesEpoch > 0)
   t.equal(
@@ -109,7 +116,7 @@ t.test('configs: values, sources and errors', async (t) => {
         includeSynonyms: true,
       })
     ).results[0]
-  t.match(await describe(2, 'c', ['retention.ms']), {
+  assertMatch(t, await describe(2, 'c', ['retention.ms']), {
     errorCode: 0,
     configs: [
       {
@@ -121,12 +128,12 @@ t.test('configs: values, sources and errors', async (t) => {
       },
     ],
   })
-  t.match(await describe(2, 'c', ['max.message.bytes']), {
+  assertMatch(t, await describe(2, 'c', ['max.message.bytes']), {
     configs: [{ value: '1048588', configSource: 5, synonyms: [{ name: 'message.max.bytes', source: 5 }] }],
   })
-  t.match(await describe(2, 'nope', null), { errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') })
-  t.match(await describe(4, '2', null), { errorCode: errorCode('INVALID_REQUEST') })
-  t.match(await describe(4, '1', ['message.max.bytes']), {
+  assertMatch(t, await describe(2, 'nope', null), { errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') })
+  assertMatch(t, await describe(4, '2', null), { errorCode: errorCode('INVALID_REQUEST') })
+  assertMatch(t, await describe(4, '1', ['message.max.bytes']), {
     errorCode: 0,
     configs: [{ value: '1048588', configSource: 5 }],
   })
@@ -146,11 +153,11 @@ t.test('configs: values, sources and errors', async (t) => {
       ).responses[0]?.errorCode ?? -1,
     )
   t.equal(await change(2, 'c', 'retention.ms', 1, null), 'NONE')
-  t.match(await describe(2, 'c', ['retention.ms']), { configs: [{ value: '604800000', configSource: 5 }] })
+  assertMatch(t, await describe(2, 'c', ['retention.ms']), { configs: [{ value: '604800000', configSource: 5 }] })
   t.equal(await change(2, 'c', 'retention.ms', 9, '1'), 'UNKNOWN_SERVER_ERROR')
   t.equal(await change(2, 'c', 'retention.ms', 0, null), 'INVALID_REQUEST')
   t.equal(await change(2, 'c', 'retention.ms', 0, 'x'), 'INVALID_CONFIG')
   t.equal(await change(4, '1', 'node.id', 0, '7'), 'INVALID_REQUEST')
   t.equal(await change(4, '', 'message.max.bytes', 0, '2000'), 'NONE')
-  t.match(await describe(2, 'c', ['max.message.bytes']), { configs: [{ value: '2000', configSource: 3 }] })
+  assertMatch(t, await describe(2, 'c', ['max.message.bytes']), { configs: [{ value: '2000', configSource: 3 }] })
 })

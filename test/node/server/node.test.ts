@@ -18,6 +18,8 @@ import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
 import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../../lib/protocol/schemas/19-create-topics.ts'
 import { describeLogDirs } from '../../../lib/protocol/schemas/35-describe-log-dirs.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
+import { within } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
 import { testNode } from './node.ts'
 
@@ -78,10 +80,10 @@ t.test('data and identity survive a restart', async (t) => {
       timeoutMs: 1000,
       topicData: [{ name: '', topicId, partitionData: [{ index: 1, records: batchOf(text) }] }],
     })
-    t.match(responses, [{ partitionResponses: [{ errorCode: 0 }] }])
+    assertMatch(t, responses, [{ partitionResponses: [{ errorCode: 0 }] }])
   }
   const logDirs = await wire.request(describeLogDirs, 4, { topics: null })
-  t.match(logDirs.results, [
+  assertMatch(t, logDirs.results, [
     { logDir: dir, topics: [{ name: 'kept', partitions: [{ partitionSize: 0 }, { partitionSize: Number }] }] },
   ])
   t.ok((logDirs.results[0]?.usableBytes ?? 0) > 0)
@@ -92,7 +94,7 @@ t.test('data and identity survive a restart', async (t) => {
   t.equal(second.clusterId, first.clusterId)
   const again = await open(t, second)
   const known = await again.request(metadata, 12, { topics: null })
-  t.match(known, {
+  assertMatch(t, known, {
     clusterId: first.clusterId,
     brokers: [{ nodeId: 1, port: second.port }],
     topics: [{ name: 'kept', topicId, partitions: [{ leaderId: 1 }, { leaderId: 1 }] }],
@@ -104,7 +106,7 @@ t.test('data and identity survive a restart', async (t) => {
     forgottenTopicsData: [],
   })
   const records = responses[0]?.partitions[0]?.records
-  t.match(responses, [{ partitions: [{ errorCode: 0, highWatermark: 3 }] }])
+  assertMatch(t, responses, [{ partitions: [{ errorCode: 0, highWatermark: 3 }] }])
   for (const text of ['one', 'two', 'three']) t.ok(records?.includes(text), text)
 })
 
@@ -115,26 +117,29 @@ t.test('a data directory of another node or cluster is rejected', async (t) => {
   t.equal(node.clusterId, clusterId)
   t.equal(node.nodeId, 3)
   await node.stop()
-  t.match(
+  assertMatch(
+    t,
     await refusal(start(t, dir, { 'node.id': '4' })),
     /holds the data of node 3, but node\.id is 4.\n.*node\.id=3/,
   )
   const other = systemRandom.uuid()
-  t.match(
+  assertMatch(
+    t,
     await refusal(start(t, dir, { 'node.id': '3' }, { clusterId: other })),
     new RegExp(`belongs to cluster ${clusterId}, but this node is configured for cluster ${other}`),
   )
-  t.match(await refusal(start(t, dir, { 'node.id': '3', 'cluster.id': other })), /belongs to cluster/)
+  assertMatch(t, await refusal(start(t, dir, { 'node.id': '3', 'cluster.id': other })), /belongs to cluster/)
   await (await start(t, dir, { 'node.id': '3' })).stop()
 })
 
 t.test('a data directory in use, and one that cannot be created', async (t) => {
   const dir = directory(t)
   await start(t, dir)
-  t.match(await refusal(start(t, dir)), /in use|locked|another/i)
+  assertMatch(t, await refusal(start(t, dir)), /in use|locked|another/i)
   const file = join(dir, 'a-file')
   writeFileSync(file, '')
-  t.match(
+  assertMatch(
+    t,
     await refusal(start(t, join(file, 'below'))),
     /a-file\/below is not a directory, or its path leads through a file/,
   )
@@ -149,9 +154,9 @@ t.test('the error for a port in use names its process where possible', async (t)
   if (process.platform === 'linux') t.equal(owner?.pid, process.pid)
   const dir = directory(t)
   const message = await refusal(start(t, dir, { listeners: `PLAINTEXT://127.0.0.1:${port}` }))
-  t.match(message, new RegExp(`port ${port} for listener \\w+ is already in use`))
-  if (owner !== undefined) t.match(message, new RegExp(`process ${process.pid}`))
-  t.match(await refusal(start(t, dir, { listeners: 'PLAINTEXT://192.0.2.1:19999' })), /no such address/)
+  assertMatch(t, message, new RegExp(`port ${port} for listener \\w+ is already in use`))
+  if (owner !== undefined) assertMatch(t, message, new RegExp(`process ${process.pid}`))
+  assertMatch(t, await refusal(start(t, dir, { listeners: 'PLAINTEXT://192.0.2.1:19999' })), /no such address/)
   await start(t, dir)
 })
 
@@ -162,7 +167,7 @@ t.test('each listener returns its own address', async (t) => {
     'listener.security.protocol.map': 'INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT',
   })
   const wire = await node.wire()
-  t.match(await wire.request(metadata, 9, { topics: [] }), {
+  assertMatch(t, await wire.request(metadata, 9, { topics: [] }), {
     brokers: [{ nodeId: 1, host: '127.0.0.1', port: node.port }],
   })
 })
@@ -172,7 +177,7 @@ t.test('several nodes can run in one process', async (t) => {
   t.equal(new Set(nodes.map(({ port }) => port)).size, 5)
   t.equal(new Set(nodes.map(({ clusterId }) => clusterId)).size, 5)
   await Promise.all(nodes.map((node) => node.stop()))
-  for (const { port } of nodes) await t.rejects(Wire.open(port), { code: 'ECONNREFUSED' })
+  for (const { port } of nodes) await assertRejects(t, Wire.open(port), { code: 'ECONNREFUSED' })
 })
 
 t.test('stopping twice is harmless, and frees the port', async (t) => {
@@ -190,7 +195,7 @@ t.test('a long poll does not delay stopping', async (t) => {
     topics: [{ name: 'x', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
   })
   const polling = wire.request(fetch, 12, {
-    maxWaitMs: 60_000,
+    maxWaitMs: 3_600_000,
     minBytes: 1,
     topics: [{ topic: 'x', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }] }],
     forgottenTopicsData: [],
@@ -200,8 +205,6 @@ t.test('a long poll does not delay stopping', async (t) => {
     () => 'closed',
   )
   await new Promise((resolve) => setImmediate(resolve))
-  const began = performance.now()
-  await node.stop()
-  t.ok(performance.now() - began < 20_000, 'stopped before the minute that the fetch may wait is over')
-  t.match(await outcome, /answered|closed/)
+  await within('the node stops without waiting for the fetch', node.stop())
+  assertMatch(t, await outcome, /answered|closed/)
 })

@@ -1,6 +1,7 @@
 /** `ssl.principal.mapping.rules`, with the examples of KIP-371. */
 import t from 'tap'
 import { distinguishedName, principalMapping } from '../../../lib/node/server/login/principal-mapping.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 t.test('the first rule that matches the whole subject applies', (t) => {
   const rules =
@@ -11,7 +12,7 @@ t.test('the first rule that matches the whole subject applies', (t) => {
   t.equal(nameOf('CN=adminUser,OU=Admin,O=Unknown,L=Unknown,ST=Unknown,C=Unknown'), 'adminuser@admin')
   t.equal(nameOf('OU=nobody'), 'OU=nobody')
   t.equal(distinguishedName('C=DE\nO=a\\,b\nCN=x'), 'CN=x,O=a\\,b,C=DE', 'as Java writes it')
-  t.throws(() => principalMapping('RULE:^CN=(.*)$'), /invalid from/)
+  assertThrows(t, () => principalMapping('RULE:^CN=(.*)$'), /invalid from/)
   t.equal(principalMapping('RULE:^CN=(.*)$/$1/')('O=x'), undefined)
   t.end()
 })

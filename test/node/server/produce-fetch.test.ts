@@ -9,6 +9,7 @@ import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
 import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
 import { deleteTopics } from '../../../lib/protocol/schemas/20-delete-topics.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { batchOf, connectedNode, createTopic } from './node.ts'
 
 t.test('records are fetched as produced, in every pair of versions that clients use', async (t) => {
@@ -25,7 +26,7 @@ t.test('records are fetched as produced, in every pair of versions that clients 
       timeoutMs: 1000,
       topicData: [{ name, topicId, partitionData: [{ index: 0, records: batchOf('one', 'two') }] }],
     })
-    t.match(write.responses, [{ partitionResponses: [{ errorCode: 0, baseOffset: 0 }] }])
+    assertMatch(t, write.responses, [{ partitionResponses: [{ errorCode: 0, baseOffset: 0 }] }])
     const read = await wire.request(fetch, fetchVersion, {
       maxWaitMs: 500,
       minBytes: 1,
@@ -33,7 +34,7 @@ t.test('records are fetched as produced, in every pair of versions that clients 
       forgottenTopicsData: [],
     })
     const [partition] = read.responses[0]?.partitions ?? []
-    t.match(partition, { errorCode: 0, highWatermark: 2, lastStableOffset: 2 })
+    assertMatch(t, partition, { errorCode: 0, highWatermark: 2, lastStableOffset: 2 })
     t.ok(partition?.records?.includes('one') === true && partition.records.includes('two'))
   }
 })
@@ -52,7 +53,7 @@ t.test('zstd is accepted from Produce 7', async (t) => {
       timeoutMs: 1000,
       topicData: [{ name, topicId, partitionData: [{ index: 0, records }] }],
     })
-    t.match(answer.responses, [{ partitionResponses: [{ errorCode: error }] }], `version ${version}`)
+    assertMatch(t, answer.responses, [{ partitionResponses: [{ errorCode: error }] }], `version ${version}`)
   }
 })
 
@@ -70,11 +71,13 @@ t.test('acks=0: no response, visible to the next request, closed connection on e
     replicaId: -1,
     topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
   })
-  t.match(latest.topics, [{ partitions: [{ offset: 20 }] }])
+  assertMatch(t, latest.topics, [{ partitions: [{ offset: 20 }] }])
   wire.sendRaw(write(7))
   await wire.closed
   const again = await node.wire()
-  t.match(await again.request(apiVersions, 0, { clientSoftwareName: '', clientSoftwareVersion: '' }), { errorCode: 0 })
+  assertMatch(t, await again.request(apiVersions, 0, { clientSoftwareName: '', clientSoftwareVersion: '' }), {
+    errorCode: 0,
+  })
 })
 
 t.test('a fetch session over a socket', async (t) => {
@@ -134,7 +137,7 @@ t.test('a long poll ends when records arrive, and does not block other clients',
     timeoutMs: 1000,
     topicData: [{ name, partitionData: [{ index: 0, records: batchOf('x') }] }],
   })
-  t.match((await waiting).responses, [{ partitions: [{ highWatermark: 1 }] }])
+  assertMatch(t, (await waiting).responses, [{ partitions: [{ highWatermark: 1 }] }])
 })
 
 t.test('a topic is deleted while a Fetch waits: the error has a code that its version knows', async (t) => {

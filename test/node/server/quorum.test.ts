@@ -18,6 +18,7 @@ import { unregisterBroker } from '../../../lib/protocol/schemas/64-unregister-br
 import { addRaftVoter } from '../../../lib/protocol/schemas/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../../lib/protocol/schemas/81-remove-raft-voter.ts'
 import { transferLeadership } from '../../../lib/protocol/schemas/10000-transfer-leadership.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { damagedCluster, directoryId, NodeOfSeveral } from './several-nodes.ts'
 
 type Asked<Kind extends ControllerRequest['kind']> = Extract<ControllerRequest, { kind: Kind }>
@@ -52,7 +53,7 @@ t.test('DescribeQuorum: replicas, and endpoints of voters', async (t) => {
       lastCaughtUpTimestamp: version === 0 ? -1 : 6,
       replicaDirectoryId: version < 2 ? zeroUuid : directoryId,
     }
-    t.match(answer.topics, [
+    assertMatch(t, answer.topics, [
       {
         topicName: '__cluster_metadata',
         partitions: [
@@ -79,7 +80,7 @@ t.test('DescribeQuorum: replicas, and endpoints of voters', async (t) => {
     )
   }
   for (const answer of [await send(2, 't'), await send(2, '__cluster_metadata', 1)]) {
-    t.match(answer, {
+    assertMatch(t, answer, {
       errorCode: 0,
       topics: [
         { partitions: [{ errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'), currentVoters: [], observers: [] }] },
@@ -107,8 +108,9 @@ t.test('AddRaftVoter, RemoveRaftVoter and TransferLeadership', async (t) => {
   ]
   const voter = { clusterId: null, timeoutMs: 777, voterId: 4, voterDirectoryId: directoryId, listeners }
   for (const version of [0, 1])
-    t.match(await node.request(addRaftVoter, version, voter), { errorCode: 0, errorMessage: null })
-  t.match(
+    assertMatch(t, await node.request(addRaftVoter, version, voter), { errorCode: 0, errorMessage: null })
+  assertMatch(
+    t,
     await node.request(removeRaftVoter, 0, {
       clusterId: 'cluster-AAAAAAAAAAAAAA',
       voterId: 4,
@@ -116,7 +118,7 @@ t.test('AddRaftVoter, RemoveRaftVoter and TransferLeadership', async (t) => {
     }),
     { errorCode: 0 },
   )
-  t.match(await node.request(transferLeadership, 0, { timeoutMs: 888, voterId: 3 }), {
+  assertMatch(t, await node.request(transferLeadership, 0, { timeoutMs: 888, voterId: 3 }), {
     errorCode: 0,
     leaderId: 3,
     leaderEpoch: 9,
@@ -187,8 +189,8 @@ t.test('UpdateFeatures: all or none', async (t) => {
       featureUpdates: [update(3), update(version === 0 ? 1 : 3, true)],
       validateOnly: version > 0,
     })
-    t.match(answer, { errorCode: 0, errorMessage: null })
-    t.match(answer.results, version === 2 ? [] : [{ feature: 'f', errorCode: 0 }])
+    assertMatch(t, answer, { errorCode: 0, errorMessage: null })
+    assertMatch(t, answer.results, version === 2 ? [] : [{ feature: 'f', errorCode: 0 }])
   }
   const kinds = node.quorum.asked.map(
     ({ request }) =>
@@ -203,7 +205,7 @@ t.test('UpdateFeatures: all or none', async (t) => {
     [1, 'unsafeDowngrade', true],
     [1, 'unsafeDowngrade', true],
   ])
-  t.match(await node.request(updateFeatures, 1, { featureUpdates: [update(9)] }), {
+  assertMatch(t, await node.request(updateFeatures, 1, { featureUpdates: [update(9)] }), {
     errorCode: errorCode('INVALID_UPDATE_VERSION'),
     errorMessage: /9/,
     results: [],
@@ -211,16 +213,17 @@ t.test('UpdateFeatures: all or none', async (t) => {
   node.quorum.answers.set('updateFeatures', {
     features: [{ name: 'f', failed: { error: 'INVALID_UPDATE_VERSION', message: 'too high' } }],
   })
-  t.match(await node.request(updateFeatures, 2, { featureUpdates: [update(1)] }), {
+  assertMatch(t, await node.request(updateFeatures, 2, { featureUpdates: [update(1)] }), {
     errorCode: errorCode('INVALID_UPDATE_VERSION'),
     errorMessage: /too high/,
   })
-  t.match(await node.request(updateFeatures, 2, { featureUpdates: [] }), { errorCode: 0 })
+  assertMatch(t, await node.request(updateFeatures, 2, { featureUpdates: [] }), { errorCode: 0 })
   node.quorum.answers.set('updateFeatures', { features: [{ name: 'transaction.version', failed: undefined }] })
   const transactions = { ...update(2), feature: 'transaction.version' }
-  t.match(await node.request(updateFeatures, 2, { featureUpdates: [transactions] }), { errorCode: 0 })
+  assertMatch(t, await node.request(updateFeatures, 2, { featureUpdates: [transactions] }), { errorCode: 0 })
   node.transactions.isKnown = false
-  t.match(
+  assertMatch(
+    t,
     await node.request(updateFeatures, 2, { featureUpdates: [transactions] }),
     { errorCode: errorCode('INVALID_UPDATE_VERSION'), errorMessage: /not every registered broker/ },
     'other brokers may be of a release without transactions',
@@ -232,8 +235,8 @@ t.test('UnregisterBroker: known and unknown brokers', async (t) => {
   const answer = ({ brokerId }: Asked<'unregisterBroker'>) =>
     brokerId === 3 ? {} : new ApiError('BROKER_ID_NOT_REGISTERED', 'there is no broker 9')
   node.quorum.answers.set('unregisterBroker', answer)
-  t.match(await node.request(unregisterBroker, 0, { brokerId: 3 }), { errorCode: 0 })
-  t.match(await node.request(unregisterBroker, 0, { brokerId: 9 }), {
+  assertMatch(t, await node.request(unregisterBroker, 0, { brokerId: 3 }), { errorCode: 0 })
+  assertMatch(t, await node.request(unregisterBroker, 0, { brokerId: 9 }), {
     errorCode: errorCode('BROKER_ID_NOT_REGISTERED'),
     errorMessage: 'there is no broker 9',
   })

@@ -7,6 +7,7 @@ import { errorName } from '../../../lib/common/errors.ts'
 import { electLeaders } from '../../../lib/protocol/schemas/43-elect-leaders.ts'
 import { alterPartitionReassignments } from '../../../lib/protocol/schemas/45-alter-partition-reassignments.ts'
 import { listPartitionReassignments } from '../../../lib/protocol/schemas/46-list-partition-reassignments.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { NodeOfSeveral } from './several-nodes.ts'
 
 const topicId = 'topicAAAAAAAAAAAAAAAAA'
@@ -75,7 +76,7 @@ t.test('reassignments go to the controller, and each partition gets its result',
       },
     },
   ])
-  t.match(answer, { errorCode: 0, errorMessage: null, allowReplicationFactorChange: false })
+  assertMatch(t, answer, { errorCode: 0, errorMessage: null, allowReplicationFactorChange: false })
   t.strictSame(
     answer.responses.map(({ name, partitions }) => [
       name,
@@ -93,15 +94,21 @@ t.test('reassignments go to the controller, and each partition gets its result',
     ],
   )
   await on.request(alterPartitionReassignments, 0, { topics })
-  t.match(on.quorum.asked[1]?.request, { allowReplicationFactorChange: true }, 'before version 1 the number may change')
-  t.match(await on.request(alterPartitionReassignments, 0, { topics: [] }), {
+  assertMatch(
+    t,
+    on.quorum.asked[1]?.request,
+    { allowReplicationFactorChange: true },
+    'before version 1 the number may change',
+  )
+  assertMatch(t, await on.request(alterPartitionReassignments, 0, { topics: [] }), {
     errorCode: 0,
     errorMessage: '',
     responses: [],
   })
   t.equal(on.quorum.asked.length, 2, 'nothing is asked for nothing')
   on.quorum.answers.clear()
-  t.match(
+  assertMatch(
+    t,
     await on.request(alterPartitionReassignments, 1, { topics }),
     { errorCode: 41, responses: [] },
     'without an active controller',
@@ -116,8 +123,9 @@ t.test('only ongoing reassignments are listed', async (t) => {
     name: 't',
     partitions: [{ partitionIndex: 1, replicas: [3, 1, 2], addingReplicas: [3, 1], removingReplicas: [2] }],
   }
-  t.match(await list(null), [moving])
-  t.match(
+  assertMatch(t, await list(null), [moving])
+  assertMatch(
+    t,
     await list([
       { name: 't', partitionIndexes: [2, 1, 1, 99, -1] },
       { name: 'nope', partitionIndexes: [0] },
@@ -132,13 +140,13 @@ t.test('only ongoing reassignments are listed', async (t) => {
 t.test('elections: all partitions, unclean, unknown types', async (t) => {
   const on = node()
   on.quorum.answers.set('electLeaders', { partitions: [{ topic: 't', partition: 2, failed: undefined }] })
-  t.match(await on.request(electLeaders, 2, { electionType: 1, topicPartitions: null }), {
+  assertMatch(t, await on.request(electLeaders, 2, { electionType: 1, topicPartitions: null }), {
     errorCode: 0,
     replicaElectionResults: [{ topic: 't', partitionResult: [{ partitionId: 2, errorCode: 0 }] }],
   })
-  t.match(on.quorum.asked[0]?.request, { kind: 'electLeaders', election: 'unclean', partitions: null })
+  assertMatch(t, on.quorum.asked[0]?.request, { kind: 'electLeaders', election: 'unclean', partitions: null })
   await on.request(electLeaders, 0, { topicPartitions: [{ topic: 't', partitions: [0] }] })
-  t.match(on.quorum.asked[1]?.request, { election: 'preferred', partitions: [{ topic: 't', partition: 0 }] })
+  assertMatch(t, on.quorum.asked[1]?.request, { election: 'preferred', partitions: [{ topic: 't', partition: 0 }] })
   const refused = await on.request(electLeaders, 2, {
     electionType: 2,
     topicPartitions: [{ topic: 't', partitions: [0] }],

@@ -56,5 +56,5 @@ t.test('slow and fast readers get what was written', async (t) => {
     await Promise.all(answers)
   }
   await Promise.all(Array.from({ length: 6 }, (_, reader) => readMuch(reader)))
-  t.same(node.failures, [])
+  t.strictSame(node.failures, [])
 })

@@ -70,15 +70,17 @@ export interface Requests {
 export interface Sample {
   readonly api: ApiSchema
   send(to: Requests, version: number, topic: Topic): Promise<unknown>
-  readonly expect: unknown
+  /** Returns the pattern that the response of a version must match. */
+  readonly expect: (version: number) => unknown
 }
 
 /** Makes a sample. */
 export function sample<A extends ApiSchema>(
   api: A,
   request: (topic: Topic, version: number) => RequestInput<A>,
-  expect?: unknown,
+  pattern?: object | ((version: number) => object),
 ): Sample {
+  const expect = (version: number): unknown => (typeof pattern === 'function' ? pattern(version) : pattern)
   return { api, send: (to, version, topic) => to.request(api, version, request(topic, version)), expect }
 }
 
@@ -157,10 +159,7 @@ export const samples: readonly Sample[] = [
       protocolType: 'consumer',
       protocols: [{ name: 'range', metadata: Buffer.alloc(0) }],
     }),
-    {
-      errorCode: /^(0|79)$/,
-      memberId: /^samsa-test-/,
-    },
+    (version: number) => ({ errorCode: version < 4 ? 0 : errorCode('MEMBER_ID_REQUIRED'), memberId: /^samsa-test-/ }),
   ),
   sample(heartbeat, ({ name }) => ({ groupId: name, generationId: 1, memberId: 'nobody' }), {
     errorCode: errorCode('UNKNOWN_MEMBER_ID'),
@@ -172,8 +171,9 @@ export const samples: readonly Sample[] = [
       memberId: 'nobody',
       members: version < 3 ? [] : [{ memberId: 'nobody' }],
     }),
-    {
-      errorCode: /^(0|25)$/,
+    (version: number) => {
+      const unknown = { errorCode: errorCode('UNKNOWN_MEMBER_ID') }
+      return version < 3 ? unknown : { errorCode: 0, members: [unknown] }
     },
   ),
   sample(
@@ -190,9 +190,13 @@ export const samples: readonly Sample[] = [
       errorCode: errorCode('UNKNOWN_MEMBER_ID'),
     },
   ),
-  sample(describeGroups, ({ name }) => ({ groups: [name] }), {
-    groups: [{ groupState: 'Dead', errorCode: /^(0|69)$/ }],
-  }),
+  sample(
+    describeGroups,
+    ({ name }) => ({ groups: [name] }),
+    (version: number) => ({
+      groups: [{ groupState: 'Dead', errorCode: version < 6 ? 0 : errorCode('GROUP_ID_NOT_FOUND') }],
+    }),
+  ),
   sample(listGroups, () => ({}), { errorCode: 0 }),
   sample(saslHandshake, () => ({ mechanism: 'PLAIN' }), { errorCode: errorCode('ILLEGAL_SASL_STATE') }),
   sample(apiVersions, () => ({ clientSoftwareName: 'a', clientSoftwareVersion: '1' }), {

@@ -20,6 +20,7 @@ import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
 import { saslHandshake } from '../../../lib/protocol/schemas/17-sasl-handshake.ts'
 import { saslAuthenticate } from '../../../lib/protocol/schemas/36-sasl-authenticate.ts'
 import { alterUserScramCredentials } from '../../../lib/protocol/schemas/51-alter-user-scram-credentials.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { Authority, withoutOpenssl } from '../../support/certificates.ts'
 import { clientHello } from '../../support/client-hello.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
@@ -101,11 +102,11 @@ t.test('clients log in over TLS with every mechanism, and others do not', skip, 
     t.strictSame(await login('app,1=2', 'secret'), ['seen'], mechanism)
     const message = (password: string, username = 'app,1=2') =>
       login(username, password).then(String, (error: Error) => error.message)
-    t.match(await message('wrong'), /authentication failed/i, mechanism)
+    assertMatch(t, await message('wrong'), /authentication failed/i, mechanism)
     t.equal(await message('secret', 'nobody'), (await message('wrong')).replaceAll('app,1=2', 'nobody'), mechanism)
   }
-  await t.rejects(topicsOf(port, authority.path, undefined), 'without a login')
-  await t.rejects(topicsOf(port, undefined, undefined), 'without TLS')
+  await assertRejects(t, topicsOf(port, authority.path, undefined), { message: 'Closed connection' }, 'without a login')
+  await assertRejects(t, topicsOf(port, undefined, undefined), { message: 'Closed connection' }, 'without TLS')
 })
 
 t.test('connections without a login have little time, and do not keep others out', skip, async (t) => {
@@ -126,11 +127,18 @@ t.test('connections without a login have little time, and do not keep others out
     'others log in meanwhile',
   )
   await Promise.all(silent.map(({ closed }) => closed))
-  const leaving = await Wire.open(port)
-  const startedAt = performance.now()
+})
+
+t.test('a connection that the client closes during the handshake is released before the timeout', skip, async (t) => {
+  const { keystore } = await certificates(t)
+  const node = await testNode(t, {
+    ...twoListeners('SASL_SSL'),
+    'ssl.keystore.location': keystore,
+    'samsa.login.timeout.ms': '3600000',
+  })
+  const leaving = await Wire.open(portOf(node, 'CLIENTS'))
   leaving.socket.end()
-  await leaving.closed
-  t.ok(performance.now() - startedAt < 900, 'who leaves during the handshake is gone at once')
+  await t.resolves(within('the node closes the connection', leaving.closed))
 })
 
 t.test('a client that connects before the node serves gets its handshake then', skip, async (t) => {
@@ -146,7 +154,7 @@ t.test('a client that connects before the node serves gets its handshake then', 
   await until('it waits', () => fixture.quotas.waitingCount === 1)
   for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate)
   fixture.serve()
-  t.match(await within('the handshake goes on', once(client, 'data'), 5000), [Buffer])
+  assertMatch(t, await within('the handshake goes on', once(client, 'data'), 5000), [Buffer])
 })
 
 t.test('users with certificates, and certificates that are renewed', skip, async (t) => {
@@ -182,7 +190,7 @@ t.test('users with certificates, and certificates that are renewed', skip, async
       socket.on('close', () => resolve('refused'))
     })
   t.equal(await listen(await authority.sign('/O=test/CN=App', 'app')), 'NONE O=test\nCN=node')
-  t.match(await listen(await authority.sign('/O=test/CN=other', 'other')), /^CLUSTER_AUTHORIZATION_FAILED/)
+  assertMatch(t, await listen(await authority.sign('/O=test/CN=other', 'other')), /^CLUSTER_AUTHORIZATION_FAILED/)
   t.equal(await listen(await authority.sign('/O=none/CN=App', 'unnamed')), 'refused', 'no rule names its user')
   t.equal(await listen(undefined), 'refused', 'without a certificate')
   t.equal(await listen(await foreign.sign('/O=test/CN=App', 'foreign-app')), 'refused', 'of another authority')
@@ -218,7 +226,7 @@ t.test('tokens: only valid ones of the provider log in, until they expire', asyn
   const login = async (value: string) => {
     const wire = await Wire.open(port)
     t.teardown(() => wire.close())
-    t.match(await wire.request(saslHandshake, 1, { mechanism: 'OAUTHBEARER' }), { errorCode: 0 })
+    assertMatch(t, await wire.request(saslHandshake, 1, { mechanism: 'OAUTHBEARER' }), { errorCode: 0 })
     const authBytes = Buffer.from(`n,,\u0001auth=Bearer ${value}\u0001\u0001`)
     return wire.request(saslAuthenticate, 2, { authBytes })
   }
@@ -262,17 +270,17 @@ t.test(
       return errorName(code)
     }
     const early = await open()
-    t.match(await early.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' }), {
+    assertMatch(t, await early.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' }), {
       errorCode: 0,
     })
-    await t.rejects(early.request(metadata, 12, listTopics), /closed/)
-    t.match(await (await open()).request(saslHandshake, 1, { mechanism: 'SCRAM-SHA-256' }), {
+    await assertRejects(t, early.request(metadata, 12, listTopics), /closed/)
+    assertMatch(t, await (await open()).request(saslHandshake, 1, { mechanism: 'SCRAM-SHA-256' }), {
       errorCode: errorCode('UNSUPPORTED_SASL_MECHANISM'),
       mechanisms: ['PLAIN'],
     })
     const wire = await open()
     t.equal(await login(wire, 'app', 'secret'), 'NONE')
-    t.match(await wire.request(metadata, 12, listTopics), { errorCode: 0 })
+    assertMatch(t, await wire.request(metadata, 12, listTopics), { errorCode: 0 })
     t.equal(await login(wire, 'app', 'secret'), 'NONE', 'again')
     t.equal(await login(wire, 'other', 'more'), 'SASL_AUTHENTICATION_FAILED', 'as another user')
     const late = await open()

@@ -15,6 +15,7 @@ import { initProducerId } from '../../../lib/protocol/schemas/22-init-producer-i
 import { electLeaders } from '../../../lib/protocol/schemas/43-elect-leaders.ts'
 import { describeCluster } from '../../../lib/protocol/schemas/60-describe-cluster.ts'
 import { describeTopicPartitions } from '../../../lib/protocol/schemas/75-describe-topic-partitions.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { damagedCluster, topicId } from './several-nodes.ts'
 
 type Asked<Kind extends ControllerRequest['kind']> = Extract<ControllerRequest, { kind: Kind }>
@@ -24,7 +25,8 @@ t.test('Metadata: live brokers, leaders and offline replicas', async (t) => {
   const send = (version: number) => node.request(metadata, version, { topics: [{ name: 't', topicId: zeroUuid }] })
   for (let version = 0; version <= 13; version++) {
     const { brokers, topics } = await send(version)
-    t.match(
+    assertMatch(
+      t,
       brokers.map(({ nodeId, host, port, rack }) => [nodeId, host, port, rack]),
       [
         [1, '127.0.0.1', 9092, version >= 1 ? 'r1' : null],
@@ -54,7 +56,7 @@ t.test('Metadata: live brokers, leaders and offline replicas', async (t) => {
     )
   }
   const { topics } = await node.request(describeTopicPartitions, 0, { topics: [{ name: 't' }] })
-  t.match(topics[0]?.partitions, [
+  assertMatch(t, topics[0]?.partitions, [
     { errorCode: 0, leaderId: 2, leaderEpoch: 4, offlineReplicas: [3] },
     { errorCode: 0, leaderId: -1, offlineReplicas: [3, 4] },
   ])
@@ -64,7 +66,7 @@ t.test('DescribeTopicPartitions: eligible leader replicas (KIP-966)', async (t) 
   const node = damagedCluster()
   node.topic('e', 'topicBAAAAAAAAAAAAAAAA', '-1 /1,2,3 3,2/1', '2 2/1,2,3')
   const { topics } = await node.request(describeTopicPartitions, 0, { topics: [{ name: 'e' }] })
-  t.match(topics[0]?.partitions, [
+  assertMatch(t, topics[0]?.partitions, [
     { leaderId: -1, isrNodes: [], eligibleLeaderReplicas: [3, 2], lastKnownElr: [1], offlineReplicas: [3] },
     { leaderId: 2, isrNodes: [2], eligibleLeaderReplicas: [], lastKnownElr: [] },
   ])
@@ -95,7 +97,7 @@ t.test('Fetch 11 reads from followers, and leaders return the preferred read rep
     ],
   )
   node.replicas.fetched = { error: 'NONE', highWatermark: 9, preferredReadReplica: 3 }
-  t.match(await read(11), {
+  assertMatch(t, await read(11), {
     responses: [{ partitions: [{ errorCode: 0, highWatermark: 9, preferredReadReplica: 3 }] }],
   })
   const { sessionId } = await read(12, { sessionEpoch: 0 })
@@ -142,7 +144,7 @@ t.test('ListOffsets: any replica answers debugging clients; OFFSET_NOT_AVAILABLE
     [5, 'OFFSET_NOT_AVAILABLE'],
     [11, 'OFFSET_NOT_AVAILABLE'],
   ] as const) {
-    t.match(await send(version), { errorCode: errorCode(error), offset: -1 }, `version ${version}`)
+    assertMatch(t, await send(version), { errorCode: errorCode(error), offset: -1 }, `version ${version}`)
   }
 })
 
@@ -194,11 +196,11 @@ t.test('Produce and Fetch return the new leader with NOT_LEADER_OR_FOLLOWER (KIP
       timeoutMs: 1,
       topicData: [{ name: 't', topicId, partitionData: [{ index: 0, records }] }],
     })
-  t.match(await write(9), {
+  assertMatch(t, await write(9), {
     responses: [{ partitionResponses: [{ errorCode: errorCode('NOT_LEADER_OR_FOLLOWER') }] }],
     nodeEndpoints: [],
   })
-  t.match(await write(10), {
+  assertMatch(t, await write(10), {
     responses: [{ partitionResponses: [{ errorCode: 6, currentLeader: { leaderId: 2, leaderEpoch: 4 } }] }],
     nodeEndpoints: [{ nodeId: 2, host: '127.0.0.1', port: 9093 }],
   })
@@ -210,16 +212,18 @@ t.test('Produce and Fetch return the new leader with NOT_LEADER_OR_FOLLOWER (KIP
       forgottenTopicsData: [],
     })
   const before = await read(15, 0)
-  t.match(before, {
+  assertMatch(t, before, {
     responses: [{ partitions: [{ errorCode: 6, currentLeader: { leaderId: -1 } }] }],
     nodeEndpoints: [],
   })
-  t.match(await read(16, 0), {
+  assertMatch(t, await read(16, 0), {
     responses: [{ partitions: [{ errorCode: 6, currentLeader: { leaderId: 2, leaderEpoch: 4 } }] }],
     nodeEndpoints: [{ nodeId: 2, port: 9093 }],
   })
   const leaderless = await read(16, 1)
-  t.match(leaderless.responses, [{ partitions: [{ errorCode: 6, currentLeader: { leaderId: -1, leaderEpoch: 4 } }] }])
+  assertMatch(t, leaderless.responses, [
+    { partitions: [{ errorCode: 6, currentLeader: { leaderId: -1, leaderEpoch: 4 } }] },
+  ])
   t.strictSame(leaderless.nodeEndpoints, [])
 })
 
@@ -275,7 +279,7 @@ t.test('ElectLeaders: the result of each partition', async (t) => {
     'version 0 has no type',
   )
   const refused = await send(2, 5, [{ topic: 't', partitions: [0] }])
-  t.match(refused, {
+  assertMatch(t, refused, {
     errorCode: errorCode('INVALID_REQUEST'),
     replicaElectionResults: [
       { topic: 't', partitionResult: [{ partitionId: 0, errorCode: errorCode('INVALID_REQUEST'), errorMessage: /5/ }] },
@@ -329,9 +333,9 @@ t.test('concurrent requests share the automatic creation of a topic', async (t) 
   t.equal(node.quorum.asked.length, 1)
   const waiting = send(4, 'new')
   node.quorum.answers.set('createTopics', new ApiError('NOT_CONTROLLER', 'no majority'))
-  t.match(await send(4, 'other'), { topics: [{ errorCode: errorCode('LEADER_NOT_AVAILABLE') }] })
+  assertMatch(t, await send(4, 'other'), { topics: [{ errorCode: errorCode('LEADER_NOT_AVAILABLE') }] })
   release({ topics: [{ name: 'new', failed: { error: 'INVALID_REPLICATION_FACTOR', message: 'too few' } }] })
-  t.match(await waiting, { topics: [{ errorCode: errorCode('INVALID_REPLICATION_FACTOR') }] })
+  assertMatch(t, await waiting, { topics: [{ errorCode: errorCode('INVALID_REPLICATION_FACTOR') }] })
   t.equal(node.quorum.asked.length, 2)
   await send(4, 'new')
   t.equal(node.quorum.asked.length, 3, 'a later one is a new try')
@@ -374,9 +378,9 @@ t.test('values that Kafka refuses', async (t) => {
   const partitions = [{ partitionIndex: 0, timestamp: -1 }]
   const isolated = (isolationLevel: number) =>
     node.request(listOffsets, 7, { replicaId: -1, isolationLevel, topics: [{ name: 't', partitions }] })
-  t.match(await isolated(1), { topics: [{ partitions: [{ errorCode: errorCode('NOT_LEADER_OR_FOLLOWER') }] }] })
-  t.match(await isolated(2), { topics: [{ partitions: [{ errorCode: errorCode('UNKNOWN_SERVER_ERROR') }] }] })
+  assertMatch(t, await isolated(1), { topics: [{ partitions: [{ errorCode: errorCode('NOT_LEADER_OR_FOLLOWER') }] }] })
+  assertMatch(t, await isolated(2), { topics: [{ partitions: [{ errorCode: errorCode('UNKNOWN_SERVER_ERROR') }] }] })
   const half = { transactionalId: null, transactionTimeoutMs: 1000, producerId: 5 }
-  t.match(await node.request(initProducerId, 4, half), { errorCode: errorCode('INVALID_REQUEST') }, 'no epoch')
-  t.match(await node.request(initProducerId, 4, { ...half, producerEpoch: 0 }), { errorCode: 0 })
+  assertMatch(t, await node.request(initProducerId, 4, half), { errorCode: errorCode('INVALID_REQUEST') }, 'no epoch')
+  assertMatch(t, await node.request(initProducerId, 4, { ...half, producerEpoch: 0 }), { errorCode: 0 })
 })

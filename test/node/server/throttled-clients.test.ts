@@ -1,6 +1,7 @@
 /** What a node remembers of clients that quotas hold back. */
 import t from 'tap'
 import { ThrottledClients } from '../../../lib/node/server/throttled-clients.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 t.test('overlapping pauses count once, and old clients are forgotten', (t) => {
   let now = 1000
@@ -15,11 +16,14 @@ t.test('overlapping pauses count once, and old clients are forgotten', (t) => {
   t.equal(pausedMs(), 3000)
   now += 10_000
   t.equal(pausedMs(), 6000)
-  t.match(clients.current(), [{ ...app, quota: 'producer_byte_rate', sinceMs: 1000 }])
+  assertMatch(t, clients.current(), [{ ...app, quota: 'producer_byte_rate', sinceMs: 1000 }])
   now += 10_000
-  t.same(clients.current(), [], 'it keeps its quota again')
+  t.strictSame(clients.current(), [], 'it keeps its quota again')
   for (let i = 0; i < 1000; i++) clients.record({ user: 'app', clientId: `${i}` }, 'consumer_byte_rate', 1)
   t.equal(clients.all().length, 1000)
-  t.notMatch(clients.all()[0], app)
+  t.notOk(
+    clients.all().some(({ clientId }) => clientId === app.clientId),
+    'the oldest client is evicted',
+  )
   t.end()
 })

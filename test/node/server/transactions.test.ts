@@ -6,6 +6,7 @@ import { findCoordinator } from '../../../lib/protocol/schemas/10-find-coordinat
 import { initProducerId } from '../../../lib/protocol/schemas/22-init-producer-id.ts'
 import { endTxn } from '../../../lib/protocol/schemas/26-end-txn.ts'
 import { describeTransactions } from '../../../lib/protocol/schemas/65-describe-transactions.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { testNode } from './node.ts'
 
 const configs = { 'transaction.state.log.num.partitions': '2', 'offsets.topic.num.partitions': '2' }
@@ -48,7 +49,7 @@ t.test('kafkajs commits records and offsets, and aborts', async (t) => {
       .catch(reject)
   })
   t.strictSame(read, ['one', 'three'])
-  t.match(await admin.fetchOffsets({ groupId: 'readers', topics: ['a'] }), [{ partitions: [{ offset: '1' }] }])
+  assertMatch(t, await admin.fetchOffsets({ groupId: 'readers', topics: ['a'] }), [{ partitions: [{ offset: '1' }] }])
   await consumer.disconnect()
   await producer.disconnect()
   await admin.disconnect()
@@ -58,17 +59,17 @@ t.test('a producer that starts anew fences the one before', async (t) => {
   const node = await testNode(t, configs)
   const wire = await node.wire()
   const found = await wire.request(findCoordinator, 6, { keyType: 1, coordinatorKeys: ['x'] })
-  t.match(found.coordinators, [{ key: 'x', nodeId: 1, errorCode: 0 }])
+  assertMatch(t, found.coordinators, [{ key: 'x', nodeId: 1, errorCode: 0 }])
   const start = (): Promise<{ errorCode: number; producerId: number; producerEpoch: number }> =>
     wire.request(initProducerId, 5, { transactionalId: 'x', transactionTimeoutMs: 1000 })
   let first = await start()
   while (first.errorCode === errorCode('COORDINATOR_LOAD_IN_PROGRESS')) first = await start()
   const { producerId } = first
-  t.match(await start(), { errorCode: 0, producerId, producerEpoch: first.producerEpoch + 1 })
+  assertMatch(t, await start(), { errorCode: 0, producerId, producerEpoch: first.producerEpoch + 1 })
   const ended = { transactionalId: 'x', producerId, producerEpoch: first.producerEpoch, committed: true }
-  t.match(await wire.request(endTxn, 5, ended), { errorCode: errorCode('PRODUCER_FENCED') })
-  t.match(await wire.request(endTxn, 1, ended), { errorCode: errorCode('INVALID_PRODUCER_EPOCH') })
-  t.match(await wire.request(describeTransactions, 0, { transactionalIds: ['x'] }), {
+  assertMatch(t, await wire.request(endTxn, 5, ended), { errorCode: errorCode('PRODUCER_FENCED') })
+  assertMatch(t, await wire.request(endTxn, 1, ended), { errorCode: errorCode('INVALID_PRODUCER_EPOCH') })
+  assertMatch(t, await wire.request(describeTransactions, 0, { transactionalIds: ['x'] }), {
     transactionStates: [{ errorCode: 0, transactionState: 'Empty' }],
   })
 })

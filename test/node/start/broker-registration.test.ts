@@ -10,6 +10,7 @@ import { BrokerRegistration } from '../../../lib/node/start/broker-registration.
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import type { Quorum } from '../../../lib/node/quorum/types.ts'
 import { StorageError, type StoreState } from '../../../storage/types.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { HeldClock, turns } from '../broker/fixture.ts'
 
 /** A broker whose controller answers as the test says. */
@@ -81,12 +82,12 @@ function testBroker() {
 t.test('registration reports whether logs are complete, and records that it did', async (t) => {
   const whole = testBroker()
   await whole.broker.register()
-  t.match(whole.requests, [{ kind: 'registerBroker', keptLogs: true }])
+  assertMatch(t, whole.requests, [{ kind: 'registerBroker', keptLogs: true }])
   t.equal(whole.losses(), 0)
   const lost = testBroker()
   lost.store.keptLogs = false
   await lost.broker.register()
-  t.match(lost.requests, [{ kind: 'registerBroker', keptLogs: false }])
+  assertMatch(t, lost.requests, [{ kind: 'registerBroker', keptLogs: false }])
   t.equal(lost.losses(), 1)
   const full = testBroker()
   full.store.keptLogs = false

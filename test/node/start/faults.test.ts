@@ -13,13 +13,13 @@ import type { RequestInput } from '../../../lib/protocol/schema.ts'
 import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
 import { injectFaults } from '../../../lib/protocol/schemas/10001-inject-faults.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { testNode } from '../server/node.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { AnswerError, createTopic, writeBatches } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 
 const seed = chooseSeed()
-t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/start/faults.test.js`)
 
 function made(...faults: Fault[]): NodeFaults {
   const random = seeded(seed)
@@ -121,7 +121,8 @@ t.test('healing all faults, or only those of links to some nodes', async (t) => 
     ],
   )
   faults.heal([2])
-  t.match(
+  assertMatch(
+    t,
     faults.faults.map(({ kind }) => kind),
     ['slow', 'diskFull'],
   )
@@ -169,7 +170,7 @@ async function asker(t: Test, configs: Parameters<typeof testNode>[1]) {
 t.test('faults are refused unless chaos.enabled is true', async (t) => {
   const { request, wire } = await asker(t, {})
   for (const answer of [await request(), await request([{ kind: 'diskFull' }])]) {
-    t.match(answer, {
+    assertMatch(t, answer, {
       errorCode: errorCode('CLUSTER_AUTHORIZATION_FAILED'),
       errorMessage: /chaos\.enabled is false/,
       faults: [],
@@ -200,16 +201,17 @@ t.test('one invalid fault rejects the whole request', async (t) => {
   ]
   for (const fault of wrong) {
     const answer = await request([{ kind: 'diskSlow', delayMs: 1 }, fault])
-    t.match(
+    assertMatch(
+      t,
       answer,
       { errorCode: errorCode('INVALID_REQUEST'), errorMessage: /invalid fault: / },
       JSON.stringify(fault).slice(0, 80),
     )
   }
-  t.match(await request(Array.from({ length: 101 }, () => ({ kind: 'diskFull' }))), {
+  assertMatch(t, await request(Array.from({ length: 101 }, () => ({ kind: 'diskFull' }))), {
     errorCode: errorCode('INVALID_REQUEST'),
   })
-  t.match(await request(), { errorCode: 0, faults: [] })
+  assertMatch(t, await request(), { errorCode: 0, faults: [] })
 })
 
 t.test('a node with a full disk refuses writes and serves reads; slow disks and clock skew take effect', async (t) => {
@@ -228,10 +230,10 @@ t.test('a node with a full disk refuses writes and serves reads; slow disks and 
     return topics[0]?.partitions[0]?.offset
   }
   t.equal(await write(), 0)
-  t.match(await request([{ kind: 'diskFull' }]), { errorCode: 0, faults: [{ kind: 'diskFull' }] })
+  assertMatch(t, await request([{ kind: 'diskFull' }]), { errorCode: 0, faults: [{ kind: 'diskFull' }] })
   t.equal(await write(), errorCode('KAFKA_STORAGE_ERROR'))
   t.equal(await end(), 1, 'stored records can be read')
-  t.match(await request([], true), { errorCode: 0, faults: [] })
+  assertMatch(t, await request([], true), { errorCode: 0, faults: [] })
   const offset = await until('writes succeed again', async () => {
     const result = await write()
     return result === errorCode('KAFKA_STORAGE_ERROR') ? undefined : result

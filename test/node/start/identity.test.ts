@@ -15,6 +15,7 @@ import { StartError } from '../../../lib/node/start/types.ts'
 import type { Introduction } from '../../../lib/node/rpc/introduction.ts'
 import { openStore } from '../../../storage/open.ts'
 import type { Identity, Store } from '../../../storage/types.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
 
 const clusterId = systemRandom.uuid()
 const voters = [1, 2, 3].map((id) => ({ id, directoryId: systemRandom.uuid(), address: `127.0.0.1:${9090 + id}` }))
@@ -78,7 +79,7 @@ t.test('fresh directories', async (t) => {
     'and keeps it',
   )
   const joining = await establishIdentity(await freshStore(), { ...wanted, bootstrap: ['h:1'] }, portsOf())
-  t.match(joining, { clusterId, initialVoters: [] })
+  assertMatch(t, joining, { clusterId, initialVoters: [] })
   const alone = await establishIdentity(await freshStore(), { ...wanted, clusterId: undefined }, portsOf())
   t.strictSame(alone.initialVoters, [{ id: 2, directoryId: alone.directoryId, address: '127.0.0.1:9092' }])
   const broker = await establishIdentity(
@@ -90,11 +91,16 @@ t.test('fresh directories', async (t) => {
 })
 
 t.test('mismatches', async (t) => {
-  t.match(
+  assertMatch(
+    t,
     await refusal({ clusterId: undefined, initialVoters: voters }),
     /cluster.id is not set.\n.*same new id on all initial voters/,
   )
-  t.match(await refusal({ nodeId: 9, initialVoters: voters }), /node 9 is not among the initial voters \(1, 2, 3\)/)
+  assertMatch(
+    t,
+    await refusal({ nodeId: 9, initialVoters: voters }),
+    /node 9 is not among the initial voters \(1, 2, 3\)/,
+  )
 })
 
 t.test('controller.quorum.voters', (t) => {
@@ -141,7 +147,7 @@ t.test('listed voters found a cluster together', async (t) => {
   await new Promise((resolve) => setTimeout(resolve, 50))
   const a = first.identity
   t.equal(b?.directoryId, stored, 'a restart does not change the directory id')
-  t.match(a?.clusterId, /^[\w][\w-]{21}$/)
+  assertMatch(t, a?.clusterId, /^[\w][\w-]{21}$/)
   t.strictSame([b?.clusterId, c?.clusterId], [a?.clusterId, a?.clusterId])
   t.strictSame([b?.initialVoters, c?.initialVoters], [a?.initialVoters, a?.initialVoters])
   t.strictSame(
@@ -155,7 +161,7 @@ t.test('listed voters found a cluster together', async (t) => {
   t.strictSame(wiped.initialVoters, [], 'and has no vote')
   t.not(wiped.directoryId, b?.directoryId)
   const other = start(1, await freshStore(), { clusterId })
-  await t.rejects(other, { name: 'StartError', message: /belong to cluster .* but this node is configured for/ })
+  await assertRejects(t, other, { name: 'StartError', message: /belong to cluster .* but this node is configured for/ })
 })
 
 t.test('a voter that stopped before its directory was formatted is still one of the first voters', async (t) => {
@@ -186,7 +192,7 @@ t.test('controller.quorum.bootstrap.servers without cluster.id', async (t) => {
   t.equal(alone.initialVoters[0]?.id, 2, 'a controller that finds only itself founds a cluster')
   network.set('a:1', () => ({ ...alone, isFormatted: true, voters: alone.initialVoters }))
   const joined = await establishIdentity(await freshStore(), { ...changes, nodeId: 3 }, portsOf(network, 'b:1'))
-  t.match(joined, { clusterId: alone.clusterId, initialVoters: [] }, 'another node joins it')
+  assertMatch(t, joined, { clusterId: alone.clusterId, initialVoters: [] }, 'another node joins it')
 })
 
 t.test('a node can be stopped while it waits for its cluster', async (t) => {
@@ -204,5 +210,5 @@ t.test('a node can be stopped while it waits for its cluster', async (t) => {
     stop: stop.signal,
   })
   setImmediate(() => stop.abort())
-  await t.rejects(starting, { name: 'StartError', message: /stopped while it started/ })
+  await assertRejects(t, starting, { name: 'StartError', message: /stopped while it started/ })
 })

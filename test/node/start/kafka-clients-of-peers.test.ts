@@ -6,6 +6,7 @@ import { describeCluster } from '../../../lib/protocol/schemas/60-describe-clust
 import { bindPeers } from '../../../lib/node/start/peer-listener.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { Wire } from '../../support/wire.ts'
 
 t.test('an admin client gets a reason at once', async (t) => {
@@ -32,5 +33,5 @@ t.test('an admin client gets a reason at once', async (t) => {
   )
   const answer = await wire.request(describeCluster, 1, { includeClusterAuthorizedOperations: false, endpointType: 2 })
   t.equal(errorName(answer.errorCode), 'MISMATCHED_ENDPOINT_TYPE')
-  t.match(answer.errorMessage, /--bootstrap-server/)
+  assertMatch(t, answer.errorMessage, /--bootstrap-server/)
 })

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path'
 import t from 'tap'
 import { LogFile } from '../../../lib/node/start/log-file.ts'
 import { createLogger } from '../../../lib/node/start/logger.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { noSmallDisk, withOwnMounts } from '../../support/small-disk.ts'
 
@@ -37,7 +38,7 @@ t.test(
     )
     const end = said.trimEnd().split('\n').slice(-2)
     t.equal(end[1], 'there is room')
-    t.match(JSON.parse(end[0] ?? ''), { level: 40, lines: Number, msg: 'log lines could not be written' })
+    assertMatch(t, JSON.parse(end[0] ?? ''), { level: 40, lines: Number, msg: 'log lines could not be written' })
   },
 )
 

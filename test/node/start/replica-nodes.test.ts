@@ -53,13 +53,13 @@ t.test('records are replicated between two brokers with a separate controller', 
   const { brokers, topics } = await wire.request(metadata, 12, {
     topics: [{ name: 'orders', topicId: created.topics[0]?.topicId ?? '' }],
   })
-  t.same(brokers.map(({ port }) => port).sort(), [one.port, two.port].sort(), 'clients do not see peer listeners')
+  t.strictSame(brokers.map(({ port }) => port).sort(), [one.port, two.port].sort(), 'clients do not see peer listeners')
   const described = await wire.request(describeCluster, 1, {
     includeClusterAuthorizedOperations: false,
     endpointType: 1,
     includeFencedBrokers: false,
   })
-  t.same(described.brokers.map(({ port }) => port).sort(), [one.port, two.port].sort())
+  t.strictSame(described.brokers.map(({ port }) => port).sort(), [one.port, two.port].sort())
   for (const { partitionIndex, leaderId } of topics[0]?.partitions ?? []) {
     const leader = await (leaderId === 1 ? one : two).wire()
     const answer = await leader.request(produce, 9, {
@@ -73,7 +73,7 @@ t.test('records are replicated between two brokers with a separate controller', 
       `both brokers acknowledge partition ${partitionIndex}, led by node ${leaderId}`,
     )
   }
-  t.same(
+  t.strictSame(
     [one, two].flatMap(({ failures }) => failures),
     [],
   )
@@ -99,12 +99,12 @@ t.test('throttle rates come from static, cluster-wide and per-broker configs', (
     const { leaderRate, followerRate, throttleWindowMs } = settings(image)
     return [leaderRate, followerRate, throttleWindowMs]
   }
-  t.same(rates({}), [Infinity, 5000, 2000])
-  t.same(
+  t.strictSame(rates({}), [Infinity, 5000, 2000])
+  t.strictSame(
     rates({ '': { 'leader.replication.throttled.rate': '100' }, 2: { 'leader.replication.throttled.rate': '7' } }),
     [100, 5000, 2000],
   )
-  t.same(
+  t.strictSame(
     rates({ '': { 'leader.replication.throttled.rate': '100' }, 1: { 'leader.replication.throttled.rate': '7' } }),
     [7, 5000, 2000],
   )

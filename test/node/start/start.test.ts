@@ -4,6 +4,7 @@ import type { Logger } from '../../../lib/common/ports.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { startNode } from '../../../lib/node/start/start.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 t.test('stopped after each phase of the start', async (t) => {
@@ -27,7 +28,7 @@ t.test('stopped after each phase of the start', async (t) => {
     // The directory is free again for the next one.
     await startNode({ config, logger, onFailure, stop: stop.signal }).then(
       (node) => node.stop(),
-      (error: unknown) => t.match(error, { message: 'the node was stopped while it started.' }, last),
+      (error: unknown) => assertMatch(t, error, { message: 'the node was stopped while it started.' }, last),
     )
   }
   t.strictSame(problems, [])

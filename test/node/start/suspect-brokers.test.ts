@@ -118,13 +118,13 @@ t.test(
       const clock = new HeldClock()
       const suspects = new SuspectBrokers(clock, imageWith({ 1: false, 2: false }))
       suspects.connected(2)
-      t.same([...suspects.hung], [])
+      t.strictSame([...suspects.hung], [])
       suspects.apply(imageWith({ 1: false, 2: true }))
-      t.same([...suspects.hung], [2])
+      t.strictSame([...suspects.hung], [2])
       suspects.apply(imageWith({ 1: false, 2: true, 3: true }))
-      t.same([...suspects.hung], [2], 'not a broker that has just registered')
+      t.strictSame([...suspects.hung], [2], 'not a broker that has just registered')
       end(suspects, clock)
-      t.same([...suspects.hung], [])
+      t.strictSame([...suspects.hung], [])
     }
   },
 )
@@ -132,7 +132,7 @@ t.test(
 t.test('a broker that is disconnected or shuts down in a controlled way does not count as hung', async (t) => {
   const dead = new SuspectBrokers(new HeldClock(), imageWith({ 1: false, 2: false }))
   dead.apply(imageWith({ 1: false, 2: true }))
-  t.same([...dead.hung], [])
+  t.strictSame([...dead.hung], [])
   const stopping = imageWith({ 1: false, 2: false })
   const suspects = new SuspectBrokers(new HeldClock(), stopping)
   suspects.connected(2)
@@ -143,5 +143,5 @@ t.test('a broker that is disconnected or shuts down in a controlled way does not
     ...stopping,
     brokers: new Map([...stopping.brokers, [2, { ...two, isShuttingDown: true, fenced: true }]]),
   })
-  t.same([...suspects.hung], [])
+  t.strictSame([...suspects.hung], [])
 })

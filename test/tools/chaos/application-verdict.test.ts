@@ -4,11 +4,12 @@ import type { Cause } from '../../../lib/tools/chaos/core/application/advice.ts'
 import type { Expectation } from '../../../lib/tools/chaos/core/application/events.ts'
 import { parseApplicationEvent } from '../../../lib/tools/chaos/core/application/events.ts'
 import { findingLines, totalsText } from '../../../lib/tools/chaos/core/application/text.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { chooseSeed } from '../../support/seed.ts'
 import { eventsOf, type Manner, verdictOn } from './model-application.ts'
 
 const seed = chooseSeed()
-const again = `SEED=${seed} node dist-test/tools/chaos/application-verdict.test.js`
+const again = `SEED=${seed}`
 const tries = 30
 /** Histories for the rate at which a mistake is found. */
 const rated = 500
@@ -55,10 +56,10 @@ t.test('the text tells the story, and the history holds all of it', (t) => {
   )
   t.equal(parseApplicationEvent('{"e":"commit","t":1}'), undefined)
   const verdict = verdictOn('commit, send', 'at-least-once', 3)
-  t.match(totalsText(verdict), /^orders 400 → invoices \d+$/)
+  assertMatch(t, totalsText(verdict), /^orders 400 → invoices \d+$/)
   const text = findingLines(verdict, undefined).join('\n')
-  t.match(text, /^RED {2}id \d+ \(orders\/0 @\d+\) has no result\..*\n/)
-  t.match(text, /was committed up to offset \d+, before its result was stored\n.* billing\.js was killed/)
-  t.match(text, /To make this safe: Commit an offset after the work/)
+  assertMatch(t, text, /^RED {2}id \d+ \(orders\/0 @\d+\) has no result\..*\n/)
+  assertMatch(t, text, /was committed up to offset \d+, before its result was stored\n.* billing\.js was killed/)
+  assertMatch(t, text, /To make this safe: Commit an offset after the work/)
   t.end()
 })

@@ -7,11 +7,12 @@ import { HistoryChecker } from '../../../lib/tools/chaos/core/history-checker.ts
 import { SeededRandom } from '../../../lib/tools/chaos/core/seeded-random.ts'
 import { Recorder } from '../../../lib/tools/chaos/recorder.ts'
 import { systemClock } from '../../../lib/common/system-ports.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { chooseSeed } from '../../support/seed.ts'
 import { ended, goodWorld, check, readEvent, type Stored, type World } from './history.ts'
 
 const seed = chooseSeed()
-const again = `SEED=${seed} node dist-test/tools/chaos/history-checker.test.js`
+const again = `SEED=${seed}`
 const tries = 60
 
 /** A random acknowledged record, but none of the last two. */
@@ -342,7 +343,7 @@ t.test('consecutive records are one anomaly', (t) => {
   )
   const { anomalies, anomalyCount } = check(ended(world))
   t.equal(anomalyCount, 1, again)
-  t.match(anomalies, [
+  assertMatch(t, anomalies, [
     {
       kind: 'lost',
       partition: 0,
@@ -379,7 +380,8 @@ t.test('downtime is attributed to faults', (t) => {
     { e: 'healed', t: 6060, id: 2 },
   )
   const { faults, longestMs } = check(events)
-  t.match(
+  assertMatch(
+    t,
     faults,
     [
       { id: 1, unwritableMs: 2000 },
@@ -388,7 +390,7 @@ t.test('downtime is attributed to faults', (t) => {
     'up to the next fault, or for some time after the last one',
   )
   t.equal(longestMs, 5000)
-  t.match(byKind(faults), [{ kind: 'kill', count: 2, medianMs: 2000, worstMs: 5000 }])
+  assertMatch(t, byKind(faults), [{ kind: 'kill', count: 2, medianMs: 2000, worstMs: 5000 }])
   t.end()
 })
 
@@ -396,7 +398,7 @@ t.test('other brokers may show records above the high watermark that they name',
   const world = goodWorld(seed)
   world.events.push(readEvent(world, 'follow', 0, 0, 2, 1))
   const events = ended(world)
-  t.match(check(events).anomalies, [{ kind: 'exposed' }], again)
+  assertMatch(t, check(events).anomalies, [{ kind: 'exposed' }], again)
   const ofPeer = events.map((event) => (event.e === 'begun' ? { ...event, isPeer: true } : event))
   t.equal(check(ofPeer).anomalyCount, 0, again)
   t.end()

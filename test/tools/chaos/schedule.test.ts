@@ -15,7 +15,7 @@ const plan: SchedulePlan = { seed, durationMs: 60_000, pauseMs: 1500, kinds: fau
 
 t.test('the schedule depends on the seed', (t) => {
   t.strictSame(drawSchedule(plan), drawSchedule(plan))
-  t.notSame(drawSchedule(plan), drawSchedule({ ...plan, seed: seed + 1 }))
+  t.strictNotSame(drawSchedule(plan), drawSchedule({ ...plan, seed: seed + 1 }))
   t.end()
 })
 

@@ -7,7 +7,7 @@ import { chooseSeed } from '../../support/seed.ts'
 import { check } from './history.ts'
 
 const seed = chooseSeed()
-const again = `SEED=${seed} node dist-test/tools/chaos/transaction-checker.test.js`
+const again = `SEED=${seed}`
 const tries = 40
 const partitions = [0, 1, 2]
 

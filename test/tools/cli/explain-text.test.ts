@@ -9,6 +9,7 @@ import type {
 } from '../../../lib/client/admin/history.ts'
 import { diagnose } from '../../../lib/tools/cli/explain/diagnosis.ts'
 import { describeEvent } from '../../../lib/client/admin/history-text.ts'
+import { assertExcludes, assertMatch } from '../../support/assertions.ts'
 
 const whole: PartitionState = {
   leader: 1,
@@ -71,7 +72,8 @@ t.test('leaders', (t) => {
     ),
     'node 3 is leader (epoch 4): an unclean leader election was requested; node 3 was out of sync: ACKNOWLEDGED RECORDS MAY BE LOST. In sync: 3.',
   )
-  t.match(
+  assertMatch(
+    t,
     textOf(
       { leader: 2 },
       { reason: 'brokerReturned', because: 2, election: 'eligible' },
@@ -79,7 +81,8 @@ t.test('leaders', (t) => {
     ),
     /^node 2 is leader \(epoch 4\): node 2 came back; node 2 was out of sync, but held all acknowledged records\./,
   )
-  t.match(
+  assertMatch(
+    t,
     textOf({ leader: 2 }, { election: 'lastKnown' }, { ...whole, leader: -1, isr: [] }),
     /node 2 was the last leader, and no replica holds more: RECORDS .+ MAY BE LOST/,
   )
@@ -120,7 +123,8 @@ t.test('in-sync replicas', (t) => {
     textOf({ isr: [1, 2, 3] }, { reason: 'leaderAsked' }, { ...whole, isr: [1, 2] }),
     'node 3 rejoined the ISR: it caught up with the leader, node 1. In sync: 1, 2, 3.',
   )
-  t.match(
+  assertMatch(
+    t,
     textOf({ isr: [1, 2, 3] }, { reason: 'leaderAsked' }, { ...whole, isr: [1, 2], addingReplicas: [3] }),
     /^node 3 joined the ISR: it caught up with/,
     'a new replica',
@@ -217,29 +221,34 @@ t.test('diagnoses', (t) => {
     { health: 'healthy', text: 'node 1 has been leader since 12:00 (epoch 4). In sync: 1, 2, 3.', advice: '' },
   )
   const one = diagnosisOf({ isr: [1, 2] }, [broker(1), broker(2), broker(3, fenced)])
-  t.match(one, { health: 'underReplicated', text: /In sync: 1, 2 \(replicas: 1, 2, 3\)\.$/ })
-  t.match(
+  assertMatch(t, one, { health: 'underReplicated', text: /In sync: 1, 2 \(replicas: 1, 2, 3\)\.$/ })
+  assertMatch(
+    t,
     one.advice,
     /^Node 3 has been fenced since 12:00: connection lost[^]*Reads and writes work[^]*To do: start node 3 \(start 3\)/,
   )
   const two = diagnosisOf({ isr: [1], elr: [2] }, [broker(1), broker(2, fenced), broker(3, { isDiskFull: true })])
   t.equal(two.health, 'underMinIsr')
-  t.match(
+  assertMatch(
+    t,
     two.advice,
     /Node 2 has been fenced.+It holds all acknowledged records\.\nNode 3 is alive, but its disk is full[^]*acks=all are refused: min\.insync\.replicas requires 2 in-sync replicas, but there is 1\.[^]*start node 2/,
   )
   const none = diagnosisOf({ leader: -1, isr: [], elr: [1, 2] }, [broker(1, fenced), broker(2, fenced), broker(3)])
   t.equal(none.health, 'offline')
-  t.match(none.text, /^no leader/)
-  t.match(
+  assertMatch(t, none.text, /^no leader/)
+  assertMatch(
+    t,
     none.advice,
     /start one of nodes 1 and 2 \(start 1; start 2\)\. The first one becomes leader, and nothing is lost/,
   )
-  t.match(
+  assertMatch(
+    t,
     none.advice,
     /"samsa leader elect --unclean --topics orders --partition 3" makes node 3 leader\. Records that only other replicas have are LOST\./,
   )
-  t.match(
+  assertMatch(
+    t,
     diagnosisOf({ leader: -1, isr: [], elr: [1] }, [broker(1, fenced), broker(2), broker(3)]).advice,
     /start node 1 \(start 1\)\. It becomes leader, and nothing is lost\./,
   )
@@ -248,15 +257,21 @@ t.test('diagnoses', (t) => {
     broker(2, fenced),
     broker(3, fenced),
   ])
-  t.match(lost.advice, /Node 1 has been unregistered[^]*start node 2 \(start 2\)\. No replica is known to hold all/)
-  t.notMatch(lost.advice, /unclean/, 'no live replica could lead')
+  assertMatch(
+    t,
+    lost.advice,
+    /Node 1 has been unregistered[^]*start node 2 \(start 2\)\. No replica is known to hold all/,
+  )
+  assertExcludes(t, lost.advice, /unclean/, 'no live replica could lead')
   const hopeless = diagnosisOf({ leader: -1, isr: [] }, [broker(1), broker(2), broker(3)])
-  t.match(
+  assertMatch(
+    t,
     hopeless.advice,
     /none is known to hold all[^]*To do: "samsa leader elect --unclean .+makes one of nodes 1, 2 and 3 leader[^]*First stop any node that came back with an empty disk/,
   )
-  t.notMatch(hopeless.advice, /start/, 'all are alive')
-  t.match(
+  assertExcludes(t, hopeless.advice, /start/, 'all are alive')
+  assertMatch(
+    t,
     diagnosisOf({ isr: [1, 2] }, [broker(1), broker(2), broker(3)]).advice,
     /Node 3 has been alive since 12:00, but is out of sync/,
   )

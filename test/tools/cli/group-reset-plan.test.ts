@@ -7,19 +7,20 @@ import { topicPartitions } from '../../../lib/tools/cli/parsers.ts'
 import { makeProgram } from '../../../lib/tools/cli/program.ts'
 import { type PartitionOffsets, planOffset } from '../../../lib/client/admin/offset-reset.ts'
 import { parseOffsets, resetTarget } from '../../../lib/tools/cli/groups/reset-plan.ts'
+import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 
 t.test('topics and partitions', async (t) => {
   t.strictSame(topicPartitions('orders'), [{ topic: 'orders', partitions: undefined }])
   t.strictSame(topicPartitions('orders:0,3,0'), [{ topic: 'orders', partitions: [0, 3] }])
   for (const wrong of ['', ':1', 'orders:', 'orders:x', 'orders:1,', 'a:b:1'])
-    t.throws(() => topicPartitions(wrong), /Expected TOPIC/, wrong)
+    assertThrows(t, () => topicPartitions(wrong), /Expected TOPIC/, wrong)
 })
 
 t.test('exactly one target', async (t) => {
   t.strictSame(resetTarget({ byDuration: 1000 }, 5000), { kind: 'time', timestamp: 4000 })
   t.strictSame(resetTarget({ toOffset: 0 }, 5000), { kind: 'offset', value: 0 })
-  t.throws(() => resetTarget({}, 0), /is missing/)
-  t.throws(() => resetTarget({ toLatest: true, shiftBy: -1 }, 0), /more than one/)
+  assertThrows(t, () => resetTarget({}, 0), /is missing/)
+  assertThrows(t, () => resetTarget({ toLatest: true, shiftBy: -1 }, 0), /more than one/)
 })
 
 t.test('an offset outside the log moves to its nearest end, with a note', async (t) => {
@@ -34,10 +35,10 @@ t.test('an offset outside the log moves to its nearest end, with a note', async 
   t.strictSame(after({ kind: 'offset', value: 99 }), [15, 20, true])
   t.strictSame(after({ kind: 'shift', value: -2 }), [15, 13, false])
   t.strictSame(after({ kind: 'shift', value: -9 }), [15, 10, true])
-  t.match(after({ kind: 'shift', value: 1 }, { committed: null }), /no committed offset/)
+  assertMatch(t, after({ kind: 'shift', value: 1 }, { committed: null }), /no committed offset/)
   t.strictSame(after({ kind: 'time', timestamp: 1 }, { atTime: 12 }), [15, 12, false])
   t.strictSame(after({ kind: 'time', timestamp: 1 }), [15, 20, false], 'all records are older')
-  t.match(after({ kind: 'latest' }, { end: null }), /no leader/)
+  assertMatch(t, after({ kind: 'latest' }, { end: null }), /no leader/)
 })
 
 t.test('offsets from a file', async (t) => {
@@ -83,7 +84,7 @@ t.test('offsets from a file', async (t) => {
     ['{"offsets":[null]}', /entry 1/],
     ['{"groups":[{"partitions":[]},{"partitions":[]}]}', /several groups/],
   ]
-  for (const [text, said] of wrong) t.throws(() => parseOffsets(text, 'f'), said, text)
+  for (const [text, said] of wrong) assertThrows(t, () => parseOffsets(text, 'f'), said, text)
 })
 
 t.test('lag shrinks, stays, or grows', async (t) => {
@@ -105,20 +106,21 @@ t.test('lag shrinks, stays, or grows', async (t) => {
   const history = new LagHistory()
   t.equal(history.add([row(0, 100)], 1000)[0]?.consumedPerSecond, null, 'no rate at first')
   const [second] = history.add([row(20, 110)], 3000)
-  t.match(second, { consumedPerSecond: 10, producedPerSecond: 5 })
-  t.match(
+  assertMatch(t, second, { consumedPerSecond: 10, producedPerSecond: 5 })
+  assertMatch(
+    t,
     lagTable([second as LagRow]),
     /LAG +MAX LAG +PRODUCED\/S +CONSUMED\/S +CAUGHT UP IN\n.* 90 +90 +5 +10 +18.0 s$/,
   )
-  t.match(lagTable(history.add([row(20, 110)], 4000)), /never$/)
-  t.match(lagTable(history.add([row(21, 130)], 5000)), /never, \+19\/s$/)
-  t.match(lagTable(history.add([row(0, 130)], 6000)), /never$/, 'a reset gives no negative rate')
+  assertMatch(t, lagTable(history.add([row(20, 110)], 4000)), /never$/)
+  assertMatch(t, lagTable(history.add([row(21, 130)], 5000)), /never, \+19\/s$/)
+  assertMatch(t, lagTable(history.add([row(0, 130)], 6000)), /never$/, 'a reset gives no negative rate')
   t.equal(ranges([5, 0, 1, 2]), '0-2,5')
 })
 
 t.test('--interval needs --watch', async (t) => {
   const refused = makeProgram().parseAsync(['lag', 'g', '--interval', '5'], { from: 'user' })
-  await t.rejects(refused, {
+  await assertRejects(t, refused, {
     exitCode: 2,
     message: '--interval 5 has no effect without --watch.',
     advice: /--watch/,

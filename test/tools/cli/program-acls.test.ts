@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { describeAcl } from '../../../lib/tools/cli/admin/acl-words.ts'
 import { programAcls } from '../../../lib/tools/cli/admin/program-acls.ts'
+import { assertRejects } from '../../support/assertions.ts'
 
 const rulesOf = async (...words: string[]): Promise<readonly string[]> =>
   (await programAcls(['app', 'to', 'run', ...words])).map((acl) =>
@@ -17,7 +18,7 @@ t.test('the topics are those of the file, or named', async (t) => {
   const file = join(folder, 'orders.json')
   writeFileSync(file, JSON.stringify({ name: 'copy', config: { topics: 'orders,payments', 'connector.class': 'x' } }))
   const includes = (all: readonly string[], ...some: readonly string[]): unknown =>
-    t.same(
+    t.strictSame(
       some.filter((rule) => !all.includes(rule)),
       [],
       all.join('; '),
@@ -29,6 +30,6 @@ t.test('the topics are those of the file, or named', async (t) => {
     'read topic fraud-* from 10.0.0.7',
   )
   includes(await rulesOf('mirror', 'copies'), 'write transactional-id copies-*', 'read topic *')
-  await t.rejects(rulesOf('stream', 'fraud'), /the topics of program "fraud" are not known/)
-  await t.rejects(rulesOf('party', 'fraud'), /expected "run", then stream, connect or mirror/)
+  await assertRejects(t, rulesOf('stream', 'fraud'), /the topics of program "fraud" are not known/)
+  await assertRejects(t, rulesOf('party', 'fraud'), /expected "run", then stream, connect or mirror/)
 })

@@ -8,6 +8,7 @@ import {
   planMoves,
   type PlanGoal,
 } from '../../../lib/tools/admin/reassign/planner.ts'
+import { assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, type Seeded, seeded } from '../../support/seed.ts'
 
 const brokers = (...ids: readonly number[]): PlanBroker[] => ids.map((id) => ({ id, rack: null }))
@@ -160,5 +161,5 @@ t.test('plan files are those of kafka-reassign-partitions', async (t) => {
     [entry('"__proto__":1'), /no "topic"/],
     [entry('"topic":"a","partition":1,"replicas":"12"'), /no valid "replicas"/],
   ] as const)
-    t.throws(() => parsePlan(text, 'file'), { exitCode: 2, message })
+    assertThrows(t, () => parsePlan(text, 'file'), { exitCode: 2, message })
 })

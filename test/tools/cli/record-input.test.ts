@@ -4,6 +4,7 @@ import type { ProducerRecord } from '../../../lib/client/producer/producer.ts'
 import { objectLines } from '../../../lib/tools/cli/records/json-document.ts'
 import { findInvalidUtf8, type InputFormat, lines, recordReader } from '../../../lib/tools/cli/records/record-input.ts'
 import { decodeText, utf8Problem } from '../../../lib/tools/common/text-encoding.ts'
+import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 
 const plain: InputFormat = {
   json: false,
@@ -43,7 +44,7 @@ t.test('line ends, byte-order marks and UTF-16 are no data', async (t) => {
   for (const [name, bytes] of Object.entries(forms))
     for (const size of [2, 3, 7, bytes.length]) t.strictSame(await linesOf(bytes, size), wanted, `${name}, ${size}`)
   t.strictSame(await linesOf(Buffer.from('a\rb\n')), ['a\rb'], 'other carriage returns are data')
-  await t.rejects(linesOf(Buffer.concat([utf16, Buffer.from([0])])), {
+  await assertRejects(t, linesOf(Buffer.concat([utf16, Buffer.from([0])])), {
     message: /^the text after line 3 is not UTF-16/,
   })
 })
@@ -56,17 +57,19 @@ t.test('the first line that is not UTF-8', async (t) => {
     t.equal(findInvalidUtf8({ first, texts: texts.slice(0, 2) }), -1)
     t.equal(findInvalidUtf8({ first, texts: [] }), -1)
   }
-  t.match(utf8Problem(Buffer.from('\uFFFD\n\uFFFDa\xE9', 'utf8').subarray(0, -1)), {
+  assertMatch(t, utf8Problem(Buffer.from('\uFFFD\n\uFFFDa\xE9', 'utf8').subarray(0, -1)), {
     line: 2,
     text: 'is not UTF-8: byte C3 after "\uFFFDa"',
   })
   const text = 'größe\nx'
   t.equal(decodeText(Buffer.from(`\uFEFF${text}`), 'f'), text)
   t.equal(decodeText(Buffer.from(`\uFEFF${text}`, 'utf16le'), 'f'), text)
-  t.throws(() => decodeText(bytes, 'f'), { message: 'f: line 3 is not UTF-8: byte E9 after "c".' })
+  assertThrows(t, () => decodeText(bytes, 'f'), { message: 'f: line 3 is not UTF-8: byte E9 after "c".' })
   t.equal(decodeText(Buffer.from(text, 'utf16le').swap16(), 'f'), text, 'UTF-16 without a mark, as in config files')
-  t.throws(() => decodeText(Buffer.from('a\nb\0'), 'f'), { message: /^f: line 2 has a NUL/ })
-  t.throws(() => decodeText(Buffer.from('ab', 'utf16le').subarray(1), 'f'), { message: /^f: the text is not UTF-16/ })
+  assertThrows(t, () => decodeText(Buffer.from('a\nb\0'), 'f'), { message: /^f: line 2 has a NUL/ })
+  assertThrows(t, () => decodeText(Buffer.from('ab', 'utf16le').subarray(1), 'f'), {
+    message: /^f: the text is not UTF-16/,
+  })
 })
 
 t.test('keys and blank lines', async (t) => {
@@ -74,7 +77,7 @@ t.test('keys and blank lines', async (t) => {
   t.strictSame(read(Buffer.from('k\tv\t'), 1), { key: Buffer.from('k'), value: Buffer.from('v\t') })
   t.strictSame(read(Buffer.from('\t'), 1), { key: Buffer.from(''), value: Buffer.from('') })
   for (const blank of ['', '  ']) t.equal(read(Buffer.from(blank), 1), undefined)
-  t.throws(() => read(Buffer.from('x'), 3), { message: /line 3 has no key separator/ })
+  assertThrows(t, () => read(Buffer.from('x'), 3), { message: /line 3 has no key separator/ })
   t.strictSame(recordReader(plain)(Buffer.from(''), 1), { value: Buffer.from('') }, 'an empty value')
 })
 
@@ -117,7 +120,7 @@ t.test('JSON documents: arrays, indented objects, old Mac line ends', async (t) 
   ]
   for (const [text, ...wanted] of documents) t.strictSame(await read(text), wanted, text)
   for (const cut of [`[${a},`, `[${a}`, '{\n"value":', '['])
-    await t.rejects(read(cut), { message: 'the JSON ends before it is complete.' }, cut)
+    await assertRejects(t, read(cut), { message: 'the JSON ends before it is complete.' }, cut)
 })
 
 t.test('fields of other tools', async (t) => {
@@ -189,7 +192,7 @@ t.test('what is not understood is refused with its line', async (t) => {
     [Buffer.from('{"value":"Am\xe9lie"}', 'latin1'), /is not UTF-8: byte E9 after "{"value":"Am"/],
   ]
   for (const [line, message] of wrong) {
-    t.throws(() => json(line), { message }, String(line))
-    t.throws(() => json(line), { message: /^line 7 / })
+    assertThrows(t, () => json(line), { message }, String(line))
+    assertThrows(t, () => json(line), { message: /^line 7 / })
   }
 })

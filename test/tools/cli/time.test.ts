@@ -1,8 +1,9 @@
 /** Times and durations as users type them. */
 import t from 'tap'
-import { durationMs } from '../../../lib/tools/common/values.ts'
+import { durationMs, InvalidValue } from '../../../lib/tools/common/values.ts'
 import { isoTime, time } from '../../../lib/tools/cli/time.ts'
 import { parseTime } from '../../../lib/common/time-text.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 const noon = Date.UTC(2026, 0, 31, 12)
 
@@ -46,7 +47,7 @@ t.test('times', async (t) => {
     '12:00',
   ]) {
     t.equal(parseTime(wrong, noon), undefined, wrong)
-    t.throws(() => time(wrong), { message: /Expected a time/ }, wrong)
+    assertThrows(t, () => time(wrong), { message: /Expected a time/ }, wrong)
   }
 })
 
@@ -61,7 +62,7 @@ t.test('durations', async (t) => {
     ['P2D', 172_800_000],
   ]
   for (const [text, ms] of durations) t.equal(durationMs(text), ms, text)
-  for (const wrong of ['', 'P', 'PT', '10', '-5m', 'P1H']) t.throws(() => durationMs(wrong), wrong)
+  for (const wrong of ['', 'P', 'PT', '10', '-5m', 'P1H']) assertThrows(t, () => durationMs(wrong), InvalidValue, wrong)
 })
 
 t.test('times outside the range of dates are printed as numbers', async (t) => {

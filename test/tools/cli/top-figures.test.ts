@@ -1,6 +1,7 @@
 /** `samsa top`: figures from two readings of the metrics. */
 import t from 'tap'
 import { groupFigures, parseMetrics, throttledFigures } from '../../../lib/tools/cli/top/figures.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const reading = (atMs: number, paused: number) => ({
   atMs,
@@ -15,9 +16,9 @@ samsa_client_throttled_seconds_total{user="app",client_id="calm",quota="producer
 })
 
 t.test('groups that are behind, and clients that quotas slow', (t) => {
-  t.match(groupFigures([reading(0, 0)]), [{ lag: 12 }, { group: 'billing', members: 2, lag: 7 }])
+  assertMatch(t, groupFigures([reading(0, 0)]), [{ lag: 12 }, { group: 'billing', members: 2, lag: 7 }])
   t.equal(groupFigures([reading(0, 0)]).length, 2, 'not those that have read all')
-  t.same(throttledFigures(reading(0, 1), reading(2000, 2.5)), [
+  t.strictSame(throttledFigures(reading(0, 1), reading(2000, 2.5)), [
     { clientId: 'loader', user: 'app', quota: 'producer_byte_rate', paused: 0.75 },
   ])
   t.end()

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { makeProgram } from '../../../lib/tools/cli/program.ts'
 import { declaredWords } from '../../../lib/tools/cli/typed-words.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 const program = makeProgram()
 const declared = (line: string): string => declaredWords(program, line.split(' ')).join(' ')
@@ -74,10 +75,10 @@ t.test('declared words stay as they are', async (t) => {
 })
 
 t.test('words that could mean several commands', async (t) => {
-  t.throws(() => declared('ls'), {
+  assertThrows(t, () => declared('ls'), {
     exitCode: 2,
     message: 'there is no command "ls".',
     advice: /samsa topic list.*samsa ps/,
   })
-  t.throws(() => declared('create t'), { message: /no command "create"/, advice: /samsa topic create/ })
+  assertThrows(t, () => declared('create t'), { message: /no command "create"/, advice: /samsa topic create/ })
 })

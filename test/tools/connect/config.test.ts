@@ -7,6 +7,7 @@ import { fileSource } from '../../../lib/tools/connect/connectors/files/source.t
 import { loggerWithoutSecrets, restoreSecrets, withoutSecrets } from '../../../lib/tools/connect/secrets.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 const log = { 'connector.class': 'FileStreamSource', file: 'access.log', topic: 'access-log' }
@@ -20,17 +21,20 @@ t.test('files as people have them', (t) => {
   ].map(([path = '', text = '']) => parseConnectorFile(path, text))
   for (const { name, config } of parsed) {
     t.equal(name, 'access')
-    t.match(config, log)
+    assertMatch(t, config, log)
   }
   t.equal(parsed[2]?.config['tasks.max'], '1')
-  t.throws(() => parseConnectorFile('x.json', '{'), /not JSON/)
-  t.throws(() => parseConnectorFile('x.json', '{"a":{}}'), /"a" must be text/)
+  assertThrows(t, () => parseConnectorFile('x.json', '{'), /not JSON/)
+  assertThrows(t, () => parseConnectorFile('x.json', '{"a":{}}'), /"a" must be text/)
   t.end()
 })
 
 t.test('a delimiter may be a tab', (t) => {
   const { config } = parseConnectorFile('x.properties', 'file=x\ntopic=t \ncsv.delimiter=\\t\n')
-  t.match(settingValues(fileSource.settings, new Map(Object.entries(config))), { 'csv.delimiter': '\t', topic: 't' })
+  assertMatch(t, settingValues(fileSource.settings, new Map(Object.entries(config))), {
+    'csv.delimiter': '\t',
+    topic: 't',
+  })
   t.end()
 })
 
@@ -47,12 +51,12 @@ t.test('variables', async (t) => {
       ['b', config.b],
     ],
   )
-  t.throws(() => resolveVariables(config, {}), /a: the environment variable NAME is not set/)
-  t.throws(() => resolveVariables({ a: '${file:/none:x}' }, {}), /there is no \/none:x/)
+  assertThrows(t, () => resolveVariables(config, {}), /a: the environment variable NAME is not set/)
+  assertThrows(t, () => resolveVariables({ a: '${file:/none:x}' }, {}), /there is no \/none:x/)
 })
 
 t.test('checks', (t) => {
-  t.match(checkConfig(log, {}), { problems: new Map(), unknown: [] })
+  assertMatch(t, checkConfig(log, {}), { problems: new Map(), unknown: [] })
   t.strictSame(checkConfig({ ...log, topics: 'x', fiel: 'y', 'config.action.reload': 'none' }, {}).unknown, [
     'topics',
     'fiel',
@@ -63,11 +67,11 @@ t.test('checks', (t) => {
   t.strictSame(problems({ 'connector.class': 'FileStreamSource', file: 'x' }), [
     'Missing required configuration "topic" which has no default value.',
   ])
-  t.match(problems({ ...log, 'connector.class': 'file-sourc' }), [/did you mean "file-source"/])
-  t.match(problems({ ...log, 'tasks.max': 'many' }), [/tasks\.max: Not a number of type INT/])
-  t.match(problems({ ...log, 'tasks.max': '2000000000' }), [/no more than 1000/])
-  t.match(problems({ 'connector.class': 'FileStreamSink', file: 'x' }), [/one of topics or topics\.regex/])
-  t.match(problems({ ...log, 'value.converter': 'AvroConverter' }), [/JsonConverter/])
+  assertMatch(t, problems({ ...log, 'connector.class': 'file-sourc' }), [/did you mean "file-source"/])
+  assertMatch(t, problems({ ...log, 'tasks.max': 'many' }), [/tasks\.max: Not a number of type INT/])
+  assertMatch(t, problems({ ...log, 'tasks.max': '2000000000' }), [/no more than 1000/])
+  assertMatch(t, problems({ 'connector.class': 'FileStreamSink', file: 'x' }), [/one of topics or topics\.regex/])
+  assertMatch(t, problems({ ...log, 'value.converter': 'AvroConverter' }), [/JsonConverter/])
   t.end()
 })
 
@@ -81,7 +85,7 @@ t.test('secrets', (t) => {
     file: 'x',
   }
   const shown = withoutSecrets(config, {})
-  t.match(shown, {
+  assertMatch(t, shown, {
     'connection.password': '[hidden]',
     'connection.url': '[hidden]',
     'api.key': '${env:KEY}',
@@ -98,6 +102,10 @@ t.test('secrets', (t) => {
   loggerWithoutSecrets(logger, removeSecrets).warn({ reason: text, pauseMs: 500 }, 'failed')
   t.strictSame(logged, [{ reason: cleaned, pauseMs: 500 }])
   const { problems } = checkConfig({ ...config, 'tasks.max': '${env:KEY}' }, { KEY: 'abcdef' })
-  t.match(problems.get('tasks.max'), 'Invalid value [hidden] for configuration tasks.max')
+  assertMatch(
+    t,
+    problems.get('tasks.max'),
+    'Invalid value [hidden] for configuration tasks.max: Not a number of type INT',
+  )
   t.end()
 })

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { makeConverter } from '../../../lib/tools/connect/converters.ts'
 import type { Data, Schema } from '../../../lib/tools/connect/types.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 const converter = (name: string, settings: Readonly<Record<string, string>> = {}) =>
   makeConverter('value.converter', new Map(Object.entries({ 'value.converter': name, ...settings })))
@@ -64,7 +65,7 @@ t.test('JSON with schemas has the form of JsonConverter', (t) => {
   t.equal(String(plain.encode(row)), '{"price":"12.50"}', 'readable without its schema')
   t.equal(json.encode({ data: null }), null)
   t.strictSame(json.decode(Buffer.from('{"id":1}')).data, { id: 1 }, 'plain JSON is no error')
-  t.throws(() => json.decode(Buffer.from('text')))
+  assertThrows(t, () => json.decode(Buffer.from('text')), /is not valid JSON/)
   t.end()
 })
 
@@ -84,6 +85,6 @@ t.test('text, bytes and JSON as they are', (t) => {
   t.equal(String(schemaless.encode({ data: 'text' })), '"text"')
   t.equal(String(converter('StringConverter').encode({ data: 7 })), '7')
   t.strictSame(converter('ByteArrayConverter').decode(Buffer.from('x')).data, Buffer.from('x'))
-  t.throws(() => converter('io.confluent.connect.avro.AvroConverter'), /JsonConverter/)
+  assertThrows(t, () => converter('io.confluent.connect.avro.AvroConverter'), /JsonConverter/)
   t.end()
 })

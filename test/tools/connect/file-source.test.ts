@@ -7,6 +7,7 @@ import { fileSource } from '../../../lib/tools/connect/connectors/files/source.t
 import type { Data, SourceContext } from '../../../lib/tools/connect/types.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { systemClock } from '../../../lib/common/system-ports.ts'
+import { assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 type Context = SourceContext<typeof fileSource.settings>
@@ -116,6 +117,6 @@ t.test('a sink adds whole lines, and waits while the disk is full', async (t) =>
   await writeFile(path, 'name,id')
   await write(path)
   t.equal(await readFile(path, 'utf8'), 'name,id\nAda,1\n')
-  if (process.platform !== 'linux') return
-  await t.rejects(write('/dev/full'), { name: 'RetryError', message: /^\/dev\/full cannot be written: ENOSPC/ })
+  if (process.platform !== 'linux') return void t.pass('a full disk', { skip: 'only Linux has /dev/full' })
+  await assertRejects(t, write('/dev/full'), { name: 'RetryError', message: /^\/dev\/full cannot be written: ENOSPC/ })
 })

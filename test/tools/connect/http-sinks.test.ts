@@ -8,6 +8,7 @@ import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import { type Data, RetryError, type SinkDefinition, type SinkRecord } from '../../../lib/tools/connect/types.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { systemClock } from '../../../lib/common/system-ports.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 interface Request {
   readonly line: string
@@ -96,7 +97,7 @@ t.test('each record is a request, and retries follow what the server asks for', 
     server.requests.map(({ line, body }) => [line, body]),
     [...Array.from({ length: 3 }, () => ['POST /hook/Alerts/a%2Fb', '{"id":1}']), ['POST /hook/Alerts/c', 'text']],
   )
-  t.match(server.requests[0]?.headers, {
+  assertMatch(t, server.requests[0]?.headers, {
     authorization: 'Bearer x',
     'x-from': 'samsa',
     'content-type': 'application/json',
@@ -121,7 +122,7 @@ t.test('a refused batch is sent again one by one', async (t) => {
       '[{"name":"d"}]',
     ],
   )
-  t.match(rejected, [/^1: POST .* 400/])
+  assertMatch(t, rejected, [/^1: POST .* 400/])
 })
 
 t.test('what was sent before a failure is not sent again', async (t) => {
@@ -186,7 +187,7 @@ t.test('search: keys are documents, and only busy operations are sent again', as
       '',
     ].join('\n'),
   )
-  t.match(server.requests[1], {
+  assertMatch(t, server.requests[1], {
     line: 'POST /_bulk',
     body: /^{"index":{"_index":"alerts","_id":"busy"[^\n]*\n{"id":2}\n$/,
   })
@@ -224,6 +225,10 @@ t.test('search: what is wrong with an index or one key costs no other document',
   })
   const { write, rejected } = await open(searchSink, { 'connection.url': server.url })
   await write(record(0, 'a', { id: 1 }), record(1, 'long'.repeat(150), { id: 2 }), record(2, 'c', { id: 3 }))
-  t.match(rejected, [/^1: .*id is too long/])
-  t.match(server.requests.at(-1)?.body, /^{"create".*\n{"@timestamp":"1970-01-01T00:00:00.000Z","id":1}\n{"create"/)
+  assertMatch(t, rejected, [/^1: .*id is too long/])
+  assertMatch(
+    t,
+    server.requests.at(-1)?.body,
+    /^{"create".*\n{"@timestamp":"1970-01-01T00:00:00.000Z","id":1}\n{"create"/,
+  )
 })

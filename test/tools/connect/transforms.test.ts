@@ -2,6 +2,7 @@
 import t from 'tap'
 import { transformChain } from '../../../lib/tools/connect/transforms/chain.ts'
 import { ConfigError, type ConnectRecord, type Data, type Schema } from '../../../lib/tools/connect/types.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 
 const kafka = 'org.apache.kafka.connect.transforms.'
 
@@ -70,9 +71,9 @@ t.test('values without a schema', (t) => {
   for (const [type, settings, value, expected] of cases)
     t.strictSame(chain(type, settings)(record(value))?.value.data, expected, `${type} ${JSON.stringify(settings)}`)
   t.equal(chain('ReplaceField$Value', { exclude: 'id' })(record(null))?.value.data, null, 'deletions stay')
-  t.throws(() => chain('Cast$Value', { spec: 'int8' })(record('300')), /out of range/)
-  t.throws(() => chain('Flatten$Value')(record('text')), /has fields/)
-  t.throws(() => chain('TimestampConverter$Value', { 'target.type': 'unix' })(record(order)), /no time/)
+  assertThrows(t, () => chain('Cast$Value', { spec: 'int8' })(record('300')), /out of range/)
+  assertThrows(t, () => chain('Flatten$Value')(record('text')), /has fields/)
+  assertThrows(t, () => chain('TimestampConverter$Value', { 'target.type': 'unix' })(record(order)), /no time/)
   t.end()
 })
 
@@ -102,7 +103,7 @@ t.test('topics, keys and headers', (t) => {
   const moved = chain('HeaderFrom$Value', { fields: 'id', headers: 'order', operation: 'move' })(
     record({ id: 7, a: 1 }),
   )
-  t.match(moved, { value: { data: { a: 1 } }, headers: [{ key: 'order', data: 7 }] })
+  assertMatch(t, moved, { value: { data: { a: 1 } }, headers: [{ key: 'order', data: 7 }] })
   t.end()
 })
 
@@ -177,9 +178,9 @@ t.test('predicates, and what is wrong with a config', (t) => {
     ['TimestampRouter', { 'timestamp.format': 'EEE' }, /"E"/],
   ]
   for (const [type, settings, message] of problems) {
-    t.throws(() => chain(type, settings), { name: 'ConfigError' }, type)
-    t.throws(() => chain(type, settings), message)
+    assertThrows(t, () => chain(type, settings), { name: 'ConfigError' }, type)
+    assertThrows(t, () => chain(type, settings), message)
   }
-  t.throws(() => transformChain(new Map([['transforms', 'x']])), ConfigError)
+  assertThrows(t, () => transformChain(new Map([['transforms', 'x']])), ConfigError)
   t.end()
 })

@@ -3,6 +3,7 @@ import t from 'tap'
 import { durabilityLevel } from '../../../lib/tools/local-cluster/durability.ts'
 import { clientOf } from '../../../lib/tools/local-cluster/node-client.ts'
 import { testNode } from '../../node/server/node.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 t.test('flushed before the acknowledgement, or not', async (t) => {
   for (const [configs, level] of [
@@ -14,6 +15,6 @@ t.test('flushed before the acknowledgement, or not', async (t) => {
     const { port, nodeId } = await testNode(t, configs)
     const cluster = clientOf([{ host: '127.0.0.1', port }], 5000)
     t.teardown(() => cluster.close())
-    t.match(await durabilityLevel(cluster, nodeId, 5000), { level }, JSON.stringify(configs))
+    assertMatch(t, await durabilityLevel(cluster, nodeId, 5000), { level }, JSON.stringify(configs))
   }
 })

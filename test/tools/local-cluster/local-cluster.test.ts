@@ -30,6 +30,7 @@ import { cutOff, fittingTable } from '../../../lib/tools/cli/output.ts'
 import { auditConfig } from '../../../lib/config/audit.ts'
 import { parseProperties } from '../../../lib/config/parse.ts'
 import { resolveConfig } from '../../../lib/config/resolve.ts'
+import { assertMatch, assertRejects, assertThrows, containing } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 const directories = ['AAAAAAAAAAAAAAAAAAAAAQ', 'BBBBBBBBBBBBBBBBBBBBBQ', 'CCCCCCCCCCCCCCCCCCCCCQ'] as const
@@ -159,17 +160,19 @@ t.test('a node can read its properties', (t) => {
     'num.partitions': '6',
     'broker.rack': ' a\\b',
   })
-  t.match(read(3), { 'controller.quorum.auto.join.enable': 'false' }, 'an observer does not become a voter')
+  assertMatch(t, read(3), { 'controller.quorum.auto.join.enable': 'false' }, 'an observer does not become a voter')
   const two = { ...state, nodes: state.nodes.slice(0, 2) }
-  t.match(
+  assertMatch(
+    t,
     propertiesOf(two, node(1)),
     /default.replication.factor=2\nmin.insync.replicas=1\n/,
     'with two brokers, either may be down',
   )
-  t.match(read(4), { listeners: 'CONTROLLER://127.0.0.1:10096', 'process.roles': 'controller' })
+  assertMatch(t, read(4), { listeners: 'CONTROLLER://127.0.0.1:10096', 'process.roles': 'controller' })
   const entries = parseProperties('node.properties', propertiesOf({ ...state, settings: [] }, node(1))).entries
   t.equal(resolveConfig(entries)['node.id'], 1, 'the config is valid')
-  t.throws(
+  assertThrows(
+    t,
     () =>
       refuseReservedKeys([
         ['num.partitions', '1'],
@@ -187,9 +190,13 @@ t.test('--host adds listeners for clients elsewhere', async (t) => {
   for (const host of [undefined, '127.0.0.1', 'localhost']) t.strictSame(hostListeners(host, 9092), [])
   const state = { ...cluster('/c', [node(1), node(2)]), host: '127.0.0.2' }
   const { entries } = parseProperties('node.properties', propertiesOf(state, node(2)))
-  t.match(entries.get('listeners')?.value, 'PLAINTEXT://127.0.0.1:9093,HOST://127.0.0.2:9093,CONTROLLER://')
+  assertMatch(
+    t,
+    entries.get('listeners')?.value,
+    containing('PLAINTEXT://127.0.0.1:9093,HOST://127.0.0.2:9093,CONTROLLER://'),
+  )
   t.strictSame(auditConfig(resolveConfig(entries)), { refused: [], ignored: [] })
-  await t.rejects(validateConfigs({ ...state, settings: ['advertised.listeners=PLAINTEXT://h:1'] }), {
+  await assertRejects(t, validateConfigs({ ...state, settings: ['advertised.listeners=PLAINTEXT://h:1'] }), {
     exitCode: 2,
     message: /clients of all 2 brokers to the same address/,
     advice: /--host/,
@@ -217,7 +224,7 @@ t.test('voters on the command line', (t) => {
     parseInitialVoters(text),
     [1, 2, 3].map((id) => ({ id, directoryId: directories[id - 1], address: `127.0.0.1:${10_091 + id}` })),
   )
-  t.match(parseVoter(`7@[::1]:9093:${directories[0]}`), { id: 7, address: { host: '::1', port: 9093 } })
+  assertMatch(t, parseVoter(`7@[::1]:9093:${directories[0]}`), { id: 7, address: { host: '::1', port: 9093 } })
   for (const wrong of [
     '',
     '1',
@@ -229,8 +236,11 @@ t.test('voters on the command line', (t) => {
     `x@h:1:${directories[0]}`,
   ])
     t.equal(parseVoter(wrong), undefined, wrong)
-  t.throws(() => parseInitialVoters(`${text},2@h:1:${directories[0]}`), { exitCode: 2, message: /names node 2 twice/ })
-  t.throws(() => parseInitialVoters(`${text},nonsense`), {
+  assertThrows(t, () => parseInitialVoters(`${text},2@h:1:${directories[0]}`), {
+    exitCode: 2,
+    message: /names node 2 twice/,
+  })
+  assertThrows(t, () => parseInitialVoters(`${text},nonsense`), {
     exitCode: 2,
     message: /"nonsense" in --initial-voters is not a valid voter/,
   })
@@ -243,8 +253,9 @@ t.test('log lines', (t) => {
     7,
   )
   t.equal(line.time, Date.UTC(2026, 0, 31, 12, 0, 0, 250))
-  t.match(prettyLine(line, 2), /^\d\d:\d\d:00\.250 node 2 warn {2}gone peer=3$/)
-  t.match(
+  assertMatch(t, prettyLine(line, 2), /^\d\d:\d\d:00\.250 node 2 warn {2}gone peer=3$/)
+  assertMatch(
+    t,
     prettyLine(parseLine('{"level":50,"time":1,"msg":"x","err":{"stack":"Error: y\\n  at z"}}', 0), 1),
     /error x\n +Error: y\n +at z$/,
   )
@@ -253,7 +264,8 @@ t.test('log lines', (t) => {
     { time: 7, text: 'samsa: no' },
     'a line without a time has that of the previous line',
   )
-  t.match(
+  assertMatch(
+    t,
     prettyLine(parseLine('{"level":30,', 7), 1),
     /^ {12} node 1 \{"level":30,$/,
     'an incomplete line stays as it is',
@@ -268,7 +280,7 @@ t.test('ports: the owner of one in use is named, and none is used twice', async 
   const address = server.address()
   const used = typeof address === 'object' && address !== null ? address.port : 0
   const search = new PortSearch()
-  await t.rejects(search.take(used, 2, 'peer'), {
+  await assertRejects(t, search.take(used, 2, 'peer'), {
     exitCode: 6,
     message: new RegExp(
       `^peer port ${used} of node 2 is in use by ${process.platform === 'linux' ? `pid ${process.pid} ` : ''}`,
@@ -276,7 +288,7 @@ t.test('ports: the owner of one in use is named, and none is used twice', async 
   })
   const near = await search.takeNear(used)
   t.not(near, used)
-  await t.rejects(search.take(near, 3, 'client'), /is in use by/, 'another node has it')
+  await assertRejects(t, search.take(near, 3, 'client'), /is in use by/, 'another node has it')
   t.not(await search.takeNear(near), near)
   const row = await findFreePorts(used, 3)
   t.ok(row !== undefined && row !== used)
@@ -294,9 +306,9 @@ t.test('the state file has one writer at a time', async (t) => {
   t.equal((await readState(dir))?.settings.length, 8)
   await writeFile(lockPath(dir), '999999999')
   t.equal(await withDirectoryLock(dir, () => Promise.resolve('done')), 'done', 'a lock without a process is ignored')
-  await t.rejects(readFile(lockPath(dir)), { code: 'ENOENT' })
+  await assertRejects(t, readFile(lockPath(dir)), { code: 'ENOENT' })
   await writeFile(join(dir, 'cluster.json'), '{"version":1,"nodes":[]}')
-  await t.rejects(readState(dir), { exitCode: 1, message: /is not a valid cluster state/ })
+  await assertRejects(t, readState(dir), { exitCode: 1, message: /is not a valid cluster state/ })
   await mkdir(join(dir, 'sub'))
   await updateState(join(dir, 'sub'), () => {
     throw new Error('there is nothing to change')
@@ -309,8 +321,8 @@ t.test('names of nodes', async (t) => {
   t.strictSame(await ids('2'), [2])
   t.strictSame(await ids('3', '1', '3'), [1, 3])
   t.strictSame(await ids('all'), [1, 2, 3])
-  await t.rejects(ids('7'), { exitCode: 5, message: 'there is no node 7 in /c: its nodes are 1, 2, 3.' })
-  await t.rejects(ids('nonsense'), { exitCode: 2, message: '"nonsense" is not a node.' })
-  await t.rejects(ids('controller'), { exitCode: 3, message: /knows an active controller/ }, 'none is running')
-  t.throws(() => requireNode(state, 0), /there is no node 0/)
+  await assertRejects(t, ids('7'), { exitCode: 5, message: 'there is no node 7 in /c: its nodes are 1, 2, 3.' })
+  await assertRejects(t, ids('nonsense'), { exitCode: 2, message: '"nonsense" is not a node.' })
+  await assertRejects(t, ids('controller'), { exitCode: 3, message: /knows an active controller/ }, 'none is running')
+  assertThrows(t, () => requireNode(state, 0), /there is no node 0/)
 })

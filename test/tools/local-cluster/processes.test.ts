@@ -6,11 +6,12 @@ import { join } from 'node:path'
 import t from 'tap'
 import { configPath } from '../../../lib/tools/local-cluster/cluster-files.ts'
 import { findProcess, hasEnded, untilKilledAreGone } from '../../../lib/tools/local-cluster/processes.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 t.test(
   'a killed node counts as ended at once, and is waited for',
-  { skip: process.platform !== 'linux' },
+  { skip: process.platform !== 'linux' && 'only Linux has /proc' },
   async (t) => {
     const dir = await temporaryFolder()
     t.teardown(() => removeFolder(dir))
@@ -22,7 +23,7 @@ t.test(
     const node = spawn(process.execPath, ['-e', program, config], { cwd: dir, stdio: ['ignore', 'pipe', 'inherit'] })
     await once(node.stdout, 'data')
     const place = { dir, id: 1, pid: node.pid ?? 0 }
-    t.match(await findProcess(place), { pid: place.pid, paused: false })
+    assertMatch(t, await findProcess(place), { pid: place.pid, paused: false })
     t.notOk(await hasEnded(place, 0))
     process.kill(place.pid, 'SIGKILL')
     t.equal(await findProcess(place), undefined)

@@ -6,6 +6,7 @@ import { parseQuery } from '../../../lib/sql/parser.ts'
 import { QueryRun } from '../../../lib/tools/sql/query-run.ts'
 import { SqlError } from '../../../lib/sql/syntax.ts'
 import { parseJson, type Value } from '../../../lib/sql/values.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const now = Date.parse('2026-12-18T12:00:00Z')
 
@@ -201,7 +202,7 @@ t.test('joins', (t) => {
     { id: 1, name: 'Ada' },
     { id: 3, name: 'Ada' },
   ])
-  t.match(result(inner.replace('join', 'left join'), orders, customers), [
+  assertMatch(t, result(inner.replace('join', 'left join'), orders, customers), [
     { id: 1 },
     { id: 2, name: null },
     { id: 3 },
@@ -219,10 +220,10 @@ t.test('joins', (t) => {
 t.test('a query that goes on gives windows as they close, and other groups when they change', (t) => {
   const windows = new QueryRun(parseQuery('select tumble(1m) m, count(*) n from orders group by m'), true, now)
   for (const each of orders) windows.add(each)
-  t.match(windows.close(now + 120_000), [{ n: 2 }, { n: 1 }])
+  assertMatch(t, windows.close(now + 120_000), [{ n: 2 }, { n: 1 }])
   windows.add(orders[0] as SqlRecord)
   t.equal(windows.late, 1)
-  t.match(windows.close(now + 600_000), [{ n: 1 }])
+  assertMatch(t, windows.close(now + 600_000), [{ n: 1 }])
   const groups = new QueryRun(parseQuery('select customer.country c, count(*) n from orders group by 1'), true, now)
   for (const each of orders.slice(0, 2)) groups.add(each)
   t.strictSame(groups.take(), [
@@ -265,7 +266,7 @@ t.test('mistakes are named, with the word that they are about', (t) => {
     } catch (error) {
       t.type(error, SqlError, query)
       if (!(error instanceof SqlError)) continue
-      t.match(error.message, message, query)
+      assertMatch(t, error.message, message, query)
       t.equal(query.slice(error.at, error.end), word, query)
     }
   }
@@ -309,7 +310,7 @@ t.test('doubts: names that no record has, and values that are no numbers', (t) =
   t.strictSame(doubts("select id from orders where key = '7'"), [
     'no record has a value for "key". That of the record itself is _key.',
   ])
-  t.match(doubts('select id from orders where id = "Ann"'), [/"Ann".*single quotes/])
+  assertMatch(t, doubts('select id from orders where id = "Ann"'), [/"Ann".*single quotes/])
   t.strictSame(doubts('select sum(paid) from orders'), ['sum() left out 1 value that is no number, such as "12,50".'])
   t.strictSame(doubts('select none from orders where id > 5'), [], 'no row was asked for it')
   t.strictSame(doubts('select _key, id from orders'), [])

@@ -8,6 +8,7 @@ import { Producer } from '../../../lib/client/api/producer.ts'
 import { TaskTime } from '../../../lib/tools/streams/core/time.ts'
 import { program, type Program } from '../../../lib/tools/streams/program.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
@@ -108,6 +109,6 @@ t.test('more partitions', async (t) => {
   t.strictSame([...counts.values()], [24, 24, 24, 24, 24], 'also the words of the new partition')
   await counting.stop()
 
-  await t.rejects(start(keyed).running, { message: /Bring them together with keyBy, and begin anew/ })
-  await t.rejects(start(joined).running, { message: /Table "rows" has 3 partitions now, not 2/ })
+  await assertRejects(t, start(keyed).running, { message: /Bring them together with keyBy, and begin anew/ })
+  await assertRejects(t, start(joined).running, { message: /Table "rows" has 3 partitions now, not 2/ })
 })

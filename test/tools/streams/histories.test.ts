@@ -4,20 +4,13 @@ import { json } from '../../../lib/client/api/codecs.ts'
 import { program } from '../../../lib/tools/streams/program.ts'
 import { trial } from '../../../lib/tools/streams/trial.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
-import { chooseSeed, seeded } from '../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { faultOf } from './history.ts'
 
 t.test('random programs give what a plain computation gives', (t) => {
-  const given = process.env['SEED']
   const first = chooseSeed()
-  const seeds = Array.from({ length: given === undefined ? 100 : 1 }, (_, at) => first + at)
-  for (const seed of seeds) {
-    const fault = faultOf(seed)
-    if (fault === undefined) continue
-    t.fail(`SEED=${seed}: ${fault}`)
-    break
-  }
-  t.pass('all do')
+  const seeds = Array.from({ length: rounds(100) }, (_, at) => first + at)
+  for (const seed of seeds) if (!t.equal(faultOf(seed), undefined, repeatRoundCommand(seed))) break
   t.end()
 })
 

@@ -4,6 +4,7 @@ import { json, text } from '../../../lib/client/api/codecs.ts'
 import { keyBytes, keyText } from '../../../lib/tools/streams/core/keys.ts'
 import { program, type ProgramOptions, type Program } from '../../../lib/tools/streams/program.ts'
 import { type Trial, trial, type TrialOptions } from '../../../lib/tools/streams/trial.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
 
 interface Order {
@@ -28,7 +29,7 @@ t.test('filter, map, flatMap and merge pass values on, with key, time and header
   })
   run.send('in', 'some words or', { key: 'k', at: '12:00' })
   t.strictSame(values(run).sort(), ['OR', 'SOME', 'WORDS', 'some', 'words'])
-  t.match(run.read('out')[0], { key: 'k', time: Date.parse('2026-01-01T12:00:00Z') })
+  assertMatch(t, run.read('out')[0], { key: 'k', time: Date.parse('2026-01-01T12:00:00Z') })
   t.end()
 })
 
@@ -185,8 +186,8 @@ t.test('a row comes again every hour until it is deleted', (t) => {
   run.advance('1d')
   t.strictSame(values(run), ['a 2 13:00:10', 'a 2 14:00:10'], 'and no more once the sensor is up')
   const ofWindows = (streams: Program): unknown => streams.stream('in', text).window({ every: '1m' }).count().every()
-  t.throws(() => start(ofWindows), { message: /one for each window/ })
-  t.throws(() => start((streams) => streams.table('in', text).every('1500ms')), { message: /full seconds/ })
+  assertThrows(t, () => start(ofWindows), { message: /one for each window/ })
+  assertThrows(t, () => start((streams) => streams.table('in', text).every('1500ms')), { message: /full seconds/ })
   t.end()
 })
 
@@ -209,7 +210,7 @@ t.test('a window closes on a quiet topic, and only once', (t) => {
   run.send('in', 'd', { key: 'k', at: '12:00:59' })
   t.strictSame(values(run, 'final'), [2, 1])
   t.equal(run.late, 1)
-  t.match(run.read('late'), [{ key: 'k', value: 'd' }])
+  assertMatch(t, run.read('late'), [{ key: 'k', value: 'd' }])
   t.equal(run.read('final')[0]?.headers['window'], '2026-01-01T12:00:00.000Z/2026-01-01T12:01:00.000Z')
   t.end()
 })
@@ -259,7 +260,7 @@ t.test('errors stop the program, or go to a topic with the reason', (t) => {
   const build = (streams: Program): void => streams.stream('in', json<number>()).count().to('out', json())
   const stopped = start(build)
   stopped.send('in', 1, { partition: 1 })
-  t.throws(() => stopped.read('out'), {
+  assertThrows(t, () => stopped.read('out'), {
     message: 'Record 0 of partition 1 of "in": The record has no key. Give it one with keyBy.',
   })
   const run = start(build, { errors: { topic: 'errors' } })
@@ -267,7 +268,7 @@ t.test('errors stop the program, or go to a topic with the reason', (t) => {
   run.send('in', 2, { key: 'a' })
   t.strictSame(values(run), [1])
   t.equal(run.failed, 1)
-  t.match(run.read('errors'), [{ value: 1, headers: { '__streams.errors.topic': 'in' } }])
+  assertMatch(t, run.read('errors'), [{ value: 1, headers: { '__streams.errors.topic': 'in' } }])
   t.end()
 })
 
@@ -304,7 +305,7 @@ t.test('a record that fails half-way leaves nothing behind', (t) => {
   const stopped = start(build)
   for (const value of [1, 2]) stopped.send('in', value, { key: 'a' })
   for (const attempt of ['first', 'second'])
-    t.throws(() => stopped.read('out'), { message: /Record 1 .*: even/ }, `the ${attempt} time`)
+    assertThrows(t, () => stopped.read('out'), { message: /Record 1 .*: even/ }, `the ${attempt} time`)
   t.end()
 })
 
@@ -348,7 +349,7 @@ t.test('mistakes are reported before anything runs', (t) => {
       },
     ],
   ]
-  for (const [message, build] of mistakes) t.throws(() => start(build), { message }, String(message))
+  for (const [message, build] of mistakes) assertThrows(t, () => start(build), { message }, String(message))
   t.end()
 })
 

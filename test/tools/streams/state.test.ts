@@ -27,7 +27,6 @@ const textOf = (entries: readonly StateEntry[]): readonly string[] =>
 
 t.test('random changes, commits and restarts', async (t) => {
   const random = seeded(chooseSeed())
-  t.comment(`SEED=${random.seed}`)
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const stores: readonly Store[] = [{ name: 'sums', changelog: 'sums-changelog', isTable: false, isJoined: false }]

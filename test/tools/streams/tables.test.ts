@@ -16,6 +16,7 @@ import type { TaskState } from '../../../lib/tools/streams/state/task-state.ts'
 import { RunningTask } from '../../../lib/tools/streams/worker/running-task.ts'
 import { TableEnds } from '../../../lib/tools/streams/worker/table-ends.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 t.test('a table is read to its end before the first join', async (t) => {
@@ -71,7 +72,7 @@ t.test('a table is read to its end before the first join', async (t) => {
   await producer.send('orders', [{ key: '500', value: 'new' }])
   await producer.send('customers', [{ key: 'new', value: 'Ann' }])
   await run(async () => void t.equal(await next(), 'new Ann', 'also what came while it did not run'))
-  t.match(messages.at(-1), /Restored [0-3] changes/, 'without reading the rest again')
+  assertMatch(t, messages.at(-1), /Restored [0-3] changes/, 'without reading the rest again')
   await consumer.close()
 })
 

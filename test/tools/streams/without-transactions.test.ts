@@ -8,6 +8,7 @@ import { Connection } from '../../../lib/client/connection.ts'
 import { txnOffsetCommit } from '../../../lib/protocol/schemas/28-txn-offset-commit.ts'
 import { program } from '../../../lib/tools/streams/program.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
@@ -60,7 +61,7 @@ t.test('every word is counted, before and after a failure and a restart', async 
   let stop = start()
   await send()
   await reached(20)
-  t.match(messages[0], /no transactions: after a failure, some records may count twice/)
+  assertMatch(t, messages[0], /no transactions: after a failure, some records may count twice/)
   t.strictSame([...counts.values()], [20, 20, 20, 20, 20], 'once, as nothing has failed')
   await stop()
   stop = start()

@@ -3,6 +3,7 @@ import { type Admin, Kafka, logLevel, type Producer } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { type Cluster, createCluster } from '../../../lib/tools/testing/index.ts'
 import { findFreePorts } from '../../../lib/tools/local-cluster/port-search.ts'
+import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 
 async function clientsOf(t: Test, { brokers }: Cluster): Promise<{ kafka: Kafka; admin: Admin; producer: Producer }> {
   const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { initialRetryTime: 20, retries: 10 } })
@@ -39,7 +40,7 @@ t.test('a cluster of one node', async (t) => {
   await producer.send({ topic: 'orders', messages: [{ value: 'coffee' }] })
   await producer.send({ topic: 'other', messages: [{ value: 'tea' }] })
   t.equal(await firstValue(kafka, 'orders'), 'coffee')
-  t.match(await partitions(), { orders: 3, other: 2 })
+  assertMatch(t, await partitions(), { orders: 3, other: 2 })
 
   const requests: string[] = []
   producer.on('producer.network.request', ({ payload }) => requests.push(payload.apiName))
@@ -48,7 +49,7 @@ t.test('a cluster of one node', async (t) => {
   await producer.send({ topic: 'orders', messages: [{ value: 'coffee' }] })
   t.equal(requests.filter((name) => name === 'Produce').length, 4, 'the third request for the topic succeeds')
   cluster.fail({ api: 'Produce', error: 'MESSAGE_TOO_LARGE', times: Infinity })
-  await t.rejects(producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }), { message: /larger than/ })
+  await assertRejects(t, producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }), { message: /larger than/ })
 
   await cluster.reset()
   t.strictSame(await partitions(), { orders: 3 }, 'after a reset there are only the first topics')
@@ -79,7 +80,7 @@ t.test('a cluster of three survives the loss of a leader', async (t) => {
   await send('cake')
   await cluster.chaos('start')
   while ((await partition())?.isr.length !== 3) await new Promise((resolve) => setTimeout(resolve, 20))
-  t.match(await admin.fetchTopicOffsets('orders'), [{ high: '3' }], 'all records are there')
+  assertMatch(t, await admin.fetchTopicOffsets('orders'), [{ high: '3' }], 'all records are there')
 })
 
 t.test('nodes can hang, be cut off, and have a wrong clock', async (t) => {
@@ -153,26 +154,30 @@ t.test('a cluster has the ports that it is given', async (t) => {
 })
 
 t.test('mistakes are explained', async (t) => {
-  await t.rejects(createCluster({ nodes: 0 }), { message: /whole number of at least 1/ })
-  await t.rejects(createCluster({ node: 3 } as object), { message: /no option "node"\.\n.*nodes/ })
-  await t.rejects(createCluster({ topics: ['orders'] as never }), { message: /topics is a list\.\n.*partitions: 6/ })
-  await t.rejects(createCluster({ set: { listeners: 'x' } }), { message: /Samsa sets listeners itself/ })
-  await t.rejects(createCluster({ set: { 'num.partition': 1 } }), { message: /num\.partitions/ })
-  await t.rejects(createCluster({ topics: { orders: { partitions: 0 } } }), { message: /topics: orders: partitions/ })
+  await assertRejects(t, createCluster({ nodes: 0 }), { message: /whole number of at least 1/ })
+  await assertRejects(t, createCluster({ node: 3 } as object), { message: /no option "node"\.\n.*nodes/ })
+  await assertRejects(t, createCluster({ topics: ['orders'] as never }), {
+    message: /topics is a list\.\n.*partitions: 6/,
+  })
+  await assertRejects(t, createCluster({ set: { listeners: 'x' } }), { message: /Samsa sets listeners itself/ })
+  await assertRejects(t, createCluster({ set: { 'num.partition': 1 } }), { message: /num\.partitions/ })
+  await assertRejects(t, createCluster({ topics: { orders: { partitions: 0 } } }), {
+    message: /topics: orders: partitions/,
+  })
   await using cluster = await createCluster()
-  await t.rejects(cluster.chaos('kill', 'leader:none/0'), { message: /"leader:none\/0" names no node/ })
-  t.throws(() => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), { message: /Produce, Fetch/ })
-  t.throws(() => cluster.fail({ api: 'Produce', error: 'NO_LEADER' }), { message: /no error "NO_LEADER"/ })
-  t.throws(() => cluster.fail({ api: 'Produce', error: 'NOT_CONTROLLER', times: 0 }), { message: /at least 1/ })
-  await t.rejects(cluster.chaos('reboot' as 'kill'), { message: /"reboot" is none of kill, pause/ })
-  await t.rejects(cluster.chaos('split', '1/2'), { message: /"2" names no node/ })
-  await t.rejects(cluster.chaos('skew'), { message: /\+30s/ })
-  await t.rejects(cluster.chaos('kil' as 'kill', 'leader:none/0'), { message: /did you mean "kill"/ })
-  await t.rejects(createCluster({ port: 70_000 }), { message: /port is 70000/ })
-  await t.rejects(createCluster({ port: Number(cluster.brokers[0]?.split(':')[1]) }), { message: /in use/ })
-  await t.rejects(createCluster({ topics: { orders: { replicas: 3 } } }), {
+  await assertRejects(t, cluster.chaos('kill', 'leader:none/0'), { message: /"leader:none\/0" names no node/ })
+  assertThrows(t, () => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), { message: /Produce, Fetch/ })
+  assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NO_LEADER' }), { message: /no error "NO_LEADER"/ })
+  assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NOT_CONTROLLER', times: 0 }), { message: /at least 1/ })
+  await assertRejects(t, cluster.chaos('reboot' as 'kill'), { message: /"reboot" is none of kill, pause/ })
+  await assertRejects(t, cluster.chaos('split', '1/2'), { message: /"2" names no node/ })
+  await assertRejects(t, cluster.chaos('skew'), { message: /\+30s/ })
+  await assertRejects(t, cluster.chaos('kil' as 'kill', 'leader:none/0'), { message: /did you mean "kill"/ })
+  await assertRejects(t, createCluster({ port: 70_000 }), { message: /port is 70000/ })
+  await assertRejects(t, createCluster({ port: Number(cluster.brokers[0]?.split(':')[1]) }), { message: /in use/ })
+  await assertRejects(t, createCluster({ topics: { orders: { replicas: 3 } } }), {
     message: /"orders" cannot have 3 replicas on one node\.\n.*nodes: 3/,
   })
-  await t.rejects(createCluster({ from: { nodes: 1 } }), { message: /save\(\)/ })
-  await t.rejects(createCluster({ from: await cluster.save(), nodes: 3 }), { message: /same number of nodes/ })
+  await assertRejects(t, createCluster({ from: { nodes: 1 } }), { message: /save\(\)/ })
+  await assertRejects(t, createCluster({ from: await cluster.save(), nodes: 3 }), { message: /same number of nodes/ })
 })

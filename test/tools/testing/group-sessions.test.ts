@@ -5,6 +5,7 @@ import { heartbeat } from '../../../lib/protocol/schemas/12-heartbeat.ts'
 import { leaveGroup } from '../../../lib/protocol/schemas/13-leave-group.ts'
 import type { ApiHandler, RequestContext } from '../../../lib/node/server/handler.ts'
 import { GroupSessions } from '../../../lib/tools/testing/group-sessions.ts'
+import { assertRejects } from '../../support/assertions.ts'
 
 const context = { clientId: 'worker', apiVersion: 4, signal: AbortSignal.abort() } as unknown as RequestContext
 
@@ -25,7 +26,8 @@ t.test('a session that ends', async (t) => {
   await expired(() => asked.push('leave'))
   t.strictSame(asked, ['leave'])
   await expired(() => Promise.reject(new ApiError('NOT_COORDINATOR')))
-  await t.rejects(
+  await assertRejects(
+    t,
     expired(() => Promise.reject(new TypeError('a fault'))),
     TypeError,
   )

@@ -2,6 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { assertRejects } from '../../support/assertions.ts'
 
 t.setTimeout(180_000)
 
@@ -29,8 +30,10 @@ t.test('a worker is stopped and started while nodes fail', async (t) => {
   }
   const options = { in: 'orders', out: 'invoices', expect: 'at-least-once', seconds: 3, faults: ['app-stop'] } as const
   await cluster.verify(options, startWorker(false))
-  await t.rejects(cluster.verify(options, startWorker(true)), {
+  await assertRejects(t, cluster.verify(options, startWorker(true)), {
     message: /^orders \d+ → invoices \d+\nRED {2}id \d+ \(orders\/\d @\d+\) has no result[^]*This was without faults/,
   })
-  await t.rejects(cluster.verify({ ...options, faults: ['storm'] }, startWorker(false)), { message: /"storm" is not/ })
+  await assertRejects(t, cluster.verify({ ...options, faults: ['storm'] }, startWorker(false)), {
+    message: /"storm" is not/,
+  })
 })

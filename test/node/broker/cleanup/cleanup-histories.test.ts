@@ -18,7 +18,8 @@ import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
 import type { PartitionLog, Store } from '../../../../storage/types.ts'
 import { openTestStore, partition, small } from '../../../storage/stores.ts'
-import { chooseSeed, type Seeded, seeded } from '../../../support/seed.ts'
+import { assertMatch } from '../../../support/assertions.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../../support/seed.ts'
 import { plainConfig } from '../fixture.ts'
 
 const firstTime = 1_700_000_000_000
@@ -339,10 +340,7 @@ t.test('compaction keeps the last record of every key, and no others in the clea
   await loadCodecs()
   keepAlive(t)
   const first = chooseSeed()
-  const seeds =
-    process.env['SEED'] === undefined
-      ? [...onceFailed, ...Array.from({ length: 7 }, (_, index) => first + index)]
-      : [first]
+  const seeds = [...onceFailed, ...Array.from({ length: rounds(7) }, (_, index) => first + index)]
   const sum = { rounds: 0, broken: 0, droppedTombstones: 0, bytes: 0 }
   for (const seed of seeds) {
     try {
@@ -352,9 +350,7 @@ t.test('compaction keeps the last record of every key, and no others in the clea
       sum.droppedTombstones += droppedTombstones
       sum.bytes += rewritten
     } catch (error) {
-      t.comment(
-        `repeat: SEED=${seed} node --enable-source-maps dist-test/node/broker/cleanup/cleanup-histories.test.js`,
-      )
+      t.comment(`repeat: ${repeatRoundCommand(seed)}`)
       throw error
     }
   }
@@ -400,12 +396,13 @@ t.test('a producer continues its sequence after the truncation of more batches t
   await log.append([batch(8, 0, 'k')])
   await compact()
   t.equal(log.sizeBytes, 61 + batch(8, 0, 'k').length, 'only its last batch is left, without records')
-  t.same(log.producers.check(batch(7, 4, 'k')), { kind: 'next' })
-  t.match(log.producers.check(batch(7, 5, 'k')), { kind: 'outOfOrder', expected: 4, got: 5 })
-  t.match(log.producers.check(batch(7, 3, 'k')), { kind: 'duplicate', batch: { firstOffset: 3 } })
+  t.strictSame(log.producers.check(batch(7, 4, 'k')), { kind: 'next' })
+  assertMatch(t, log.producers.check(batch(7, 5, 'k')), { kind: 'outOfOrder', expected: 4, got: 5 })
+  assertMatch(t, log.producers.check(batch(7, 3, 'k')), { kind: 'duplicate', batch: { firstOffset: 3 } })
   for (let i = 0; i < 9; i++) await log.append([batch(8, 1 + i, 'k')])
   await compact()
-  t.match(
+  assertMatch(
+    t,
     log.producers.check(batch(7, 5, 'k')),
     { kind: 'outOfOrder', expected: 4, got: 5 },
     'it stays while only others write',

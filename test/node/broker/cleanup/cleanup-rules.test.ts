@@ -101,22 +101,22 @@ t.test('cleaning plans', async (t) => {
     minCleanableDirtyRatio: 0.5,
   }
   const plan = (change: Partial<CompactedLog>) => planCleaning({ ...log, ...change }, now)
-  t.same(plan({}), { from: 0, to: 30, dirtyRatio: 1, isNeeded: true }, 'everything below the active segment')
-  t.same(
+  t.strictSame(plan({}), { from: 0, to: 30, dirtyRatio: 1, isNeeded: true }, 'everything below the active segment')
+  t.strictSame(
     plan({ cleanedTo: 20 }),
     { from: 20, to: 30, dirtyRatio: 1 / 3, isNeeded: false },
     'the dirty ratio is too low',
   )
-  t.same(plan({ cleanedTo: 20, minCleanableDirtyRatio: 0.3 })?.isNeeded, true)
-  t.same(plan({ cleanedTo: 20, maxCompactionLagMs: 1999 })?.isNeeded, true, 'max.compaction.lag.ms is exceeded')
-  t.same(plan({ cleanedTo: 20, maxCompactionLagMs: 2000 })?.isNeeded, false)
+  t.strictSame(plan({ cleanedTo: 20, minCleanableDirtyRatio: 0.3 })?.isNeeded, true)
+  t.strictSame(plan({ cleanedTo: 20, maxCompactionLagMs: 1999 })?.isNeeded, true, 'max.compaction.lag.ms is exceeded')
+  t.strictSame(plan({ cleanedTo: 20, maxCompactionLagMs: 2000 })?.isNeeded, false)
   t.equal(plan({ cleanedTo: 30 }), undefined, 'everything is clean')
   t.equal(plan({ lastStableOffset: 29 })?.to, 20, 'only whole segments below the last stable offset')
   t.equal(plan({ lastStableOffset: 9 }), undefined)
   t.equal(plan({ minCompactionLagMs: 2500 })?.to, 20, 'min.compaction.lag.ms protects young segments')
   t.equal(plan({ minCompactionLagMs: 5000 }), undefined)
   t.equal(plan({ minCompactionLagMs: 2500, cleanedTo: 30 }), undefined, 'the age of clean segments does not matter')
-  t.same(
+  t.strictSame(
     plan({ cleanedTo: 15 }),
     { from: 15, to: 30, dirtyRatio: 2 / 3, isNeeded: true },
     'after a full map, the dirty range starts inside a segment',
@@ -141,7 +141,7 @@ t.test('the offset map', async (t) => {
   const wrong = Array.from({ length: 60_000 }, (_, i) => i).filter(
     (i) => map.get(key(i), 0, key(i).length) !== (model.get(i) ?? -1),
   )
-  t.same(wrong, [])
+  t.strictSame(wrong, [])
   const hash = new KeyHash(random)
   const seen = new Set<string>()
   for (let length = 0; length < 300; length++) {
@@ -208,18 +208,18 @@ t.test('cleaning a batch', async (t) => {
   for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
     const batch = abac({ codec, producerId: 9, producerEpoch: 2, baseSequence: 40 })
     const left = clean(batch, rules({ a: 102, b: 200, c: 103 })) as Buffer
-    t.same(
+    t.strictSame(
       recordsOf(left),
       ['102 2000 a 3 2', '103 3000 c null 3'],
       `${codec}: the last record of each key, with offset, timestamp and headers`,
     )
     t.equal(recordBatch.storedCrc(left), recordBatch.computedCrc(left))
-    t.same(
+    t.strictSame(
       [recordBatch.baseOffset(left), recordBatch.lastOffset(left), recordBatch.codecOf(left)],
       [100, 103, recordBatch.codecOf(batch)],
       'offsets and codec stay',
     )
-    t.same(
+    t.strictSame(
       [
         recordBatch.producerId(left),
         recordBatch.baseSequence(left),
@@ -232,7 +232,11 @@ t.test('cleaning a batch', async (t) => {
     t.equal(recordBatch.maxTimestamp(left), now + 3000)
     t.equal(clean(left, rules({ a: 102, c: 103 })), left, 'a second round changes nothing')
     t.equal(clean(left, rules({ a: 102, c: 103 }, { now: now + 499 })), left)
-    t.same(recordsOf(clean(left, rules({ a: 102, c: 103 }, { now: now + 500 }))), ['102 2000 a 3 2'], 'until then')
+    t.strictSame(
+      recordsOf(clean(left, rules({ a: 102, c: 103 }, { now: now + 500 }))),
+      ['102 2000 a 3 2'],
+      'until then',
+    )
     t.equal(
       clean(left, rules({ a: 102, c: 103 }, { now: now + 500, mayDropTombstones: false })),
       left,
@@ -243,7 +247,7 @@ t.test('cleaning a batch', async (t) => {
   t.equal(clean(batch, rules({ a: 200, b: 200, c: 200 })), undefined, 'an empty batch is removed')
   t.equal(clean(batch, rules({ a: 200 }, { mapEnd: 100 })), batch, 'records outside the mapped range stay')
   const half = clean(batch, rules({ a: 102 }, { mapEnd: 102 })) as Buffer
-  t.same(
+  t.strictSame(
     recordsOf(half),
     ['101 1000 b 2 1', '102 2000 a 3 2', '103 3000 c null 3'],
     'the mapped range may end inside a batch',
@@ -258,7 +262,7 @@ t.test('cleaning a batch', async (t) => {
     'records without a key are removed',
   )
   const stamped = clean(abac({ logAppendTime: true }), rules({ a: 104, b: 101, c: 103 })) as Buffer
-  t.same(recordsOf(stamped), ['101 3000 b 2 1', '103 3000 c null 3'], 'LogAppendTime stays')
+  t.strictSame(recordsOf(stamped), ['101 3000 b 2 1', '103 3000 c null 3'], 'LogAppendTime stays')
 })
 
 t.test('empty batches and transaction markers', async (t) => {
@@ -266,12 +270,12 @@ t.test('empty batches and transaction markers', async (t) => {
     abac({ producerId: 9, producerEpoch: 2, baseSequence: 40, codec: 'gzip' }),
     rules({ a: 200, b: 200, c: 200 }, { keepsEmpty: () => true }),
   ) as Buffer
-  t.same(
+  t.strictSame(
     [empty.length, recordBatch.recordCount(empty), recordBatch.baseOffset(empty), recordBatch.lastOffset(empty)],
     [61, 0, 100, 103],
     'the last batch of a producer stays, without records',
   )
-  t.same(
+  t.strictSame(
     [
       recordBatch.producerId(empty),
       recordBatch.lastSequence(empty),
@@ -281,7 +285,7 @@ t.test('empty batches and transaction markers', async (t) => {
     [9, 43, now + 3000, 0],
   )
   t.equal(recordBatch.storedCrc(empty), recordBatch.computedCrc(empty))
-  t.same(readRecords(empty), [])
+  t.strictSame(readRecords(empty), [])
   t.equal(clean(empty, rules({}, { keepsEmpty: () => true })), empty)
   t.equal(clean(empty, rules({})), undefined, 'removed once its producer has written another')
   const data = abac({ transactional: true, producerId: 9, producerEpoch: 2, baseSequence: 40 })
@@ -299,7 +303,7 @@ t.test('empty batches and transaction markers', async (t) => {
   clean(data, gone)
   const waiting = clean(marker, gone) as Buffer
   t.equal(deleteHorizon(waiting), now + 500, 'then it stays as long as a tombstone')
-  t.same(recordsOf(waiting), recordsOf(marker))
+  t.strictSame(recordsOf(waiting), recordsOf(marker))
   t.equal(clean(waiting, rules({}, { now: now + 499 })), waiting)
   t.equal(clean(waiting, rules({}, { now: now + 500 })), undefined)
 })

@@ -37,7 +37,7 @@ t.test('the leader deletes old records, and its followers adopt the log start', 
   // A segment has room for two batches.
   const tp = await w.topic('t', { retentionMs: 10 * minute, segmentBytes: 150 })
   for (let i = 0; i < 5; i++) await w.produce(1, tp, record('k', `${i}`, w.clock.now()))
-  t.same(
+  t.strictSame(
     w.log(1, tp).segments.map(({ baseOffset }) => baseOffset),
     [0, 2, 4],
     'the configs of the topic limit segments',
@@ -47,7 +47,7 @@ t.test('the leader deletes old records, and its followers adopt the log start', 
   await w.produce(1, tp, record('k', 'late', w.clock.now()))
   t.equal(w.log(1, tp).logStartOffset, 0)
   await passes(w, 'the log start of all rises', () => [1, 2, 3].every((id) => w.log(id, tp).logStartOffset === 4))
-  t.same(content(w, 2, tp), ['4 k 4', '5 k late'], 'a segment with a younger record stays whole')
+  t.strictSame(content(w, 2, tp), ['4 k 4', '5 k late'], 'a segment with a younger record stays whole')
   await passes(w, 'everything is deleted', () => [1, 2, 3].every((id) => w.log(id, tp).logStartOffset === 6))
   const { baseOffset } = await w.produce(1, tp, record('k', 'again', w.clock.now()))
   t.equal(baseOffset, 6)
@@ -118,7 +118,7 @@ t.test('every replica compacts; a new one fetches the remaining records, and con
   // The active segment, and the batch that marks the end of the cleaned range: 18 and 19.
   const compacted = ['15 k0 15', '16 k1 16', '17 k2 null', '18 k0 18', '19 k1 19']
   await passes(w, 'both compact', () => [1, 2].every((id) => content(w, id, tp).length === compacted.length))
-  t.same([content(w, 1, tp), content(w, 2, tp)], [compacted, compacted])
+  t.strictSame([content(w, 1, tp), content(w, 2, tp)], [compacted, compacted])
   for (let i = 0; i < 10; i++) {
     w.clock.advance(10 * minute)
     await turns(20)
@@ -141,7 +141,7 @@ t.test('every replica compacts; a new one fetches the remaining records, and con
   )
   const latest = (id: NodeId): Map<string, string> =>
     new Map(content(w, id, tp).map((one) => [one.split(' ')[1] as string, one]))
-  t.same(latest(3), latest(1), 'both have the same last values')
+  t.strictSame(latest(3), latest(1), 'both have the same last values')
   for (let i = 24; i < 28; i++) await w.produce(1, tp, record(`n${i}`, 'new'))
   await passes(w, 'the tombstone is removed once all replicas have it', () =>
     [1, 2, 3].every((id) => !content(w, id, tp).includes('17 k2 null')),
@@ -155,7 +155,7 @@ t.test('every replica compacts; a new one fetches the remaining records, and con
       for (const batch of records) seen.push(...readRecords(batch).map(({ offset }) => offset))
       at = recordBatch.nextOffset(records.at(-1) as Buffer)
     }
-    t.same(
+    t.strictSame(
       seen,
       content(w, id, tp).map((one) => Number(one.split(' ')[0])),
       `a consumer reads everything from node ${id}`,
@@ -189,7 +189,7 @@ t.test('a broker without recent metadata keeps tombstones', async (t) => {
     w.clock.advance(10 * minute)
     await turns(20)
   }
-  t.same(
+  t.strictSame(
     content(w, 2, tp).filter((one) => one.includes('gone')),
     [tombstone],
     'it compacts, with node 3 still in the ISR it knows',
@@ -253,11 +253,11 @@ t.test('uncommitted records do not come back in a gap that compaction left betwe
   await w.start(1)
   w.unfence(1)
   await passes(w, 'node 1 is in sync', () => w.log(1, tp).logEndOffset === 12 && w.partition(tp).isr.includes(1), 100)
-  t.same(
+  t.strictSame(
     content(w, 1, tp).filter((one) => one.includes('lost')),
     [],
   )
-  t.same(content(w, 1, tp), content(w, 3, tp))
+  t.strictSame(content(w, 1, tp), content(w, 3, tp))
 })
 
 /** Nodes 2 and 3 stop, node 1 compacts records in favour of later ones that only it has, then it stops, too. */
@@ -319,17 +319,17 @@ t.test('a follower passes the gap at the end of a truncated log', async (t) => {
   const { w, tp } = await fallenApart(t)
   // As after a power loss.
   await w.log(1, tp).truncateTo(10)
-  t.same([w.log(1, tp).logEndOffset, w.log(1, tp).lastBatchEnd], [10, 2], 'the log ends in a gap')
+  t.strictSame([w.log(1, tp).logEndOffset, w.log(1, tp).lastBatchEnd], [10, 2], 'the log ends in a gap')
   await w.start(1)
   w.lead(tp, 1, { isr: [1] })
   await turns(20)
   const { records } = await w.fetch(1, tp, 2)
-  t.same(
+  t.strictSame(
     records.map((batch) => [recordBatch.nextOffset(batch), recordBatch.recordCount(batch)]),
     [[10, 0]],
     'a consumer reaches the end, too',
   )
-  t.same((await w.fetch(1, tp, 10)).records, [])
+  t.strictSame((await w.fetch(1, tp, 10)).records, [])
   t.equal(w.log(3, tp).logEndOffset, 5)
   await w.start(3)
   w.unfence(3)
@@ -339,7 +339,7 @@ t.test('a follower passes the gap at the end of a truncated log', async (t) => {
   await w.start(2)
   w.unfence(2)
   await passes(w, 'node 2 is in sync, after a start without data', () => w.partition(tp).isr.includes(2), 100)
-  t.same(content(w, 2, tp), ['0 a v', '1 b v'])
+  t.strictSame(content(w, 2, tp), ['0 a v', '1 b v'])
   const { baseOffset } = await w.produce(1, tp, record('k', 'new'))
   t.equal(baseOffset, 10)
   await passes(

@@ -1,12 +1,11 @@
 /**
  * Replicas of a compacted topic under random faults: stopped nodes, lost data directories, network partitions, leader
- * changes. In the end all replicas have the same last value of every key, and no acknowledged value is lost. SEED=…
- * repeats a run.
+ * changes. In the end all replicas have the same last value of every key, and no acknowledged value is lost.
  */
 import t from 'tap'
 import type { NodeId, TopicPartition } from '../../../../lib/common/ids.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
-import { chooseSeed, type Seeded, seeded } from '../../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../../support/seed.ts'
 import { batchWith, someTime } from '../batches.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
@@ -213,7 +212,7 @@ async function run(seed: number, steps: number): Promise<History> {
 
 t.test('the last value of every key is the same on all replicas', async (t) => {
   const first = chooseSeed()
-  const histories = Number(process.env['HISTORIES'] ?? (process.env['SEED'] === undefined ? 8 : 1))
+  const histories = rounds(8)
   const sums = { acknowledged: 0, elections: 0, losses: 0, compacted: 0, uneven: 0 }
   for (let seed = first; seed < first + histories; seed++) {
     try {
@@ -224,9 +223,7 @@ t.test('the last value of every key is the same on all replicas', async (t) => {
       sums.compacted += history.compacted
       sums.uneven += Number(history.isUneven)
     } catch (error) {
-      t.comment(
-        `repeat: SEED=${seed} node --enable-source-maps dist-test/node/broker/cleanup/compacted-replicas.test.js`,
-      )
+      t.comment(`repeat: ${repeatRoundCommand(seed)}`)
       throw error
     }
   }

@@ -16,7 +16,7 @@ import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
 import type { PartitionLog } from '../../../../storage/types.ts'
 import { openTestStore, partition, readAll, small } from '../../../storage/stores.ts'
-import { chooseSeed, type Seeded, seeded } from '../../../support/seed.ts'
+import { chooseSeed, seeded, type Seeded } from '../../../support/seed.ts'
 import { batchWith } from '../batches.ts'
 import { plainConfig } from '../fixture.ts'
 
@@ -168,7 +168,6 @@ t.test('consumers see the same before and after', async (t) => {
   const alive = setInterval(() => undefined, 1000)
   t.teardown(() => clearInterval(alive))
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} node --enable-source-maps dist-test/node/broker/cleanup/transactions.test.js`)
   let removedMarkers = 0
   for (let round = 0; round < 8; round++) {
     const store = await openTestStore(undefined, small)

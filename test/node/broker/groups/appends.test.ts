@@ -3,6 +3,7 @@ import t from 'tap'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
 import { recordCount } from '../../../../lib/common/record-batch.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
 
 t.test('responses wait until nothing that they say can be undone', async (t) => {
@@ -14,11 +15,15 @@ t.test('responses wait until nothing that they say can be undone', async (t) => 
   await settled()
   const read = watched(committed(w, 1, 'g'))
   await settled()
-  t.same([written.result(), read.result()], [undefined, undefined], 'neither the commit nor the fetch that sees it')
+  t.strictSame(
+    [written.result(), read.result()],
+    [undefined, undefined],
+    'neither the commit nor the fetch that sees it',
+  )
   // The other replicas elect a new leader.
   w.lead(log, 2, { isr: [2, 3] })
   await settled()
-  t.same([written.result(), read.result()], ['NOT_COORDINATOR', 'NOT_COORDINATOR'])
+  t.strictSame([written.result(), read.result()], ['NOT_COORDINATOR', 'NOT_COORDINATOR'])
   t.equal(await committed(w, 2, 'g'), 1)
 })
 
@@ -47,7 +52,8 @@ t.test('without enough in-sync replicas or disk space only reads are served, and
   t.equal(await commit(w, 1, 'g', 4), 'COORDINATOR_NOT_AVAILABLE')
   t.equal(await committed(w, 1, 'g'), 3)
   await advance(w, 15_000)
-  t.match(
+  assertMatch(
+    t,
     await request(w, 1, 'describeGroup', { groupId: 'm' }),
     { members: { length: 1 } },
     'no session expires while heartbeats are rejected',
@@ -55,9 +61,13 @@ t.test('without enough in-sync replicas or disk space only reads are served, and
   w.heal()
   await advance(w, 2000)
   t.equal(await commit(w, 1, 'g', 4), 'NONE')
-  t.match(await request(w, 1, 'describeGroup', { groupId: 'm' }), { groupState: 'Stable', members: { length: 1 } })
+  assertMatch(t, await request(w, 1, 'describeGroup', { groupId: 'm' }), {
+    groupState: 'Stable',
+    members: { length: 1 },
+  })
   await advance(w, 12_000)
-  t.match(
+  assertMatch(
+    t,
     await request(w, 1, 'describeGroup', { groupId: 'm' }),
     { members: { length: 0 } },
     'silent members expire later',
@@ -93,7 +103,7 @@ t.test('a failed write undoes its batch and all later ones', async (t) => {
   logs.fail('io')
   logs.held = false
   await settled()
-  t.same([written.result(), member.result()], ['NOT_COORDINATOR', 'NOT_COORDINATOR'])
+  t.strictSame([written.result(), member.result()], ['NOT_COORDINATOR', 'NOT_COORDINATOR'])
   t.equal(await committed(w, 1, 'g'), 1)
   t.equal(await commit(w, 1, 'g', 3), 'NONE')
 })
@@ -101,11 +111,11 @@ t.test('a failed write undoes its batch and all later ones', async (t) => {
 t.test('requests of one event loop turn share a batch, if they fit', async (t) => {
   const { w, log } = await groupsWorld({ maxMessageBytes: 2000 })
   const answers = await Promise.all(Array.from({ length: 5 }, (_, i) => commit(w, 1, `g${i}`, i)))
-  t.same(answers, Array<ErrorName>(5).fill('NONE'))
-  t.same(w.log(1, log).batches.map(recordCount), [5])
+  t.strictSame(answers, Array<ErrorName>(5).fill('NONE'))
+  t.strictSame(w.log(1, log).batches.map(recordCount), [5])
   const larger = await Promise.all(Array.from({ length: 5 }, (_, i) => commit(w, 1, `g${i}`, i + 10, 'm'.repeat(600))))
-  t.same(larger, Array<ErrorName>(5).fill('NONE'))
-  t.same(w.log(1, log).batches.map(recordCount), [5, 2, 2, 1])
+  t.strictSame(larger, Array<ErrorName>(5).fill('NONE'))
+  t.strictSame(w.log(1, log).batches.map(recordCount), [5, 2, 2, 1])
   t.ok(w.log(1, log).batches.every((batch) => batch.length <= 2000))
 })
 
@@ -120,11 +130,11 @@ t.test('requests during the replication of a batch share the next one, after at 
   w.logs.get(2)!.held = false
   w.logs.get(2)!.release()
   await settled()
-  t.same(
+  t.strictSame(
     [first, ...others].map(({ result }) => result()),
     Array<ErrorName>(5).fill('NONE'),
   )
-  t.same(w.log(1, log).batches.map(recordCount), [1, 4])
+  t.strictSame(w.log(1, log).batches.map(recordCount), [1, 4])
   w.logs.get(2)!.held = true
   void commit(w, 1, 'g', 2)
   await settled()
@@ -143,7 +153,7 @@ t.test('a commit that does not fit into a batch fails alone', async (t) => {
   t.equal(await commit(w, 1, 'g', 3, 'm'.repeat(3000)), 'UNKNOWN_SERVER_ERROR')
   t.equal(await before, 'NONE', 'an earlier request of the same turn is stored')
   await settled()
-  t.same([await committed(w, 1, 'g'), await committed(w, 1, 'h')], [1, 2])
+  t.strictSame([await committed(w, 1, 'g'), await committed(w, 1, 'h')], [1, 2])
   t.equal(await commit(w, 1, 'x'.repeat(40_000), 1), 'UNKNOWN_SERVER_ERROR', 'a group id too long for a key')
   await settled()
   t.equal(await commit(w, 1, 'g', 4), 'NONE')
@@ -196,7 +206,7 @@ t.test('requests larger than a batch are rejected without a reload', async (t) =
     offsets,
   }
   t.equal(await request(w, 1, 'offsetCommit', commitOf), 'UNKNOWN_SERVER_ERROR')
-  t.match(await request(w, 1, 'offsetCommit', { ...commitOf, offsets: offsets.slice(0, 100) }), {
+  assertMatch(t, await request(w, 1, 'offsetCommit', { ...commitOf, offsets: offsets.slice(0, 100) }), {
     errors: { length: 100 },
   })
   const beat = {

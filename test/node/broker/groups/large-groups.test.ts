@@ -14,6 +14,7 @@ import type {
 import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinator.ts'
 import type { LogConfig } from '../../../../lib/node/broker/log-config.ts'
 import { consumerProtocol } from '../../../../lib/node/broker/groups/consumer-protocol.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
 
@@ -132,11 +133,12 @@ t.test('an assignment that makes the record too large is rejected for all member
   const leader = members.find(({ memberId, leader: id }) => memberId === id)!
   const follower = members.find(({ memberId, leader: id }) => memberId !== id)!
   const ids = members.map(({ memberId }) => memberId)
-  t.match(await c.settle(c.sync('g', follower, null), c.sync('g', leader, null, ids, 600)), [
+  assertMatch(t, await c.settle(c.sync('g', follower, null), c.sync('g', leader, null, ids, 600)), [
     { error: 'UNKNOWN_SERVER_ERROR' },
     { error: 'UNKNOWN_SERVER_ERROR' },
   ])
-  t.match(
+  assertMatch(
+    t,
     await c.request('heartbeat', { groupId: 'g', generationId: 1, memberId: follower.memberId, groupInstanceId: null }),
     { error: 'REBALANCE_IN_PROGRESS' },
   )
@@ -144,12 +146,13 @@ t.test('an assignment that makes the record too large is rejected for all member
   const again = joinedOf(
     await c.settle(...members.map(({ memberId }) => c.join('g', Buffer.alloc(1500), { memberId }))),
   )
-  t.same(
+  t.strictSame(
     again.map(({ generationId }) => generationId),
     [2, 2],
   )
   const leaders = again.filter(({ memberId, leader: id }) => memberId === id)
-  t.match(
+  assertMatch(
+    t,
     await c.settle(
       c.sync('g', leaders[0]!, null, ids, 100),
       c.sync(
@@ -166,7 +169,7 @@ t.test('an assignment that makes the record too large is rejected for all member
 t.test('a record that fits after compression is stored', async (t) => {
   const c = await coordinator({ maxMessageBytes: 2000, codec: 'gzip' })
   const [member] = joinedOf(await c.settle(c.join('g', Buffer.alloc(1500))))
-  t.match(await c.settle(c.sync('g', member!, null, [member!.memberId], 1500)), [
+  assertMatch(t, await c.settle(c.sync('g', member!, null, [member!.memberId], 1500)), [
     { error: 'NONE', assignment: Buffer.alloc(1500, 7) },
   ])
 })
@@ -177,10 +180,10 @@ t.test('a static member that returns with too much metadata starts a rebalance',
   await c.pass(400)
   const first = { groupInstanceId: 'i' }
   const [member] = joinedOf(await c.settle(c.join('g', Buffer.alloc(1000), first)))
-  t.match(await c.settle(c.sync('g', member!, 'i', [member!.memberId], 1000)), [{ error: 'NONE' }])
+  assertMatch(t, await c.settle(c.sync('g', member!, 'i', [member!.memberId], 1000)), [{ error: 'NONE' }])
   const [back] = joinedOf(await c.settle(c.join('g', Buffer.alloc(3500), first)))
-  t.match(back, { generationId: 2, skipAssignment: false })
-  t.match(await c.settle(c.sync('g', back!, 'i', [back!.memberId], 1000)), [{ error: 'UNKNOWN_SERVER_ERROR' }])
+  assertMatch(t, back, { generationId: 2, skipAssignment: false })
+  assertMatch(t, await c.settle(c.sync('g', back!, 'i', [back!.memberId], 1000)), [{ error: 'UNKNOWN_SERVER_ERROR' }])
   t.equal(waits(), undefined)
 })
 
@@ -205,7 +208,7 @@ t.test('a commit may need several batches', async (t) => {
       metadata: null,
     })),
   })
-  t.same(answer, { errors: topics.map(() => 'NONE') })
+  t.strictSame(answer, { errors: topics.map(() => 'NONE') })
   t.equal(waits(), undefined, 'the groups were not reloaded')
   await c.moveTo(2)
   const fetched = await c.request('offsetFetch', {
@@ -217,7 +220,7 @@ t.test('a commit may need several batches', async (t) => {
   })
   const stored =
     'topics' in fetched ? fetched.topics.map(({ topic, partitions }) => [topic, partitions[0]?.offset]) : []
-  t.same(new Map(stored as [string, number][]), new Map(topics.map((topic, at) => [topic, at])))
+  t.strictSame(new Map(stored as [string, number][]), new Map(topics.map((topic, at) => [topic, at])))
 })
 
 t.test('a new assignment may need several batches', async (t) => {
@@ -243,13 +246,14 @@ t.test('a new assignment may need several batches', async (t) => {
     'memberEpoch' in one ? one.memberEpoch : -1,
   )
   await c.pass(2000) // group.consumer.assignment.interval.ms
-  t.match(
+  assertMatch(
+    t,
     await Promise.all(ids.map((id, at) => beat(id, epochs[at]!))),
     ids.map(() => ({ error: 'NONE', memberEpoch: 101 })),
   )
   t.equal(waits(), undefined, 'the groups were not reloaded')
   await c.moveTo(2)
-  t.match(await c.request('describeConsumerGroup', { groupId: 'g' }), {
+  assertMatch(t, await c.request('describeConsumerGroup', { groupId: 'g' }), {
     groupState: 'Stable',
     members: { length: 100 },
   })
@@ -269,7 +273,7 @@ t.test('a group is not migrated if its records would be too large', async (t) =>
   })
   const members = joinedOf(await c.settle(c.join('g', subscription), c.join('g', subscription)))
   const leader = members.find(({ memberId, leader: id }) => memberId === id)!
-  t.match(await c.settle(c.sync('g', leader, null, [], 1)), [{ error: 'NONE' }])
+  assertMatch(t, await c.settle(c.sync('g', leader, null, [], 1)), [{ error: 'NONE' }])
   const beat = {
     groupId: 'g',
     memberId: 'new',
@@ -283,19 +287,21 @@ t.test('a group is not migrated if its records would be too large', async (t) =>
     subscribedTopicNames: ['read'],
     topicPartitions: [],
   }
-  t.match(
+  assertMatch(
+    t,
     await c.settle(c.request('consumerGroupHeartbeat', beat)),
     [{ error: 'GROUP_ID_NOT_FOUND' }],
     'three records for each member, in one batch',
   )
-  t.match(await c.request('describeGroup', { groupId: 'g' }), { groupState: 'Stable', members: { length: 2 } })
+  assertMatch(t, await c.request('describeGroup', { groupId: 'g' }), { groupState: 'Stable', members: { length: 2 } })
 
-  t.match(await c.settle(c.request('consumerGroupHeartbeat', { ...beat, groupId: 'h' })), [{ error: 'NONE' }])
+  assertMatch(t, await c.settle(c.request('consumerGroupHeartbeat', { ...beat, groupId: 'h' })), [{ error: 'NONE' }])
   for (let more = 0; more < 3; more++) joinedOf(await c.settle(c.join('h', subscription)))
-  t.match(await c.settle(c.request('consumerGroupHeartbeat', { ...beat, groupId: 'h', memberEpoch: -1 })), [
+  assertMatch(t, await c.settle(c.request('consumerGroupHeartbeat', { ...beat, groupId: 'h', memberEpoch: -1 })), [
     { error: 'NONE' },
   ])
-  t.match(
+  assertMatch(
+    t,
     await c.request('describeConsumerGroup', { groupId: 'h' }),
     { error: 'NONE', members: { length: 3 } },
     'one record with all members',

@@ -1,5 +1,6 @@
 /** Sessions when the timer is late or the process was suspended. */
 import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
 import { request, commit, committed, groupsWorld, join, advance, settled } from './groups-world.ts'
 
 t.test('a late timer lets the broker read heartbeats first', async (t) => {
@@ -10,15 +11,15 @@ t.test('a late timer lets the broker read heartbeats first', async (t) => {
   const memberId = described.members[0]?.memberId ?? ''
   const beat = () => request(w, 1, 'heartbeat', { groupId: 'm', generationId: 1, memberId, groupInstanceId: null })
   await advance(w, 8000)
-  t.same(await beat(), { error: 'NONE' })
+  t.strictSame(await beat(), { error: 'NONE' })
   await advance(w, 8000)
   // Longer than the rest of the session, but too short for a suspended process.
   w.clock.advance(4000)
-  t.same(await beat(), { error: 'NONE' })
+  t.strictSame(await beat(), { error: 'NONE' })
   await advance(w, 9000)
-  t.same(await beat(), { error: 'NONE' })
+  t.strictSame(await beat(), { error: 'NONE' })
   await advance(w, 11_000)
-  t.same(await beat(), { error: 'UNKNOWN_MEMBER_ID' }, 'a silent member expires')
+  t.strictSame(await beat(), { error: 'UNKNOWN_MEMBER_ID' }, 'a silent member expires')
 })
 
 t.test('members survive a suspended process; offsets of deleted topics are removed', async (t) => {
@@ -27,7 +28,7 @@ t.test('members survive a suspended process; offsets of deleted topics are remov
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   w.clock.advance(600_000)
   await settled()
-  t.match(await request(w, 1, 'describeGroup', { groupId: 'm' }), { members: { length: 1 } })
+  assertMatch(t, await request(w, 1, 'describeGroup', { groupId: 'm' }), { members: { length: 1 } })
   w.remove('read')
   await settled()
   t.equal(await committed(w, 1, 'g'), -1)

@@ -4,6 +4,7 @@ import { partitionOfKey } from '../../../../lib/common/partition-of-key.ts'
 import { encodeRecord } from '../../../../lib/node/broker/groups/record-codec.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
 import type { Caller } from '../../../../lib/node/coordinator/groups/requests.ts'
+import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { batchWith } from '../batches.ts'
 import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
 
@@ -18,20 +19,20 @@ t.test('groups have the same partition as in Kafka', (t) => {
 
 t.test('a new coordinator has the committed offsets; other brokers reject requests', async (t) => {
   const { w, log } = await groupsWorld()
-  t.same(w.brokers.get(2)?.groups.coordinatorOf('g'), { error: 'NONE', nodeId: 1 })
+  t.strictSame(w.brokers.get(2)?.groups.coordinatorOf('g'), { error: 'NONE', nodeId: 1 })
   t.equal(await commit(w, 1, 'g', 7), 'NONE')
   t.equal(await commit(w, 2, 'g', 8), 'NOT_COORDINATOR')
   t.equal(await committed(w, 1, 'g'), 7)
   w.kill(1)
   w.logs.get(2)!.cached = false
   w.fence(1)
-  t.same(w.brokers.get(3)?.groups.coordinatorOf('g'), { error: 'NONE', nodeId: 2 })
+  t.strictSame(w.brokers.get(3)?.groups.coordinatorOf('g'), { error: 'NONE', nodeId: 2 })
   t.equal(await committed(w, 2, 'g'), 'COORDINATOR_LOAD_IN_PROGRESS', 'requests fail while the groups are loaded')
-  t.match(await w.brokers.get(2)?.groups.list(), { error: 'COORDINATOR_LOAD_IN_PROGRESS' })
+  assertMatch(t, await w.brokers.get(2)?.groups.list(), { error: 'COORDINATOR_LOAD_IN_PROGRESS' })
   await settled()
   w.logs.get(2)!.cached = true
   t.equal(await committed(w, 2, 'g'), 7)
-  t.match(await w.brokers.get(2)?.groups.list(), { error: 'NONE', groups: [{ groupId: 'g', state: 'Empty' }] })
+  assertMatch(t, await w.brokers.get(2)?.groups.list(), { error: 'NONE', groups: [{ groupId: 'g', state: 'Empty' }] })
   t.equal(await committed(w, 3, 'g'), 'NOT_COORDINATOR')
   t.equal(await commit(w, 2, 'g', 9), 'NONE')
   await w.start(1)
@@ -121,11 +122,11 @@ t.test('a failed load is retried, and records of another writer cause a reload',
     topicId: zeroUuid,
   }
   const record = encodeRecord({ kind: 'offsetCommit', groupId: 'g', topic: 'read', partition: 0, value })
-  t.match(await w.produce(2, log, batchWith([record])), { error: 'NONE' })
+  assertMatch(t, await w.produce(2, log, batchWith([record])), { error: 'NONE' })
   t.equal(await committed(w, 2, 'g'), 'COORDINATOR_LOAD_IN_PROGRESS')
   await settled()
   t.equal(await committed(w, 2, 'g'), 44)
-  t.match(await w.produce(2, log, batchWith([{ key: Buffer.from([0, 1, 9]), value: null }])), { error: 'NONE' })
+  assertMatch(t, await w.produce(2, log, batchWith([{ key: Buffer.from([0, 1, 9]), value: null }])), { error: 'NONE' })
   t.equal(await committed(w, 2, 'g'), 'COORDINATOR_LOAD_IN_PROGRESS')
   await settled()
   t.equal(await committed(w, 2, 'g'), 'COORDINATOR_NOT_AVAILABLE', 'an invalid record makes the load fail')
@@ -143,9 +144,13 @@ t.test('a request that fails inside the coordinator may have changed it: it is l
   }
   const { groups } = w.brokers.get(1)!
   const { signal } = new AbortController()
-  await t.rejects(groups.handle('joinGroup', { kind: 'joinGroup', groupId: 'm', ...joining }, impossible, signal), {
-    message: 'oops',
-  })
+  await assertRejects(
+    t,
+    groups.handle('joinGroup', { kind: 'joinGroup', groupId: 'm', ...joining }, impossible, signal),
+    {
+      message: 'oops',
+    },
+  )
   await settled()
   t.equal(await committed(w, 1, 'g'), 7)
   t.equal(await join(w, 1, 'm'), 'NONE')

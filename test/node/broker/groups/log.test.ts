@@ -1,5 +1,6 @@
 /** Log messages about groups. */
 import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
 import { silent } from '../fixture.ts'
 import { groupsWorld, join, settled } from './groups-world.ts'
 
@@ -12,12 +13,12 @@ t.test('a broker logs when it loads and unloads groups, and when a rebalance end
     },
   }
   const { w, log } = await groupsWorld({}, { logger })
-  t.same(lines, [], 'loading an empty partition is no news')
+  t.strictSame(lines, [], 'loading an empty partition is no news')
   t.equal(await join(w, 1, 'g'), 'NONE')
-  t.match(lines.splice(0), [/^group rebalanced \{"groupId":"g","epoch":1,"members":1,"ms":\d+\}$/])
+  assertMatch(t, lines.splice(0), [/^group rebalanced \{"groupId":"g","epoch":1,"members":1,"ms":\d+\}$/])
   w.lead(log, 2)
   await settled()
-  t.match(lines.sort(), [
+  assertMatch(t, lines.sort(), [
     /^loaded groups \{"partition":"__consumer_offsets-0","leaderEpoch":\d+,"groups":1,"endOffset":1,"ms":\d+\}$/,
     /^unloaded groups \{"partition":"__consumer_offsets-0","leaderEpoch":\d+,"groups":1,"error":"NOT_COORDINATOR"\}$/,
   ])

@@ -4,6 +4,7 @@ import t from 'tap'
 import { createMatchTopics } from '../../../../lib/node/broker/groups/match-topics.ts'
 import { patternSize } from '../../../../lib/node/broker/groups/pattern-size.ts'
 import type { MatchTopics } from '../../../../lib/node/coordinator/groups/shard-types.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { startCpuTime } from '../../../support/cpu-time.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
 
@@ -102,7 +103,7 @@ t.test('expensive patterns are rejected before they are compiled', (t) => {
   match('a', []) // warm up: the first pattern compiles slowly
   for (const pattern of patterns) {
     const cpuTime = startCpuTime()
-    t.match(match(pattern, []), { error: /compiles to more/ }, pattern.slice(0, 30))
+    assertMatch(t, match(pattern, []), { error: /compiles to more/ }, pattern.slice(0, 30))
     const took = cpuTime()
     t.ok(took < 50, `${pattern.slice(0, 30)} took ${took.toFixed(1)} ms`)
   }
@@ -127,7 +128,6 @@ t.test('expensive patterns are rejected before they are compiled', (t) => {
 
 t.test('the estimated size is at least the real one', (t) => {
   const seed = chooseSeed()
-  t.comment(`SEED=${seed} node dist-test/node/broker/groups/match-topics.test.js`)
   const random = seeded(seed)
   let compared = 0
   for (let round = 0; round < 3000; round++) {

@@ -4,6 +4,7 @@ import { partitionOfKey } from '../../../../lib/common/partition-of-key.ts'
 import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinator.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
 import type { GroupRequest } from '../../../../lib/node/coordinator/groups/requests.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { type Fixture, heldBroker, plainGroups, turns } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
@@ -38,7 +39,7 @@ t.test('groups of many partitions that expire together are deleted over several 
   const f = await heldBroker()
   await f.topic(offsetsTopic, partitions)
   await turns(20)
-  for (const groupId of groupIds) t.match(await commit(f, groupId), { errors: ['NONE'] })
+  for (const groupId of groupIds) assertMatch(t, await commit(f, groupId), { errors: ['NONE'] })
   // After a suspension of the process, all cleanups start anew.
   f.clock.advance(plainGroups.offsetsRetentionMs + day)
   await turns(20)
@@ -62,5 +63,5 @@ t.test('groups of many partitions that expire together are deleted over several 
   }
   t.equal(left, 0, 'all groups are deleted')
   t.ok(Math.max(...taken) <= 5, `${taken.join(', ')} groups in each turn`)
-  t.match(await commit(f, groupIds[3] ?? ''), { errors: ['NONE'] })
+  assertMatch(t, await commit(f, groupIds[3] ?? ''), { errors: ['NONE'] })
 })

@@ -84,11 +84,11 @@ t.test('offsets are visible when the commit marker is replicated, also with a ne
   const ended = watched(end(w, 1, log, 'commit'))
   const read = watched(committed(w, 1, 'g'))
   await settled()
-  t.same([ended.result(), read.result()], [undefined, undefined])
+  t.strictSame([ended.result(), read.result()], [undefined, undefined])
   // The other replicas elect a new leader, without the marker.
   w.lead(log, 2, { isr: [2, 3] })
   await settled()
-  t.same([ended.result(), read.result()], ['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'])
+  t.strictSame([ended.result(), read.result()], ['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'])
   t.equal(await committed(w, 2, 'g'), -1, 'still pending')
   t.equal(await end(w, 2, log, 'commit'), 'NONE')
   t.equal(await committed(w, 2, 'g'), 2)
@@ -103,13 +103,13 @@ t.test('offsets are visible when the commit marker is replicated, also with a ne
 t.test('the marker comes after the offsets that were accepted before it', async (t) => {
   const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
   const all = await Promise.all([commit(w, 1, 'g', 1), pend(w, 1, 2), pend(w, 1, 3), commit(w, 1, 'h', 9)])
-  t.same(all, ['NONE', 'NONE', 'NONE', 'NONE'])
+  t.strictSame(all, ['NONE', 'NONE', 'NONE', 'NONE'])
   const [last, ended] = await Promise.all([commit(w, 1, 'h', 10), end(w, 1, log, 'commit')])
-  t.same([last, ended], ['NONE', 'NONE'])
+  t.strictSame([last, ended], ['NONE', 'NONE'])
   t.equal(await committed(w, 1, 'g'), 3)
   w.lead(log, 2)
   await settled()
-  t.same([await committed(w, 2, 'g'), await committed(w, 2, 'h')], [3, 10])
+  t.strictSame([await committed(w, 2, 'g'), await committed(w, 2, 'h')], [3, 10])
 })
 
 t.test('the partition is part of the transaction before its first offsets', async (t) => {
@@ -117,17 +117,17 @@ t.test('the partition is part of the transaction before its first offsets', asyn
   const { w, log } = await groupsWorld({}, { participation: coordinator })
   t.equal(await pend(w, 1, 1), 'NONE')
   t.equal(await pend(w, 1, 2), 'NONE')
-  t.same(coordinator.asked.splice(0), ['add orders'], 'once for a transaction')
+  t.strictSame(coordinator.asked.splice(0), ['add orders'], 'once for a transaction')
   await end(w, 1, log, 'commit')
   t.equal(await pend(w, 1, 3, 4), 'NONE')
-  t.same(coordinator.asked, ['verify orders'], 'older clients have added it themselves')
+  t.strictSame(coordinator.asked, ['verify orders'], 'older clients have added it themselves')
   await end(w, 1, log, 'abort')
   const answers: ErrorName[] = []
   for (const error of ['TRANSACTION_ABORTABLE', 'PRODUCER_FENCED', 'CONCURRENT_TRANSACTIONS'] as const) {
     coordinator.error = error
     answers.push(await pend(w, 1, 3, 3))
   }
-  t.same(answers, ['INVALID_TXN_STATE', 'INVALID_PRODUCER_EPOCH', 'CONCURRENT_TRANSACTIONS'])
+  t.strictSame(answers, ['INVALID_TXN_STATE', 'INVALID_PRODUCER_EPOCH', 'CONCURRENT_TRANSACTIONS'])
   t.equal(await committed(w, 1, 'g'), 2)
 })
 
@@ -136,7 +136,7 @@ t.test('the transaction is looked at only for groups that are coordinated here',
   const { w } = await groupsWorld({}, { participation: coordinator })
   t.equal(await pend(w, 2, 1), 'NOT_COORDINATOR')
   t.equal(await pend(w, 1, 1, 5, 0, ''), 'INVALID_GROUP_ID')
-  t.same(coordinator.asked, [])
+  t.strictSame(coordinator.asked, [])
 })
 
 t.test('offsets of an older producer epoch are refused, and the groups continue', async (t) => {

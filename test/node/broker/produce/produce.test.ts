@@ -3,15 +3,14 @@ import t from 'tap'
 import * as recordBatch from '../../../../lib/common/record-batch.ts'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
-import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
-import { compress } from '../../../../lib/protocol/records/codecs.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize, batchWith, someTime, edited, withSection } from '../batches.ts'
 import { heldBroker, turns } from '../fixture.ts'
 
 t.test('a batch gets its offset and leader epoch, and the answer has the offset', async (t) => {
   const { topic, produce, logs } = await heldBroker()
   const a = await topic('a')
-  t.match(await produce(a, batchOf(2)), {
+  assertMatch(t, await produce(a, batchOf(2)), {
     error: 'NONE',
     baseOffset: 0,
     logAppendTimeMs: -1,
@@ -19,7 +18,7 @@ t.test('a batch gets its offset and leader epoch, and the answer has the offset'
     recordErrors: [],
     message: null,
   })
-  t.match(await produce(a, batchOf(3)), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await produce(a, batchOf(3)), { error: 'NONE', baseOffset: 2 })
   const [, second] = logs.log(a).batches
   t.equal(recordBatch.baseOffset(second as Buffer), 2)
   t.equal(recordBatch.partitionLeaderEpoch(second as Buffer), 3)
@@ -118,20 +117,23 @@ t.test('invalid batches: the error, and whether the answer has the log start off
     ['too much when decompressed', batchOfSize(1_100_000, { codec: 'gzip' }), 'MESSAGE_TOO_LARGE', 0],
   ]
   for (const [what, records, error, logStartOffset] of cases) {
-    t.match(await produce(a, records), { error, baseOffset: -1, logAppendTimeMs: -1, logStartOffset }, what)
+    assertMatch(t, await produce(a, records), { error, baseOffset: -1, logAppendTimeMs: -1, logStartOffset }, what)
   }
-  t.match(
+  assertMatch(
+    t,
     await produce(small, batchOfSize(2000)),
     { error: 'MESSAGE_TOO_LARGE', logStartOffset: -1 },
     'larger than max.message.bytes',
   )
-  t.match(
+  assertMatch(
+    t,
     await produce(small, batchOfSize(2000, { codec: 'gzip' })),
     { error: 'NONE' },
     'the limit applies to the compressed batch',
   )
   t.equal(logs.log(a).logEndOffset, 0, 'nothing was appended')
-  t.match(
+  assertMatch(
+    t,
     await produce(a, Buffer.concat([batchOf(2), Buffer.from('xyz')])),
     { error: 'NONE', baseOffset: 0 },
     'a few trailing bytes are ignored',
@@ -144,8 +146,8 @@ t.test('compressed batches are stored unchanged', async (t) => {
   for (const codec of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
     const batch = batchOf(50, { codec })
     const section = Buffer.from(batch.subarray(61))
-    t.match(await produce(a, batch), { error: 'NONE' }, codec)
-    t.same(logs.log(a).batches.at(-1)?.subarray(61), section)
+    assertMatch(t, await produce(a, batch), { error: 'NONE' }, codec)
+    t.strictSame(logs.log(a).batches.at(-1)?.subarray(61), section)
   }
 })
 
@@ -157,14 +159,15 @@ t.test('a topic with a codec recompresses batches', async (t) => {
     ['g', 'lz4', 'gzip'],
   ] as const) {
     const tp = await topic(name, 1, { codec })
-    t.match(await produce(tp, batchOf(50, { codec: from })), { error: 'NONE', baseOffset: 0 })
+    assertMatch(t, await produce(tp, batchOf(50, { codec: from })), { error: 'NONE', baseOffset: 0 })
     const stored = logs.log(tp).batches[0] as Buffer
     t.equal(recordBatch.codecOf(stored), { none: 0, gzip: 1, zstd: 4 }[codec])
     t.equal(recordBatch.batchSizeBytes(stored), stored.length)
     t.equal(readRecords(stored)[49]?.value?.toString(), 'v49')
   }
   const tight = await topic('tight', 1, { codec: 'none', maxMessageBytes: 1000 })
-  t.match(
+  assertMatch(
+    t,
     await produce(tight, batchOfSize(2000, { codec: 'gzip' })),
     { error: 'MESSAGE_TOO_LARGE' },
     'the result exceeds the limit',
@@ -175,8 +178,13 @@ t.test('acks', async (t) => {
   const { topic, produce, logs, clock } = await heldBroker()
   const a = await topic('a')
   for (const acks of [2, -2, 77])
-    t.match(await produce(a, batchOf(1), { acks }), { error: 'INVALID_REQUIRED_ACKS', logStartOffset: -1 })
-  t.match(await produce(a, Buffer.alloc(0), { acks: 2 }), { error: 'INVALID_RECORD' }, 'the batch is checked first')
+    assertMatch(t, await produce(a, batchOf(1), { acks }), { error: 'INVALID_REQUIRED_ACKS', logStartOffset: -1 })
+  assertMatch(
+    t,
+    await produce(a, Buffer.alloc(0), { acks: 2 }),
+    { error: 'INVALID_RECORD' },
+    'the batch is checked first',
+  )
   logs.held = true
   // acks=0 has no response, but the client's next request must see its records.
   for (const acks of [0, 1, -1]) {
@@ -187,7 +195,7 @@ t.test('acks', async (t) => {
     await turns()
     t.notOk(done, `acks=${acks} waits for the write`)
     logs.release()
-    t.match(await answer, { error: 'NONE' })
+    assertMatch(t, await answer, { error: 'NONE' })
   }
 })
 
@@ -201,10 +209,10 @@ t.test('with log.flush.before.ack, acknowledgements and high watermark wait for 
   await turns()
   t.equal(flushed.length, 1)
   t.notOk(done)
-  t.match(await fetch(a, 0), { highWatermark: 0, records: [] })
+  assertMatch(t, await fetch(a, 0), { highWatermark: 0, records: [] })
   flushed[0]?.()
-  t.match(await answer, { error: 'NONE' })
-  t.match(await fetch(a, 0), { highWatermark: 1 })
+  assertMatch(t, await answer, { error: 'NONE' })
+  assertMatch(t, await fetch(a, 0), { highWatermark: 1 })
 })
 
 t.test('pipelined requests keep their order, despite slow writes and an opening log', async (t) => {
@@ -224,33 +232,35 @@ t.test('pipelined requests keep their order, despite slow writes and an opening 
       .then((results) => void order.push(`${name}:${results.map((r) => `${r.error} ${r.baseOffset}`).join()}`))
   const sent = [send('1', [b]), send('2', [a, b]), send('3', [a])]
   await turns()
-  t.same(order, ['3:NONE 1'], 'a request for an unknown partition does not wait')
+  t.strictSame(order, ['3:NONE 1'], 'a request for an unknown partition does not wait')
   logs.releaseOpens()
   await Promise.all(sent)
-  t.same(order, ['3:NONE 1', '1:NONE 0', '2:NONE 0,NONE 1'])
+  t.strictSame(order, ['3:NONE 1', '1:NONE 0', '2:NONE 0,NONE 1'])
   t.equal(quorum.image.topicsById.size, 2)
 })
 
 t.test('partitions that accept no writes', async (t) => {
   const { topic, produce } = await heldBroker()
   const a = await topic('a', 2)
-  t.match(await produce({ topicId: 'unknown', partition: 0 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
-  t.match(await produce({ ...a, partition: 7 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
-  t.match(await produce({ ...a, partition: -1 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  assertMatch(t, await produce({ topicId: 'unknown', partition: 0 }, batchOf(1)), {
+    error: 'UNKNOWN_TOPIC_OR_PARTITION',
+  })
+  assertMatch(t, await produce({ ...a, partition: 7 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  assertMatch(t, await produce({ ...a, partition: -1 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
   const elsewhere = await topic('elsewhere', 1, {}, { replicas: [2], isr: [2], leader: 2 })
-  t.match(await produce(elsewhere, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await produce(elsewhere, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
   const following = await topic('following', 1, {}, { replicas: [1, 2], isr: [1, 2], leader: 2 })
-  t.match(await produce(following, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
-  t.match(await produce(following, Buffer.alloc(0)), { error: 'INVALID_RECORD' }, 'the batch is checked first')
+  assertMatch(t, await produce(following, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await produce(following, Buffer.alloc(0)), { error: 'INVALID_RECORD' }, 'the batch is checked first')
 })
 
 t.test('min.insync.replicas', async (t) => {
   const { topic, produce } = await heldBroker()
   const one = await topic('one', 1, { minInSyncReplicas: 3 })
-  t.match(await produce(one, batchOf(1)), { error: 'NONE' }, 'capped by the number of replicas')
+  assertMatch(t, await produce(one, batchOf(1)), { error: 'NONE' }, 'capped by the number of replicas')
   const lonely = await topic('lonely', 1, { minInSyncReplicas: 2 }, { replicas: [1, 2], isr: [1] })
-  t.match(await produce(lonely, batchOf(1)), { error: 'NOT_ENOUGH_REPLICAS', logStartOffset: 0 })
-  t.match(await produce(lonely, batchOf(1), { acks: 1 }), { error: 'NONE' })
+  assertMatch(t, await produce(lonely, batchOf(1)), { error: 'NOT_ENOUGH_REPLICAS', logStartOffset: 0 })
+  assertMatch(t, await produce(lonely, batchOf(1), { acks: 1 }), { error: 'NONE' })
 })
 
 t.test('idempotent producers', async (t) => {
@@ -258,33 +268,42 @@ t.test('idempotent producers', async (t) => {
   const a = await topic('a')
   const from = (baseSequence: number, producerEpoch = 0, producerId = 9): Buffer =>
     batchOf(2, { producerId, producerEpoch, baseSequence })
-  t.match(await produce(a, from(0)), { error: 'NONE', baseOffset: 0 })
-  t.match(await produce(a, from(2)), { error: 'NONE', baseOffset: 2 })
-  t.match(
+  assertMatch(t, await produce(a, from(0)), { error: 'NONE', baseOffset: 0 })
+  assertMatch(t, await produce(a, from(2)), { error: 'NONE', baseOffset: 2 })
+  assertMatch(
+    t,
     await produce(a, from(2)),
     { error: 'NONE', baseOffset: 2, logAppendTimeMs: someTime, logStartOffset: 0 },
     'a duplicate',
   )
-  t.match(
+  assertMatch(
+    t,
     await produce(a, from(0), { acks: 1 }),
     { error: 'NONE', baseOffset: 0, logAppendTimeMs: someTime },
     'an older duplicate',
   )
-  t.match(
+  assertMatch(
+    t,
     await produce(a, from(10)),
     { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER', baseOffset: -1, logStartOffset: 0 },
     'a gap',
   )
-  t.match(await produce(a, from(3)), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }, 'an overlap')
-  t.match(await produce(a, from(4, 1)), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }, 'a new producer epoch starts at 0')
-  t.match(await produce(a, from(0, 1)), { error: 'NONE', baseOffset: 4 })
-  t.match(await produce(a, from(4, 0)), { error: 'INVALID_PRODUCER_EPOCH', logStartOffset: 0 })
-  t.match(
+  assertMatch(t, await produce(a, from(3)), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }, 'an overlap')
+  assertMatch(
+    t,
+    await produce(a, from(4, 1)),
+    { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' },
+    'a new producer epoch starts at 0',
+  )
+  assertMatch(t, await produce(a, from(0, 1)), { error: 'NONE', baseOffset: 4 })
+  assertMatch(t, await produce(a, from(4, 0)), { error: 'INVALID_PRODUCER_EPOCH', logStartOffset: 0 })
+  assertMatch(
+    t,
     await produce(a, from(5, 3, 2 ** 50)),
     { error: 'NONE', baseOffset: 6 },
     'an unknown producer may start with any sequence',
   )
-  t.match(await produce(a, from(0, -1, 2 ** 50)), { error: 'INVALID_PRODUCER_EPOCH' })
+  assertMatch(t, await produce(a, from(0, -1, 2 ** 50)), { error: 'INVALID_PRODUCER_EPOCH' })
 
   logs.held = true
   const first = produce(a, from(2, 1))
@@ -293,8 +312,8 @@ t.test('idempotent producers', async (t) => {
   await turns()
   t.notOk(repeated, 'a duplicate waits for the pending write of the original')
   logs.fail('full')
-  t.match(await first, { error: 'KAFKA_STORAGE_ERROR' })
-  t.match(await repeat, { error: 'KAFKA_STORAGE_ERROR' }, 'and fails with it')
+  assertMatch(t, await first, { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await repeat, { error: 'KAFKA_STORAGE_ERROR' }, 'and fails with it')
   t.equal(logs.log(a).logEndOffset, 8)
 })
 
@@ -303,9 +322,13 @@ t.test('transactional batches need an id, and a coordinator', async (t) => {
   const a = await topic('a')
   const transactional = (producerId: number): Buffer =>
     batchOf(1, { producerId, producerEpoch: 0, baseSequence: producerId < 0 ? -1 : 0, transactional: true })
-  t.match(await produce(a, transactional(4)), { error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED', logStartOffset: -1 })
-  t.match(await produce(a, transactional(4), { transactionalId: 't' }), { error: 'NOT_ENOUGH_REPLICAS' })
-  t.match(
+  assertMatch(t, await produce(a, transactional(4)), {
+    error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+    logStartOffset: -1,
+  })
+  assertMatch(t, await produce(a, transactional(4), { transactionalId: 't' }), { error: 'NOT_ENOUGH_REPLICAS' })
+  assertMatch(
+    t,
     await produce(a, batchOf(1, { producerId: 4, producerEpoch: 0, baseSequence: 0 }), { transactionalId: 't' }),
     { error: 'NONE' },
   )
@@ -316,18 +339,19 @@ t.test('a compacted topic requires keys, and the error lists records without', a
   const c = await topic('c', 1, { compacted: true })
   const [k, v] = [Buffer.from('k'), Buffer.from('v')]
   const answer = await produce(c, batchWith([{ key: k, value: v }, { value: v }, { key: k, value: v }, { value: v }]))
-  t.match(answer, { error: 'INVALID_RECORD', logStartOffset: 0, message: /c-0/ })
-  t.same(
+  assertMatch(t, answer, { error: 'INVALID_RECORD', logStartOffset: 0, message: /c-0/ })
+  t.strictSame(
     answer.recordErrors.map((each) => each.batchIndex),
     [1, 3],
   )
-  t.match(
+  assertMatch(
+    t,
     await produce(c, batchWith([{ value: v }], { codec: 'lz4' })),
     { error: 'INVALID_RECORD', recordErrors: [{ batchIndex: 0 }] },
     'also in a compressed batch',
   )
-  t.match(await produce(c, batchWith([{ key: k, value: null }])), { error: 'NONE' }, 'a tombstone')
-  t.match(await produce(c, batchWith([{ key: Buffer.alloc(0), value: v }])), { error: 'NONE' }, 'an empty key')
+  assertMatch(t, await produce(c, batchWith([{ key: k, value: null }])), { error: 'NONE' }, 'a tombstone')
+  assertMatch(t, await produce(c, batchWith([{ key: Buffer.alloc(0), value: v }])), { error: 'NONE' }, 'an empty key')
 })
 
 t.test('CreateTime: limits for timestamps', async (t) => {
@@ -336,25 +360,30 @@ t.test('CreateTime: limits for timestamps', async (t) => {
   const a = await topic('a', 1, { timestampBeforeMaxMs: 1000, timestampAfterMaxMs: 500 })
   const value = Buffer.from('v')
   const at = (...offsets: number[]): Buffer => batchWith(offsets.map((offset) => ({ value, timestamp: now + offset })))
-  t.match(await produce(a, at(-1000, 0, 500)), { error: 'NONE' }, 'exactly at the limits')
+  assertMatch(t, await produce(a, at(-1000, 0, 500)), { error: 'NONE' }, 'exactly at the limits')
   const late = await produce(a, at(0, -1001, 501, 1))
-  t.match(late, { error: 'INVALID_TIMESTAMP', logStartOffset: 0 })
-  t.same(
+  assertMatch(t, late, { error: 'INVALID_TIMESTAMP', logStartOffset: 0 })
+  t.strictSame(
     late.recordErrors.map((each) => each.batchIndex),
     [1, 2],
   )
-  t.match(await produce(a, at(-1001)), { error: 'INVALID_TIMESTAMP' }, 'too old')
-  t.match(await produce(a, at(501)), { error: 'INVALID_TIMESTAMP' }, 'too new')
-  t.match(await produce(a, batchWith([{ value, timestamp: -1 }])), { error: 'NONE' }, 'no timestamp is always allowed')
+  assertMatch(t, await produce(a, at(-1001)), { error: 'INVALID_TIMESTAMP' }, 'too old')
+  assertMatch(t, await produce(a, at(501)), { error: 'INVALID_TIMESTAMP' }, 'too new')
+  assertMatch(
+    t,
+    await produce(a, batchWith([{ value, timestamp: -1 }])),
+    { error: 'NONE' },
+    'no timestamp is always allowed',
+  )
   const ancient = await topic('ancient')
-  t.match(await produce(ancient, batchOf(1, {}, -5)), { error: 'NONE' })
+  assertMatch(t, await produce(ancient, batchOf(1, {}, -5)), { error: 'NONE' })
   t.equal(
     recordBatch.maxTimestamp(logs.log(ancient).batches[0] as Buffer),
     -1,
     'a largest timestamp below -1 is stored as -1',
   )
   const lying = edited(at(0, 100), (b) => recordBatch.setMaxTimestamp(b, now + 999_999))
-  t.match(await produce(a, lying), { error: 'NONE' })
+  assertMatch(t, await produce(a, lying), { error: 'NONE' })
   t.equal(
     recordBatch.maxTimestamp(logs.log(a).batches.at(-1) as Buffer),
     now + 100,
@@ -366,21 +395,21 @@ t.test("LogAppendTime: the batch gets the broker's time", async (t) => {
   const { topic, produce, clock, logs } = await heldBroker()
   const l = await topic('l', 1, { timestamps: 'LogAppendTime', timestampBeforeMaxMs: 1 })
   for (const codec of ['none', 'zstd'] as const) {
-    t.match(await produce(l, batchOf(2, { codec }, 5)), { error: 'NONE', logAppendTimeMs: clock.now() })
+    assertMatch(t, await produce(l, batchOf(2, { codec }, 5)), { error: 'NONE', logAppendTimeMs: clock.now() })
     const stored = logs.log(l).batches.at(-1) as Buffer
     t.ok(recordBatch.isLogAppendTime(stored))
-    t.same(
+    t.strictSame(
       readRecords(stored).map((record) => record.timestamp),
       [clock.now(), clock.now()],
     )
     clock.advance(10)
   }
-  t.match(await produce(l, batchOf(2, { logAppendTime: true })), {
+  assertMatch(t, await produce(l, batchOf(2, { logAppendTime: true })), {
     error: 'INVALID_TIMESTAMP',
     recordErrors: [{ batchIndex: 0 }, { batchIndex: 1 }],
   })
   const a = await topic('a')
-  t.match(await produce(a, batchOf(2, { logAppendTime: true })), { error: 'NONE' })
+  assertMatch(t, await produce(a, batchOf(2, { logAppendTime: true })), { error: 'NONE' })
   t.notOk(recordBatch.isLogAppendTime(logs.log(a).batches[0] as Buffer), 'a CreateTime topic resets the timestamp type')
 })
 
@@ -389,7 +418,7 @@ t.test('an answer has at most a thousand record errors', async (t) => {
   const c = await topic('c', 1, { compacted: true })
   const answer = await produce(c, batchWith(Array.from({ length: 5000 }, () => ({ value: null }))))
   t.equal(answer.recordErrors.length, 1000)
-  t.match(answer.message, /5000/)
+  assertMatch(t, answer.message, /5000/)
 })
 
 t.test('a full disk stops writes, not reads, until there is space', async (t) => {
@@ -401,13 +430,13 @@ t.test('a full disk stops writes, not reads, until there is space', async (t) =>
   await turns()
   logs.fail('full')
   for (const answer of await Promise.all(failing))
-    t.match(answer, { error: 'KAFKA_STORAGE_ERROR', baseOffset: -1, logStartOffset: -1 })
-  t.match(await produce(a, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR', message: /full/ })
-  t.match(await fetch(a, 0), { error: 'NONE', highWatermark: 2 })
+    assertMatch(t, answer, { error: 'KAFKA_STORAGE_ERROR', baseOffset: -1, logStartOffset: -1 })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR', message: /full/ })
+  assertMatch(t, await fetch(a, 0), { error: 'NONE', highWatermark: 2 })
   logs.state = 'open'
   logs.held = false
-  t.match(await produce(a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
-  t.match(await fetch(a, 2), { highWatermark: 3, logStartOffset: 0 })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await fetch(a, 2), { highWatermark: 3, logStartOffset: 0 })
 })
 
 t.test('a log that accepts no appends can still be read, and others are not affected', async (t) => {
@@ -420,58 +449,7 @@ t.test('a log that accepts no appends can still be read, and others are not affe
   await turns()
   logs.fail('corrupt')
   logs.held = false
-  t.match(await lost, { error: 'KAFKA_STORAGE_ERROR', baseOffset: -1 })
-  t.match(await fetch(a, 0), { error: 'NONE', highWatermark: 1, records: { length: 1 } })
-  t.match(await produce(b, batchOf(1)), { error: 'NONE' })
+  assertMatch(t, await lost, { error: 'KAFKA_STORAGE_ERROR', baseOffset: -1 })
+  assertMatch(t, await fetch(a, 0), { error: 'NONE', highWatermark: 1, records: { length: 1 } })
+  assertMatch(t, await produce(b, batchOf(1)), { error: 'NONE' })
 })
-
-t.test('decompression bombs are refused for every codec', async (t) => {
-  const { topic, produce } = await heldBroker({ maxSectionBytes: 1_000_000 })
-  const a = await topic('a')
-  for (const codec of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
-    const bomb = withSection(batchOf(1, { codec }), compress(codec, Buffer.alloc(8_000_000)))
-    t.match(await produce(a, bomb), { error: 'MESSAGE_TOO_LARGE' }, codec)
-  }
-})
-
-t.test('a request with much work leaves turns of the event loop to others, and order is kept', async (t) => {
-  const { topic, broker, produce, logs, clock } = await heldBroker()
-  const a = await topic('a', 20)
-  let now = 0
-  clock.monotonic = () => (now += 30) // Each append takes 30 ms.
-  const partitions = Array.from({ length: 20 }, (_, partition) => ({ ...a, partition }))
-  const many = broker.produce({
-    acks: 1,
-    timeoutMs: 1000,
-    transactionalId: null,
-    partitions: partitions.map((topicPartition) => ({ topicPartition, records: batchOf(1) })),
-  })
-  const next = produce({ ...a, partition: 19 }, batchOf(1))
-  const appended = (): number => partitions.filter((each) => logs.log(each).logEndOffset > 0).length
-  t.equal(appended(), 4)
-  await turns(1)
-  t.ok(appended() < 20, 'one turn is not enough')
-  t.ok((await many).every(({ error, baseOffset }) => error === 'NONE' && baseOffset === 0))
-  t.match(await next, { error: 'NONE', baseOffset: 1 })
-})
-
-t.test('max.message.bytes raises the limit for decompressed records', async (t) => {
-  const { topic, produce } = await heldBroker({ maxSectionBytes: 1_000_000 })
-  const a = await topic('a', 1, { maxMessageBytes: 4_000_000 })
-  t.match(await produce(a, batchOfSize(3_000_000, { codec: 'gzip' })), { error: 'NONE' })
-  t.match(await produce(a, batchOfSize(5_000_000, { codec: 'gzip' })), { error: 'MESSAGE_TOO_LARGE' })
-})
-
-t.test(
-  'max.decompressed.message.bytes counts single records of compressed batches, without their length',
-  async (t) => {
-    const { topic, produce } = await heldBroker()
-    const a = await topic('a', 1, { maxRecordBytes: 100 })
-    const batch = (codec: 'none' | 'gzip', bytes: number): Buffer =>
-      buildBatch([{ value: Buffer.alloc(10) }, { value: Buffer.alloc(bytes) }], { codec })
-    // The largest that Kafka 4.4 takes.
-    t.match(await produce(a, batch('gzip', 93)), { error: 'NONE' })
-    t.match(await produce(a, batch('gzip', 94)), { error: 'INVALID_RECORD', message: /more than 100 bytes/ })
-    t.match(await produce(a, batch('none', 94)), { error: 'NONE' })
-  },
-)

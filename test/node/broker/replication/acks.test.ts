@@ -1,5 +1,6 @@
 /** Acknowledgements, the high watermark and the ISR, on several brokers. */
 import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
 import { turns, watched } from '../fixture.ts'
@@ -9,15 +10,16 @@ const idempotent = (baseSequence: number) => ({ producerId: 7, producerEpoch: 0,
 t.test('acks=all waits for all in-sync replicas, acks=1 only for the leader', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
-  t.match(await w.produce(1, a, batchOf(2)), { error: 'NONE', baseOffset: 0 })
-  for (const id of [2, 3]) t.same(contents(w, id, a), ['0@3'], 'unchanged')
+  assertMatch(t, await w.produce(1, a, batchOf(2)), { error: 'NONE', baseOffset: 0 })
+  for (const id of [2, 3]) t.strictSame(contents(w, id, a), ['0@3'], 'unchanged')
   w.logs.get(3)!.held = true
   const waiting = watched(w.produce(1, a, batchOf(1)))
-  t.match(await w.produce(1, a, batchOf(1), 1), { error: 'NONE', baseOffset: 3 })
+  assertMatch(t, await w.produce(1, a, batchOf(1), 1), { error: 'NONE', baseOffset: 3 })
   await settled()
   t.equal(waiting.result(), undefined, 'one replica is still writing')
   for (const id of [1, 2, 3])
-    t.match(
+    assertMatch(
+      t,
       await w.fetch(id, a, 0),
       { error: 'NONE', highWatermark: 2, records: { length: 1 } },
       `node ${id} returns committed records only`,
@@ -25,10 +27,15 @@ t.test('acks=all waits for all in-sync replicas, acks=1 only for the leader', as
   w.logs.get(3)!.held = false
   w.logs.get(3)!.release()
   await settled()
-  t.match(waiting.result(), { error: 'NONE', baseOffset: 2 })
-  for (const id of [1, 2, 3]) t.match(await w.fetch(id, a, 0), { highWatermark: 4, records: { length: 3 } })
-  t.match(await w.fetch(2, a, 0, false), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'followers respond only if asked to')
-  t.match(await w.fetch(2, a, 5), { error: 'OFFSET_OUT_OF_RANGE' })
+  assertMatch(t, waiting.result(), { error: 'NONE', baseOffset: 2 })
+  for (const id of [1, 2, 3]) assertMatch(t, await w.fetch(id, a, 0), { highWatermark: 4, records: { length: 3 } })
+  assertMatch(
+    t,
+    await w.fetch(2, a, 0, false),
+    { error: 'NOT_LEADER_OR_FOLLOWER' },
+    'followers respond only if asked to',
+  )
+  assertMatch(t, await w.fetch(2, a, 5), { error: 'OFFSET_OUT_OF_RANGE' })
 })
 
 t.test('a lagging follower leaves the ISR, and rejoins once it has caught up', async (t) => {
@@ -45,15 +52,15 @@ t.test('a lagging follower leaves the ISR, and rejoins once it has caught up', a
   }
   await advance(9000)
   t.equal(waiting.result(), undefined)
-  t.same(w.partition(a).isr, [1, 2, 3])
+  t.strictSame(w.partition(a).isr, [1, 2, 3])
   await advance(2000)
-  t.match(waiting.result(), { error: 'NONE' })
-  t.same(w.partition(a).isr, [1, 2])
-  t.match(w.proposals, [{ ...a, isr: [{ id: 1 }, { id: 2, brokerEpoch: 101 }] }], 'requested once')
+  assertMatch(t, waiting.result(), { error: 'NONE' })
+  t.strictSame(w.partition(a).isr, [1, 2])
+  assertMatch(t, w.proposals, [{ ...a, isr: [{ id: 1 }, { id: 2, brokerEpoch: 101 }] }], 'requested once')
   w.heal()
   await settled()
-  t.same(w.partition(a).isr, [1, 2, 3])
-  t.same(contents(w, 3, a), ['0@3', '1@3'])
+  t.strictSame(w.partition(a).isr, [1, 2, 3])
+  t.strictSame(contents(w, 3, a), ['0@3', '1@3'])
 })
 
 t.test('below min.insync.replicas nothing is acknowledged, and the high watermark stands still', async (t) => {
@@ -66,16 +73,17 @@ t.test('below min.insync.replicas nothing is acknowledged, and the high watermar
   for (const id of [2, 3]) w.fence(id)
   await settled()
   t.equal(waiting.result(), undefined)
-  t.match(await w.produce(1, a, batchOf(1)), { error: 'NOT_ENOUGH_REPLICAS' }, 'refused before the append')
-  t.match(await w.produce(1, a, batchOf(1), 1), { error: 'NONE', baseOffset: 2 })
-  t.match(await w.fetch(1, a, 0), { highWatermark: 1, records: { length: 1 } })
+  assertMatch(t, await w.produce(1, a, batchOf(1)), { error: 'NOT_ENOUGH_REPLICAS' }, 'refused before the append')
+  assertMatch(t, await w.produce(1, a, batchOf(1), 1), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await w.fetch(1, a, 0), { highWatermark: 1, records: { length: 1 } })
   w.clock.advance(5000)
   await turns()
-  t.match(waiting.result(), { error: 'REQUEST_TIMED_OUT' })
+  assertMatch(t, waiting.result(), { error: 'REQUEST_TIMED_OUT' })
   await w.start(2)
   await settled()
-  t.same(w.partition(a).isr, [1, 2])
-  t.match(
+  t.strictSame(w.partition(a).isr, [1, 2])
+  assertMatch(
+    t,
     await w.fetch(1, a, 0),
     { highWatermark: 3, records: { length: 3 } },
     'all records are committed once enough replicas hold them',
@@ -91,37 +99,37 @@ t.test('a duplicate of an uncommitted batch waits like the original', async (t) 
     watched(w.produce(1, a, batchOf(1, idempotent(0)))),
   ]
   await settled()
-  t.same([first.result(), second.result()], [undefined, undefined])
+  t.strictSame([first.result(), second.result()], [undefined, undefined])
   w.logs.get(2)!.held = false
   w.logs.get(2)!.release()
   await settled()
-  for (const { result } of [first, second]) t.match(result(), { error: 'NONE', baseOffset: 0 })
+  for (const { result } of [first, second]) assertMatch(t, result(), { error: 'NONE', baseOffset: 0 })
 })
 
 t.test('with log.flush.before.ack a replica counts after its flush', async (t) => {
   const w = await world(3, { flushBeforeAck: true })
   const a = await w.topic('a')
-  t.match(await w.produce(1, a, batchOf(1)), { error: 'NONE' })
+  assertMatch(t, await w.produce(1, a, batchOf(1)), { error: 'NONE' })
   w.logs.get(2)!.flushesHeld = true
   const waiting = watched(w.produce(1, a, batchOf(1)))
   await settled()
-  t.same(contents(w, 2, a), ['0@3', '1@3'])
+  t.strictSame(contents(w, 2, a), ['0@3', '1@3'])
   t.equal(waiting.result(), undefined)
   w.logs.get(2)!.flushesHeld = false
   w.logs.get(2)!.releaseFlushes()
   await settled()
-  t.match(waiting.result(), { error: 'NONE' })
+  assertMatch(t, waiting.result(), { error: 'NONE' })
   // All nodes lose power at once. Acknowledged records are on every disk; others may be lost.
   for (const id of [1, 2, 3]) w.logs.get(id)!.flushesHeld = true
   const unacknowledged = watched(w.produce(1, a, batchOf(1)))
   await settled()
   t.equal(unacknowledged.result(), undefined)
   for (const id of [1, 2, 3]) w.kill(id, 'powerLost')
-  for (const id of [1, 2, 3]) t.same(contents(w, id, a), ['0@3', '1@3'])
+  for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '1@3'])
   for (const id of [2, 3, 1]) await w.start(id)
   await settled()
   const { leader } = w.partition(a)
-  t.match(await w.produce(leader, a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await w.produce(leader, a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
   await settled()
   for (const id of [1, 2, 3]) t.equal(w.log(id, a).batches.length, 3)
 })
@@ -133,12 +141,15 @@ t.test('a failed write does not count, although the next one gets its offset', a
   const failed = [w.produce(1, a, batchOf(2)), w.produce(1, a, batchOf(1))]
   await turns()
   w.logs.get(1)!.fail('full')
-  for (const response of failed) t.match(await response, { error: 'KAFKA_STORAGE_ERROR' })
-  t.match(await w.produce(1, a, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR', message: 'the disk of node 1 is full' })
+  for (const response of failed) assertMatch(t, await response, { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await w.produce(1, a, batchOf(1)), {
+    error: 'KAFKA_STORAGE_ERROR',
+    message: 'the disk of node 1 is full',
+  })
   w.logs.get(1)!.held = false
   w.logs.get(1)!.reopen()
-  t.match(await w.produce(1, a, batchOf(1)), { error: 'NONE', baseOffset: 0 })
-  for (const id of [1, 2, 3]) t.same(contents(w, id, a), ['0@3'])
+  assertMatch(t, await w.produce(1, a, batchOf(1)), { error: 'NONE', baseOffset: 0 })
+  for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3'])
 })
 
 t.test('the leader waits for a replica whose ISR expansion is pending', async (t) => {
@@ -149,13 +160,13 @@ t.test('the leader waits for a replica whose ISR expansion is pending', async (t
   w.fence(3)
   await w.start(3)
   await settled()
-  t.same(w.partition(a).isr, [1, 2, 3])
+  t.strictSame(w.partition(a).isr, [1, 2, 3])
   w.kill(3)
   w.fence(3)
   w.controllerDown = true
   await w.start(3)
   await settled()
-  t.same(w.partition(a).isr, [1, 2])
+  t.strictSame(w.partition(a).isr, [1, 2])
   const waiting = watched(w.produce(1, a, batchOf(1)))
   w.logs.get(3)!.held = true
   await settled()
@@ -163,5 +174,5 @@ t.test('the leader waits for a replica whose ISR expansion is pending', async (t
   w.logs.get(3)!.held = false
   w.logs.get(3)!.release()
   await settled()
-  t.match(waiting.result(), { error: 'NONE' })
+  assertMatch(t, waiting.result(), { error: 'NONE' })
 })

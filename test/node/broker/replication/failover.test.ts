@@ -1,6 +1,7 @@
 /** Failover: a new leader, truncation on the others, and restarts. */
 import t from 'tap'
 import type { Logger } from '../../../../lib/common/ports.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
 import { silent, turns, watched } from '../fixture.ts'
@@ -19,16 +20,16 @@ t.test('after a failover acknowledged records remain, and the old leader truncat
   t.equal(lost.result(), undefined, 'never acknowledged')
   w.fence(1)
   await settled()
-  t.same(w.partition(a), { ...w.partition(a), leader: 2, isr: [2, 3], leaderEpoch: 4 })
-  t.match(await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
-  t.match(await w.produce(3, a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  t.strictSame(w.partition(a), { ...w.partition(a), leader: 2, isr: [2, 3], leaderEpoch: 4 })
+  assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await w.produce(3, a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
   w.heal()
   await w.start(1)
-  t.same(contents(w, 1, a)[0], '0@3')
+  t.strictSame(contents(w, 1, a)[0], '0@3')
   await settled()
-  for (const id of [1, 2, 3]) t.same(contents(w, id, a), ['0@3', '2@4'], `node ${id}`)
-  t.same([...w.partition(a).isr].sort(), [1, 2, 3])
-  t.match(w.log(1, a).epochs.entries, [
+  for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@4'], `node ${id}`)
+  t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
+  assertMatch(t, w.log(1, a).epochs.entries, [
     { epoch: 3, startOffset: 0 },
     { epoch: 4, startOffset: 2 },
   ])
@@ -43,22 +44,22 @@ t.test('a deposed leader acknowledges nothing, and follows once it learns of the
   w.cut(1, 3)
   w.fence(1)
   const stale = watched(w.produce(1, a, batchOf(5)))
-  t.match(await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 1 })
+  assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 1 })
   await settled()
   t.equal(stale.result(), undefined)
-  t.match(await w.fetch(1, a, 0), { highWatermark: 1 }, 'nor does it return the record')
+  assertMatch(t, await w.fetch(1, a, 0), { highWatermark: 1 }, 'nor does it return the record')
   w.hears(1)
   await turns()
-  t.match(stale.result(), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, stale.result(), { error: 'NOT_LEADER_OR_FOLLOWER' })
   w.heal()
   await settled()
-  t.same(contents(w, 1, a), ['0@3', '1@4'])
+  t.strictSame(contents(w, 1, a), ['0@3', '1@4'])
 })
 
 t.test('a new leader knows idempotent producers: it recognizes duplicates and refuses gaps', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
-  t.match(await w.produce(1, a, batchOf(2, idempotent(0))), { error: 'NONE', baseOffset: 0 })
+  assertMatch(t, await w.produce(1, a, batchOf(2, idempotent(0))), { error: 'NONE', baseOffset: 0 })
   w.cut(1, 2)
   // Node 3 has the batch, but the next leader, node 2, does not.
   const lost = watched(w.produce(1, a, batchOf(1, idempotent(2))))
@@ -67,12 +68,13 @@ t.test('a new leader knows idempotent producers: it recognizes duplicates and re
   w.fence(1)
   await settled()
   t.equal(lost.result(), undefined)
-  t.same(contents(w, 3, a), ['0@3'], 'truncated on the follower that had it')
+  t.strictSame(contents(w, 3, a), ['0@3'], 'truncated on the follower that had it')
   t.equal(w.log(3, a).producers.get(7)?.batches.at(-1)?.lastSequence, 1, 'and removed from its producer state')
-  t.match(await w.produce(2, a, batchOf(2, idempotent(0))), { error: 'NONE', baseOffset: 0 }, 'a duplicate')
-  t.same(contents(w, 2, a), ['0@3'])
-  t.match(await w.produce(2, a, batchOf(1, idempotent(3))), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }, 'a gap')
-  t.match(
+  assertMatch(t, await w.produce(2, a, batchOf(2, idempotent(0))), { error: 'NONE', baseOffset: 0 }, 'a duplicate')
+  t.strictSame(contents(w, 2, a), ['0@3'])
+  assertMatch(t, await w.produce(2, a, batchOf(1, idempotent(3))), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }, 'a gap')
+  assertMatch(
+    t,
     await w.produce(2, a, batchOf(1, idempotent(2))),
     { error: 'NONE', baseOffset: 2 },
     'the lost batch is written again',
@@ -82,13 +84,14 @@ t.test('a new leader knows idempotent producers: it recognizes duplicates and re
   w.heal()
   await w.start(1)
   await settled()
-  t.match(
+  assertMatch(
+    t,
     await w.produce(3, a, batchOf(1, idempotent(2))),
     { error: 'NONE', baseOffset: 2 },
     'a duplicate, two leaders later',
   )
-  t.match(await w.produce(3, a, batchOf(1, idempotent(3))), { error: 'NONE', baseOffset: 3 })
-  for (const id of [1, 3]) t.same(contents(w, id, a), ['0@3', '2@4', '3@5'])
+  assertMatch(t, await w.produce(3, a, batchOf(1, idempotent(3))), { error: 'NONE', baseOffset: 3 })
+  for (const id of [1, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@4', '3@5'])
 })
 
 t.test('a restarted leader restores its saved high watermark; without one it waits for its followers', async (t) => {
@@ -102,16 +105,17 @@ t.test('a restarted leader restores its saved high watermark; without one it wai
     for (const id of [2, 3]) w.fence(id)
     await w.start(1)
     const latestOffset = () => w.brokers.get(1)!.listOffset(a, -1, -1, 'readUncommitted')
-    t.match(
+    assertMatch(
+      t,
       await w.fetch(1, a, 0),
       saved ? { highWatermark: 2, records: { length: 1 } } : { highWatermark: 0, records: [] },
       `saved: ${saved}`,
     )
-    t.match(await latestOffset(), saved ? { error: 'NONE', offset: 2 } : { error: 'OFFSET_NOT_AVAILABLE' })
+    assertMatch(t, await latestOffset(), saved ? { error: 'NONE', offset: 2 } : { error: 'OFFSET_NOT_AVAILABLE' })
     for (const id of [2, 3]) await w.start(id)
     await settled()
-    t.match(await w.fetch(1, a, 0), { highWatermark: 2, records: { length: 1 } })
-    t.match(await latestOffset(), { error: 'NONE', offset: 2 })
+    assertMatch(t, await w.fetch(1, a, 0), { highWatermark: 2, records: { length: 1 } })
+    assertMatch(t, await latestOffset(), { error: 'NONE', offset: 2 })
   }
 })
 
@@ -124,7 +128,7 @@ t.test('new leaders, new followers and ISR changes are logged', async (t) => {
   const w = await world(2, { logger })
   const a = await w.topic('a', { minInSyncReplicas: 1 })
   await w.produce(1, a, batchOf(2))
-  t.match(lines.splice(0), [
+  assertMatch(t, lines.splice(0), [
     { message: 'became leader', partition: 'a-0', leaderEpoch: 3, isr: [1, 2], highWatermark: 0, logEndOffset: 0 },
     { message: 'became follower', partition: 'a-0', leader: 1, leaderEpoch: 3, isr: [1, 2] },
   ])
@@ -132,7 +136,7 @@ t.test('new leaders, new followers and ISR changes are logged', async (t) => {
   t.strictSame(lines, [], 'the first group creates 50 partitions of it')
   w.change(a, { isr: [1] })
   w.change(a, { isr: [1, 2] })
-  t.match(lines.splice(0), [
+  assertMatch(t, lines.splice(0), [
     { message: 'ISR shrunk', partition: 'a-0', isr: [1], removed: [2], highWatermark: 2, logEndOffset: 2 },
     { message: 'ISR expanded', partition: 'a-0', isr: [1, 2], added: [2] },
   ])

@@ -1,5 +1,6 @@
 /** `flush.messages` and `flush.ms`, which limit the acknowledged records that a power loss can take. */
 import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { World } from '../broker-world.ts'
 import { heldBroker, turns } from '../fixture.ts'
@@ -7,7 +8,7 @@ import { heldBroker, turns } from '../fixture.ts'
 t.test('flush.messages limits the acknowledged records that are not flushed', async (t) => {
   const { topic, produce, fetch, logs } = await heldBroker()
   const a = await topic('a', 1, { flushMessages: 5 })
-  for (let i = 0; i < 2; i++) t.match(await produce(a, batchOf(2)), { error: 'NONE' })
+  for (let i = 0; i < 2; i++) assertMatch(t, await produce(a, batchOf(2)), { error: 'NONE' })
   t.equal(logs.flushes, 0)
   logs.flushesHeld = true
   for (const acks of [1, -1]) {
@@ -15,11 +16,12 @@ t.test('flush.messages limits the acknowledged records that are not flushed', as
     const response = produce(a, batchOf(2), { acks }).finally(() => (done = true))
     await turns()
     t.notOk(done, `acks=${acks} waits for the flush`)
-    t.match(await fetch(a, 0), { highWatermark: acks === 1 ? 4 : 9 }, 'acknowledged records can still be read')
+    assertMatch(t, await fetch(a, 0), { highWatermark: acks === 1 ? 4 : 9 }, 'acknowledged records can still be read')
     logs.releaseFlushes()
-    t.match(await response, { error: 'NONE' })
+    assertMatch(t, await response, { error: 'NONE' })
     t.equal(logs.log(a).synced.end, acks === 1 ? 6 : 11)
-    if (acks === 1) t.match(await produce(a, batchOf(3)), { error: 'NONE' }, 'no flush needed after the last one')
+    if (acks === 1)
+      assertMatch(t, await produce(a, batchOf(3)), { error: 'NONE' }, 'no flush needed after the last one')
   }
   t.equal(logs.flushes, 2)
 })
@@ -66,13 +68,13 @@ t.test('both configs can change at any time', async (t) => {
   configure({ flushMessages: 1 })
   await turns()
   t.equal(logs.flushes, 1, 'existing records are flushed')
-  t.match(await fetch(a, 0), { highWatermark: 3 }, 'they stay committed meanwhile')
+  assertMatch(t, await fetch(a, 0), { highWatermark: 3 }, 'they stay committed meanwhile')
   const response = produce(a, batchOf(1))
   await turns()
-  t.match(await fetch(a, 0), { highWatermark: 3 })
+  assertMatch(t, await fetch(a, 0), { highWatermark: 3 })
   logs.flushesHeld = false
   logs.releaseFlushes()
-  t.match(await response, { error: 'NONE' })
+  assertMatch(t, await response, { error: 'NONE' })
   configure({ flushMessages: Infinity })
   const { flushes } = logs
   await produce(a, batchOf(1))
@@ -86,14 +88,14 @@ t.test('both configs can change at any time', async (t) => {
 t.test('a flush that fails on a full disk fails the waiting write, and is repeated later', async (t) => {
   const { topic, produce, logs, clock } = await heldBroker()
   const [a, b] = [await topic('a', 1, { flushMessages: 3 }), await topic('b', 1, { flushMs: 100 })]
-  t.match(await produce(a, batchOf(2)), { error: 'NONE' })
-  t.match(await produce(b, batchOf(1)), { error: 'NONE' })
+  assertMatch(t, await produce(a, batchOf(2)), { error: 'NONE' })
+  assertMatch(t, await produce(b, batchOf(1)), { error: 'NONE' })
   logs.held = true
   const response = produce(a, batchOf(2))
   await turns()
   logs.state = 'full'
   logs.release()
-  t.match(await response, { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await response, { error: 'KAFKA_STORAGE_ERROR' })
   clock.advance(100)
   await turns()
   t.equal(logs.log(b).synced.end, 0)
@@ -114,7 +116,7 @@ t.test('a retried batch whose flush failed is acknowledged only after a flush', 
   await turns()
   logs.state = 'full'
   logs.release()
-  t.match(await first, { error: 'KAFKA_STORAGE_ERROR' })
+  assertMatch(t, await first, { error: 'KAFKA_STORAGE_ERROR' })
   logs.held = false
   logs.flushesHeld = true
   logs.reopen()
@@ -123,14 +125,14 @@ t.test('a retried batch whose flush failed is acknowledged only after a flush', 
   await turns()
   t.notOk(done)
   logs.releaseFlushes()
-  t.match(await second, { error: 'NONE', baseOffset: 0 })
+  assertMatch(t, await second, { error: 'NONE', baseOffset: 0 })
 })
 
 t.test('followers apply the same configs: flush.messages=1 survives a power loss of all nodes', async (t) => {
   const w = new World({})
   for (const id of [1, 2, 3]) await w.start(id)
   const a = await w.topic('a', { flushMessages: 1 })
-  t.match(await w.produce(1, a, batchOf(2)), { error: 'NONE' })
+  assertMatch(t, await w.produce(1, a, batchOf(2)), { error: 'NONE' })
   for (const id of [1, 2, 3]) w.kill(id, 'powerLost')
   for (const id of [1, 2, 3]) t.equal(w.log(id, a).logEndOffset, 2, `node ${id}`)
 })

@@ -1,6 +1,7 @@
 /** Logs of followers that are damaged, too old, on a full disk, or removed. */
 import t from 'tap'
 import { computedCrc, storedCrc } from '../../../../lib/common/record-batch.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
 import { watched } from '../fixture.ts'
@@ -13,15 +14,15 @@ t.test('a follower behind the log start continues there with an empty log', asyn
     w.kill(3)
     w.fence(3)
     for (let i = 0; i < 4; i++) await w.produce(1, a, batchOf(2))
-    t.match(await w.brokers.get(1)!.deleteRecords(a, 5, 1000), { error: 'NONE', logStartOffset: 5 })
+    assertMatch(t, await w.brokers.get(1)!.deleteRecords(a, 5, 1000), { error: 'NONE', logStartOffset: 5 })
     await settled()
     t.equal(w.log(2, a).logStartOffset, 5, 'a live follower adopts the log start')
     await w.start(3)
     await settled()
-    t.same(contents(w, 3, a), ['5@3', '7@3'])
-    t.same([w.log(3, a).logStartOffset, w.log(3, a).logEndOffset], [5, 9])
-    t.same([...w.partition(a).isr].sort(), [1, 2, 3])
-    t.match(await w.produce(1, a, batchOf(1)), { error: 'NONE', baseOffset: 9 })
+    t.strictSame(contents(w, 3, a), ['5@3', '7@3'])
+    t.strictSame([w.log(3, a).logStartOffset, w.log(3, a).logEndOffset], [5, 9])
+    t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
+    assertMatch(t, await w.produce(1, a, batchOf(1)), { error: 'NONE', baseOffset: 9 })
   }
 })
 
@@ -33,14 +34,14 @@ t.test('deletions wait until no in-sync replica has the records', async (t) => {
   const leader = w.brokers.get(1)!
   const deleted = watched(leader.deleteRecords(a, 2, 5000))
   await settled()
-  t.same([w.log(1, a).logStartOffset, w.log(2, a).logStartOffset, w.log(3, a).logStartOffset], [2, 2, 0])
+  t.strictSame([w.log(1, a).logStartOffset, w.log(2, a).logStartOffset, w.log(3, a).logStartOffset], [2, 2, 0])
   t.equal(deleted.result(), undefined, 'replica 3 may lead next')
   w.clock.advance(5000)
   await settled()
-  t.match(deleted.result(), { error: 'REQUEST_TIMED_OUT', logStartOffset: -1 })
+  assertMatch(t, deleted.result(), { error: 'REQUEST_TIMED_OUT', logStartOffset: -1 })
   const again = leader.deleteRecords(a, 2, 5000)
   w.fence(3)
-  t.match(await again, { error: 'NONE', logStartOffset: 2 }, 'it is not in sync any more')
+  assertMatch(t, await again, { error: 'NONE', logStartOffset: 2 }, 'it is not in sync any more')
 })
 
 t.test('a log that starts inside a batch gets the whole batch', async (t) => {
@@ -50,13 +51,13 @@ t.test('a log that starts inside a batch gets the whole batch', async (t) => {
   w.kill(3)
   w.fence(3)
   for (let i = 0; i < 2; i++) await w.produce(1, a, batchOf(4))
-  t.match(await w.brokers.get(1)!.deleteRecords(a, 6, 1000), { error: 'NONE', logStartOffset: 6 })
+  assertMatch(t, await w.brokers.get(1)!.deleteRecords(a, 6, 1000), { error: 'NONE', logStartOffset: 6 })
   await w.start(3)
   await settled()
-  t.same(contents(w, 3, a), ['4@3', '8@3'])
-  t.same([w.log(3, a).logStartOffset, w.log(3, a).logEndOffset], [6, 12])
-  t.same([...w.partition(a).isr].sort(), [1, 2, 3])
-  t.match(await w.fetch(3, a, 6), { error: 'NONE', records: { length: 2 } })
+  t.strictSame(contents(w, 3, a), ['4@3', '8@3'])
+  t.strictSame([w.log(3, a).logStartOffset, w.log(3, a).logEndOffset], [6, 12])
+  t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
+  assertMatch(t, await w.fetch(3, a, 6), { error: 'NONE', records: { length: 2 } })
 })
 
 t.test('a damaged log is deleted and fetched again, on a leader once it has a successor', async (t) => {
@@ -72,16 +73,16 @@ t.test('a damaged log is deleted and fetched again, on a leader once it has a su
   damage(3)
   await w.start(3)
   await settled()
-  t.same(contents(w, 3, a), ['0@3', '2@3', '4@3'])
-  t.same([...w.partition(a).isr].sort(), [1, 2, 3])
+  t.strictSame(contents(w, 3, a), ['0@3', '2@3', '4@3'])
+  t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
   damage(1)
-  t.match(await w.fetch(1, a, 0), { error: 'NONE' }, 'a damaged leader still serves its records')
+  assertMatch(t, await w.fetch(1, a, 0), { error: 'NONE' }, 'a damaged leader still serves its records')
   w.lead(a, 2, { isr: [2, 3] })
   await settled()
-  t.same(contents(w, 1, a), ['0@3', '2@3', '4@3'])
-  t.match(await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 6 })
+  t.strictSame(contents(w, 1, a), ['0@3', '2@3', '4@3'])
+  assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 6 })
   await settled()
-  for (const id of [1, 2, 3]) t.same(contents(w, id, a), ['0@3', '2@3', '4@3', '6@4'])
+  for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@3', '4@3', '6@4'])
 })
 
 t.test('a damaged log in the ISR or ELR is kept until it lags', async (t) => {
@@ -92,11 +93,11 @@ t.test('a damaged log in the ISR or ELR is kept until it lags', async (t) => {
   w.cut(1, 2)
   w.lead(a, 2)
   await settled()
-  t.same(w.partition(a).isr, [1, 2, 3])
-  t.same(contents(w, 1, a), ['0@3', '2@3', '4@3'], 'node 1 may still be elected')
+  t.strictSame(w.partition(a).isr, [1, 2, 3])
+  t.strictSame(contents(w, 1, a), ['0@3', '2@3', '4@3'], 'node 1 may still be elected')
   w.change(a, { isr: [2], elr: [1] })
   await settled()
-  t.same(contents(w, 1, a), ['0@3', '2@3', '4@3'])
+  t.strictSame(contents(w, 1, a), ['0@3', '2@3', '4@3'])
   w.change(a, { isr: [1, 2, 3], elr: [] })
   w.heal()
   const waiting = watched(w.produce(2, a, batchOf(1)))
@@ -104,13 +105,13 @@ t.test('a damaged log in the ISR or ELR is kept until it lags', async (t) => {
     w.clock.advance(200)
     await settled()
   }
-  t.match(waiting.result(), { error: 'NONE' }, 'the lagging replica left the ISR')
+  assertMatch(t, waiting.result(), { error: 'NONE' }, 'the lagging replica left the ISR')
   for (let i = 0; i < 20; i++) {
     w.clock.advance(200)
     await settled()
   }
-  t.same(contents(w, 1, a), ['0@3', '2@3', '4@3', '6@4'])
-  t.same([...w.partition(a).isr].sort(), [1, 2, 3])
+  t.strictSame(contents(w, 1, a), ['0@3', '2@3', '4@3', '6@4'])
+  t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
 })
 
 t.test('a log that a full disk kept from opening or resetting recovers once there is space', async (t) => {
@@ -119,16 +120,16 @@ t.test('a log that a full disk kept from opening or resetting recovers once ther
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
   w.logs.get(3)!.state = 'full'
   const b = await w.topic('b', { minInSyncReplicas: 1 }, { leader: 3 })
-  t.match(await w.produce(3, b, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR' }, 'at once')
+  assertMatch(t, await w.produce(3, b, batchOf(1)), { error: 'KAFKA_STORAGE_ERROR' }, 'at once')
   w.log(3, a).isDamaged = true
   w.change(a, { isr: [1, 2] })
   await settled()
   w.logs.get(3)!.reopen()
   await settled()
-  t.match(await w.produce(3, b, batchOf(1)), { error: 'NONE', baseOffset: 0 })
-  t.same(contents(w, 3, a), ['0@3', '2@3', '4@3'])
-  t.same([...w.partition(a).isr].sort(), [1, 2, 3])
-  t.same([...w.partition(b).isr].sort(), [1, 2, 3])
+  assertMatch(t, await w.produce(3, b, batchOf(1)), { error: 'NONE', baseOffset: 0 })
+  t.strictSame(contents(w, 3, a), ['0@3', '2@3', '4@3'])
+  t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
+  t.strictSame([...w.partition(b).isr].sort(), [1, 2, 3])
 })
 
 t.test('a follower with a full disk pauses, also before a truncation, and continues once there is space', async (t) => {
@@ -141,23 +142,23 @@ t.test('a follower with a full disk pauses, also before a truncation, and contin
   t.equal(waiting.result(), undefined)
   w.logs.get(3)!.reopen()
   await settled()
-  t.match(waiting.result(), { error: 'NONE' })
-  t.same(contents(w, 3, a), ['0@3', '1@3'])
+  assertMatch(t, waiting.result(), { error: 'NONE' })
+  t.strictSame(contents(w, 3, a), ['0@3', '1@3'])
   // Node 3 has to truncate records that only it has, while its disk is full.
   w.cut(1, 2)
   void w.produce(1, a, batchOf(1))
   await settled()
-  t.same(contents(w, 3, a), ['0@3', '1@3', '2@3'])
+  t.strictSame(contents(w, 3, a), ['0@3', '1@3', '2@3'])
   w.logs.get(3)!.state = 'full'
   w.kill(1)
   w.fence(1)
   void w.produce(2, a, batchOf(3))
   await settled()
-  t.same(contents(w, 3, a), ['0@3', '1@3', '2@3'], 'not yet')
+  t.strictSame(contents(w, 3, a), ['0@3', '1@3', '2@3'], 'not yet')
   w.logs.get(3)!.reopen()
   await settled()
-  t.same(contents(w, 3, a), ['0@3', '1@3', '2@4'])
-  t.match(await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 5 })
+  t.strictSame(contents(w, 3, a), ['0@3', '1@3', '2@4'])
+  assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 5 })
 })
 
 t.test('a follower refuses invalid batches', async (t) => {
@@ -189,7 +190,7 @@ t.test('a follower refuses invalid batches', async (t) => {
     replicator.corrupt = undefined
     w.clock.advance(1000)
     await settled()
-    t.match(waiting.result(), { error: 'NONE' }, 'a valid batch is appended after the pause')
+    assertMatch(t, waiting.result(), { error: 'NONE' }, 'a valid batch is appended after the pause')
   }
   for (const batch of w.log(2, a).batches) t.equal(storedCrc(batch), computedCrc(batch))
 })
@@ -206,12 +207,12 @@ t.test('a removed replica deletes its log, and starts empty when it is added aga
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOfSize(4000))
   w.change(a, { replicas: [1, 2], isr: [1, 2] })
   await settled()
-  t.same(w.logs.get(3)!.partitions(), [])
-  t.match(await w.fetch(3, a, 0), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  t.strictSame(w.logs.get(3)!.partitions(), [])
+  assertMatch(t, await w.fetch(3, a, 0), { error: 'NOT_LEADER_OR_FOLLOWER' })
   w.change(a, { replicas: [1, 2, 3] })
   w.change(a, { replicas: [1, 2] })
   w.change(a, { replicas: [1, 2, 3] })
   await settled()
-  t.same(contents(w, 3, a), ['0@3', '1@3', '2@3'])
-  t.same(w.partition(a).isr, [1, 2, 3], 'it rejoins the ISR once it has caught up')
+  t.strictSame(contents(w, 3, a), ['0@3', '1@3', '2@3'])
+  t.strictSame(w.partition(a).isr, [1, 2, 3], 'it rejoins the ISR once it has caught up')
 })

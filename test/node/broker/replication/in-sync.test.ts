@@ -1,6 +1,7 @@
 /** A leader whose followers do not fetch: ISR changes, and its responses meanwhile. */
 import t from 'tap'
 import { ApiError } from '../../../../lib/common/errors.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import {
   brokerOver,
@@ -29,21 +30,27 @@ t.test('lagging replicas leave the ISR in one request, and pending writes are ac
   const { broker, topic, produce, fetch, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   const waiting = produce(a, batchOf(2), { timeoutMs: 1_000_000 })
-  t.match(await produce(a, batchOf(1), { acks: 1 }), { error: 'NONE', baseOffset: 2 }, 'acks=1 does not wait')
+  assertMatch(t, await produce(a, batchOf(1), { acks: 1 }), { error: 'NONE', baseOffset: 2 }, 'acks=1 does not wait')
   const latest = (isDebugging: boolean) => broker.listOffset(a, -1, -1, 'readUncommitted', isDebugging)
-  t.match(
+  assertMatch(
+    t,
     [await latest(false), await latest(true)],
     [{ offset: 0 }, { offset: 3 }],
     'debugging clients see the log end',
   )
   await advance(clock, lagMs - 1000)
-  t.same(quorum.isrChanges, [])
-  t.match(await fetch(a, 0), { highWatermark: 0, records: { length: 0 } }, 'consumers do not see uncommitted records')
+  t.strictSame(quorum.isrChanges, [])
+  assertMatch(
+    t,
+    await fetch(a, 0),
+    { highWatermark: 0, records: { length: 0 } },
+    'consumers do not see uncommitted records',
+  )
   await advance(clock, 2000)
-  t.same(quorum.isrChanges, [{ ...a, leaderEpoch: 3, partitionEpoch: 7, isr: [{ id: 1, brokerEpoch: -1 }] }])
-  t.match(await waiting, { error: 'NONE', baseOffset: 0 })
-  t.match(await fetch(a, 0), { highWatermark: 3 })
-  t.match(await produce(a, batchOf(2)), { error: 'NONE' })
+  t.strictSame(quorum.isrChanges, [{ ...a, leaderEpoch: 3, partitionEpoch: 7, isr: [{ id: 1, brokerEpoch: -1 }] }])
+  assertMatch(t, await waiting, { error: 'NONE', baseOffset: 0 })
+  assertMatch(t, await fetch(a, 0), { highWatermark: 3 })
+  assertMatch(t, await produce(a, batchOf(2)), { error: 'NONE' })
   await advance(clock, 2000)
   t.equal(quorum.isrChanges.length, 1, 'the leader is alone in the ISR')
 })
@@ -62,7 +69,7 @@ t.test('a failed ISR request is retried after a pause', async (t) => {
   t.ok(quorum.isrChanges.length > requests && quorum.isrChanges.length <= requests + 20)
   quorum.refusal = undefined
   await advance(clock, 200)
-  t.match(await waiting, { error: 'NONE', baseOffset: 0 })
+  assertMatch(t, await waiting, { error: 'NONE', baseOffset: 0 })
 })
 
 t.test('a refused ISR change is requested again after a pause, or with newer metadata', async (t) => {
@@ -76,8 +83,8 @@ t.test('a refused ISR change is requested again after a pause, or with newer met
   quorum.isrFailure = undefined
   quorum.put(topicImage('a', 1, { ...all, isr: [1, 2], partitionEpoch: 8 }))
   await advance(clock, 400)
-  t.match(await waiting, { error: 'NONE' })
-  t.match(quorum.isrChanges.at(-1), { partitionEpoch: 8, isr: [{ id: 1 }] })
+  assertMatch(t, await waiting, { error: 'NONE' })
+  assertMatch(t, quorum.isrChanges.at(-1), { partitionEpoch: 8, isr: [{ id: 1 }] })
 })
 
 t.test(
@@ -90,11 +97,11 @@ t.test(
     await turns()
     configs.set('a', { ...plainConfig, minInSyncReplicas: 2 })
     quorum.put(topicImage('a', 1, { ...both, isr: [1], elr: [2], partitionEpoch: 8 }), 'topic/a')
-    t.match(await fetch(a, 0), { highWatermark: 0 }, 'the removed replica is in the ELR, and lacks the record')
-    t.match(await produce(a, batchOf(1)), { error: 'NOT_ENOUGH_REPLICAS' })
+    assertMatch(t, await fetch(a, 0), { highWatermark: 0 }, 'the removed replica is in the ELR, and lacks the record')
+    assertMatch(t, await produce(a, batchOf(1)), { error: 'NOT_ENOUGH_REPLICAS' })
     configs.set('a', { ...plainConfig, minInSyncReplicas: 1 })
     quorum.put(topicImage('a', 1, { ...both, isr: [1], elr: [], partitionEpoch: 9 }), 'topic/a')
-    t.match(await waiting, { error: 'NONE' })
+    assertMatch(t, await waiting, { error: 'NONE' })
   },
 )
 
@@ -104,12 +111,12 @@ t.test(
     const { topic, produce, fetch, quorum, configs, clock } = await heldBroker()
     const alone = { replicas: [1, 2], isr: [1], partitionEpoch: 7 }
     const a = await topic('a', 1, { minInSyncReplicas: 2 }, alone)
-    t.match(await produce(a, batchOf(2), { acks: 1 }), { error: 'NONE' })
+    assertMatch(t, await produce(a, batchOf(2), { acks: 1 }), { error: 'NONE' })
     configs.set('a', { ...plainConfig, minInSyncReplicas: 1 })
     quorum.put(topicImage('a', 1, { ...alone, isr: [1, 2], partitionEpoch: 8 }), 'topic/a')
-    t.match(await fetch(a, 0), { highWatermark: 0 })
+    assertMatch(t, await fetch(a, 0), { highWatermark: 0 })
     await advance(clock, lagMs + 400)
-    t.match(await fetch(a, 0), { highWatermark: 2 })
+    assertMatch(t, await fetch(a, 0), { highWatermark: 2 })
   },
 )
 
@@ -119,7 +126,7 @@ t.test('a batch is not acknowledged after its leader was replaced', async (t) =>
   const waiting = produce(a, batchOf(2))
   await turns()
   quorum.put(topicImage('a', 1, { ...all, isr: [2, 3], leader: 2, leaderEpoch: 4, partitionEpoch: 8 }))
-  t.match(await waiting, { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await waiting, { error: 'NOT_LEADER_OR_FOLLOWER' })
 })
 
 t.test('a process that is not registered yet does not resume the leadership of its predecessor', async (t) => {
@@ -131,10 +138,10 @@ t.test('a process that is not registered yet does not resume the leadership of i
   await before.broker.close()
   quorum.putBrokers(liveBroker(1, { brokerEpoch: 0 }))
   const { fetch, produce } = await brokerOver(logs, quorum)
-  t.match(await produce(a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
   quorum.putBrokers(liveBroker(1))
-  t.match(await produce(a, batchOf(1)), { error: 'NONE', baseOffset: 3 })
-  t.match(await fetch(a, 0), { error: 'NONE', highWatermark: 4 })
+  assertMatch(t, await produce(a, batchOf(1)), { error: 'NONE', baseOffset: 3 })
+  assertMatch(t, await fetch(a, 0), { error: 'NONE', highWatermark: 4 })
 })
 
 t.test('metadata without the registration of this process deletes no logs', async (t) => {
@@ -161,25 +168,28 @@ t.test('a consumer is sent to an unfenced in-sync replica in its rack (KIP-392)'
   await produce(a, batchOf(2))
   quorum.put(topicImage('a', 1, { ...all, isr: [1, 2], partitionEpoch: 8 }))
   const send = (rack: string, fromFollower = true) => fetch(a, 0, { rack, fromFollower, maxWaitMs: 500 })
-  t.match(
+  assertMatch(
+    t,
     await send('b'),
     { error: 'NONE', preferredReadReplica: 2, records: [], highWatermark: 2 },
     'at once, and without records',
   )
   for (const rack of ['a', 'c', 'd', ''])
-    t.match(await send(rack), { preferredReadReplica: -1, records: { length: 1 } }, `rack "${rack}"`)
-  t.match(
+    assertMatch(t, await send(rack), { preferredReadReplica: -1, records: { length: 1 } }, `rack "${rack}"`)
+  assertMatch(
+    t,
     await send('b', false),
     { preferredReadReplica: -1, records: { length: 1 } },
     'an old client is served by the leader',
   )
   quorum.putBrokers(liveBroker(2, { rack: 'b', fenced: true }))
-  t.match(await send('b'), { preferredReadReplica: -1, records: { length: 1 } })
+  assertMatch(t, await send('b'), { preferredReadReplica: -1, records: { length: 1 } })
   await broker.close()
   const plain = await heldBroker()
   plain.quorum.putBrokers(liveBroker(1, { rack: 'a' }), liveBroker(2, { rack: 'b' }))
   const b = await plain.topic('b', 1, {}, { ...all, isr: [1, 2] })
-  t.match(
+  assertMatch(
+    t,
     await plain.fetch(b, 0, { rack: 'b', fromFollower: true }),
     { preferredReadReplica: -1 },
     'only with the rack-aware selector',
@@ -192,28 +202,30 @@ t.test(
     const { broker, topic, produce, fetch, clock } = await heldBroker()
     const a = await topic('a', 1, {}, all)
     const alone = await topic('alone', 1, {}, { replicas: [1, 2, 3], isr: [1], partitionEpoch: 7 })
-    t.match(await produce(alone, batchOf(1)), { error: 'NONE' })
+    assertMatch(t, await produce(alone, batchOf(1)), { error: 'NONE' })
     const acknowledgement = produce(a, batchOf(2), { timeoutMs: 1_000_000 })
     const waits = { maxWaitMs: 1_000_000 }
     const reader = fetch(a, 0, waits)
     await turns(5)
     broker.controllerContactChanged(true)
-    t.match(await acknowledgement, { error: 'NOT_LEADER_OR_FOLLOWER' })
-    t.match(await reader, { error: 'NOT_LEADER_OR_FOLLOWER' })
-    t.match(
+    assertMatch(t, await acknowledgement, { error: 'NOT_LEADER_OR_FOLLOWER' })
+    assertMatch(t, await reader, { error: 'NOT_LEADER_OR_FOLLOWER' })
+    assertMatch(
+      t,
       await produce(a, batchOf(1)),
       { error: 'NOT_LEADER_OR_FOLLOWER', baseOffset: -1 },
       'refused before the append',
     )
-    t.match(await produce(a, batchOf(1), { acks: 1 }), { error: 'NONE', baseOffset: 2 }, 'as in Kafka')
-    t.match(await fetch(a, 0, waits), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'at once')
-    t.match(await produce(alone, batchOf(1)), { error: 'NONE' }, 'no other replica can lead this partition')
-    t.match(await fetch(alone, 0), { error: 'NONE', highWatermark: 2 })
-    t.match(await fetch(alone, 2), { error: 'NONE', records: { length: 0 } })
+    assertMatch(t, await produce(a, batchOf(1), { acks: 1 }), { error: 'NONE', baseOffset: 2 }, 'as in Kafka')
+    assertMatch(t, await fetch(a, 0, waits), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'at once')
+    assertMatch(t, await produce(alone, batchOf(1)), { error: 'NONE' }, 'no other replica can lead this partition')
+    assertMatch(t, await fetch(alone, 0), { error: 'NONE', highWatermark: 2 })
+    assertMatch(t, await fetch(alone, 2), { error: 'NONE', records: { length: 0 } })
     broker.controllerContactChanged(false)
     const after = fetch(a, 0, waits)
     await advance(clock, 31_000)
-    t.match(
+    assertMatch(
+      t,
       await after,
       { error: 'NONE', highWatermark: 3 },
       'with the contact restored, lagging followers leave the ISR',
@@ -226,10 +238,10 @@ t.test('committed records can be read without contact to the controller', async 
   const a = await topic('a', 1, {}, { replicas: [1, 2], isr: [1, 2], partitionEpoch: 7 })
   const written = produce(a, batchOf(2), { timeoutMs: 1_000_000 })
   await advance(clock, 31_000)
-  t.match(await written, { error: 'NONE' })
+  assertMatch(t, await written, { error: 'NONE' })
   const b = await topic('b', 1, {}, { replicas: [1, 2], isr: [1], elr: [2], partitionEpoch: 7 })
-  t.match(await produce(b, batchOf(3)), { error: 'NONE' })
+  assertMatch(t, await produce(b, batchOf(3)), { error: 'NONE' })
   broker.controllerContactChanged(true)
-  t.match(await fetch(b, 0), { error: 'NONE', highWatermark: 3 })
-  t.match(await fetch(b, 3), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'a member of the ELR may lead')
+  assertMatch(t, await fetch(b, 0), { error: 'NONE', highWatermark: 3 })
+  assertMatch(t, await fetch(b, 3), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'a member of the ELR may lead')
 })

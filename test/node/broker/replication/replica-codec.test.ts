@@ -14,7 +14,7 @@ import type { Payload } from '../../../../lib/node/rpc/types.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
 
 const seed = chooseSeed()
-const repeat = `SEED=${seed} node dist-test/node/broker/replication/replica-codec.test.js`
+const repeat = `SEED=${seed}`
 const largest = Number.MAX_SAFE_INTEGER
 
 function refuses(t: Test, decode: () => unknown, what: string): void {
@@ -66,7 +66,7 @@ t.test('requests and responses survive a round trip', async (t) => {
       changed: changed.map(({ key, position }) => ({ key: key.topicPartition, position })),
       forgotten: forgotten.map((key) => key.topicPartition),
     }
-    if (!t.same(request, { request: plain, limits }, repeat)) return
+    if (!t.strictSame(request, { request: plain, limits }, repeat)) return
 
     const batches = new Map<OfPartition, readonly Buffer[]>()
     const result = (key: OfPartition, fetchOffset: number): FetchResult => {
@@ -99,9 +99,9 @@ t.test('requests and responses survive a round trip', async (t) => {
       encodeResponse({ ...numbers, unknown: round % 2 === 0, partitions }, (key) => batches.get(key) ?? []),
     )
     const keyed = partitions.map(({ key, response: one }) => ({ key: key.topicPartition, response: one }))
-    if (!t.same(response.response, { ...numbers, unknown: round % 2 === 0, partitions: keyed }, repeat)) return
+    if (!t.strictSame(response.response, { ...numbers, unknown: round % 2 === 0, partitions: keyed }, repeat)) return
     if (
-      !t.same(
+      !t.strictSame(
         response.batches,
         partitions.map(({ key }) => batches.get(key) ?? []),
         repeat,

@@ -6,6 +6,7 @@ import { systemClock, systemRandom } from '../../../../lib/common/system-ports.t
 import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { createPeers } from '../../../../lib/node/rpc/peers.ts'
 import { PeerError, type PeerHandlers } from '../../../../lib/node/rpc/types.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { silentLogger, testCluster, text } from '../../rpc/peer-nodes.ts'
 import { until } from '../../../support/waiting.ts'
 import { ModelReplica, numbered, plainSettings } from './replication-world.ts'
@@ -124,7 +125,7 @@ t.test('a node responds to followers once its broker runs, and the quorum always
     (error: unknown) => error,
   )
   t.ok(refused instanceof PeerError)
-  t.match(refused, { kind: 'failed', message: 'no broker is running on this node' })
+  assertMatch(t, refused, { kind: 'failed', message: 'no broker is running on this node' })
   t.equal(
     Buffer.from((await other.peers.request(target, 'controller', text(''), 30_000)).header).toString(),
     'controller of the quorum',

@@ -53,7 +53,7 @@ t.test('a new rate applies at once, and a rate of 0 stops everything', async (t)
 
 t.test('a list has partition:broker pairs, or * for all', async (t) => {
   const list = parseThrottledReplicas('0:1, 2:3')
-  t.same([list.has(0, 1), list.has(2, 3), list.has(0, 3), list.has(1, 1)], [true, true, false, false])
+  t.strictSame([list.has(0, 1), list.has(2, 3), list.has(0, 3), list.has(1, 1)], [true, true, false, false])
   t.equal(parseThrottledReplicas('*').has(7, 8), true)
   for (const nonsense of ['', ' ', '0', '0:', 'x:y', '0:1:2'])
     t.equal(parseThrottledReplicas(nonsense).has(0, 1), false, JSON.stringify(nonsense))
@@ -66,7 +66,7 @@ t.test('a list has partition:broker pairs, or * for all', async (t) => {
       ['others', '0:2'],
     ]),
   )
-  t.same(
+  t.strictSame(
     ['orders', 'others', 'none'].map((name) => throttle.appliesTo(name, topicPartition)),
     [true, false, false],
   )

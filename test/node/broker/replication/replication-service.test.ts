@@ -1,6 +1,7 @@
 /** Replication between nodes: messages, failures and costs. */
 import t from 'tap'
 import { decodeResponse, encodeRequest } from '../../../../lib/node/broker/replication/replica-codec.ts'
+import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { numbered, ReplicaWorld, topicName } from './replication-world.ts'
 
 const sameLogs = (world: ReplicaWorld, nodes: readonly number[], partition = 0): boolean => {
@@ -161,7 +162,7 @@ t.test('requests to an unreachable leader back off, and resume at once when it i
   await world.clock.pass(10_000)
   const requests = world.count('request', from)
   t.ok(requests >= 10 && requests <= 20, `${requests} requests in ten seconds`)
-  t.match(world.warnings.join('\n'), /cannot fetch from leader/)
+  assertMatch(t, world.warnings.join('\n'), /cannot fetch from leader/)
   t.equal(world.warnings.length, 1, 'logged once')
   world.cut.clear()
   world.replica(1).append(numbered(0))
@@ -428,8 +429,12 @@ t.test('invalid requests are refused and logged', async (t) => {
   ready(world, 1, [2])
   const from = { nodeId: 2, directoryId: 'directory-2', incarnationId: 'life-2' }
   const { replication } = world.node(1)
-  await t.rejects(replication.request(from, { header: Buffer.from([0xff, 0xff]), attachments: [] }))
-  await t.rejects(replication.request(from, { header: Buffer.alloc(0), attachments: [Buffer.alloc(3)] }))
+  await assertRejects(t, replication.request(from, { header: Buffer.from([0xff, 0xff]), attachments: [] }), {
+    message: 'invalid protobuf',
+  })
+  await assertRejects(t, replication.request(from, { header: Buffer.alloc(0), attachments: [Buffer.alloc(3)] }), {
+    message: 'request has a header of 0 bytes and 1 attachments',
+  })
   t.equal(world.warnings.length, 2)
   const send = (sequence: number) =>
     replication.request(
@@ -441,7 +446,7 @@ t.test('invalid requests are refused and logged', async (t) => {
   world.replica(1).append(numbered(0))
   await world.clock.until('other partitions continue', () => world.replica(1).highWatermark === 1, 5000)
   world.close()
-  await t.rejects(send(0), { message: 'this node is stopping' })
+  await assertRejects(t, send(0), { message: 'this node is stopping' })
 })
 
 t.test('a removed replica is no longer fetched, until it is added again', async (t) => {

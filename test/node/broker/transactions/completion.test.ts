@@ -1,6 +1,7 @@
 /** The coordinator completes what it has decided, whatever happens to its shard meanwhile. */
 import t from 'tap'
 import type { TransactionAnswer, TransactionRequest } from '../../../../lib/node/coordinator/transactions/requests.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { type Fixture, heldBroker, turns, watched } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
@@ -32,7 +33,7 @@ t.test('a short loss of contact while the decision is replicated does not hold u
   broker.controllerContactChanged(true)
   broker.controllerContactChanged(false)
   await turns()
-  t.match(ended.result(), /NOT_COORDINATOR/)
+  assertMatch(t, ended.result(), /NOT_COORDINATOR/)
   logs.held = false
   logs.release()
   for (let i = 0; i < 20; i++) {
@@ -71,7 +72,7 @@ t.test('many requests may wait until transactions are complete', async (t) => {
   await turns()
   logs.held = false
   logs.release()
-  t.match(await ended, { error: 'NONE' })
+  assertMatch(t, await ended, { error: 'NONE' })
   t.equal(new Set((await Promise.all(successors)).map(({ producerEpoch }) => producerEpoch)).size, 12)
   t.strictSame(warnings, [])
   await broker.close()

@@ -3,6 +3,7 @@ import t from 'tap'
 import type { NodeId, TopicPartition } from '../../../../lib/common/ids.ts'
 import type { TransactionOutcome } from '../../../../lib/common/transaction-marker.ts'
 import type { MarkerResult } from '../../../../lib/node/broker/transactions/types.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { settled, type World, world } from '../broker-world.ts'
 import { watched } from '../fixture.ts'
@@ -41,18 +42,18 @@ t.test('followers serve the same as the leader, also after they started again', 
   const orders = await w.topic('orders')
   await w.produce(1, orders, data(1))
   await w.produce(1, orders, data(2))
-  t.match(await end(w, 1, orders, 1, 'abort'), [{ error: 'NONE' }])
+  assertMatch(t, await end(w, 1, orders, 1, 'abort'), [{ error: 'NONE' }])
   await settled()
   w.clock.advance(10)
   await settled()
-  for (const id of [1, 2, 3]) t.same(await read(w, id, orders), [1, 1, ['1@0']], `node ${id}`)
+  for (const id of [1, 2, 3]) t.strictSame(await read(w, id, orders), [1, 1, ['1@0']], `node ${id}`)
   w.kill(3)
   await w.start(3)
   await settled()
-  t.match(await end(w, 1, orders, 2, 'commit'), [{ error: 'NONE' }])
+  assertMatch(t, await end(w, 1, orders, 2, 'commit'), [{ error: 'NONE' }])
   w.clock.advance(10)
   await settled()
-  for (const id of [1, 2, 3]) t.same(await read(w, id, orders), [4, 4, ['1@0']], `node ${id}`)
+  for (const id of [1, 2, 3]) t.strictSame(await read(w, id, orders), [4, 4, ['1@0']], `node ${id}`)
 })
 
 t.test(
@@ -67,15 +68,15 @@ t.test(
     const lost = watched(end(w, 1, orders, 1, 'abort'))
     await settled()
     t.equal(lost.result(), undefined)
-    t.same(await read(w, 1, orders), [0, 0, []], 'the marker is not replicated')
+    t.strictSame(await read(w, 1, orders), [0, 0, []], 'the marker is not replicated')
     w.fence(1)
     await settled()
-    t.same(await read(w, 2, orders), [0, 0, []])
+    t.strictSame(await read(w, 2, orders), [0, 0, []])
     w.heal()
     await settled()
-    t.match(await end(w, 2, orders, 1, 'abort'), [{ error: 'NONE' }], 'sent again')
+    assertMatch(t, await end(w, 2, orders, 1, 'abort'), [{ error: 'NONE' }], 'sent again')
     w.clock.advance(10)
     await settled()
-    for (const id of [1, 2, 3]) t.same(await read(w, id, orders), [3, 3, ['1@0']], `node ${id}`)
+    for (const id of [1, 2, 3]) t.strictSame(await read(w, id, orders), [3, 3, ['1@0']], `node ${id}`)
   },
 )

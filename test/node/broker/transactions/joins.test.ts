@@ -3,6 +3,7 @@ import t from 'tap'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import type { TopicPartition } from '../../../../lib/common/ids.ts'
 import type { Participation } from '../../../../lib/node/broker/transactions/types.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { heldBroker, turns, watched } from '../fixture.ts'
 
@@ -39,16 +40,16 @@ t.test('batches of the producer wait in order, others do not', async (t) => {
   const both = [orders, other].map((topicPartition) => ({ topicPartition, records: data(0) }))
   const first = watched(f.broker.produce({ ...request, partitions: both }))
   const second = watched(f.produce(orders, data(1), inTransaction))
-  t.match(await f.produce(orders, batchOf(1)), { error: 'NONE', baseOffset: 0 }, 'plain traffic')
+  assertMatch(t, await f.produce(orders, batchOf(1)), { error: 'NONE', baseOffset: 0 }, 'plain traffic')
   t.equal(first.result(), undefined)
   await participation.answer('NONE')
-  t.match(first.result(), [
+  assertMatch(t, first.result(), [
     { error: 'NONE', baseOffset: 1 },
     { error: 'NONE', baseOffset: 0 },
   ])
-  t.match(second.result(), { error: 'NONE', baseOffset: 2 })
-  t.match(await f.produce(orders, data(2), inTransaction), { error: 'NONE', baseOffset: 3 })
-  t.same(participation.asked, [{ partitions: [orders, other], how: 'verify' }], 'once for the transaction')
+  assertMatch(t, second.result(), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await f.produce(orders, data(2), inTransaction), { error: 'NONE', baseOffset: 3 })
+  t.strictSame(participation.asked, [{ partitions: [orders, other], how: 'verify' }], 'once for the transaction')
   await f.broker.close()
 })
 
@@ -68,14 +69,14 @@ t.test('errors are those that clients of each version know', async (t) => {
     const produced = f.produce(orders, data(0), { ...inTransaction, ...more })
     await turns()
     await participation.answer(answer)
-    t.match(await produced, { error, baseOffset: -1 }, answer)
+    assertMatch(t, await produced, { error, baseOffset: -1 }, answer)
   }
-  t.match(await f.produce(orders, data(0)), { error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' }, 'no id')
+  assertMatch(t, await f.produce(orders, data(0)), { error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' }, 'no id')
   const elsewhere = await f.topic('elsewhere', 1, {}, { leader: 2 })
-  t.match(await f.produce(elsewhere, data(0), inTransaction), { error: 'NOT_LEADER_OR_FOLLOWER' })
+  assertMatch(t, await f.produce(elsewhere, data(0), inTransaction), { error: 'NOT_LEADER_OR_FOLLOWER' })
   t.equal(participation.asked.length, cases.length, 'only the leader asks')
   const partitions = [data(0), data(0, 0, 2)].map((records) => ({ topicPartition: orders, records }))
-  t.match(await f.broker.produce({ ...inTransaction, acks: -1, timeoutMs: 1000, partitions }), [
+  assertMatch(t, await f.broker.produce({ ...inTransaction, acks: -1, timeoutMs: 1000, partitions }), [
     { error: 'INVALID_PRODUCER_ID_MAPPING' },
     { error: 'INVALID_PRODUCER_ID_MAPPING' },
   ])
@@ -113,8 +114,8 @@ t.test('a marker between the answer and the append ends the join', async (t) => 
     partitions: [orders],
   })
   await participation.answer('NONE')
-  t.match(await late, { error: 'NOT_ENOUGH_REPLICAS' })
-  t.match(await f.fetch(orders, 0), { lastStableOffset: 1, highWatermark: 1 }, 'nothing hangs')
+  assertMatch(t, await late, { error: 'NOT_ENOUGH_REPLICAS' })
+  assertMatch(t, await f.fetch(orders, 0), { lastStableOffset: 1, highWatermark: 1 }, 'nothing hangs')
   await f.broker.close()
 })
 
@@ -127,17 +128,17 @@ t.test('the marker of the last transaction may come while the partition joins th
   const first = f.produce(orders, data(0), adding)
   await turns()
   await participation.answer('NONE')
-  t.match(await first, { error: 'NONE' })
+  assertMatch(t, await first, { error: 'NONE' })
   const [next, late] = [f.produce(orders, data(0, 1), adding), f.produce(orders, data(1, 1), adding)]
   await f.broker.writeMarkers({ ...marker, producerEpoch: 1, partitions: [orders] })
   await participation.answer('NONE')
-  t.match(await next, { error: 'NONE', baseOffset: 2 })
-  t.match(await late, { error: 'NONE', baseOffset: 3 })
+  assertMatch(t, await next, { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await late, { error: 'NONE', baseOffset: 3 })
   const tooLate = f.produce(orders, data(0, 2), adding)
   await f.broker.writeMarkers({ ...marker, producerEpoch: 2, partitions: [orders] })
   await f.broker.writeMarkers({ ...marker, producerEpoch: 3, partitions: [orders] })
   await participation.answer('NONE')
-  t.match(await tooLate, { error: 'INVALID_PRODUCER_EPOCH' }, 'this transaction has ended')
+  assertMatch(t, await tooLate, { error: 'INVALID_PRODUCER_EPOCH' }, 'this transaction has ended')
   await f.broker.close()
 })
 
@@ -145,12 +146,12 @@ t.test('newer clients have partitions added; older ones are only verified, unles
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation, verifiesTransactions: () => false })
   const orders = await f.topic('orders')
-  t.match(await f.produce(orders, data(0), inTransaction), { error: 'NONE' })
+  assertMatch(t, await f.produce(orders, data(0), inTransaction), { error: 'NONE' })
   const produced = f.produce(orders, data(0, 1), { ...inTransaction, joinMode: 'add' })
   await turns()
   await participation.answer('NONE')
-  t.match(await produced, { error: 'NONE' })
-  t.same(participation.asked, [{ partitions: [orders], how: 'add' }])
+  assertMatch(t, await produced, { error: 'NONE' })
+  t.strictSame(participation.asked, [{ partitions: [orders], how: 'add' }])
   await f.broker.close()
 })
 
@@ -158,9 +159,9 @@ t.test('newer producers start each transaction at 0, also where the log does not
   const f = await heldBroker({ participation: { join: async () => ['NONE'] } })
   const orders = await f.topic('orders')
   const adding = { ...inTransaction, joinMode: 'add' } as const
-  t.match(await f.produce(orders, data(5), adding), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' })
-  t.match(await f.produce(orders, data(0), adding), { error: 'NONE', baseOffset: 0 })
-  t.match(await f.produce(orders, data(1), adding), { error: 'NONE', baseOffset: 1 })
-  t.match(await f.produce(orders, data(5, 0, 2), inTransaction), { error: 'NONE' }, 'older ones go on counting')
+  assertMatch(t, await f.produce(orders, data(5), adding), { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' })
+  assertMatch(t, await f.produce(orders, data(0), adding), { error: 'NONE', baseOffset: 0 })
+  assertMatch(t, await f.produce(orders, data(1), adding), { error: 'NONE', baseOffset: 1 })
+  assertMatch(t, await f.produce(orders, data(5, 0, 2), inTransaction), { error: 'NONE' }, 'older ones go on counting')
   await f.broker.close()
 })

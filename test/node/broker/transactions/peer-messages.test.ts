@@ -29,10 +29,10 @@ t.test('markers name the leader epoch that the sender knows', (t) => {
     ],
   })
   const encoded = encodePeerRequest(request(4))
-  t.same(decodePeerRequest(encoded), request(4))
+  t.strictSame(decodePeerRequest(encoded), request(4))
   const withoutEpoch = encodePeerRequest(request(-1))
   t.equal(withoutEpoch.header.length, encoded.header.length - 6, 'a tagged field, which older releases skip')
-  t.same(decodePeerRequest(withoutEpoch), request(-1))
+  t.strictSame(decodePeerRequest(withoutEpoch), request(-1))
   t.end()
 })
 

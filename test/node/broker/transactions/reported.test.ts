@@ -7,6 +7,7 @@ import { Admin, Consumer, Producer, text, TransactionError } from '../../../../l
 import { errorCode } from '../../../../lib/common/errors.ts'
 import { describeTransactions } from '../../../../lib/protocol/schemas/65-describe-transactions.ts'
 import { createCluster } from '../../../../lib/tools/testing/index.ts'
+import { assertRejects } from '../../../support/assertions.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
 
@@ -91,7 +92,7 @@ t.test('a producer that is too slow hears that nothing is committed, aborts, and
   t.equal(await remedyOf(slow.commit()), 'abort')
   await slow.abort()
   await commit(producer, topic, 'next')
-  t.same(await committed(topic, 'next'), ['plain', 'next'])
+  t.strictSame(await committed(topic, 'next'), ['plain', 'next'])
   await producer.close()
 })
 
@@ -102,7 +103,7 @@ t.test('a producer that dies holds up consumers only until its transaction times
   await timeOut(topic, 'plain')
   const successor = next()
   await commit(successor, topic, 'next')
-  t.same(await committed(topic, 'next'), ['plain', 'next'])
+  t.strictSame(await committed(topic, 'next'), ['plain', 'next'])
   await Promise.all([producer.close(), successor.close()])
 })
 
@@ -119,11 +120,11 @@ t.test('a producer whose id was forgotten, as after an idle week, says that it m
   await commit(idle, 'orders', 'first')
   await until('the id is forgotten', () => isForgotten(small.bootstrap, 'idle'))
   // Going on could repeat what a successor has done, which is forgotten too.
-  await t.rejects(commit(idle, 'orders', 'late'), { code: 'INVALID_PRODUCER_ID_MAPPING' })
+  await assertRejects(t, commit(idle, 'orders', 'late'), { code: 'INVALID_PRODUCER_ID_MAPPING' })
   t.equal(await remedyOf(idle.beginTransaction()), 'close')
   const successor = new Producer(options)
   await commit(successor, 'orders', 'next')
-  t.same(await committed('orders', 'next', small.bootstrap), ['first', 'next'])
+  t.strictSame(await committed('orders', 'next', small.bootstrap), ['first', 'next'])
   await Promise.all([idle.close(), successor.close()])
   await small.stop()
 })
@@ -141,7 +142,7 @@ t.test('transactions go on while coordinators and leaders change', async (t) => 
     await cluster.chaos('start')
     await dropped.abort()
   }
-  t.same(await committed(topic, 'b3'), ['a1', 'b1', 'a2', 'b2', 'a3', 'b3'])
+  t.strictSame(await committed(topic, 'b3'), ['a1', 'b1', 'a2', 'b2', 'a3', 'b3'])
   await producer.close()
 })
 
@@ -153,7 +154,7 @@ t.test('transactions without records end like others', async (t) => {
     await commit(producer, topic, value)
     await (await producer.beginTransaction()).abort()
   }
-  t.same(await committed(topic, 'c'), ['a', 'b', 'c'])
+  t.strictSame(await committed(topic, 'c'), ['a', 'b', 'c'])
   await producer.close()
 })
 
@@ -166,7 +167,7 @@ t.test('a topic that is deleted in a transaction does not hold up its end', asyn
   await admin.deleteTopic(deleted)
   await transaction.commit()
   await commit(producer, topic, 'next')
-  t.same(await committed(topic, 'next'), ['kept', 'next'])
+  t.strictSame(await committed(topic, 'next'), ['kept', 'next'])
   await Promise.all([producer.close(), unused.close()])
 })
 
@@ -179,6 +180,6 @@ t.test('offsets of a member that its group has removed end the transaction, not 
   t.equal(await remedyOf(transaction.commit()), 'abort', 'a commit would repeat the records')
   await transaction.abort()
   await commit(producer, topic, 'next')
-  t.same(await committed(topic, 'next'), ['next'])
+  t.strictSame(await committed(topic, 'next'), ['next'])
   await producer.close()
 })

@@ -4,6 +4,7 @@ import { baseOffset } from '../../../../lib/common/record-batch.ts'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import type { MarkerPartition, Markers, Participation } from '../../../../lib/node/broker/transactions/types.ts'
 import type { FetchResult } from '../../../../lib/node/broker/types.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { type Fixture, heldBroker, turns, watched } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
@@ -47,18 +48,18 @@ t.test('consumers read up to the oldest open transaction, and learn what was abo
   const read = async (offset: number): Promise<unknown> =>
     seen(await f.fetch(orders, offset, { isolation: 'readCommitted' }))
   await f.produce(orders, batchOf(1))
-  t.match(await f.produce(orders, data(1, 0), inTransaction), { error: 'NONE', baseOffset: 1 })
-  t.match(await f.produce(orders, data(2, 0), inTransaction), { error: 'NONE', baseOffset: 2 })
+  assertMatch(t, await f.produce(orders, data(1, 0), inTransaction), { error: 'NONE', baseOffset: 1 })
+  assertMatch(t, await f.produce(orders, data(2, 0), inTransaction), { error: 'NONE', baseOffset: 2 })
   await f.produce(orders, batchOf(1))
-  t.same(await read(0), { records: [0], aborted: [], offsets: [1, 4] })
-  t.same(seen(await f.fetch(orders, 0)), { records: [0, 1, 2, 3], aborted: undefined, offsets: [1, 4] })
-  t.match(await f.broker.listOffset(orders, -1, -1, 'readCommitted'), { offset: 1 })
-  t.match(await f.broker.listOffset(orders, -1, -1, 'readUncommitted'), { offset: 4 })
+  t.strictSame(await read(0), { records: [0], aborted: [], offsets: [1, 4] })
+  t.strictSame(seen(await f.fetch(orders, 0)), { records: [0, 1, 2, 3], aborted: undefined, offsets: [1, 4] })
+  assertMatch(t, await f.broker.listOffset(orders, -1, -1, 'readCommitted'), { offset: 1 })
+  assertMatch(t, await f.broker.listOffset(orders, -1, -1, 'readUncommitted'), { offset: 4 })
   t.equal(await end(f, orders, 2, { outcome: 'abort' }), 'NONE')
-  t.same(await read(0), { records: [0], aborted: [], offsets: [1, 5] }, 'one is still open')
+  t.strictSame(await read(0), { records: [0], aborted: [], offsets: [1, 5] }, 'one is still open')
   t.equal(await end(f, orders, 1), 'NONE')
-  t.same(await read(0), { records: [0, 1, 2, 3, 4, 5], aborted: [[2, 2]], offsets: [6, 6] })
-  t.same(await read(5), { records: [5], aborted: [], offsets: [6, 6] })
+  t.strictSame(await read(0), { records: [0, 1, 2, 3, 4, 5], aborted: [[2, 2]], offsets: [6, 6] })
+  t.strictSame(await read(5), { records: [5], aborted: [], offsets: [6, 6] })
   await f.broker.close()
 })
 
@@ -73,7 +74,7 @@ t.test('consumers that wait are woken when a transaction ends', async (t) => {
   t.equal(fetched.result(), undefined, 'other records do not wake them')
   t.equal(await end(f, orders, 1), 'NONE')
   await turns()
-  t.match(fetched.result(), { records: { length: 3 }, lastStableOffset: 11 })
+  assertMatch(t, fetched.result(), { records: { length: 3 }, lastStableOffset: 11 })
   await f.broker.close()
 })
 
@@ -88,10 +89,10 @@ t.test('markers of old producers and coordinators are refused', async (t) => {
   t.equal(await end(f, orders, 1, { producerEpoch: 4, coordinatorEpoch: 6 }), 'TRANSACTION_COORDINATOR_FENCED')
   t.equal(await end(f, { ...orders, partition: 7 }, 1), 'UNKNOWN_TOPIC_OR_PARTITION')
   t.equal(await end(f, { ...orders, leaderEpoch: 9 }, 1), 'UNKNOWN_LEADER_EPOCH', 'for another leader')
-  t.match(f.broker.activeProducers(orders).producers, [{ coordinatorEpoch: 7, currentTxnStartOffset: -1 }])
+  assertMatch(t, f.broker.activeProducers(orders).producers, [{ coordinatorEpoch: 7, currentTxnStartOffset: -1 }])
   await f.produce(orders, data(1, 0, 4), inTransaction)
-  t.match(f.broker.activeProducers(orders).producers, [{ currentTxnStartOffset: 3 }])
+  assertMatch(t, f.broker.activeProducers(orders).producers, [{ currentTxnStartOffset: 3 }])
   const plain = batchOf(1, { producerId: 1, producerEpoch: 4, baseSequence: 1 })
-  t.match(await f.produce(orders, plain), { error: 'INVALID_TXN_STATE' }, 'not in the transaction that is open')
+  assertMatch(t, await f.produce(orders, plain), { error: 'INVALID_TXN_STATE' }, 'not in the transaction that is open')
   await f.broker.close()
 })

@@ -6,6 +6,7 @@ import { Failure } from '../../../../lib/tools/common/failure.ts'
 import { isSameValue } from '../../../../lib/tools/admin/topics-file/config-values.ts'
 import { parseTopics } from '../../../../lib/tools/admin/topics-file/parse.ts'
 import { readTopicsFiles } from '../../../../lib/tools/admin/topics-file/read-files.ts'
+import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 
 /** Topics as `orders 12/3 a=b`, with - for what the file leaves open. */
@@ -181,7 +182,7 @@ t.test('several files: all mistakes at once, and no topic twice', async (t) => {
   await writeFile(b, 'topics:\n  orders:\n  c: { partitions: x }\n')
   const failure = await readTopicsFiles([a, b]).catch((error: unknown) => error)
   t.ok(failure instanceof Failure && failure.exitCode === 2)
-  t.match(failure, {
+  assertMatch(t, failure, {
     message: '2 mistakes, so that no topic is changed:',
     advice: `${b}:2: topic "orders" is already at ${a}:2; remove one.\n${b}:3: c: partitions: "x" does not fit. Expected a whole number from 1 to 2147483647.`,
   })

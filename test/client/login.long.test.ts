@@ -1,0 +1,43 @@
+/** Logins against a real node. */
+import t from 'tap'
+import { scramCredentials } from '../../lib/client/admin/users.ts'
+import { clientPorts } from '../../lib/client/api/open-cluster.ts'
+import { Cluster } from '../../lib/client/cluster.ts'
+import type { Connect } from '../../lib/client/ports.ts'
+import { assertRejects } from '../support/assertions.ts'
+import { startNodeProcess } from '../support/node-process.ts'
+
+t.test('a login is renewed on the same connection, and a wrong password is not tried again', async (t) => {
+  const credentials = scramCredentials({ name: 'app', password: 'secret', salt: Buffer.alloc(16, 1) })
+  const node = await startNodeProcess({
+    set: {
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'connections.max.reauth.ms': '1000',
+      'samsa.initial.security': JSON.stringify(credentials.map((each) => ({ type: 'scramCredential', ...each }))),
+    },
+  })
+  t.teardown(() => node.stop())
+  const bootstrap = [{ host: '127.0.0.1', port: node.port }]
+  const clusterOf = (password: string) => {
+    const ports = clientPorts({ sasl: { mechanism: 'SCRAM-SHA-256', username: 'app', password } })
+    let connections = 0
+    const connect: Connect = (address, listener) => {
+      connections++
+      return ports.connect(address, listener)
+    }
+    const cluster = new Cluster({ bootstrap }, { ...ports, connect })
+    t.teardown(() => cluster.close())
+    return { cluster, connections: () => connections }
+  }
+
+  const { cluster, connections } = clusterOf('secret')
+  const until = performance.now() + 2200
+  while (performance.now() < until)
+    // Several at once: those behind the renewal must wait for it.
+    await Promise.all([cluster.metadata([]), cluster.metadata([]), cluster.metadata([])])
+  t.equal(connections(), 1)
+
+  const wrong = clusterOf('Secret')
+  await assertRejects(t, wrong.cluster.metadata([]), { code: 'SASL_AUTHENTICATION_FAILED', retriable: false })
+  t.equal(wrong.connections(), 1)
+})

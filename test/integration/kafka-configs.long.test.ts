@@ -1,0 +1,111 @@
+/** Nodes start with the files that people bring from Kafka: no format step, and no setting without a word. */
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import { assertExcludes, assertMatch } from '../support/assertions.ts'
+import { ClusterNode } from '../support/cluster-processes.ts'
+import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { removeFolder, samsa, temporaryFolder } from '../support/node-process.ts'
+import { until } from '../support/waiting.ts'
+
+type Lines = Readonly<Record<string, string>>
+
+/** Configured but not started nodes with ids from 1 on. */
+async function configured(
+  t: Test,
+  count: number,
+  linesOf: (node: ClusterNode, all: readonly ClusterNode[]) => Lines,
+): Promise<readonly ClusterNode[]> {
+  const folder = await temporaryFolder()
+  const nodes: ClusterNode[] = []
+  for (let id = 1; id <= count; id++)
+    nodes.push(new ClusterNode(id, '', { port: await freePort(), peerPort: await freePort() }, folder, {}))
+  for (const node of nodes)
+    await node.configure({ 'node.id': String(node.id), 'log.dirs': node.dataDir, ...linesOf(node, nodes) }, undefined)
+  t.teardown(async () => {
+    await Promise.all(nodes.filter(({ running }) => running).map((node) => node.kill()))
+    await removeFolder(folder)
+  })
+  return nodes
+}
+
+/** As in Kafka's server.properties. */
+const server = ({ port, peerPort }: ClusterNode): Lines => ({
+  'process.roles': 'broker,controller',
+  listeners: `PLAINTEXT://localhost:${port},CONTROLLER://localhost:${peerPort}`,
+  'inter.broker.listener.name': 'PLAINTEXT',
+  'controller.listener.names': 'CONTROLLER',
+  'offsets.topic.replication.factor': '1',
+  'share.coordinator.state.topic.min.isr': '1',
+})
+
+/** The last message about the leader of the metadata quorum. */
+const leadership = /.*"msg":"(won|following|resigned|lost)[^"]* leader /s
+
+const brokersOf = async (node: ClusterNode): Promise<readonly number[]> =>
+  (await node.metadata()).brokers.map(({ nodeId }) => nodeId).sort()
+
+t.test('controller.quorum.voters: all listed voters found a cluster, and a wiped one joins it again', async (t) => {
+  const nodes = await configured(t, 3, (node, all) => ({
+    ...server(node),
+    'controller.quorum.voters': all.map(({ id, peerPort }) => `${id}@localhost:${peerPort}`).join(),
+  }))
+  const [first, second, third] = nodes as [ClusterNode, ClusterNode, ClusterNode]
+  await Promise.all([first.begin(), second.begin()])
+  await until('both name the third', () =>
+    [first, second].every(({ log }) => log.includes(`node 3 (localhost:${third.peerPort})`)),
+  )
+  assertExcludes(t, first.log + second.log, /node is ready/)
+  await third.begin()
+  await Promise.all(nodes.map((node) => node.ready()))
+  const { clusterId } = await first.metadata()
+  await until('all are brokers', async () => (await brokersOf(first)).length === 3)
+
+  await second.kill()
+  await second.wipe()
+  await third.kill()
+  await until('the first one has no leader', () => /resigned|lost/.test(leadership.exec(first.log)?.[1] ?? ''))
+  await second.begin()
+  await until('the wiped voter has found the cluster', () => second.log.includes('waiting for the metadata quorum'))
+  assertExcludes(t, second.log, /node is ready/, 'one voter of three is no quorum: the wiped one does not count')
+  await third.start()
+  await second.ready()
+  t.equal((await second.metadata()).clusterId, clusterId, 'no second cluster')
+  await until('it votes again', () => second.log.includes('request to change the voters is done'))
+  await first.stop()
+  assertMatch(t, await second.create('after', 20_000), { topicId: /./ }, 'the new vote counts')
+})
+
+t.test('controller.quorum.bootstrap.servers: a first node founds a cluster, and brokers join it', async (t) => {
+  const [first, broker] = (await configured(t, 2, (node, [one]) => {
+    const lines = { ...server(node), 'controller.quorum.bootstrap.servers': `localhost:${one?.peerPort}` }
+    return node.id === 1
+      ? lines
+      : { ...lines, 'process.roles': 'broker', listeners: `PLAINTEXT://localhost:${node.port}` }
+  })) as [ClusterNode, ClusterNode]
+  await broker.begin()
+  await until('the broker waits', () => broker.log.includes('waiting for the nodes of the cluster'))
+  await first.start()
+  await broker.ready()
+  assertMatch(t, await first.create('shared', 10_000, 2), { topicId: /./ }, 'with a replica on each')
+  await until('both are brokers', async () => (await brokersOf(first)).length === 2)
+})
+
+t.test('a refused setting stops only a new node', async (t) => {
+  const policy = 'create.topic.policy.class.name=a.Policy'
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  const port = String(await freePort())
+  const refused = await samsa(['node', 'start', '--data', join(folder, 'new'), '--port', port, '--set', policy])
+  t.equal(refused.code, 2)
+  assertMatch(t, refused.stderr, /create.topic.policy.class.name: Samsa cannot run Java classes/)
+
+  const [node] = (await configured(t, 1, server)) as [ClusterNode]
+  await node.start()
+  await node.stop()
+  await node.configure(
+    { ...server(node), 'log.dirs': node.dataDir, 'create.topic.policy.class.name': 'a.Policy' },
+    undefined,
+  )
+  await node.start()
+  assertMatch(t, node.log, /Samsa cannot run Java classes/, 'an existing one warns')
+})

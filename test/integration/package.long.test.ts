@@ -1,0 +1,181 @@
+/**
+ * The tarball of `npm pack`, installed elsewhere: the program starts from there, a node of it takes connections, and a
+ * test suite can import clusters.
+ */
+import { existsSync } from 'node:fs'
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { transform } from 'esbuild'
+import t from 'tap'
+import { assertExcludes, assertMatch } from '../support/assertions.ts'
+import { runChild } from '../support/children.ts'
+import { installing as env, isOffline, packSamsa } from '../support/packed.ts'
+import { pageSection } from '../support/pages.ts'
+import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
+
+/** Has an error on purpose: without declarations, everything would fit. */
+const typedUse = `
+import { type Cluster, createCluster } from 'samsa/testing'
+await using cluster: Cluster = await createCluster({ nodes: 3, topics: { orders: { partitions: 6 } } })
+const brokers: string[] = cluster.brokers
+// @ts-expect-error
+await cluster.chaos('kiss', brokers[0])
+`
+
+/** A user's test: three nodes in its process, and records in and out, compressed by the binaries of packages. */
+const userTest = `
+import { Consumer, Producer } from 'samsa'
+import { createCluster } from 'samsa/testing'
+const cluster = await createCluster({ nodes: 3, topics: { orders: {} } })
+const bootstrapServers = cluster.bootstrap
+for (const compression of ['lz4', 'snappy', 'zstd']) {
+  const producer = new Producer({ bootstrapServers, compression })
+  await producer.send('orders', { value: compression })
+  await producer.close()
+}
+const consumer = new Consumer({ bootstrapServers, topics: ['orders'], autoOffsetReset: 'earliest' })
+const values = []
+for await (const { value } of consumer) if (values.push(String(value)) === 3) break
+await consumer.close()
+await cluster.stop()
+console.log(cluster.brokers.length, 'nodes:', ...values)
+`
+
+/** Package managers other than npm, in the versions that are tested. */
+const managers = { pnpm: '12.30.1', yarn: '1.22.22', '@yarnpkg/cli-dist': '4.18.1' }
+
+/** What people type, by manager, and files of the project. */
+const ways: readonly {
+  readonly name: string
+  readonly command: readonly string[]
+  readonly add: readonly string[]
+  readonly files?: Readonly<Record<string, string>>
+}[] = [
+  { name: 'pnpm', command: ['pnpm/bin/pnpm.mjs'], add: ['add'] },
+  { name: 'Yarn 1', command: ['yarn/bin/yarn.js'], add: ['add', '--non-interactive'] },
+  {
+    name: "Yarn 4 with Plug'n'Play",
+    command: ['@yarnpkg/cli-dist/bin/yarn.js'],
+    add: ['add'],
+    files: { 'yarn.lock': '', '.yarnrc.yml': 'enableTelemetry: false\nenableImmutableInstalls: false\n' },
+  },
+  {
+    name: 'Yarn 4 with node_modules',
+    command: ['@yarnpkg/cli-dist/bin/yarn.js'],
+    add: ['add'],
+    files: {
+      'yarn.lock': '',
+      '.yarnrc.yml': 'enableTelemetry: false\nenableImmutableInstalls: false\nnodeLinker: node-modules\n',
+    },
+  },
+]
+
+t.setTimeout(480_000)
+const folder = await temporaryFolder()
+t.teardown(() => removeFolder(folder))
+const { tarball, files } = await packSamsa(folder)
+
+t.test('the package has what users need, and nothing else', async (t) => {
+  for (const path of ['dist/bin/samsa.js', 'dist/LICENSES.txt', 'LICENSE', 'llms.txt']) t.ok(files.includes(path), path)
+  t.strictSame(
+    files.filter((path) => /^(lib|test|raft|storage|dist-test|node_modules)\/|\.map$/.test(path)),
+    [],
+  )
+  const { stdout } = await runChild('tar', ['xzOf', tarball, 'package/package.json'])
+  assertMatch(t, JSON.parse(stdout), { scripts: undefined }, 'no scripts, which package managers block or warn about')
+  t.end()
+})
+
+t.test('npm installs it', async (t) => {
+  const elsewhere = join(folder, 'elsewhere')
+  await mkdir(elsewhere)
+  await writeFile(join(elsewhere, 'package.json'), '{ "name": "elsewhere", "private": true }')
+  const installed = await runChild('npm', ['install', '--prefer-offline', '--no-package-lock', tarball], {
+    cwd: elsewhere,
+    env,
+  })
+  if (installed.code !== 0 && isOffline(installed)) {
+    t.pass('installs elsewhere', { skip: 'no network, and npm has not all packages in its cache' })
+    return
+  }
+  assertMatch(t, installed, { code: 0, stderr: /^$/ }, 'without warnings')
+  const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { readonly version: string }
+  const link = join(elsewhere, 'node_modules/.bin/samsa')
+  t.ok(existsSync(link), 'samsa is a command')
+  const said = await runChild(link, ['--version'], { cwd: elsewhere, env })
+  assertMatch(t, { code: said.code, stdout: said.stdout.trim() }, { code: 0, stdout: version }, 'samsa --version')
+  const help = await runChild(link, ['--help'], { cwd: elsewhere, env })
+  t.equal(help.code, 0, 'samsa --help')
+  assertMatch(t, help.stdout, /node/, 'and it lists its commands')
+
+  const node = await startNodeProcess({
+    program: join(elsewhere, 'node_modules/samsa/dist/bin/samsa.js'),
+    dataDir: join(folder, 'data'),
+  })
+  const ending = await node.stop()
+  t.equal(ending.code, 0, 'a node starts and stops')
+
+  await symlink(resolve('node_modules/kafkajs'), join(elsewhere, 'node_modules/kafkajs'))
+  const page = pageSection('docs/testing-your-app.md', '## In the process of the test')
+  await writeFile(join(elsewhere, 'orders.test.mjs'), /```js\n([^]*?)```/.exec(page)?.[1] ?? '')
+  const suite = await runChild(process.execPath, ['--test'], { cwd: elsewhere, env })
+  t.equal(suite.code, 0, `the example in the documentation passes\n${suite.stdout}`)
+
+  const words = /```ts\n([^]*?)```/.exec(pageSection('docs/streams.md', '## Test a program'))?.[1] ?? ''
+  await writeFile(join(elsewhere, 'words.mts'), words)
+  await writeFile(join(elsewhere, 'words.mjs'), (await transform(words, { loader: 'ts' })).code)
+  const counted = await runChild(process.execPath, ['words.mjs'], { cwd: elsewhere, env })
+  assertMatch(t, counted, { code: 0, stdout: 'be 1, be 2, not 1, or 1, to 1, to 2\n' }, 'a stream processor counts')
+
+  await symlink(resolve('node_modules/@types'), join(elsewhere, 'node_modules/@types'))
+  await writeFile(join(elsewhere, 'typed.mts'), typedUse)
+  const tsc = resolve('node_modules/typescript-7/bin/tsc')
+  const checked = await runChild(
+    process.execPath,
+    [
+      tsc,
+      '--noEmit',
+      '--strict',
+      '--target',
+      'esnext',
+      '--module',
+      'nodenext',
+      '--types',
+      'node',
+      'typed.mts',
+      'words.mts',
+    ],
+    { cwd: elsewhere, env },
+  )
+  t.equal(checked.code, 0, `its types fit\n${checked.stdout}`)
+})
+
+t.test('other package managers install it without errors and warnings', async (t) => {
+  const tools = join(folder, 'managers')
+  await mkdir(tools)
+  const wanted = Object.entries(managers).map(([name, version]) => `${name}@${version}`)
+  const got = await runChild('npm', ['install', '--prefix', tools, '--prefer-offline', '--ignore-scripts', ...wanted], {
+    env,
+  })
+  if (got.code !== 0) {
+    t.pass('other package managers', { skip: `npm could not install ${wanted.join(', ')}: ${got.stderr}` })
+    return
+  }
+  for (const { name, command, add, files = {} } of ways) {
+    const project = join(folder, name.replaceAll(/\W/g, '-'))
+    const isYarn4 = command[0]?.startsWith('@yarnpkg') === true
+    await mkdir(project)
+    for (const [file, text] of Object.entries({ 'package.json': '{ "private": true }', ...files, 't.mjs': userTest }))
+      await writeFile(join(project, file), text)
+    const run = (...words: string[]) =>
+      runChild(process.execPath, [...command.map((path) => join(tools, 'node_modules', path)), ...words], {
+        cwd: project,
+        env: { ...env, YARN_CACHE_FOLDER: join(folder, 'cache'), npm_config_store_dir: join(folder, 'store') },
+      })
+    const added = await run(...add, isYarn4 ? `samsa@file:${tarball}` : `file:${tarball}`)
+    t.equal(added.code, 0, `${name} installs it\n${added.stdout}${added.stderr}`)
+    assertExcludes(t, added.stdout + added.stderr, /\b(warn(ing)?|ignored)\b(?! No license| ESM)/i, 'without warnings')
+    const tested = isYarn4 ? await run('node', 't.mjs') : await runChild(process.execPath, ['t.mjs'], { cwd: project })
+    assertMatch(t, tested, { code: 0, stdout: '3 nodes: lz4 snappy zstd\n' }, `a test of ${name}'s user passes`)
+  }
+})

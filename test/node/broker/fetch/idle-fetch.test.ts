@@ -1,0 +1,57 @@
+/** The cost of fetches that wait on idle partitions. */
+import t from 'tap'
+import type { FetchRequest } from '../../../../lib/node/broker/types.ts'
+import { batchOf } from '../batches.ts'
+import { heldBroker, turns } from '../fixture.ts'
+import { startCpuTime } from '../../../support/cpu-time.ts'
+
+const never = new AbortController().signal
+
+t.test('a fetch of a thousand idle partitions is cheap, and waits cost nothing', async (t) => {
+  const f = await heldBroker()
+  const { topic, broker, clock, produce } = f
+  const first = await topic('many', 1000)
+  const partitions = Array.from({ length: 1000 }, (_, partition) => ({
+    topicPartition: { ...first, partition },
+    fetchOffset: 0,
+    maxBytes: 1_048_576,
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+  }))
+  const request: FetchRequest = {
+    maxWaitMs: 500,
+    minBytes: 1,
+    maxBytes: 52_428_800,
+    isolation: 'readUncommitted',
+    rack: '',
+    partitions,
+  }
+  const rounds = 200
+  const cpuTime = startCpuTime()
+  for (let i = 0; i < rounds; i++) {
+    const answer = broker.fetch(request, never)
+    await turns(1)
+    clock.advance(500)
+    await answer
+  }
+  const perFetchMs = cpuTime() / rounds
+  t.comment(`${perFetchMs.toFixed(2)} ms for a fetch of 1,000 idle partitions that waited`)
+  t.ok(perFetchMs < 10)
+
+  const waiters = Array.from({ length: 5000 }, (_, i) =>
+    broker.fetch({ ...request, partitions: [partitions[i % 1000]!] }, never),
+  )
+  await turns(1)
+  t.equal(clock.timers, 5001)
+  await produce({ ...first, partition: 7 }, batchOf(1))
+  await turns(1)
+  t.equal(
+    clock.timers,
+    5001 - 5 + 2,
+    'only fetches of the partition wake; two other timers are for the high watermark checkpoint and ticks',
+  )
+  clock.advance(500)
+  const results = (await Promise.all(waiters)).flat()
+  t.equal(results.filter((r) => r.records.length === 1).length, 5)
+  t.equal(clock.timers, 2)
+})

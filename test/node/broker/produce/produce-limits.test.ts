@@ -1,0 +1,58 @@
+/** Limits on the memory and the CPU time that a produce request may use. */
+import t from 'tap'
+import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
+import { compress } from '../../../../lib/protocol/records/codecs.ts'
+import { assertMatch } from '../../../support/assertions.ts'
+import { batchOf, batchOfSize, withSection } from '../batches.ts'
+import { heldBroker, turns } from '../fixture.ts'
+
+t.test('decompression bombs are refused for every codec', async (t) => {
+  const { topic, produce } = await heldBroker({ maxSectionBytes: 1_000_000 })
+  const a = await topic('a')
+  for (const codec of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
+    const bomb = withSection(batchOf(1, { codec }), compress(codec, Buffer.alloc(8_000_000)))
+    assertMatch(t, await produce(a, bomb), { error: 'MESSAGE_TOO_LARGE' }, codec)
+  }
+})
+
+t.test('a request with much work leaves turns of the event loop to others, and order is kept', async (t) => {
+  const { topic, broker, produce, logs, clock } = await heldBroker()
+  const a = await topic('a', 20)
+  let now = 0
+  clock.monotonic = () => (now += 30) // Each append takes 30 ms.
+  const partitions = Array.from({ length: 20 }, (_, partition) => ({ ...a, partition }))
+  const many = broker.produce({
+    acks: 1,
+    timeoutMs: 1000,
+    transactionalId: null,
+    partitions: partitions.map((topicPartition) => ({ topicPartition, records: batchOf(1) })),
+  })
+  const next = produce({ ...a, partition: 19 }, batchOf(1))
+  const appended = (): number => partitions.filter((each) => logs.log(each).logEndOffset > 0).length
+  t.equal(appended(), 4)
+  await turns(1)
+  t.ok(appended() < 20, 'one turn is not enough')
+  t.ok((await many).every(({ error, baseOffset }) => error === 'NONE' && baseOffset === 0))
+  assertMatch(t, await next, { error: 'NONE', baseOffset: 1 })
+})
+
+t.test('max.message.bytes raises the limit for decompressed records', async (t) => {
+  const { topic, produce } = await heldBroker({ maxSectionBytes: 1_000_000 })
+  const a = await topic('a', 1, { maxMessageBytes: 4_000_000 })
+  assertMatch(t, await produce(a, batchOfSize(3_000_000, { codec: 'gzip' })), { error: 'NONE' })
+  assertMatch(t, await produce(a, batchOfSize(5_000_000, { codec: 'gzip' })), { error: 'MESSAGE_TOO_LARGE' })
+})
+
+t.test(
+  'max.decompressed.message.bytes counts single records of compressed batches, without their length',
+  async (t) => {
+    const { topic, produce } = await heldBroker()
+    const a = await topic('a', 1, { maxRecordBytes: 100 })
+    const batch = (codec: 'none' | 'gzip', bytes: number): Buffer =>
+      buildBatch([{ value: Buffer.alloc(10) }, { value: Buffer.alloc(bytes) }], { codec })
+    // The largest that Kafka 4.4 takes.
+    assertMatch(t, await produce(a, batch('gzip', 93)), { error: 'NONE' })
+    assertMatch(t, await produce(a, batch('gzip', 94)), { error: 'INVALID_RECORD', message: /more than 100 bytes/ })
+    assertMatch(t, await produce(a, batch('none', 94)), { error: 'NONE' })
+  },
+)

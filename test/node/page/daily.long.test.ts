@@ -1,0 +1,272 @@
+/** What people do on the page every day, on one node; figures are compared with those of the terminal. */
+import { readFile } from 'node:fs/promises'
+import type { Browser, Page } from 'playwright-core'
+import t, { type Test } from 'tap'
+import { Consumer, Producer } from '../../../lib/client/index.ts'
+import { bytes, count, duration, plural } from '../../../lib/node/page/parts/text.ts'
+import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
+import { assertMatch } from '../../support/assertions.ts'
+import { removeFolder, samsa, startNodeProcess } from '../../support/node-process.ts'
+import { askAt } from '../http/node-http.ts'
+import { findChromium, startChromium } from './browser.ts'
+
+const chromium = findChromium()
+/** A parser would round the number, drop a zero and a field, and lose the line end. */
+const odd = '{"id":12345678901234567890,"price":1.10,"a":1,"a":2,"city":"\\u6771\\u4eac"}\n'
+const avro = Buffer.from([0, 0, 0, 0, 42, 0x2a, 0x63])
+
+t.test('a day with the page', { skip: chromium === undefined && 'there is no Chromium' }, async (t) => {
+  const url = `http://127.0.0.1:${await freePort()}`
+  const [node, browser] = await Promise.all([
+    startNodeProcess({ set: { 'samsa.http.listener': url } }),
+    startChromium(chromium ?? ''),
+  ])
+  t.teardown(async () => {
+    await Promise.all([browser.close(), node.kill()])
+    await removeFolder(node.dataDir)
+  })
+  const { address: bootstrap } = node
+  const ask = askAt(url)
+  await ask('POST', '/api/topics', { name: 'a-first' })
+  await ask('POST', '/api/topics', { name: 'orders', partitions: 3, configs: { 'retention.ms': '259200000' } })
+  await using _ = await fill(bootstrap)
+
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
+  page.setDefaultTimeout(60_000)
+  const errors: string[] = []
+  page.on('pageerror', (error) => errors.push(String(error)))
+  await page.goto(url)
+  await page.locator('[data-partition="orders/0"]').waitFor()
+  t.equal(await page.title(), 'Live – Samsa', 'Live begins where the records are')
+  const slow = await slowAnswers(browser, url)
+  await lists(t, page, bootstrap)
+  await records(t, page)
+  await oneRecord(t, page, url)
+  await sendAgain(t, page)
+  await slow.getByText('1 group').waitFor()
+  await slow.unrouteAll({ behavior: 'ignoreErrors' })
+  await slow.close()
+  await node.kill()
+  await page.getByText('The node does not answer.').waitFor()
+  t.ok(await page.getByTitle('Show the whole record').count(), 'records stay when the node is gone')
+  t.strictSame(errors, [])
+})
+
+/**
+ * 300 orders in three partitions, one after the other; a group that has read 100; and an odd one. Resolves with the
+ * group's only member.
+ */
+async function fill(bootstrap: string): Promise<Consumer> {
+  await using producer = new Producer({ bootstrapServers: bootstrap })
+  const since = Date.now() - 3_600_000
+  await Promise.all(
+    Array.from({ length: 300 }, (_, at) =>
+      producer.send('orders', {
+        key: `k${at}`,
+        value: JSON.stringify({ n: at, customer: { city: at % 2 === 0 ? 'Lund' : 'Malmö' } }),
+        partition: at % 3,
+        timestamp: since + at * 1000,
+      }),
+    ),
+  )
+  const consumer = new Consumer({
+    bootstrapServers: bootstrap,
+    groupId: 'billing',
+    topics: ['orders'],
+    autoOffsetReset: 'earliest',
+  })
+  let read = 0
+  for await (const _ of consumer) if (++read === 100) break
+  await consumer.commit()
+  await producer.send('orders', { key: 'odd', value: odd, headers: { lines: 'a\nb' } })
+  await producer.send('orders', { key: null, value: avro, partition: 1 })
+  return consumer
+}
+
+/** A list whose answers need longer than the time after which it asks again, as in a large cluster. */
+async function slowAnswers(browser: Browser, url: string): Promise<Page> {
+  const page = await browser.newPage()
+  await page.route('**/api/groups', async (route) => {
+    const response = await route.fetch()
+    await new Promise((resolve) => setTimeout(resolve, 2500))
+    await route.fulfill({ response })
+  })
+  await page.goto(`${url}/#/groups`)
+  return page
+}
+
+/** The text of a cell, by the title of its column. */
+function cell(page: Page, row: string, title: string): Promise<string> {
+  return page.getByRole('row').filter({ hasText: row }).locator(`[data-title="${title}"]`).innerText()
+}
+
+function cells(page: Page, row: string, titles: readonly string[]): Promise<readonly string[]> {
+  return Promise.all(titles.map((title) => cell(page, row, title)))
+}
+
+interface GroupJson {
+  readonly lag: number
+  readonly members: number
+  readonly state: string
+  readonly type: string
+}
+
+interface TopicJson {
+  readonly partitions: number
+  readonly replicationFactor: number
+  readonly configs: Readonly<Record<string, string>>
+  readonly partitionList: readonly {
+    readonly startOffset: number
+    readonly endOffset: number
+    readonly sizes: readonly { readonly bytes: number }[]
+  }[]
+}
+
+/** What a command prints with `--json`. */
+async function inTerminal<T>(bootstrap: string, args: readonly string[]): Promise<T> {
+  return JSON.parse((await samsa([...args, '--json', '--bootstrap', bootstrap])).stdout) as T
+}
+
+async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
+  const [{ groups }, { topics }] = await Promise.all([
+    inTerminal<{ readonly groups: readonly [GroupJson] }>(bootstrap, ['group', 'describe', 'billing']),
+    inTerminal<{ readonly topics: readonly [TopicJson] }>(bootstrap, ['topic', 'describe', 'orders', '--sizes']),
+  ])
+  const [[group], [topic]] = [groups, topics]
+  await page.getByRole('link', { name: 'Groups' }).click()
+  await page.getByRole('cell', { name: '202', exact: true }).waitFor()
+  t.strictSame(
+    await cells(page, 'billing', ['Behind', 'Members', 'State', 'Protocol']),
+    [count(group.lag), count(group.members), group.state, group.type],
+    'the group as in the terminal',
+  )
+  t.strictSame([group.lag, group.members], [202, 1])
+  assertMatch(t, await cell(page, 'billing', 'First unread is'), /^\d+ (min|h) old$/)
+  t.equal(await cell(page, 'billing', 'Topics'), 'orders')
+  await page.getByRole('link', { name: 'billing' }).click()
+  await page.getByText(`It is ${plural(group.lag, 'record')} behind`).waitFor()
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: `3 partitions, ${count(group.lag)} behind` })
+    .waitFor()
+
+  await page.getByRole('link', { name: 'Topics' }).click()
+  await page.getByRole('cell', { name: '302', exact: true }).waitFor()
+  const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0)
+  const kept = sum(topic.partitionList.map(({ startOffset, endOffset }) => endOffset - startOffset))
+  const size = bytes(sum(topic.partitionList.flatMap(({ sizes }) => sizes.map((each) => each.bytes))))
+  t.strictSame(
+    await cells(page, 'orders', ['Records', 'Size', 'Keeps', 'Partitions', 'Replicas']),
+    [
+      count(kept),
+      size,
+      duration(Number(topic.configs['retention.ms'])),
+      count(topic.partitions),
+      count(topic.replicationFactor),
+    ],
+    'the topic as in the terminal',
+  )
+  t.equal(await cell(page, 'orders', 'Keeps'), '3 days')
+  await page.getByRole('link', { name: 'orders' }).click()
+  await page.getByText(`3 partitions, ${plural(kept, 'record')} kept, ${size} on disk`).waitFor()
+  await page.goBack()
+  await page.getByRole('button', { name: 'Records' }).click()
+  assertMatch(t, await page.getByRole('row').nth(1).innerText(), /^orders/, 'most records first')
+  await page.keyboard.press('/')
+  await page.keyboard.type('first a')
+  await page.reload()
+  await page.getByText('1 topic').waitFor()
+  await page.getByLabel('Search topics').press('Enter')
+  await page.getByText('No records yet.').waitFor()
+  t.equal(await page.title(), 'a-first – Samsa', 'a reload keeps the search, and Enter opens the first hit')
+  await page.getByRole('link', { name: 'New one like it' }).click()
+  await page.getByLabel('Configs').fill('retention.ms=2d')
+  await page.getByLabel('Name').fill('orders-2')
+  await page.keyboard.press('Enter')
+  await page.getByText('1 partition, 0 records kept').waitFor()
+  await page.getByRole('link', { name: 'Topics' }).click()
+  await page.getByRole('cell', { name: '2 days' }).waitFor()
+  await page.keyboard.press('/')
+  await page.keyboard.type('orders')
+  await page.keyboard.press('Enter')
+  await page.getByText('3 partitions').waitFor()
+  t.equal(await page.title(), 'orders – Samsa', 'Enter opens the topic of this name')
+}
+
+async function records(t: Test, page: Page): Promise<void> {
+  await page.goto(`${new URL(page.url()).origin}/#/topics/orders`)
+  await page.getByTitle('Show the whole record').first().waitFor()
+  const partitions = await page.locator('td[data-title=Partition]').allInnerTexts()
+  t.strictSame([...new Set(partitions)].sort(), ['0', '1', '2'], '"all partitions" shows all')
+  await page.getByText('Avro, schema 42').waitFor()
+  await page.getByLabel('From').fill('orders-2@50')
+  await page.keyboard.press('Enter')
+  await page.getByRole('row').nth(1).filter({ hasText: '50' }).waitFor()
+  assertMatch(t, page.url(), /partition=2&from=50$/, 'a place from a log')
+  await page.goBack()
+  await page.getByText('Avro, schema 42').waitFor()
+
+  await page.getByText('Filter, columns, download').click()
+  await page.getByLabel('customer.city').check()
+  t.equal(await cell(page, 'k299', 'customer.city'), 'Malmö')
+  await page.getByLabel('Where').fill("n >= 298 and customer.city = 'Lund'")
+  await page.keyboard.press('Enter')
+  await page.getByText('1 found in 302 records; new ones appear here').waitFor()
+  await page.reload()
+  await page.getByText('1 found in 302 records').waitFor()
+  t.equal(await cell(page, 'k298', 'customer.city'), 'Lund', 'address and columns stay')
+  await page.getByLabel('Where').fill('nn > 1')
+  await page.keyboard.press('Enter')
+  await page.getByText('no record has a value for "nn"').waitFor()
+  // The address changes while the next field is typed in already.
+  await page.evaluate(`
+    const { where, search } = document.querySelector('.questions').elements
+    where.value = ''
+    where.dispatchEvent(new Event('change', { bubbles: true }))
+    search.focus()
+    search.value = '東京'
+  `)
+  await page.getByText('no record has a value for "nn"').waitFor({ state: 'hidden' })
+  await page.keyboard.press('Enter')
+  await page.getByText('1 found in 302 records').waitFor()
+}
+
+async function oneRecord(t: Test, page: Page, url: string): Promise<void> {
+  await page.getByTitle('Show the whole record').click()
+  const dialog = page.getByRole('dialog')
+  const shown = (await dialog.locator('pre').first().innerText()).replaceAll(/\s/g, '')
+  t.equal(shown, '{"id":12345678901234567890,"price":1.10,"a":1,"a":2,"city":"東京"}', 'as it is stored')
+  const download = page.waitForEvent('download')
+  await dialog.getByRole('button', { name: 'Download' }).first().click()
+  t.equal(await readFile(await (await download).path(), 'utf8'), odd, 'to the byte')
+  await dialog.getByRole('button', { name: 'Hex' }).first().click()
+  await dialog.getByText('7b 22 69 64').waitFor()
+
+  await page.goto(`${url}/#/topics/orders?partition=2&at=2%2F50`)
+  await dialog.getByText('orders/2 at 50').waitFor()
+  await page.keyboard.press('ArrowRight')
+  await dialog.getByText('orders/2 at 49').waitFor()
+  assertMatch(t, page.url(), /at=2%2F49/, 'each record has an address')
+  await page.keyboard.press('Escape')
+}
+
+async function sendAgain(t: Test, page: Page): Promise<void> {
+  await page.goto(`${new URL(page.url()).origin}/#/topics/orders?search=odd`)
+  await page.getByTitle('Show the whole record').first().click()
+  await page.getByRole('button', { name: 'Send again' }).click()
+  await page.getByLabel('Headers').fill('lines: a\\nb\nno colon')
+  await page.getByRole('button', { name: 'Send', exact: true }).click()
+  await page.getByText('"no colon" has no colon').waitFor()
+  await page.getByLabel('Headers').fill('lines: a\\nb')
+  await page.getByRole('button', { name: 'Send', exact: true }).click()
+  await page.getByText(/^Stored in partition/).waitFor()
+  await page.getByTitle('Show the whole record').nth(1).waitFor()
+  const origin = new URL(page.url()).origin
+  const found = await fetch(`${origin}/topics/orders/records?until=end&search=odd&in=key`)
+  const [first, second] = (await found.text()).trim().split('\n')
+  const content = (line = '{}'): unknown => {
+    const { key, value, headers } = JSON.parse(line) as Record<string, unknown>
+    return { key, value, headers }
+  }
+  t.strictSame(content(second), content(first), 'the same bytes and headers')
+}

@@ -1,0 +1,196 @@
+/** The page in a browser: a failover by click, a reset, texts that look like HTML, and a recording without a server. */
+import { readFile, stat } from 'node:fs/promises'
+import { availableParallelism, loadavg } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { Locator, Page } from 'playwright-core'
+import t, { type Test } from 'tap'
+import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
+import { Consumer, Producer } from '../../../lib/client/index.ts'
+import { assertExcludes, assertMatch, containing } from '../../support/assertions.ts'
+import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
+import { findChromium, startChromium } from './browser.ts'
+
+const chromium = findChromium()
+/** Runs if the page ever takes a text for HTML. */
+const evil = '<script>document.title="taken"</script><img src=x onerror="document.title=\'taken\'">'
+const failoverMs = 2000
+
+t.test('the page', { skip: chromium === undefined && 'there is no Chromium' }, async (t) => {
+  const folder = await temporaryFolder()
+  const dir = ['--dir', join(folder, 'c')]
+  t.teardown(async () => {
+    await samsa(['down', '--wipe', '--grace', '1', ...dir])
+    await removeFolder(folder)
+  })
+  const [up, browser] = await Promise.all([
+    samsa(['up', '--port', String(await freePort()), '--json', ...dir]),
+    startChromium(chromium ?? ''),
+  ])
+  t.teardown(() => browser.close())
+  const { bootstrap, nodes } = JSON.parse(up.stdout) as { bootstrap: string; nodes: { id: number; httpPort: number }[] }
+  const created = await samsa(['topic', 'create', 'a-first', 'orders', '--partitions', '1', ...dir])
+  t.equal(created.code, 0, created.stderr)
+  const stopped = new AbortController()
+  const writing = write(bootstrap, stopped.signal)
+  t.teardown(async () => {
+    stopped.abort()
+    await writing
+  })
+  const committed = commitOne(bootstrap)
+
+  const context = await browser.newContext()
+  context.setDefaultTimeout(20_000)
+  const page = await context.newPage()
+  const errors: string[] = []
+  page.on('pageerror', (error) => errors.push(String(error)))
+  const first = nodes[0]?.httpPort
+  await page.goto(`http://127.0.0.1:${first}/#/live/orders`)
+  const leader = await leaderOn(page)
+  // The node that serves the page is to be the leader.
+  await page.goto(`http://127.0.0.1:${nodes.find(({ id }) => id === leader)?.httpPort}/#/live/orders`)
+  await page.getByText(`Live from node ${leader}`).waitFor()
+  await page.getByRole('button', { name: 'explain' }).click()
+  const times = [await failover(t, page, leader)]
+  await page.getByText(`node ${leader} was fenced`).first().waitFor()
+  await repair(t, page, leader)
+  const second = await leaderOn(page)
+  times.push(await failover(t, page, second))
+  t.comment(`new leader after ${times.map((ms) => `${ms} ms`).join(', ')}`)
+  // One of them, since other tests may take all cores for a while. On a machine with other work, times say nothing.
+  const isBusy = (loadavg()[0] ?? 0) > 3 * availableParallelism()
+  t.ok(isBusy || Math.min(...times) < failoverMs, 'the new leader is there within 2 s')
+  const saved = await save(page, join(folder, 'saved.html'))
+  await page.reload()
+  await unknownEnd(t, page, second)
+
+  await committed
+  await resetGroup(t, page)
+  await sendRecord(t, page)
+  await page.getByRole('link', { name: 'Nodes' }).click()
+  await page.getByText('All brokers').waitFor()
+  t.equal(await page.getByText(/, leads/).count(), 0, 'leaders are shown only while their partitions are watched')
+  await page.goBack()
+  await refusedConfig(t, page)
+  t.equal(await page.title(), 'orders – Samsa', 'no text became a program')
+  t.equal(await page.locator('img, body script').count(), 0, 'no text became HTML')
+
+  await context.setOffline(true)
+  await playSaved(t, page, saved, leader)
+  t.strictSame(errors, [])
+})
+
+/** Writes all the time, so that there are writes while a leader is killed. */
+async function write(bootstrap: string, stopped: AbortSignal): Promise<void> {
+  await using producer = new Producer({ bootstrapServers: bootstrap })
+  while (!stopped.aborted) await producer.send('orders', { key: 'k', value: 'tea' }).catch(() => undefined)
+}
+
+/** A group with a name that is no HTML either. */
+async function commitOne(bootstrap: string): Promise<void> {
+  await using consumer = new Consumer({ bootstrapServers: bootstrap, groupId: evil, topics: ['orders'] })
+  for await (const _ of consumer) break
+  await consumer.commit()
+}
+
+const lanes = (page: Page, state: string): Locator =>
+  page.locator(`[data-partition="orders/0"] .lane[data-state="${state}"]`)
+
+async function leaderOn(page: Page): Promise<number> {
+  const text = await lanes(page, 'leader').textContent()
+  return Number(/node (\d+)/.exec(text ?? '')?.[1])
+}
+
+/** Kills the leader on the page, and waits for the next one and for records in it; resolves with the time it took. */
+async function failover(t: Test, page: Page, leader: number): Promise<number> {
+  const card = page.locator(`[data-node="${leader}"]`)
+  const begun = performance.now()
+  await card.getByRole('button', { name: 'Kill' }).click()
+  await lanes(page, 'leader')
+    .filter({ hasNotText: `node ${leader}` })
+    .waitFor()
+  const took = Math.round(performance.now() - begun)
+  const end = page.locator('[data-partition="orders/0"] header small')
+  const before = await end.textContent()
+  await end.filter({ hasNotText: before ?? '' }).waitFor()
+  t.pass('records arrive at the new leader')
+  return took
+}
+
+/** A page that opens while a node is down cannot know how far its replica is. */
+async function unknownEnd(t: Test, page: Page, down: number): Promise<void> {
+  const [ofDown, ofOthers] = [{ hasText: `node ${down}` }, { hasNotText: `node ${down}` }]
+  const all = page.locator('[data-partition="orders/0"] .lane')
+  await all.filter(ofOthers).locator('.written').nth(1).waitFor()
+  assertMatch(t, await all.filter(ofDown).innerText(), `node ${down} not in sync\nend not known`)
+  t.equal(await all.filter(ofDown).locator('.log.unknown').count(), 1, 'it is not drawn as empty')
+}
+
+async function repair(t: Test, page: Page, id: number): Promise<void> {
+  const card = page.locator(`[data-node="${id}"]`)
+  await card.getByRole('button', { name: 'Repair' }).click()
+  await page.locator(`[data-node="${id}"][data-state="well"]`).waitFor()
+  await lanes(page, 'in sync').nth(1).waitFor()
+  t.pass('the node is in sync again')
+}
+
+async function save(page: Page, path: string): Promise<string> {
+  const download = page.waitForEvent('download')
+  await page.getByRole('button', { name: 'Save' }).click()
+  await (await download).saveAs(path)
+  return path
+}
+
+async function resetGroup(t: Test, page: Page): Promise<void> {
+  await page.getByRole('link', { name: 'Groups' }).click()
+  await page.getByRole('link', { name: evil }).click()
+  await page.getByText('Reset its offsets').click()
+  await page.getByLabel('To').selectOption('the end')
+  await page.getByRole('button', { name: 'Preview' }).click()
+  await page.getByRole('button', { name: 'Reset', exact: true }).click()
+  await page.getByText('The offsets are reset.').waitFor()
+  t.pass('the group is reset')
+}
+
+async function sendRecord(t: Test, page: Page): Promise<void> {
+  await page.getByRole('link', { name: 'Topics' }).click()
+  await page.getByRole('link', { name: 'orders' }).click()
+  await page.getByText('Send a record').click()
+  await page.getByLabel('Key').fill(evil)
+  await page.getByLabel('Value').fill(evil)
+  await page.getByLabel('Headers').fill(`${evil}: ${evil}`)
+  await page.getByRole('button', { name: 'Send' }).click()
+  await page.getByText(/Stored in partition 0/).waitFor()
+  await page.getByLabel('Search records').fill('onerror')
+  await page.keyboard.press('Enter')
+  await page.getByText('1 found').waitFor()
+  await page.getByTitle('Show the whole record').first().click()
+  const texts = await page.getByRole('dialog').locator('pre').allTextContents()
+  t.strictSame(texts, [evil, evil, evil], 'value, key and header are text')
+  await page.keyboard.press('Escape')
+  await page.getByRole('dialog').waitFor({ state: 'hidden' })
+}
+
+/** Topic configs are checked, so that the value comes back in a message. */
+async function refusedConfig(t: Test, page: Page): Promise<void> {
+  await page.getByRole('link', { name: 'Configs' }).click()
+  await page.getByLabel('Search configs').fill('cleanup.policy')
+  await page.getByRole('button', { name: 'change' }).click()
+  await page.getByLabel('cleanup.policy').fill(evil)
+  await page.keyboard.press('Enter')
+  assertMatch(t, await page.getByRole('alert').textContent(), containing(evil))
+}
+
+/** Opens the file from the disk, and goes back to the time before the first kill. */
+async function playSaved(t: Test, page: Page, path: string, leader: number): Promise<void> {
+  t.ok((await stat(path)).size < 1_000_000, 'it is below 1 MB')
+  assertExcludes(t, await readFile(path, 'utf8'), '<img')
+  await page.goto(pathToFileURL(path).href)
+  const slider = page.getByLabel('Time')
+  await slider.focus()
+  await page.keyboard.press('End')
+  await page.getByText(`Node ${leader} is back.`).first().waitFor()
+  await page.keyboard.press('Home')
+  await page.getByText(`Node ${leader} is back.`).first().waitFor({ state: 'hidden' })
+  t.equal(await leaderOn(page), leader, 'it shows the first leader again')
+}

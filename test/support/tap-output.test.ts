@@ -1,0 +1,40 @@
+import t from 'tap'
+import { extractFailures, summarize } from './tap-output.ts'
+
+const passing = 'ok 1 - a\n1..1\n# { total: 1, pass: 1 }\n'
+
+t.test('skips are listed with their reasons and do not count as passed', (t) => {
+  const output = [
+    '    ok 1 - inner # SKIP',
+    'ok 1 - outer # time=1ms',
+    'ok 2 - MariaDB # SKIP MariaDB is not installed',
+    '1..2',
+    '# { total: 2, pass: 0, skip: 2 }',
+  ].join('\n')
+  t.strictSame(summarize(output, 0), {
+    passed: 0,
+    failed: 0,
+    skips: [
+      { title: 'inner', reason: 'no reason given' },
+      { title: 'MariaDB', reason: 'MariaDB is not installed' },
+    ],
+  })
+  t.end()
+})
+
+t.test('a file fails if its process fails, its output is cut off, or it asserts nothing', (t) => {
+  t.strictSame(summarize(passing, 0), { passed: 1, failed: 0, skips: [] })
+  t.equal(summarize(passing, 1).failed, 1)
+  t.equal(summarize(passing, null).failed, 1)
+  t.equal(summarize('ok 1 - a\n', 0).failed, 1)
+  t.equal(summarize('1..0\n# { total: 0, pass: 0 }\n', 0).failed, 1)
+  t.equal(summarize('1..3\n# { total: 3, pass: 1, fail: 2 }\n', 1).failed, 2)
+  t.end()
+})
+
+t.test('failures are extracted with their diagnostics', (t) => {
+  const failure = 'not ok 2 - b\n  ---\n  diff: x\n  ...\n'
+  t.equal(extractFailures(`ok 1 - a\n${failure}ok 3 - c\n`), failure)
+  t.equal(extractFailures('SyntaxError\n'), 'SyntaxError\n')
+  t.end()
+})

@@ -1,0 +1,32 @@
+/** Interprets the TAP output of one test file. */
+
+/** A test that did not run. */
+export interface Skip {
+  readonly title: string
+  readonly reason: string
+}
+
+/** The outcome of one test file. */
+export interface TapSummary {
+  readonly passed: number
+  /** At least 1 if the process failed or its output is incomplete. */
+  readonly failed: number
+  readonly skips: readonly Skip[]
+}
+
+/** Counts the assertions of a test file and lists its skips. A file that reports nothing at all has failed. */
+export function summarize(output: string, exitCode: number | null): TapSummary {
+  const counts = /^# \{ total: (\d+)(?:, pass: (\d+))?(?:, fail: (\d+))?/m.exec(output)
+  const passed = Number(counts?.[2] ?? 0)
+  const failed = Number(counts?.[3] ?? 0)
+  const skips = [...output.matchAll(/^ *(?:not )?ok \d+ (?:- )?(.*?) ?# (?:SKIP|TODO)\b ?(.*)$/gm)].map(
+    ([, title = '', reason = '']) => ({ title, reason: reason || 'no reason given' }),
+  )
+  const isComplete = exitCode === 0 && /^1\.\.\d+/m.test(output) && passed + skips.length > 0
+  return { passed, failed: isComplete ? failed : Math.max(1, failed), skips }
+}
+
+/** Returns the failed assertions with their diagnostics, or the end of the output if the process crashed. */
+export function extractFailures(output: string): string {
+  return output.match(/^( *)not ok .*\n(?:\1 +---\n[^]*?\n\1 +\.\.\.\n)?/gm)?.join('') ?? output.slice(-10_000)
+}

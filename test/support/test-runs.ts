@@ -1,0 +1,115 @@
+/**
+ * Runs test files from dist-test/, each in a separate process. The `tap` command is not used because it loads hooks
+ * into every process that a test starts, which triples the CPU time of that process.
+ */
+import { spawn } from 'node:child_process'
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { SourceMap, type SourceMapPayload } from 'node:module'
+import { availableParallelism } from 'node:os'
+import { dirname, relative, resolve } from 'node:path'
+import { extractFailures, summarize, type TapSummary } from './tap-output.ts'
+
+/** One run of a test file. */
+export interface TestRun {
+  /** The path below test/, without `.test.ts`. */
+  readonly name: string
+  /** Replaces the fixed seed and multiplies the round counts; see seed.ts. */
+  readonly variation?: { readonly seed: number; readonly factor: number }
+}
+
+/** A finished run. */
+export interface TestResult extends TestRun, TapSummary {}
+
+const timeoutSeconds = 600
+const resultsPath = 'dist-test/results.tap'
+/** Tests of clusters spend about half of their time waiting, so more files than cores run concurrently. */
+const jobs = Math.min(12, Math.ceil(1.5 * availableParallelism()))
+
+/** Node.js parses these certificates at every start, which is slow. Only package managers need them; see packed.ts. */
+const { NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env
+
+/**
+ * Translates locations in dist-test/ to locations in the sources. `--enable-source-maps` would do the same, but costs
+ * some tests a fifth of their CPU time.
+ */
+function applySourceMaps(output: string): string {
+  return output.replaceAll(/(dist-test\/[\w/.-]+\.js):(\d+):(\d+)/g, (location, file: string, line, column) => {
+    if (!existsSync(`${file}.map`)) return location
+    const map = new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8')) as SourceMapPayload)
+    const entry = map.findEntry(Number(line) - 1, Number(column) - 1)
+    if (!('originalSource' in entry)) return location
+    const source = relative('', resolve(dirname(file), entry.originalSource))
+    return `${source}:${entry.originalLine + 1}:${entry.originalColumn + 1}`
+  })
+}
+
+function repeatCommand({ name, variation }: TestRun): string {
+  return `${variation === undefined ? '' : `SEED=${variation.seed} ROUNDS_FACTOR=${variation.factor} `}npm run unit ${name}`
+}
+
+async function execute({ name, variation }: TestRun): Promise<{ output: string; exitCode: number | null }> {
+  const limitSeconds = timeoutSeconds * Math.max(1, variation?.factor ?? Number(process.env['ROUNDS_FACTOR'] ?? 1))
+  const child = spawn(process.execPath, [`dist-test/${name}.test.js`], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: {
+      ...environment,
+      ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
+      TAP_TIMEOUT: String(limitSeconds),
+      NPM_CA_CERTS: certificates,
+    },
+  })
+  const chunks: Buffer[] = []
+  child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
+  child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk))
+  // tap's own timeout cannot stop a process that is in an endless loop.
+  const timer = setTimeout(() => child.kill('SIGKILL'), (limitSeconds + 10) * 1000)
+  child.stdout.on('data', () => timer.refresh())
+  const exitCode = await new Promise<number | null>((resolve) => child.once('close', resolve))
+  clearTimeout(timer)
+  return { output: Buffer.concat(chunks).toString('utf8'), exitCode }
+}
+
+async function runAndReport(run: TestRun): Promise<TestResult> {
+  const startedAt = performance.now()
+  const { output, exitCode } = await execute(run)
+  const summary = summarize(output, exitCode)
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1)
+  const seed = run.variation === undefined ? '' : ` (seed ${run.variation.seed})`
+  const line = `${summary.failed === 0 ? 'ok' : 'not ok'} - ${run.name}${seed} # ${seconds} s\n`
+  // A soak run may last for days, so the output of its successful runs is not kept.
+  if (summary.failed > 0 || run.variation === undefined)
+    appendFileSync(resultsPath, `# Subtest: ${run.name}\n${output.replace(/^(?=.)/gm, '    ')}${line}\n`)
+  process.stdout.write(line)
+  if (summary.failed > 0) process.stdout.write(`${applySourceMaps(extractFailures(output))}\n`)
+  return { ...run, ...summary }
+}
+
+/** Prints every skip and every failed file. `.ci/run` reads the lines about skips and the last line. */
+function printSummary(results: readonly TestResult[]): void {
+  const skips = results.flatMap(({ name, skips }) =>
+    skips.map(({ title, reason }) => `Skipped: ${name}: ${title} # ${reason}\n`),
+  )
+  const failures = results
+    .filter(({ failed }) => failed > 0)
+    .map((run) => `Failed: ${run.name}\n  Repeat it with: ${repeatCommand(run)}\n`)
+  const sum = (key: 'passed' | 'failed'): number => results.reduce((total, result) => total + result[key], 0)
+  const counts = `${results.length} files: ${sum('passed')} passed, ${sum('failed')} failed, ${skips.length} skipped\n`
+  process.stdout.write(`\n${[...new Set(skips), ...failures, counts].join('')}`)
+}
+
+/** Executes the runs concurrently, prints a summary, and sets the exit code of this process. */
+export async function runTests(runs: IterableIterator<TestRun>, onFailure?: (run: TestRun) => void): Promise<void> {
+  writeFileSync(resultsPath, 'TAP version 14\n')
+  const results: TestResult[] = []
+  const work = async (): Promise<void> => {
+    for (const run of runs) {
+      const result = await runAndReport(run)
+      results.push(result)
+      if (result.failed > 0) onFailure?.(run)
+    }
+  }
+  await Promise.all(Array.from({ length: jobs }, work))
+  appendFileSync(resultsPath, `1..${results.length}\n`)
+  printSummary(results)
+  process.exitCode = results.length > 0 && results.every(({ failed }) => failed === 0) ? 0 : 1
+}

@@ -1,0 +1,66 @@
+/** The command file of the package, without a build and in an old Node.js; and the code that it keeps. */
+import { readFileSync } from 'node:fs'
+import { cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import t from 'tap'
+import { assertMatch, containing } from '../../support/assertions.ts'
+import { runChild } from '../../support/children.ts'
+import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+
+t.test('it says what is missing', async (t) => {
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  await mkdir(join(folder, 'bin'))
+  for (const file of ['package.json', 'bin/samsa.cjs', 'bin/node-version.cjs']) await cp(file, join(folder, file))
+  const launcher = join(folder, 'bin/samsa.cjs')
+  assertMatch(t, await runChild(process.execPath, [launcher, 'up']), {
+    code: 1,
+    stderr: `samsa: Samsa is not built yet.\n  Run "npm ci" in ${folder} first.\n`,
+  })
+  const npx = await runChild('npx', ['samsa', 'up'], {
+    cwd: folder,
+    env: { ...process.env, npm_config_cache: join(folder, 'cache'), npm_config_update_notifier: 'false' },
+  })
+  assertMatch(t, npx, { code: 1, stderr: containing('Run "npm ci"') }, 'also in a clone')
+  const old = join(folder, 'old.cjs')
+  await writeFile(old, "Object.defineProperty(process.versions, 'node', { value: '18.20.8' })")
+  assertMatch(t, await runChild(process.execPath, ['-r', old, resolve('bin/samsa.cjs'), 'up']), {
+    code: 1,
+    stderr: /^samsa: Samsa needs Node\.js 20\.19 or newer; this is /,
+  })
+  assertMatch(t, await runChild(process.execPath, [resolve('bin/samsa.cjs'), '--version']), { code: 0, stdout: /^\d/ })
+})
+
+t.test('compiled code is kept, and used only if it is intact and of this program', async (t) => {
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })
+  await symlink(resolve('node_modules'), join(folder, 'node_modules'))
+  const run = (word: string) => runChild(process.execPath, [join(folder, 'bin/samsa.js'), word])
+  const compiled = join(folder, 'compiled')
+  const works = { code: 0, stdout: /^Usage: samsa /, stderr: /^$/ }
+
+  assertMatch(t, await run('--help'), works)
+  const names = await readdir(compiled)
+  const sourceOf = (name: string): string => join(folder, 'bin', name.replace(/-\d+$/, '.js'))
+  const help = names.find((name) => readFileSync(sourceOf(name), 'utf8').includes('Run a cluster')) ?? ''
+  const cache = join(compiled, help)
+  const { ino } = await stat(cache)
+  assertMatch(t, await run('--help'), works)
+  t.equal((await stat(cache)).ino, ino, 'V8 has accepted it')
+
+  const intact = await readFile(cache)
+  for (const damaged of [Buffer.from(intact).fill(0, 4096, 65_536), intact.subarray(0, 4096), Buffer.alloc(0)]) {
+    await writeFile(cache, damaged)
+    assertMatch(t, await run('--help'), works)
+    t.notOk(damaged.equals(await readFile(cache)), 'it is written again')
+  }
+
+  const program = sourceOf(help)
+  await writeFile(program, (await readFile(program, 'utf8')).replace('Run a cluster', 'RUN A CLUSTER'))
+  assertMatch(t, await run('--help'), { stdout: containing('RUN A CLUSTER') }, 'another program of the same length')
+
+  await rm(compiled, { recursive: true })
+  await writeFile(compiled, '')
+  assertMatch(t, await run('--help'), works, 'where nothing can be kept')
+})

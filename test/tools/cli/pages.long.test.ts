@@ -1,0 +1,138 @@
+/** Runs the commands of the pages that people read first, each page on a cluster on which nothing else ran. */
+import t from 'tap'
+import { type PageRun, runPage } from '../../support/page-run.ts'
+import { pageSection } from '../../support/pages.ts'
+
+t.setTimeout(480_000)
+// Most of the time, they wait for nodes.
+t.jobs = 3
+
+const packed = 'test/integration/package.long.test.ts packs and installs'
+const otherTools = 'needs tools of other languages'
+const aMinute = 'takes a minute; test/tools/cli/chaos-run.long.test.ts has short ones'
+const transactions = 'needs a transaction that hangs; test/tools/cli/transactions.long.test.ts'
+/** In a shell, the addresses of the cluster. */
+const addresses = `"$(grep -om1 '127[^"]*' .samsa/cluster.json)"`
+
+/** The first program below a heading. */
+const firstProgram = (path: string, heading: string): string =>
+  /^```js\n([^]*?)^```/m.exec(pageSection(path, heading))?.[1] ?? ''
+
+const pages: Readonly<Record<string, PageRun>> = {
+  'docs/tutorial.md': {
+    omitted: { 'samsa chaos run': aMinute },
+    instead: {
+      'samsa up': 'samsa up --set log.cleaner.backoff.ms=500',
+      'kill %1 %2': 'kill %1 %2; wait',
+      // Without a majority, "another" may have been created all the same, and would be counted.
+      'samsa up --nodes 4': 'samsa topic delete another; samsa up --nodes 4',
+      'sleep 20; samsa storage dump prices/0': 'samsa storage dump prices/0',
+    },
+  },
+  'docs/testing-your-app.md': {
+    files: {
+      'package.json': '{ "scripts": { "test": "samsa topic list" } }',
+      'orders.test.mjs': firstProgram('docs/testing-your-app.md', '### Node.js'),
+      'kill.mjs': `import { execFileSync } from 'node:child_process'
+${firstProgram('docs/testing-your-app.md', '## Test a failure')}`,
+      'topics.yaml': 'topics: { orders: { partitions: 1 } }',
+      'orders.jsonl': 'coffee\n',
+    },
+    instead: {
+      'npx samsa exec --topics topics.yaml -- pytest':
+        'npx samsa exec --topics topics.yaml -- samsa topic describe orders',
+      'samsa exec --env KAFKA_URL -- npm test': `samsa exec --env KAFKA_URL -- sh -c 'test "$KAFKA_URL" = "$KAFKA_BROKERS"'`,
+      'npx samsa exec --from shop -- npm test': 'npx samsa exec --from shop -- samsa consume orders -n 1',
+      'npx samsa exec --nodes 3 -- npm test': 'npx samsa exec --nodes 3 --topics topics.yaml -- node kill.mjs',
+      'npx samsa up': 'npx samsa up --nodes 1',
+      'samsa up --from shop': 'samsa down --wipe; samsa up --from shop',
+    },
+    omitted: {
+      'npm install --save-dev PATH/samsa-0.1.0.tgz': packed,
+      'npx samsa exec -- vitest run': otherTools,
+      'npx samsa exec -- pytest': otherTools,
+      'npx samsa exec -- mvn test': otherTools,
+      'npx samsa exec -- go test ./...': otherTools,
+      'npx samsa exec -- cargo test': otherTools,
+    },
+  },
+  'docs/clusters.md': {
+    instead: {
+      'samsa up --dir other --port 9192': 'samsa up --dir other --port 0 --nodes 1',
+      'samsa up --nodes 5': 'samsa up --nodes 3',
+      'samsa up --set KEY=VALUE': 'samsa down --dir other; samsa up --dir other --set num.partitions=6',
+      'samsa up --dir copy': 'cp -a other copy; samsa up --dir copy 2>&1 | sed s,tour/other,tour/.samsa,',
+      'samsa cluster describe --bootstrap HOST:9092': `samsa cluster describe --bootstrap ${addresses}`,
+      'samsa quorum describe --bootstrap HOST:9092': `samsa quorum describe --bootstrap ${addresses}`,
+      'samsa quorum add-voter ID@HOST:PORT:DIRECTORY': 'samsa quorum add-voter 2',
+      'samsa quorum remove-voter ID': 'samsa quorum remove-voter 2',
+      'samsa reassign execute --drain ID --wait': 'samsa reassign execute --drain 3 --wait',
+      'samsa cluster unregister ID': 'samsa chaos stop 3; samsa cluster unregister 3',
+      'samsa chaos stop ID': 'samsa chaos stop 2',
+      'samsa chaos start ID': 'samsa chaos start 2',
+    },
+    omitted: {
+      'samsa up --nodes 3 --controllers 3': 'test/tools/cli/cluster.long.test.ts',
+      'samsa up --host 192.168.1.20': 'needs an address that others reach',
+      'samsa node start --data DIR': 'runs until it is stopped; test/tools/cli/background.long.test.ts',
+    },
+  },
+  'docs/groups.md': {
+    before: ['samsa up --nodes 1', 'samsa topic create T', 'seq 9 | samsa produce T', 'samsa consume T --group G -n 5'],
+    instead: {
+      'samsa group list [--state S] [--type T]': 'samsa group list --state Empty --type consumer',
+      'samsa group lag [--watch]': 'samsa group lag',
+      'samsa group members': 'samsa group members G',
+      'samsa consume --group': 'samsa consume T --group G --exit-at-end',
+      'samsa group reset G': 'samsa group reset G --all-topics --shift-by -2',
+      'samsa group delete-offsets G --topic T[:P,…]':
+        'samsa consume T --group G --exit-at-end; samsa group delete-offsets G --topic T:0',
+    },
+    omitted: {
+      'samsa explain group billing': 'no group is in trouble here; test/client/explain.test.ts',
+      'samsa transaction abort ID': 'there is no transaction; test/tools/cli/transactions.long.test.ts',
+    },
+  },
+  'docs/topics-file.md': {
+    before: ['samsa up', 'samsa topic create orders --partitions 6 --replication-factor 2', 'samsa topic create test'],
+    instead: {
+      'samsa topic apply': 'samsa topic apply --help',
+      'samsa topic apply FILE…': 'samsa topic apply topics.yaml',
+      'samsa topic apply FILE… --dry-run': 'samsa topic apply topics.yaml --dry-run',
+      'samsa topic apply FILE… --prune': 'samsa topic apply topics.yaml --prune',
+      'samsa up --topics FILE': 'samsa up --topics topics.yaml',
+      'samsa up --topics': 'samsa up --topics topics.yaml',
+    },
+  },
+  'docs/chaos.md': {
+    before: ['samsa up --nodes 1'],
+    instead: {
+      'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',
+      'samsa chaos check .samsa/chaos/FILE': 'samsa chaos check "$(ls -d .samsa/chaos/* | head -1)"',
+    },
+    omitted: {
+      'samsa chaos run': aMinute,
+      'samsa chaos run --faults kill,pause,split --json': aMinute,
+      'samsa chaos run --workload transactions': aMinute,
+    },
+  },
+  'docs/command-line.md': {
+    before: ['samsa up --nodes 1', 'samsa topic create test-1'],
+    instead: {
+      'samsa produce --transaction': 'seq 9 | samsa produce orders --transaction',
+      'samsa produce --json': 'samsa produce orders --json < record.json',
+      'samsa consume --json': 'samsa consume orders --json --exit-at-end',
+    },
+    files: { 'record.json': pageSection('docs/command-line.md', '## JSON records').match(/^\{.*\}$/m)?.[0] ?? '' },
+    omitted: {
+      'samsa down --wipe': 'every page ends with it',
+      'samsa up --secure': 'test/tools/cli/secure.long.test.ts',
+      'samsa node start': 'runs until it is stopped; test/tools/cli/background.long.test.ts',
+      'samsa transaction describe ID': transactions,
+      'samsa transaction abort ID': transactions,
+      'samsa transaction abort --producer N': transactions,
+    },
+  },
+}
+
+for (const [path, page] of Object.entries(pages)) t.test(path, { buffered: true }, (t) => runPage(t, path, page))

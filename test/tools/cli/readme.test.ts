@@ -1,0 +1,23 @@
+/** Runs the commands of README.md on a real cluster of three nodes. */
+import t from 'tap'
+import { runPage } from '../../support/page-run.ts'
+
+t.setTimeout(480_000)
+
+const packed = 'test/integration/package.long.test.ts packs and installs'
+const kcat = 'kcat is another program'
+
+t.test('README.md', (t) =>
+  runPage(t, 'README.md', {
+    files: { 'package.json': '{ "scripts": { "test": "samsa topic create orders" } }' },
+    instead: { 'npm start': 'samsa up' },
+    omitted: {
+      'npm test': 'it runs this test',
+      'npm pack': packed,
+      'npm install --save-dev PATH/samsa-0.1.0.tgz': packed,
+      'echo hello | kcat -P -b 127.0.0.1:9092 -t greetings': kcat,
+      'kcat -b 127.0.0.1:9092 -X auto.offset.reset=earliest -e -G friends greetings': kcat,
+      'samsa up --secure --host ADDRESS': 'test/tools/cli/secure.long.test.ts',
+    },
+  }),
+)

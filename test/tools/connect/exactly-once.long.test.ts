@@ -1,0 +1,417 @@
+/** Workers and tasks that are killed at any time: what promises exactly once loses nothing, and doubles nothing. */
+import { appendFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import t from 'tap'
+import { openCluster } from '../../../lib/client/api/open-cluster.ts'
+import { Admin, Producer } from '../../../lib/client/index.ts'
+import { settingValues } from '../../../lib/tools/connect/settings.ts'
+import { runSink } from '../../../lib/tools/connect/sink-task.ts'
+import { runSource, sourceTransactions } from '../../../lib/tools/connect/source-task.ts'
+import { ConnectState, stateSettings } from '../../../lib/tools/connect/state.ts'
+import { defineSink, defineSource, type Progress, RetryError } from '../../../lib/tools/connect/types.ts'
+import { Worker, workerSettings } from '../../../lib/tools/connect/worker.ts'
+import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { systemClock } from '../../../lib/common/system-ports.ts'
+import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
+import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { until, within } from '../../support/waiting.ts'
+import { startWorker, valuesOf, type WorkerProcess } from './workers.ts'
+
+t.setTimeout(240_000)
+
+const cluster = await createCluster({
+  topics: { numbers: {}, events: {}, large: {}, refused: {}, ahead: {}, expired: {} },
+})
+const { bootstrap } = cluster
+const folder = await temporaryFolder()
+const nothing = (): void => undefined
+const connect = () => openCluster({ bootstrapServers: bootstrap })
+const shared = connect()
+const names = settingValues(stateSettings, new Map())
+const task = {
+  name: 'database',
+  task: 0,
+  logger: silentLogger,
+  clock: systemClock,
+  state: new ConnectState(shared, names, { changed: nothing, restart: nothing }, silentLogger),
+  workerGroup: 'w',
+  connect,
+  report: nothing,
+  started: nothing,
+}
+t.teardown(() => {
+  shared.close()
+  return Promise.all([cluster.stop(), removeFolder(folder)])
+})
+
+t.test('two workers: the one that reads a file hangs; when it is back, the other is killed', async (t) => {
+  const file = join(folder, 'numbers')
+  const config = join(folder, 'numbers.properties')
+  const own = join(folder, 'worker.properties')
+  await writeFile(config, `connector.class=FileStreamSource\nfile=${file}\ntopic=numbers\n`)
+  await writeFile(own, 'session.timeout.ms=6000\n')
+  await writeFile(file, '')
+  const workers = [await startWorker(bootstrap, own, config), await startWorker(bootstrap, own)]
+  const ownerBeside = (other?: WorkerProcess): Promise<WorkerProcess> =>
+    until('a worker reads the file', async () => {
+      const asked = workers.find((each) => each !== other)
+      const { json } = (await asked?.ask('GET', '/connectors/numbers/status')) ?? {}
+      const [task] = (json as { tasks?: { state: string; worker_id: string }[] }).tasks ?? []
+      const owner = workers.find(({ url }) => url.endsWith(task?.worker_id ?? '?'))
+      return task?.state === 'RUNNING' && owner !== other && owner
+    })
+  let written = 0
+  const write = async (rounds: number): Promise<void> => {
+    for (let round = 0; round < rounds; round++)
+      await appendFile(file, Array.from({ length: 1000 }, () => `${written++}\n`).join(''))
+  }
+  const first = await ownerBeside()
+  await write(10)
+  first.child.process.kill('SIGSTOP')
+  await write(10)
+  const second = await ownerBeside(first)
+  first.child.process.kill('SIGCONT')
+  await write(10)
+  await valuesOf(bootstrap, 'numbers', written)
+  second.child.process.kill('SIGKILL')
+  await write(10)
+  const values = await valuesOf(bootstrap, 'numbers', written)
+  t.strictSame(
+    values,
+    Array.from({ length: written }, (_, number) => String(number)),
+  )
+  for (const { child } of workers) child.process.kill('SIGTERM')
+  await Promise.all(workers.map(({ child }) => child.ended))
+})
+
+t.test('a sink that keeps offsets fails at any point', async (t) => {
+  const producer = new Producer({ bootstrapServers: bootstrap })
+  const count = 3000
+  for (let at = 0; at < count; at += 100)
+    await producer.send(
+      'events',
+      Array.from({ length: 100 }, (_, each) => ({ value: String(at + each), partition: 0 })),
+    )
+  await producer.close()
+
+  // What a database would hold: rows, and the offsets of the transaction that wrote them.
+  const rows: string[] = []
+  let stored: Progress | undefined
+  let writes = 0
+  const definition = defineSink({
+    name: 'database',
+    classes: [],
+    settings: {},
+    open: () =>
+      Promise.resolve({
+        progress: () => Promise.resolve(stored === undefined ? [] : [stored]),
+        write(records, [progress]) {
+          const fault = ++writes % 4
+          if (fault === 1) throw new RetryError('busy', { afterMs: 1 })
+          if (fault === 2) throw new Error('the connection was lost before the commit')
+          rows.push(...records.map(({ value }) => value.data as string))
+          stored = progress
+          if (fault === 3) throw new Error('the connection was lost after the commit')
+          return Promise.resolve()
+        },
+        close: () => undefined,
+      }),
+  })
+  const stop = new AbortController()
+  const texts = new Map([
+    ['connector.class', 'database'],
+    ['topics', 'events'],
+    ['consumer.override.max.poll.records', '100'],
+  ])
+  const done = until('all rows are written', () => rows.length >= count).finally(() => stop.abort())
+  while (!stop.signal.aborted) await runSink(definition, { ...task, texts }, stop.signal).catch(nothing)
+  await done
+  t.strictSame(
+    rows,
+    Array.from({ length: count }, (_, number) => String(number)),
+  )
+})
+
+t.test('large records become several writes', async (t) => {
+  const producer = new Producer({ bootstrapServers: bootstrap })
+  const value = Buffer.alloc(900_000)
+  await producer.send(
+    'large',
+    Array.from({ length: 36 }, () => ({ value, partition: 0 })),
+  )
+  await producer.close()
+  const writes: number[] = []
+  const stop = new AbortController()
+  const definition = defineSink({
+    name: 'slow',
+    classes: [],
+    settings: {},
+    open: () =>
+      Promise.resolve({
+        async write(records) {
+          // Meanwhile more are fetched.
+          if (writes.length === 0) await new Promise((resolve) => setTimeout(resolve, 500))
+          writes.push(records.length)
+          if (writes.reduce((sum, each) => sum + each) === 36) stop.abort()
+        },
+        close: nothing,
+      }),
+  })
+  const texts = new Map([
+    ['connector.class', 'slow'],
+    ['topics', 'large'],
+  ])
+  await runSink(definition, { ...task, name: 'slow', texts }, stop.signal)
+  t.ok(Math.max(...writes) < 20, String(writes))
+})
+
+t.test('the next records are read while a sink writes', async (t) => {
+  const producer = new Producer({ bootstrapServers: bootstrap })
+  await producer.send('ahead', { value: '{}', partition: 0 })
+  const refused: object[] = []
+  const written: unknown[] = []
+  const stop = new AbortController()
+  const definition = defineSink({
+    name: 'ahead',
+    classes: [],
+    settings: {},
+    open: () =>
+      Promise.resolve({
+        async write(records) {
+          written.push(...records.map(({ value }) => value.data))
+          if (written.length > 1) return stop.abort()
+          await producer.send('ahead', { value: 'no JSON', partition: 0 })
+          await producer.send('ahead', { value: '[]', partition: 0 })
+          await until('the second record is refused', () => refused.length === 1)
+        },
+        close: nothing,
+      }),
+  })
+  const texts = new Map([
+    ['connector.class', 'ahead'],
+    ['topics', 'ahead'],
+    ['value.converter', 'JsonConverter'],
+    ['errors.tolerance', 'all'],
+  ])
+  const logger = { ...silentLogger, warn: (fields: object) => void refused.push(fields) }
+  await runSink(definition, { ...task, name: 'ahead', texts, logger }, stop.signal)
+  t.strictSame(written, [{}, []])
+  await producer.close()
+})
+
+t.test(
+  'a sink is killed after it has committed: what it left out is a dead letter, what was deleted is logged',
+  async (t) => {
+    const admin = new Admin({ bootstrapServers: bootstrap })
+    await admin.alterGroupOffsets('connect-killed', [{ topic: 'events', partition: 0, nextOffset: 0 }])
+    await admin.deleteRecords({ topic: 'events', partition: 0, nextOffset: 100 })
+    await admin.close()
+    const warnings: object[] = []
+    const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) }
+    const own = connect()
+    const stop = new AbortController()
+    const definition = defineSink({
+      name: 'killed',
+      classes: [],
+      settings: {},
+      open: ({ reject }) =>
+        Promise.resolve({
+          async write([first]) {
+            if (first !== undefined) await reject(first, new Error('refused'))
+            own.close()
+            stop.abort()
+          },
+          close: nothing,
+        }),
+    })
+    const texts = new Map([
+      ['connector.class', 'killed'],
+      ['topics', 'events'],
+      ['errors.tolerance', 'all'],
+      ['errors.deadletterqueue.topic.name', 'refused'],
+    ])
+    const killed = { ...task, name: 'killed', texts, logger, connect: () => own }
+    await runSink(definition, killed, stop.signal).catch(nothing)
+    t.strictSame(await within('a dead letter is there', valuesOf(bootstrap, 'refused', 1), 10_000), ['100'])
+    assertMatch(t, warnings[0], { reason: /continues at offset 100 instead of 0/ })
+  },
+)
+
+t.test('after a RetryError, what was rejected does not come again, and the status says why', async (t) => {
+  const writes: (readonly unknown[])[] = []
+  const details: string[] = []
+  const stop = new AbortController()
+  const definition = defineSink({
+    name: 'busy',
+    classes: [],
+    settings: {},
+    open: ({ reject, done }) =>
+      Promise.resolve({
+        async write(records) {
+          writes.push(records.map(({ value }) => value.data))
+          if (writes.length > 1) return stop.abort()
+          const [first, second] = records
+          if (first !== undefined) await reject(first, new Error('refused'))
+          if (second !== undefined) done(second)
+          throw new RetryError('the database is busy', { afterMs: 1 })
+        },
+      }),
+  })
+  const texts = new Map([
+    ['connector.class', 'busy'],
+    ['topics', 'events'],
+    ['errors.tolerance', 'all'],
+  ])
+  const report = (detail: string): void => void details.push(detail)
+  await runSink(definition, { ...task, name: 'busy', texts, report }, stop.signal)
+  t.ok((writes[0]?.length ?? 0) > 2)
+  t.strictSame(writes[1], writes[0]?.slice(2))
+  t.strictSame(details, ['the database is busy', ''])
+})
+
+t.test('the status says which records were deleted before a sink had them', async (t) => {
+  const producer = new Producer({ bootstrapServers: bootstrap })
+  const send = (...values: readonly string[]) =>
+    producer.send(
+      'expired',
+      values.map((value) => ({ value, partition: 0 })),
+    )
+  const run = async (last: string) => {
+    const details: string[] = []
+    const stop = new AbortController()
+    const definition = defineSink({
+      name: 'slow',
+      classes: [],
+      settings: {},
+      open: () =>
+        Promise.resolve({
+          write: (records) => {
+            if (records.at(-1)?.value.data === last) stop.abort()
+            return Promise.resolve()
+          },
+        }),
+    })
+    const texts = new Map([
+      ['connector.class', 'slow'],
+      ['topics', 'expired'],
+    ])
+    const report = (detail: string): void => void details.push(detail)
+    await runSink(definition, { ...task, name: 'slow', texts, report }, stop.signal)
+    return details.at(-1)
+  }
+  await send('1')
+  t.equal(await run('1'), '')
+  await send('2', '3')
+  const admin = new Admin({ bootstrapServers: bootstrap })
+  await admin.deleteRecords({ topic: 'expired', partition: 0, nextOffset: 3 })
+  await send('4')
+  assertMatch(
+    t,
+    await run('4'),
+    /^records were deleted before they were written: .*"expired" continues at offset 3 instead of 1/,
+  )
+  await Promise.all([producer.close(), admin.close()])
+})
+
+t.test('an offset behind the open transaction of another source is found', async (t) => {
+  const state = new ConnectState(shared, names, { changed: nothing, restart: nothing }, silentLogger)
+  await state.start()
+  const transactions = ['open', 'late'].map((name) => sourceTransactions(shared, 'w', name))
+  const place = { filename: 'x' }
+  for (const each of transactions) {
+    const { topic, ...record } = state.offsetRecord('late', place, { position: transactions.indexOf(each) })
+    const producer = await each.begin()
+    await producer.append(topic, { ...record, partition: 0 })
+    await producer.flush()
+  }
+  const [open, late] = transactions
+  await late?.commit()
+  let found: unknown
+  const definition = defineSource({
+    name: 'late',
+    classes: [],
+    settings: {},
+    open(context) {
+      found = context.offset(place)
+      return Promise.resolve({
+        async *read() {
+          yield await Promise.resolve([])
+        },
+      })
+    },
+  })
+  const texts = new Map([['connector.class', 'late']])
+  const reading = runSource(definition, { ...task, name: 'late', texts, state }, new AbortController().signal)
+  await Promise.race([reading, new Promise((resolve) => setTimeout(resolve, 300))])
+  await open?.abort()
+  await reading
+  t.strictSame(found, { position: 1 })
+  state.close()
+})
+
+t.test('a task that is stopped while it starts has no status', async (t) => {
+  const own = ['config', 'offset', 'status'].map((kind): [string, string] => [`${kind}.storage.topic`, `own-${kind}`])
+  const settings = settingValues(workerSettings, new Map([...own, ['group.id', 'own']]))
+  let connections = 0
+  let closing: Promise<void> | undefined
+  const worker: Worker = new Worker(
+    { settings, defaults: {}, workerId: 'own', environment: {} },
+    {
+      connect() {
+        if (++connections === 2) closing = worker.close()
+        return connect()
+      },
+      logger: silentLogger,
+      clock: systemClock,
+    },
+  )
+  await worker.start()
+  await worker.put('brief', { 'connector.class': 'file-sink', file: join(folder, 'brief'), topics: 'events' })
+  await until('the worker closes', () => closing !== undefined)
+  await closing
+  const state = new ConnectState(shared, settings, { changed: nothing, restart: nothing }, silentLogger)
+  await state.start()
+  t.equal(state.connectors.size, 1)
+  t.equal(state.status('brief', 0), undefined)
+  state.close()
+})
+
+t.test('a source whose task fails ends before it is closed', async (t) => {
+  const events: string[] = []
+  const position = { partition: {}, offset: {} }
+  const definition = defineSource({
+    name: 'endless',
+    classes: [],
+    settings: {},
+    open: () =>
+      Promise.resolve({
+        async *read(signal) {
+          yield [{ topic: 'events', key: { data: null }, value: { data: 'no object' }, position }]
+          await new Promise((resolve) => signal.addEventListener('abort', resolve))
+          events.push('ended')
+        },
+        close: () => void events.push('closed'),
+      }),
+  })
+  const texts = new Map([
+    ['connector.class', 'endless'],
+    ['transforms', 't'],
+    ['transforms.t.type', 'Flatten$Value'],
+  ])
+  await assertRejects(t, runSource(definition, { ...task, texts }, new AbortController().signal), /Bad record/)
+  t.strictSame(events, ['ended', 'closed'])
+})
+
+t.test('a paused connector does not run while it is deleted', async (t) => {
+  const targets: (string | undefined)[] = []
+  const changed = (): void => void targets.push(state.connectors.get('paused')?.target)
+  const state = new ConnectState(shared, names, { changed, restart: nothing }, silentLogger)
+  await state.start()
+  await state.putTarget('paused', 'PAUSED')
+  await state.putConnector('paused', {})
+  await state.deleteConnector('paused')
+  await state.refresh()
+  t.strictSame(targets, [undefined, 'PAUSED', undefined, undefined])
+  state.close()
+})

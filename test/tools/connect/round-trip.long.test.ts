@@ -1,0 +1,25 @@
+/** Random tables are equal to their copies. With even seeds, the database crashes twice. */
+import t from 'tap'
+import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
+import { startPostgres } from './databases.ts'
+import { roundTrip } from './round-trip.ts'
+
+const tables = 20
+const statements = 40
+const roundCount = rounds(2)
+t.setTimeout(60_000 + roundCount * (30_000 + tables * statements * 20))
+
+const server = await startPostgres()
+t.teardown(() => server?.stop())
+
+t.test('random tables', { skip: server === undefined && 'PostgreSQL is not installed' }, async (t) => {
+  if (server === undefined) return
+  const first = chooseSeed()
+  for (let round = 0; round < roundCount; round++) {
+    const seed = first + round
+    const crashes = seed % 2 === 0 ? 2 : 0
+    const { differing, rows, records } = await roundTrip(server, { seed, tables, statements, crashes })
+    t.strictSame(differing, [], repeatRoundCommand(seed))
+    t.comment(`${records} records, ${rows} rows`)
+  }
+})
