@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 const original = 'node_modules/.cache/package.json'
-const forClones = ['scripts', 'devDependencies', 'buildDependencies', 'allowScripts', 'tap']
+const forClones = ['scripts', 'devDependencies', 'buildDependencies', 'allowScripts']
 
 function strip() {
   const text = readFileSync('package.json', 'utf8')
