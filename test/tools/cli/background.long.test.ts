@@ -69,11 +69,7 @@ t.test('up, again, status, down, up: the shape, the data, no process left', asyn
     [shape, shape],
   )
   const other = await run('up', '--port', '1')
-  assertMatch(
-    t,
-    { code: other.code, stderr: other.stderr },
-    { code: 6, stderr: containing(`is already running on port ${port}, not 1`) },
-  )
+  assertMatch(t, other, { code: 6, stderr: containing(`is already running on port ${port}, not 1`) })
   assertMatch(t, (await run('up', '--set', 'num.partitions=4')).stderr, /is already running without num.partitions=4/)
 
   const status = await run('status', '--json')
@@ -121,11 +117,7 @@ t.test('up, again, status, down, up: the shape, the data, no process left', asyn
   const down = await run('down')
   await rename(state, `${state}.away`)
   const orphans = await run('up')
-  assertMatch(
-    t,
-    { code: orphans.code, stderr: orphans.stderr },
-    { code: 6, stderr: /cluster.json is missing, but there is data of its nodes: node-1/ },
-  )
+  assertMatch(t, orphans, { code: 6, stderr: /cluster.json is missing, but there is data of its nodes: node-1/ })
   await rename(`${state}.away`, state)
   assertMatch(
     t,

@@ -56,12 +56,7 @@ t.test('kill, pause and stop under load pass, and "check" agrees', async (t) => 
   )
   const [first] = (JSON.parse(up.stdout) as { readonly nodes: readonly { readonly httpPort: number }[] }).nodes
   const shown = await fetch(`http://127.0.0.1:${first?.httpPort}/api/cluster`)
-  assertMatch(
-    t,
-    await shown.json(),
-    { chaosRun: { text: /seed 3 passed: 0 anomalies/, tone: 'good' } },
-    'the page tells it',
-  )
+  assertMatch(t, await shown.json(), { chaosRun: { text: /seed 3 passed: 0 anomalies/, tone: 'good' } })
   t.ok(verdict.faults.length > 0, `faults were made: ${verdict.faults.map(({ kind }) => kind).join(', ')}`)
   assertExcludes(t, (await run('topic list -q')).stdout, /chaos-3-/, 'its topic is deleted')
 

@@ -145,10 +145,10 @@ t.test('failures are explained; --verbose adds the protocol error', async (t) =>
     stderr: /cannot reach no-such-host.invalid:1/,
   })
   assertMatch(t, await run('topic list --bootstrap a:b:c'), { code: 2, stderr: /"a:b:c" is not a valid address/ })
-  const unreachable = await runCommand(['topic', 'list', '--timeout', '0.5', '--dir', folder], {
+  const viaEnvironment = await runCommand(['topic', 'list', '--timeout', '0.5', '--dir', folder], {
     env: { SAMSA_BOOTSTRAP: `127.0.0.1:${closed}` },
   })
-  t.equal(unreachable.code, 3, 'the environment names the cluster')
+  t.equal(viaEnvironment.code, 3, 'the environment names the cluster')
   for (const command of ['topic create b@d', 'tpic', `topic list ${unreachable}`])
     assertExcludes(t, (await run(command)).stderr, /^\s+at /m, 'no stack trace')
 })
