@@ -28,11 +28,12 @@ export function becomeProspective(state: State): void {
     lostLeader: lost,
     granted: new Set(own),
     refused: new Set(),
+    unverified: new Set(state.isUnverified ? [state.self.id] : []),
     electionTicks,
     retryTicks: 0,
   }
   enterRole(state, role)
-  if (hasMajority(state, role.granted)) becomeCandidate(state)
+  if (hasWon(state, role)) becomeCandidate(state)
   else requestVotes(state, role)
 }
 
@@ -61,6 +62,7 @@ export function becomeCandidate(state: State): void {
     kind: 'candidate',
     granted: new Set(),
     refused: new Set(),
+    unverified: new Set(state.isUnverified ? [state.self.id] : []),
     electionTicks: randomElectionTicks(state),
     retryTicks: 0,
   }
@@ -72,7 +74,7 @@ export function becomeCandidate(state: State): void {
 export function countOwnVote(state: State): void {
   if (state.role.kind !== 'candidate' || !isVoter(state.log.voters, state.self)) return
   state.role.granted.add(state.self.id)
-  if (hasMajority(state, state.role.granted)) becomeLeader(state)
+  if (hasWon(state, state.role)) becomeLeader(state)
 }
 
 /** Handles the response to a vote or pre-vote request. */
@@ -82,12 +84,12 @@ export function handleVoteResponse(state: State, from: ReplicaKey, response: Vot
   const role = state.role
   switch (role.kind) {
     case 'prospective':
-      if (response.preVote) recordVote(role, from, response.granted)
-      if (hasMajority(state, role.granted)) becomeCandidate(state)
+      if (response.preVote) recordVote(role, from, response)
+      if (hasWon(state, role)) becomeCandidate(state)
       return
     case 'candidate':
-      if (!response.preVote) recordVote(role, from, response.granted)
-      if (hasMajority(state, role.granted)) becomeLeader(state)
+      if (!response.preVote) recordVote(role, from, response)
+      if (hasWon(state, role)) becomeLeader(state)
       else if (cannotWin(state, role.refused))
         role.electionTicks = Math.min(role.electionTicks, 1 + state.random.below(state.options.electionTicks))
       return
@@ -121,8 +123,9 @@ function requestVotes(state: State, role: Prospective | Candidate): void {
   }
 }
 
-function recordVote(role: Prospective | Candidate, from: ReplicaKey, granted: boolean): void {
-  if (granted) {
+function recordVote(role: Prospective | Candidate, from: ReplicaKey, response: VoteResponse): void {
+  if (response.grantedUnverified === true) role.unverified.add(from.id)
+  if (response.granted || response.grantedUnverified === true) {
     role.granted.add(from.id)
     role.refused.delete(from.id)
   } else if (!role.granted.has(from.id)) {
@@ -130,8 +133,11 @@ function recordVote(role: Prospective | Candidate, from: ReplicaKey, granted: bo
   }
 }
 
-function hasMajority(state: State, granted: ReadonlySet<number>): boolean {
-  return granted.size >= majority(state.log.voters.length)
+/** Whether a majority of verified voters, or all voters, have granted their votes. */
+function hasWon(state: State, { granted, unverified }: Prospective | Candidate): boolean {
+  const voters = state.log.voters.length
+  const verified = [...granted].filter((id) => !unverified.has(id)).length
+  return verified >= majority(voters) || granted.size >= voters
 }
 
 function cannotWin(state: State, refused: ReadonlySet<number>): boolean {

@@ -31,6 +31,7 @@ import type { Follower, Unattached } from './roles.ts'
 import {
   adoptEpoch,
   becomeUnattached,
+  endRecovery,
   isElectable,
   knownLeader,
   randomFetchTimeoutTicks,
@@ -69,7 +70,7 @@ function setRecoveryTarget(state: State, target: Offset): void {
 function finishRecovery(state: State): void {
   const { recovery } = state
   if (recovery === undefined || recovery === 'targetUnknown' || recovery.epoch !== state.epoch) return
-  if (state.log.durableEndOffset >= recovery.target) state.recovery = undefined
+  if (state.log.durableEndOffset >= recovery.target) endRecovery(state)
 }
 
 /** Handles the response to a fetch. */
@@ -206,7 +207,7 @@ export function tickUnattached(state: State, role: Unattached): void {
 
 function randomPeer(state: State): Destination | undefined {
   const peers: Destination[] = state.log.voters.filter((voter) => voter.id !== state.self.id)
-  for (const id of state.options.bootstrap) {
+  for (const id of [...state.options.bootstrap, ...state.contacts]) {
     if (id !== state.self.id && !peers.some((peer) => peer.id === id)) peers.push({ id, directoryId: undefined })
   }
   return peers.length === 0 ? undefined : peers[state.random.below(peers.length)]

@@ -3,7 +3,7 @@ import { assert } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
 import { isVoter, majority, replicaName, sameReplica, type ReplicaKey } from './replica.ts'
 import type { Leader, Progress } from './roles.ts'
-import { enterRole, randomElectionTicks, send, type State } from './state.ts'
+import { endRecovery, enterRole, randomElectionTicks, send, type State } from './state.ts'
 
 /**
  * Starts an epoch with an entry of its own: committing it commits everything before it. The entry of the very first
@@ -23,6 +23,7 @@ export function becomeLeader(state: State): void {
     transfer: undefined,
   }
   enterRole(state, role)
+  endRecovery(state)
   trackVoters(state, role)
   for (const { key } of role.voters.values()) sendBeginEpoch(state, key)
 }

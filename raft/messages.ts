@@ -39,6 +39,11 @@ export interface VoteResponse {
   readonly leader: Voter | undefined
   readonly preVote: boolean
   readonly granted: boolean
+  /**
+   * Replaces `granted` in the vote of an unverified replica (see State.isUnverified). It is a separate field so that
+   * earlier releases read such a vote as a rejection.
+   */
+  readonly grantedUnverified?: boolean | undefined
 }
 
 /** The sender is the leader of `epoch`. */

@@ -43,6 +43,7 @@ import type { Role } from './roles.ts'
 import {
   adoptEpoch,
   becomeUnattached,
+  isDamaged,
   isElectable,
   knownLeader,
   randomElectionTicks,
@@ -88,7 +89,10 @@ export interface RaftStatus {
   /** Leads and has committed an entry of its epoch, so it knows every committed entry and may take decisions. */
   readonly isActive: boolean
   readonly isVoter: boolean
+  /** The log has lost entries, and has not caught up yet. */
   readonly isRecovering: boolean
+  /** See State.isUnverified. */
+  readonly isUnverified: boolean
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -126,6 +130,8 @@ export class Raft {
       yieldedInEpoch: undefined,
       outbox: [],
       recovery: restored.damaged ? 'targetUnknown' : undefined,
+      isUnverified: false,
+      contacts: new Set(),
     }
     // A single voter elects itself at once. A restarted leader must be elected again: it has lost unflushed entries.
     const alone = this.#state.log.voters.length === 1 && isVoter(this.#state.log.voters, self)
@@ -181,8 +187,26 @@ export class Raft {
     }
   }
 
+  /**
+   * The disk of this replica may be an older copy, so it may have forgotten votes and acknowledged entries. A leader
+   * ignores this call: the other voters have accepted its log already.
+   */
+  markUnverified(): void {
+    const state = this.#state
+    if (state.recovery !== undefined || state.role.kind === 'leader') return
+    state.recovery = 'targetUnknown'
+    state.isUnverified = true
+    if (state.role.kind === 'prospective' || state.role.kind === 'candidate') state.role.unverified.add(state.self.id)
+  }
+
+  /** A node has connected. A replica that knows no voters yet asks it for the leader. */
+  connected(peer: NodeId): void {
+    if (this.#state.log.voters.length === 0) this.#state.contacts.add(peer)
+  }
+
   /** The connection to a node has closed, so it has probably died. Its followers wait only a short grace period. */
   disconnected(peer: NodeId): void {
+    this.#state.contacts.delete(peer)
     const { role, options } = this.#state
     if (role.kind !== 'follower' || role.leader.id !== peer) return
     role.timeoutTicks = Math.min(
@@ -283,7 +307,7 @@ export class Raft {
 
   /** The quorum as this replica sees it. */
   status(): RaftStatus {
-    const { role, log, epoch, self, recovery } = this.#state
+    const { role, log, epoch, self, isUnverified } = this.#state
     const progress = role.kind === 'leader' ? [...role.voters.values(), ...role.observers.values()] : []
     return {
       role: role.kind,
@@ -291,7 +315,8 @@ export class Raft {
       leader: knownLeader(this.#state),
       isActive: role.kind === 'leader' && hasCommittedInEpoch(this.#state, role),
       isVoter: isVoter(log.voters, self),
-      isRecovering: recovery !== undefined,
+      isRecovering: isDamaged(this.#state),
+      isUnverified,
       highWatermark: log.highWatermark,
       logStartOffset: log.startOffset,
       logEndOffset: log.endOffset,
@@ -308,6 +333,11 @@ export class Raft {
   /** The current epoch. */
   get epoch(): Epoch {
     return this.#state.epoch
+  }
+
+  /** See State.isUnverified. */
+  get isUnverified(): boolean {
+    return this.#state.isUnverified
   }
 
   /** The live role. Callers must not change it. */

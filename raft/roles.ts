@@ -40,6 +40,8 @@ export interface Prospective {
   readonly lostLeader: Voter | undefined
   readonly granted: Set<NodeId>
   readonly refused: Set<NodeId>
+  /** The members of `granted` whose disks are unverified. */
+  readonly unverified: Set<NodeId>
   /** Remaining time until the pre-vote starts again. */
   electionTicks: Ticks
   retryTicks: Ticks
@@ -50,6 +52,8 @@ export interface Candidate {
   readonly kind: 'candidate'
   readonly granted: Set<NodeId>
   readonly refused: Set<NodeId>
+  /** The members of `granted` whose disks are unverified. */
+  readonly unverified: Set<NodeId>
   electionTicks: Ticks
   retryTicks: Ticks
 }

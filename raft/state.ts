@@ -1,6 +1,6 @@
 /** The state of one replica, and the steps that all roles share. Only the files of this folder change it. */
 import { assert, unreachable } from '../lib/common/assert.ts'
-import type { Epoch, Offset, Ticks } from '../lib/common/ids.ts'
+import type { Epoch, NodeId, Offset, Ticks } from '../lib/common/ids.ts'
 import type { Log } from './log.ts'
 import type { Destination, Envelope, Message } from './messages.ts'
 import type { RaftOptions, RaftRandom } from './options.ts'
@@ -29,12 +29,20 @@ export interface State {
   /** The last epoch in which this replica let another voter stand for election first. */
   yieldedInEpoch: Epoch | undefined
   outbox: Envelope[]
+  /** Nodes that connected while this replica knew no voters. They may know the leader. */
+  readonly contacts: Set<NodeId>
   /**
    * Set while the log may lack entries that this replica has acknowledged, because its disk lost them. The replica does
    * not vote or stand for election until its log reaches `target`, the log end offset of the leader of `epoch`. A later
    * leader sets a new target: it has every acknowledged entry too, but its log may be shorter.
    */
   recovery: { readonly epoch: Epoch; readonly target: Offset } | 'targetUnknown' | undefined
+  /**
+   * Set during a recovery whose cause is not a corrupt log but a disk that may be an older copy. Such a replica votes
+   * and stands for election, but its vote counts only if all voters vote for the same candidate. That candidate has the
+   * best log that exists, so a cluster whose disks were all restored from backups can still elect a leader.
+   */
+  isUnverified: boolean
 }
 
 /** Limit of messages that wait for the hard state: far more than a working disk ever lets collect. */
@@ -69,11 +77,23 @@ export function knownLeader(state: State): Voter | undefined {
  * still may: if no other voter has that entry, no other may be able to win (Raft thesis §4.2.2). It then counts only
  * the votes of the others.
  */
-export function isElectable({ recovery, log, self }: State): boolean {
-  if (recovery !== undefined) return false
+export function isElectable(state: State): boolean {
+  const { log, self } = state
+  if (isDamaged(state)) return false
   if (isVoter(log.voters, self)) return true
   const before = log.voterSets.at(-2)
   return before !== undefined && log.voterSet.offset >= log.highWatermark && isVoter(before.voters, self)
+}
+
+/** Whether the log is known to have lost entries, so that this replica must not vote at all. */
+export function isDamaged({ recovery, isUnverified }: State): boolean {
+  return recovery !== undefined && !isUnverified
+}
+
+/** Ends a recovery: the votes of this replica count again. */
+export function endRecovery(state: State): void {
+  state.recovery = undefined
+  state.isUnverified = false
 }
 
 /** A random election timeout. */

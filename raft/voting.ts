@@ -3,7 +3,7 @@ import { unreachable } from '../lib/common/assert.ts'
 import type { Position } from './epochs.ts'
 import type { VoteRequest } from './messages.ts'
 import { isVoter, sameReplica, type ReplicaKey } from './replica.ts'
-import { becomeUnattached, knownLeader, randomElectionTicks, send, voteFor, type State } from './state.ts'
+import { becomeUnattached, isDamaged, knownLeader, randomElectionTicks, send, voteFor, type State } from './state.ts'
 
 /** Handles a request for a vote or pre-vote. */
 export function handleVoteRequest(state: State, from: ReplicaKey, request: VoteRequest): void {
@@ -16,7 +16,8 @@ export function handleVoteRequest(state: State, from: ReplicaKey, request: VoteR
     epoch: state.epoch,
     leader: knownLeader(state),
     preVote: request.preVote,
-    granted,
+    granted: granted && !state.isUnverified,
+    ...(granted && state.isUnverified ? { grantedUnverified: true } : {}),
   })
 }
 
@@ -30,7 +31,7 @@ function acceptsEpochFrom(state: State, from: ReplicaKey): boolean {
 }
 
 function canGrantVote(state: State, from: ReplicaKey, request: VoteRequest): boolean {
-  if (state.recovery !== undefined) return false
+  if (isDamaged(state)) return false
   if (!isUpToDate(request.position, state.log.position)) return false
   const role = state.role
   switch (role.kind) {

@@ -5,6 +5,7 @@
  */
 import type { DirectoryId, Epoch, NodeId, Offset } from '../lib/common/ids.ts'
 import { type Database, type Operation, storageError } from './database.ts'
+import type { DirectoryHistory } from './directory-history.ts'
 import { firstPosition, type Position } from './journal/entry.ts'
 import { keyPart, type LogNumber, table, tableKey, tableRange } from './keys.ts'
 import { encodeValue, encodeJson, decodeValue, decodeJson } from './value-codec.ts'
@@ -43,6 +44,10 @@ export interface Manifest {
   readonly flushesBeforeAck?: boolean
   /** A data loss that was not yet reported to the controller. Absent means false. */
   readonly untoldLoss?: boolean
+  /** Identifies the files of the directory, as opposed to copies of them. Earlier releases did not write it. */
+  readonly fileId?: string
+  /** Absent until the first start of a node; earlier releases did not write it. */
+  readonly history?: DirectoryHistory
   /** Stores of format 1 lack `initialVoters`. */
   readonly identity: (Omit<Identity, 'initialVoters'> & Partial<Pick<Identity, 'initialVoters'>>) | null
   readonly quorum: SavedQuorumState | null

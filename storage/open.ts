@@ -5,6 +5,7 @@ import type { Clock, Logger } from '../lib/common/ports.ts'
 import { bootIdentity } from './boot-id.ts'
 import { detectDataLoss } from './data-loss.ts'
 import { type Database, type DatabaseSizes, openLevel, openMemory, storageError } from './database.ts'
+import type { DirectoryHistory } from './directory-history.ts'
 import { DiskReserve, type SpaceReserve, unlimitedReserve } from './disk-reserve.ts'
 import { FaultyDatabase, FaultyReserve } from './fault-injection.ts'
 import { convert, isFormat2 } from './format-2/convert.ts'
@@ -16,6 +17,7 @@ import { DiskFolder, syncDirectory } from './journal/disk-folder.ts'
 import { faultyFolder } from './journal/faulty-folder.ts'
 import { type FileFolder, MemoryFolder } from './journal/folder.ts'
 import { Journal } from './journal/journal.ts'
+import { detectLiveCopy, fileIdentity } from './live-copy.ts'
 import { NodeLogStore } from './log/log-store.ts'
 import { StoredMetadata } from './metadata-store.ts'
 import { ReopenableDatabase } from './reopenable-database.ts'
@@ -275,6 +277,7 @@ class NodeStore implements Store {
     const metadata = await StoredMetadata.open(index, writer, options.logger)
     const { clock, logger, flushesBeforeAck = false } = options
     const startup = { writer, journal, isComplete: found === undefined || isConverted, flushesBeforeAck }
+    const fileId = options.directory && (await fileIdentity(join(options.directory, formatFile)))
     const opened = await NodeLogStore.open({
       journal,
       index,
@@ -285,7 +288,10 @@ class NodeStore implements Store {
       where,
       onFailure: options.onFailure,
       checkpointBytes: options.checkpointBytes ?? defaultCheckpointBytes,
-      detectDataLoss: (recovered) => detectDataLoss(startup, recovered),
+      detectDataLoss: async (recovered) => {
+        await detectLiveCopy(writer, fileId, recovered.closedCleanly)
+        return detectDataLoss(startup, recovered)
+      },
     })
     onFailure = (error) => opened.logs.fail(error)
     const fullDisk = new FullDiskRecovery({ index, logs: opened.logs, reserve, clock, logger })
@@ -303,6 +309,14 @@ class NodeStore implements Store {
       ...manifest,
       identity: { clusterId, nodeId, directoryId, initialVoters },
     }))
+  }
+
+  get history(): DirectoryHistory | undefined {
+    return this.#writer.manifest.history
+  }
+
+  async saveHistory(history: DirectoryHistory): Promise<void> {
+    await this.#writer.commit([], (manifest) => ({ ...manifest, history }))
   }
 
   salvagedMetadata(): AsyncIterable<MetadataEntry> {

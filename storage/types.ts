@@ -3,6 +3,7 @@
  * bytes lie on disk stays behind these interfaces.
  */
 import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp, TopicPartition, Uuid } from '../lib/common/ids.ts'
+import type { DirectoryHistory } from './directory-history.ts'
 import type { LeaderEpochs } from './log/leader-epochs.ts'
 import type { ProducerStates } from './log/producer-states.ts'
 import type { TransactionIndex } from './log/transaction-index.ts'
@@ -282,6 +283,10 @@ export interface Store {
   /** undefined in a new directory, until `saveIdentity`. */
   readonly identity: Identity | undefined
   saveIdentity(identity: Identity): Promise<void>
+  /** Undefined until the first `saveHistory`, which earlier releases never called. */
+  readonly history: DirectoryHistory | undefined
+  /** Resolves when the history is flushed. */
+  saveHistory(history: DirectoryHistory): Promise<void>
   readonly logs: LogStore
   readonly metadata: MetadataStore
   /** Whether the last process closed the store; false after a kill or a crash. */

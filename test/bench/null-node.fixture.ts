@@ -37,6 +37,8 @@ const store: Store = {
   metadata: memory.metadata,
   closedCleanly: false,
   keptLogs: true,
+  history: undefined,
+  saveHistory: () => Promise.resolve(),
   salvagedMetadata: () => memory.salvagedMetadata(),
   lossReported: () => Promise.resolve(),
   close: () => memory.close(),

@@ -187,7 +187,7 @@ const elections: readonly Mutant[] = [
     name: 'damaged-votes',
     killedBy: 30,
     about: 'a replica that lost part of its log votes (nats#7549)',
-    edits: [{ file: 'voting.ts', find: 'if (state.recovery !== undefined) return false', replace: '' }],
+    edits: [{ file: 'voting.ts', find: 'if (isDamaged(state)) return false', replace: '' }],
   },
   {
     name: 'recovery-ends-early',

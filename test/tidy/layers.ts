@@ -157,6 +157,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/log-file.ts',
     'lib/node/start/port-owner.ts',
     'lib/node/start/stopped-node.ts', // reads the data of one
+    'lib/node/start/disk/quarantined-logs.ts',
+    'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/system-refusal.ts',
     'lib/node/http/app-server.ts', // `samsa http` beside any cluster
     'lib/node/http/listener.ts',

@@ -143,6 +143,14 @@ function causeOf(
       return `${node} restarted`
     case 'brokerLostLog':
       return `${node} may have lost records (its machine went down, or its disk was replaced), and must catch up first`
+    case 'brokerOutdatedDisk':
+      return `${node} started from a data directory that is not the one of its last run (an older copy, or an empty one), and must catch up first`
+    case 'leaderLackedRecords':
+      return `${node} holds committed records that the leader${before.leader === null ? '' : `, node ${before.leader},`} was missing`
+    case 'longerLog':
+      return `${node} has a longer log than the leader${before.leader === null ? '' : `, node ${before.leader}`}, which had just restarted`
+    case 'logsCompared':
+      return 'no replica was known to hold all acknowledged records, so the controller compared the logs of the live replicas'
     case 'brokerUnregistered':
       return `${node} was unregistered`
     case 'brokerShuttingDown':
@@ -195,7 +203,7 @@ export function fencingReason(reason: string): string {
 }
 
 /** Why the new leader was eligible, and whether records may be lost. */
-function electionText({ after, election, before }: Changed): string | undefined {
+function electionText({ after, election, before, reason }: Changed): string | undefined {
   const { leader } = after
   if (leader === null) return undefined
   if (leader < 0) return 'no live replica is known to hold all acknowledged records'
@@ -203,9 +211,9 @@ function electionText({ after, election, before }: Changed): string | undefined 
     case 'inSync':
       return `node ${leader} was in sync`
     case 'eligible':
-      return `node ${leader} was out of sync, but held all acknowledged records`
+      return `node ${leader} was out of sync, but eligible: no record was acknowledged without it`
     case 'lastKnown':
-      return `node ${leader} was the last leader, and no replica holds more: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST`
+      return `node ${leader} ${reason === 'logsCompared' ? 'has the best log' : 'was the last leader'}: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST`
     case 'unclean':
       return `node ${leader} was out of sync: ACKNOWLEDGED RECORDS MAY BE LOST`
     default:

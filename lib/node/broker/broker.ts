@@ -21,6 +21,10 @@ import { activeProducers } from './produce/active-producers.ts'
 import { AppendPacer } from './produce/append-pacer.ts'
 import { produce, type ProducePorts } from './produce/produce.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
+import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
+import { LogReporter } from './recovery/log-reporter.ts'
+import { provenRemoved } from './recovery/quarantine.ts'
+import type { RecoveryQuorum } from './recovery/recovery-quorum.ts'
 import { FlushScheduler } from './replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { IsrChanges } from './replication/isr-changes.ts'
@@ -67,6 +71,7 @@ export interface BrokerOptions {
 /** What a broker works with. `loadCodecs()` must have resolved, and the quorum's image be up to date. */
 export interface BrokerPorts {
   readonly quorum: MetadataQuorum
+  readonly recovery: RecoveryQuorum
   readonly logs: LogStore
   readonly clock: Clock
   /** For retention, compaction and idle producers. Default: `clock`. */
@@ -110,13 +115,10 @@ export interface NodeBroker extends Broker {
 export async function createBroker(options: BrokerOptions, ports: BrokerPorts): Promise<NodeBroker> {
   const { quorum, logs, clock, logger } = ports
   const agingClock = ports.agingClock ?? agingBy(clock)
-  const { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware } = options
   const contact = new Contact(ports.isSessionExpired)
   const shared = replicaPorts(options, ports, contact, (topicPartition) => replicas.get(topicPartition)?.replica)
-  const replicas = new LocalReplicas(
-    { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, ports: shared },
-    quorum.image,
-  )
+  const replicas: LocalReplicas = localReplicas(options, ports, shared)
+  const reporter = new LogReporter({ ...recoveryDeps(options, ports), partitions: () => replicas.all() })
   let closed = false
   logs.onFull((full) => {
     if (full || closed) return
@@ -132,10 +134,12 @@ export async function createBroker(options: BrokerOptions, ports: BrokerPorts): 
   const transactions = transactionCoordinator(options, ports, replicas, requests.nextProducerId, write)
   const unsubscribe = quorum.subscribe((delta, image) => {
     replicas.apply(delta, image)
+    if (delta.topics.size > 0) reporter.schedule()
     groups.apply(delta, image)
     transactions.apply(delta, image)
   })
   await replicas.start()
+  reporter.schedule()
   groups.start()
   transactions.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
@@ -163,6 +167,7 @@ export async function createBroker(options: BrokerOptions, ports: BrokerPorts): 
       groups.close()
       transactions.close()
       expiry.stop()
+      reporter.close()
       shared.isrChanges.close()
       shared.ticks.close()
       await cleanup?.close()
@@ -171,6 +176,18 @@ export async function createBroker(options: BrokerOptions, ports: BrokerPorts): 
       await shared.highWatermarks.close()
     },
   }
+}
+
+function localReplicas(
+  { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware }: BrokerOptions,
+  { quorum, recovery, logs, logger }: BrokerPorts,
+  ports: PartitionPorts,
+): LocalReplicas {
+  const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, ports }
+  return new LocalReplicas(
+    { ...options, provenRemoved: (strays) => provenRemoved(recovery, nodeId, strays) },
+    quorum.image,
+  )
 }
 
 function agingBy(clock: Clock): AgingClock {
@@ -197,11 +214,13 @@ class Contact implements ControllerContact {
 
 /** What the replicas of the broker share. */
 function replicaPorts(
-  { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs }: BrokerOptions,
-  { quorum, logs, clock, logger, onFailure, createReplicator }: BrokerPorts,
+  options: BrokerOptions,
+  ports: BrokerPorts,
   controllerContact: ControllerContact,
   findReplica: FindReplica,
 ): PartitionPorts & { readonly isrChanges: IsrChanges } {
+  const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
+  const { quorum, logs, clock, logger, onFailure, createReplicator } = ports
   return {
     nodeId,
     logs,
@@ -215,7 +234,15 @@ function replicaPorts(
     isrChanges: new IsrChanges(nodeId, brokerEpoch, { quorum, clock, logger }),
     replicator: createReplicator?.(findReplica) ?? noReplicator,
     replication: { lagMs, isrRetryMs },
+    resolveConflict: new LogConflicts(recoveryDeps(options, ports)).resolve,
   }
+}
+
+function recoveryDeps(
+  { nodeId, brokerEpoch }: BrokerOptions,
+  { recovery, logs, clock, logger }: BrokerPorts,
+): LogConflictDeps & { readonly clock: Clock } {
+  return { brokerId: nodeId, brokerEpoch, quorum: recovery, logs, clock, logger }
 }
 
 type ClientRequests = Omit<Broker, 'writeMarkers' | 'groups' | 'transactions' | 'inspection' | 'close'>

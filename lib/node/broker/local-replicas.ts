@@ -1,6 +1,6 @@
 /**
  * The partitions with a replica on this node, as the metadata has them: opens their logs, passes on changes of metadata
- * and configs, and deletes the logs of removed replicas.
+ * and configs, and deletes the logs of removed replicas, or quarantines them (recovery/quarantine.ts).
  */
 import type { ErrorName } from '../../common/errors.ts'
 import {
@@ -35,9 +35,14 @@ export interface LocalReplicasOptions {
   /** Whether to send consumers to replicas in their rack. */
   readonly rackAware: boolean
   readonly logger: Logger
+  /** Returns those of the given logs whose removal the metadata log records. */
+  readonly provenRemoved: (strays: readonly TopicPartition[]) => Promise<readonly TopicPartition[]>
   /** Returns the effective configs of a topic. */
   readonly configOf: (topicName: string, image: MetadataImage) => LogConfig
 }
+
+/** What happens to the log of a replica that is no longer in the metadata. */
+type Disposal = 'delete' | 'quarantine'
 
 /** All partitions of this node, by topic and index. */
 export class LocalReplicas {
@@ -60,21 +65,33 @@ export class LocalReplicas {
   }
 
   /**
-   * Opens the logs of this node's replicas, and deletes logs that are not in the metadata. The image must be caught up
-   * with the cluster.
+   * Opens the logs of this node's replicas, and deletes or quarantines logs that are not in the metadata. The image
+   * must be caught up with the cluster.
    */
   async start(): Promise<void> {
     const { logs, logger } = this.#options
-    for (const topic of this.#image.topicsById.values()) this.#applyTopic(topic)
+    for (const topic of this.#image.topicsById.values()) this.#applyTopic(topic, 'quarantine')
     // An image without this process's registration may be older than the logs: delete nothing.
     const { nodeId, ownBrokerEpoch } = this.#options
     if (this.#image.brokers.get(nodeId)?.brokerEpoch !== ownBrokerEpoch) return this.settled()
-    for (const topicPartition of logs.partitions()) {
-      if (this.get(topicPartition) !== undefined) continue
-      logger.info({ topicPartition }, 'deleting a log whose topic is gone')
+    const isStray = (topicPartition: TopicPartition): boolean => this.get(topicPartition) === undefined
+    const strays = logs.partitions().filter(isStray)
+    const removed = await this.#options.provenRemoved(strays)
+    for (const topicPartition of removed) {
+      // The replica may have been moved back in the meantime.
+      if (!isStray(topicPartition)) continue
+      logger.info({ topicPartition }, 'deleting a log whose topic or replica was removed')
       await logs.delete(topicPartition)
     }
+    if (strays.length > removed.length) this.#reportQuarantine({ logs: strays.length - removed.length })
     await this.settled()
+  }
+
+  #reportQuarantine(fields: object): void {
+    this.#options.logger.warn(
+      fields,
+      'keeping quarantined logs that the metadata does not assign to this node: see "samsa storage quarantine list"',
+    )
   }
 
   /** Resolves when no log is being opened or deleted. */
@@ -90,12 +107,13 @@ export class LocalReplicas {
     // was decided under, so the config rises before the other changes and falls after them.
     if (delta.configs.size > 0)
       this.#applyConfigs(delta.configs, (before, after) => after.minInSyncReplicas > before.minInSyncReplicas)
+    const disposal = delta.isSnapshot === true ? 'quarantine' : 'delete'
     // Deletions come first: a retried request of an earlier release may have created a topic again with the same id.
-    for (const topic of delta.deletedTopics) this.#dropTopic(topic.topicId)
+    for (const topic of delta.deletedTopics) this.#dropTopic(topic.topicId, disposal)
     for (const topicId of delta.topics) {
       const topic = image.topicsById.get(topicId)
-      if (topic === undefined) this.#dropTopic(topicId)
-      else this.#applyTopic(topic)
+      if (topic === undefined) this.#dropTopic(topicId, disposal)
+      else this.#applyTopic(topic, disposal)
     }
     if (delta.configs.size > 0) this.#applyConfigs(delta.configs, () => true)
     if (delta.brokers.size > 0) this.#applyBrokers(delta.brokers.has(this.#options.nodeId))
@@ -110,14 +128,14 @@ export class LocalReplicas {
     }
   }
 
-  #applyTopic(topic: TopicImage): void {
+  #applyTopic(topic: TopicImage, disposal: Disposal): void {
     const local = this.#byTopic.get(topic.topicId) ?? []
     let config: LogConfig | undefined
     for (const image of topic.partitions) {
       let partition = local[image.partition]
       if (!image.replicas.includes(this.#options.nodeId)) {
         local[image.partition] = undefined
-        if (partition !== undefined) this.#drop(partition)
+        if (partition !== undefined) this.#drop(partition, disposal)
         continue
       }
       if (partition === undefined) {
@@ -158,19 +176,19 @@ export class LocalReplicas {
     partition.online(log)
   }
 
-  #dropTopic(topicId: TopicId): void {
+  #dropTopic(topicId: TopicId, disposal: Disposal): void {
     const local = this.#byTopic.get(topicId) ?? []
     // Clients that wait for a partition look for it again when it closes.
     this.#byTopic.delete(topicId)
-    for (const partition of local) if (partition !== undefined) this.#drop(partition)
+    for (const partition of local) if (partition !== undefined) this.#drop(partition, disposal)
   }
 
-  #drop(partition: Partition): void {
+  #drop(partition: Partition, disposal: Disposal): void {
     partition.close()
     this.#unopened.delete(partition)
     this.#options.ports.highWatermarks.remove(partition)
     const key = partitionKey(partition.topicPartition)
-    const deleted = this.#delete(partition)
+    const deleted = this.#dispose(partition, disposal)
     this.#deletions.set(key, deleted)
     this.#inBackground(
       deleted.then(() => {
@@ -179,10 +197,12 @@ export class LocalReplicas {
     )
   }
 
-  async #delete(partition: Partition): Promise<void> {
+  async #dispose(partition: Partition, disposal: Disposal): Promise<void> {
     const { logs, logger } = this.#options
     await this.#opening.get(partition)
     await partition.idle()
+    if (disposal === 'quarantine')
+      return this.#reportQuarantine({ partition: partition.name, topicId: partition.topicPartition.topicId })
     try {
       await logs.delete(partition.topicPartition)
     } catch (error) {

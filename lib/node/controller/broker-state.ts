@@ -21,6 +21,11 @@ export function isUnfenced(image: MetadataImage, brokerId: NodeId): boolean {
   return image.brokers.get(brokerId)?.fenced === false
 }
 
+/** Whether a broker in this state may be elected leader. */
+export function canLead(state: BrokerState): boolean {
+  return state === 'active' || state === 'diskFull'
+}
+
 /** The first active broker, or else the first with a full disk; undefined if none may lead. */
 export function firstLeaderCandidate(ids: readonly NodeId[], stateOf: (id: NodeId) => BrokerState): NodeId | undefined {
   return ids.find((id) => stateOf(id) === 'active') ?? ids.find((id) => stateOf(id) === 'diskFull')

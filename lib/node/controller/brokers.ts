@@ -35,7 +35,7 @@ export function registeredBroker(image: MetadataImage, brokerId: NodeId, brokerE
  */
 export function registerBroker(
   image: MetadataImage,
-  { kind: _, keptLogs, ...registration }: Registration,
+  { kind: _, keptLogs, isOutdated, ...registration }: Registration,
   { session, config }: DecisionInputs,
 ): Decision<ControllerResponses['registerBroker']> {
   const { brokerId, incarnationId, directoryId } = registration
@@ -53,9 +53,11 @@ export function registerBroker(
     }
   }
   // The directory of an unregistered broker is unknown, so it counts as a new one.
-  const isWiped = known?.directoryId !== directoryId
+  const isWiped = known?.directoryId !== directoryId || isOutdated === true
   const isLost = isWiped || !keptLogs ? { isWiped } : undefined
-  const cause = { reason: isLost === undefined ? 'brokerRegistered' : 'brokerLostLog', because: brokerId } as const
+  const reason =
+    isOutdated === true ? 'brokerOutdatedDisk' : isLost === undefined ? 'brokerRegistered' : 'brokerLostLog'
+  const cause = { reason, because: brokerId } as const
   const records: MetadataRecord[] = [
     ...leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause, isLost }),
     {

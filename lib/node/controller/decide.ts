@@ -9,7 +9,9 @@ import { alterPartition } from './alter-partition.ts'
 import { alterPartitionReassignments } from './alter-partition-reassignments.ts'
 import { alterCredentials, alterQuotas, createAcls, deleteAcls } from './alter-security.ts'
 import { balanceLeaders } from './balance-leaders.ts'
+import { electBestReplicas } from './best-replica.ts'
 import { brokerHeartbeat, fenceBroker, registerBroker, unregisterBroker } from './brokers.ts'
+import { challengeLeader } from './challenge-leader.ts'
 import { createPartitions } from './create-partitions.ts'
 import { createTopics } from './create-topics.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
@@ -64,6 +66,11 @@ function decideKind(
       return alterPartitionReassignments(image, request, inputs)
     case 'raiseReplicas':
       return raiseReplicas(image, request, inputs)
+    case 'reportLogs':
+    case 'compareLogs':
+      return electBestReplicas(image, inputs)
+    case 'challengeLeader':
+      return challengeLeader(image, request, inputs)
     case 'updateFeatures':
       return updateFeatures(image, request, inputs)
     case 'createAcls':

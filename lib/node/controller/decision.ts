@@ -5,6 +5,7 @@ import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { ItemError } from './item-error.ts'
+import type { ReportsOf } from './log-reports.ts'
 import type { SessionState } from './broker-sessions.ts'
 
 /** What a decision depends on besides the image and the request. */
@@ -15,6 +16,8 @@ export interface DecisionInputs {
   readonly random: Random
   /** The state of a broker's session. */
   readonly session: (broker: BrokerImage) => SessionState
+  /** The logs that replicas have reported. */
+  readonly reportsOf: ReportsOf
 }
 
 /** The records to commit, and the response to send after that. */

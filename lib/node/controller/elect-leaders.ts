@@ -1,8 +1,12 @@
-/** ElectLeaders (KIP-183, KIP-460): elects preferred replicas, or any replica for partitions without a leader. */
+/**
+ * ElectLeaders (KIP-183, KIP-460): elects preferred replicas, or the best live replica for partitions without a leader.
+ */
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
+import { rankLiveReplicas } from './best-replica.ts'
 import { type Decision, type DecisionInputs, failure, type ItemResult } from './decision.ts'
 import { leaderRules, type LeaderRules } from './leader-rules.ts'
+import type { ReportsOf } from './log-reports.ts'
 import { partitionChange } from './partition-change.ts'
 import type { ControllerResponses, DecidedRequest, ElectionType, PartitionElection } from './requests.ts'
 
@@ -15,7 +19,7 @@ type Request = Extract<DecidedRequest, { kind: 'electLeaders' }>
 export function electLeaders(
   image: MetadataImage,
   { election, partitions }: Request,
-  { config }: DecisionInputs,
+  { config, reportsOf }: DecisionInputs,
 ): Decision<ControllerResponses['electLeaders']> {
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
@@ -23,7 +27,7 @@ export function electLeaders(
   const answers: PartitionElection[] = []
   for (const { topic, partition } of partitions ?? everyPartition(image)) {
     const name = `${topic}-${partition}`
-    const change = elected.has(name) ? notNeeded : elect(image, rules, topic, partition, election)
+    const change = elected.has(name) ? notNeeded : elect(image, rules, { topic, partition }, election, reportsOf)
     if (change.failed === undefined) {
       elected.add(name)
       records.push(change.value)
@@ -44,9 +48,9 @@ const notNeeded = failure('ELECTION_NOT_NEEDED', 'Leader election not needed for
 function elect(
   image: MetadataImage,
   rules: LeaderRules,
-  name: string,
-  index: number,
+  { topic: name, partition: index }: { readonly topic: string; readonly partition: number },
   election: ElectionType,
+  reportsOf: ReportsOf,
 ): ItemResult<MetadataRecord> {
   const topic = image.topicsByName.get(name)
   if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${name}`)
@@ -70,8 +74,9 @@ function elect(
   }
   if (leader !== -1) return notNeeded
   // A leader from outside the ISR becomes its only member, and records that it lacks are lost.
-  const change = partitionChange(rules, topic, partition, { isUnclean: true }, { reason: 'uncleanElection' })
-  return change.leader === undefined
-    ? failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', 'Eligible topic partition leaders are not available.')
-    : { value: change }
+  const [id] = rankLiveReplicas(rules, partition, reportsOf(image, { topicId: topic.topicId, partition: index }))
+  if (id === undefined)
+    return failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', 'Eligible topic partition leaders are not available.')
+  const best = { id, election: 'unclean' } as const
+  return { value: partitionChange(rules, topic, partition, { best }, { reason: 'uncleanElection' }) }
 }

@@ -6,7 +6,8 @@
  * - Replicas in the ELR have everything that is acknowledged (KIP-966): they left an ISR that became smaller than
  *   min.insync.replicas, and from then on the high watermark did not move. So the ELR is empty when the ISR is large
  *   enough.
- * - Replicas that may have lost records are in neither list until they have caught up.
+ * - Replicas that may have lost records are in neither list until they have caught up. One of them leads only after a
+ *   comparison of logs (best-replica.ts), or if it is the only replica.
  */
 import type { NodeId, TopicId } from '../../common/ids.ts'
 import type { PartitionImage } from '../metadata/image.ts'
@@ -17,7 +18,7 @@ import { firstLeaderCandidate } from './broker-state.ts'
 /** A replica that has returned without everything it had stored. */
 export interface LostReplica {
   readonly id: NodeId
-  /** Whether the broker has lost all its data: the data directory is a new one. */
+  /** Whether the broker has lost all its data: the data directory is a new one, or an older copy. */
   readonly isWiped: boolean
 }
 
@@ -31,8 +32,12 @@ export interface PartitionTarget {
   readonly lost?: LostReplica
   /** The wanted leader, if it is in sync and active. */
   readonly leader?: NodeId
-  /** If there is no other candidate, any live replica may lead, at the price of the records that it lacks. */
-  readonly isUnclean?: boolean
+  /** Replicas that are known to be missing committed records. */
+  readonly incomplete?: readonly NodeId[]
+  /** A replica whose log includes the whole log of the leader, which it replaces. */
+  readonly successor?: NodeId
+  /** The leader if there is no complete candidate, at the price of the records that it is missing. */
+  readonly best?: { readonly id: NodeId; readonly election: 'lastKnown' | 'unclean' } | undefined
 }
 
 /** The reason for a change, shown to operators. */
@@ -107,10 +112,11 @@ interface NextState extends Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr' 
 }
 
 function nextState(rules: LeaderRules, topic: string, partition: PartitionImage, target: PartitionTarget): NextState {
-  const { replicas = partition.replicas, lost } = target
+  const { replicas = partition.replicas, lost, incomplete = noNodes } = target
+  const isWiped = (id: NodeId): boolean => incomplete.includes(id) || (id === lost?.id && lost.isWiped)
   // Without ELR a partition waits for the last member of its ISR even if that has lost records, but not if its disk is
   // gone.
-  const isLost = (id: NodeId): boolean => id === lost?.id && (rules.hasElr || lost.isWiped)
+  const isLost = (id: NodeId): boolean => isWiped(id) || (id === lost?.id && rules.hasElr)
   const isr = inSync(
     rules,
     replicas.filter((id) => (target.isr ?? partition.isr).includes(id) && !isLost(id)),
@@ -118,13 +124,12 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
   const held = (id: NodeId): boolean => (partition.isr.includes(id) || partition.elr.includes(id)) && !isLost(id)
   const elr = rules.hasElr ? replicas.filter((id) => held(id) && !isr.includes(id)) : noNodes
   const last = partition.leader === -1 ? partition.lastKnownElr : [partition.leader]
-  const lastKnownElr = rules.hasElr
-    ? last.filter((id) => replicas.includes(id) && !(lost?.isWiped === true && id === lost.id))
-    : noNodes
+  const lastKnownElr = rules.hasElr ? last.filter((id) => replicas.includes(id) && !isWiped(id)) : noNodes
   const elected = elect(rules, topic, partition, { ...target, replicas }, { isr, elr, lastKnownElr })
-  const adding = target.addingReplicas ?? partition.addingReplicas
-  // Leaders apply the same minimum: replicas that are being added do not count before they have caught up.
-  const floor = Math.min(rules.minInSync(topic), replicas.length - adding.length)
+  const floor = minInSyncOf(rules, topic, {
+    replicas,
+    addingReplicas: target.addingReplicas ?? partition.addingReplicas,
+  })
   const eligible = (counted: readonly NodeId[]): readonly NodeId[] =>
     counted.length >= floor || !rules.hasElr ? noNodes : [...isr, ...elr].filter((id) => !counted.includes(id))
   switch (elected?.election) {
@@ -141,6 +146,15 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
   }
 }
 
+/** The effective min.insync.replicas. As on leaders, replicas that are being added do not count. */
+export function minInSyncOf(
+  rules: LeaderRules,
+  topic: string,
+  { replicas, addingReplicas }: Pick<PartitionImage, 'replicas' | 'addingReplicas'>,
+): number {
+  return Math.min(rules.minInSync(topic), replicas.length - addingReplicas.length)
+}
+
 /** The members that may be in the ISR. */
 function inSync({ brokerState: stateOf, hasElr }: LeaderRules, members: readonly NodeId[]): readonly NodeId[] {
   const live = members.filter((id) => stateOf(id) !== 'fenced')
@@ -150,19 +164,17 @@ function inSync({ brokerState: stateOf, hasElr }: LeaderRules, members: readonly
 
 type Known = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>
 
-/**
- * Elects a leader: from the ISR, then the ELR, then the last known leader if there is only one, then (unclean) any live
- * replica.
- */
+/** Elects a leader: from the ISR, then from the ELR, then the replica with the best log. */
 function elect(
   rules: LeaderRules,
   topic: string,
-  { leader, addingReplicas }: PartitionImage,
+  { leader }: PartitionImage,
   target: PartitionTarget & { readonly replicas: readonly NodeId[] },
   { isr, elr, lastKnownElr }: Known,
 ): { readonly leader: NodeId; readonly election: ElectionKind } | undefined {
   const { brokerState: stateOf } = rules
   const isActive = (id: NodeId): boolean => stateOf(id) === 'active'
+  if (target.successor !== undefined) return { leader: target.successor, election: 'eligible' }
   if (target.leader !== undefined && isr.includes(target.leader) && isActive(target.leader))
     return { leader: target.leader, election: 'inSync' }
   if (isr.includes(leader) && stateOf(leader) !== 'fenced')
@@ -171,16 +183,10 @@ function elect(
   if (counted !== undefined) return { leader: counted, election: 'inSync' }
   const eligible = firstLeaderCandidate(elr, stateOf)
   if (eligible !== undefined) return { leader: eligible, election: 'eligible' }
-  const last =
-    lastKnownElr.length === 1 && isr.length === 0 && elr.length === 0
-      ? firstLeaderCandidate(lastKnownElr, stateOf)
-      : undefined
-  if (last !== undefined && rules.hasElr) return { leader: last, election: 'lastKnown' }
-  if (target.isUnclean !== true && !rules.isUnclean(topic)) return undefined
-  // The last leader probably has the most records. Replicas that are being added may be empty, and lead only if an
-  // operator has asked for an unclean election.
-  const adding = target.addingReplicas ?? addingReplicas
-  const candidates = [...lastKnownElr, ...target.replicas].filter((id) => !adding.includes(id))
-  const any = firstLeaderCandidate(target.isUnclean === true ? [...candidates, ...adding] : candidates, stateOf)
-  return any === undefined ? undefined : { leader: any, election: 'unclean' }
+  if (target.best !== undefined) return { leader: target.best.id, election: target.best.election }
+  // An only replica needs no comparison.
+  const only = target.replicas.length === 1 ? firstLeaderCandidate(target.replicas, stateOf) : undefined
+  if (only === undefined) return undefined
+  if (lastKnownElr.includes(only)) return { leader: only, election: 'lastKnown' }
+  return rules.isUnclean(topic) ? { leader: only, election: 'unclean' } : undefined
 }

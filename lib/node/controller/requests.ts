@@ -38,6 +38,7 @@ import {
 } from '../../common/message.ts'
 import { type ConfigResourceType, endpoint, type FencingReason, voter } from '../metadata/records.ts'
 import { failed, type ItemError } from './item-error.ts'
+import { recoveryApis } from './recovery-requests.ts'
 import { securityApis } from './security-requests.ts'
 
 const nodeId: Type<NodeId> = sint32
@@ -213,6 +214,10 @@ const decidedApis = {
        * the broker must catch up before it counts as in sync (KIP-966).
        */
       keptLogs: [6, bool],
+      /**
+       * The directory is not the one from which the broker last registered, so any number of records may be missing.
+       */
+      isOutdated: [7, optional(bool)],
     },
     { brokerEpoch: [1, brokerEpoch] },
   ),
@@ -293,6 +298,7 @@ const decidedApis = {
    */
   raiseReplicas: call(29, { topic: [1, text], replicationFactor: [2, sint32] }, {}),
   ...securityApis,
+  ...recoveryApis,
 }
 
 const quorumReplica = {

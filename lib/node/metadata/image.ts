@@ -72,4 +72,6 @@ export interface MetadataDelta {
   readonly deletedTopics: readonly TopicImage[]
   /** Keys of `MetadataImage.configs`. */
   readonly configs: ReadonlySet<string>
+  /** Set if a snapshot has replaced the image. What is missing in a snapshot may have been lost rather than deleted. */
+  readonly isSnapshot?: true
 }

@@ -97,6 +97,14 @@ const changeReasons = {
   reassignmentStep: 13,
   reassignmentCancelled: 14,
   configChanged: 15,
+  /** Restarted from a directory that is not the one of its last run: an older copy, or an empty one. */
+  brokerOutdatedDisk: 20,
+  /** Broker `because` holds committed records that the leader was missing. */
+  leaderLackedRecords: 21,
+  /** The log of broker `because` continues that of a leader that had just restarted. */
+  longerLog: 22,
+  /** No replica was known to be complete, so the controller compared their logs. */
+  logsCompared: 23,
 } as const
 
 /** Why a partition changed. Only shown to operators. */

@@ -16,6 +16,7 @@ import type { PeerIdentity } from '../rpc/types.ts'
 import { ChangeQuotas } from '../quotas/change-quotas.ts'
 import { SessionMonitor } from './session-monitor.ts'
 import type { RequestOutcome } from './controller-codec.ts'
+import { LogComparisons } from './log-comparisons.ts'
 import { NodeVersions } from './node-versions.ts'
 import { UncommittedState } from './uncommitted-state.ts'
 import { QuorumRequests } from './quorum-requests.ts'
@@ -50,6 +51,7 @@ export class ActiveController {
   readonly #sessions: SessionMonitor
   readonly #quorumRequests: QuorumRequests
   readonly #versions: NodeVersions
+  readonly #comparisons: LogComparisons
   readonly #unsubscribe: () => void
   /** The state of the epoch that this node leads; undefined while the controller is not active. */
   #state: UncommittedState | undefined
@@ -77,12 +79,20 @@ export class ActiveController {
     })
     this.#quorumRequests = new QuorumRequests(nodeId, replica, clock, changeQuotas)
     this.#versions = new NodeVersions(nodeId)
+    this.#comparisons = new LogComparisons({
+      clock,
+      config,
+      image: () => this.#state?.image,
+      compare: () => void this.#decide({ kind: 'compareLogs' }).catch((error: unknown) => this.#logFailure(error)),
+    })
     this.#unsubscribe = replica.onStatus(() => this.#statusChanged())
     this.#statusChanged()
   }
 
   /** Handles a request. Rejects only on an internal bug. */
   async request<R extends ControllerRequest>(request: R, timeoutMs: Millis): Promise<RequestOutcome<R['kind']>> {
+    if (request.kind === 'electLeaders' && request.election === 'unclean' && (await this.#activate()) !== undefined)
+      await this.#comparisons.awaitReports()
     const outcome = isQuorumRequest(request)
       ? await this.#requestFromQuorum(request, timeoutMs)
       : await this.#decide(request)
@@ -148,16 +158,19 @@ export class ActiveController {
     const { replica, random } = this.#ports
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
+    this.#comparisons.receive(state.image, request)
     const { response, records, entries, image } = state.decide(request, {
       config,
       random,
       session: (broker) => this.#sessions.state(broker),
+      reportsOf: this.#comparisons.reportsOf,
     })
     if (entries.length > 0) {
       this.#versions.require(entryVersionOf(records), state.image)
       const proposed = replica.propose(entries)
       if (proposed.kind === 'notLeader') return { outcome: notActive, records: [] }
       state.advance(image, proposed.baseOffset)
+      this.#comparisons.schedule()
     }
     this.#touchSession(request, response)
     const answer = response as ControllerResponse<ControllerRequest>
@@ -233,6 +246,7 @@ export class ActiveController {
     if (!isNew) return state
     this.#sessions.begin()
     this.#scheduleBalancing()
+    this.#comparisons.schedule()
     logger.info(
       { epoch, endOffset: image.endOffset, topics: image.topicsById.size, brokers: image.brokers.size },
       'this node is the active controller',
@@ -258,6 +272,7 @@ export class ActiveController {
       this.#ports.logger.info({ epoch: this.#state.epoch }, 'this node is no longer the active controller')
     this.#state = undefined
     this.#sessions.end()
+    this.#comparisons.end()
     this.#balancingTimer?.cancel()
   }
 

@@ -75,7 +75,7 @@ export class MetadataLoader {
   install(image: MetadataImage): void {
     if (image.endOffset <= this.#image.endOffset) return
     this.#target = Math.max(this.#target, image.endOffset)
-    this.#advance({ image, delta: imageDelta(this.#image, image) })
+    this.#advance({ image, delta: { ...imageDelta(this.#image, image), isSnapshot: true } })
     this.#ports.onReplayed(0, 0)
   }
 

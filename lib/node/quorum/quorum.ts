@@ -52,6 +52,8 @@ export interface NodeQuorum extends Quorum {
   raftStatus(): RaftStatus
   /** Whether a write of the metadata log is stuck, so that this node learns of no changes. */
   readonly isStalled: boolean
+  /** See `MetadataReplica.markUnverified`. */
+  markUnverified(): void
   /** Called when role, epoch, leader or voters have changed. */
   onStatus(listener: () => void): () => void
   /** Resigns if this node leads. Resolves when another node leads, or after the timeout. */
@@ -124,6 +126,7 @@ export class ClusterQuorum implements NodeQuorum {
       },
       connected: (peer) => {
         this.#disconnected.delete(peer.nodeId)
+        replica.connected(peer.nodeId)
         controller.connected(peer)
       },
       disconnected: (nodeId) => {
@@ -152,6 +155,10 @@ export class ClusterQuorum implements NodeQuorum {
 
   raftStatus(): RaftStatus {
     return this.#ports.replica.status()
+  }
+
+  markUnverified(): void {
+    this.#ports.replica.markUnverified()
   }
 
   onStatus(listener: () => void): () => void {
@@ -449,9 +456,12 @@ function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolea
     case 'brokerHeartbeat':
     case 'allocateProducerIds':
     case 'alterPartition':
+    case 'reportLogs':
+    case 'challengeLeader':
       return request.brokerId === nodeId
     case 'fenceBroker':
     case 'balanceLeaders':
+    case 'compareLogs':
       return false
     default:
       return true

@@ -93,7 +93,10 @@ const chunk = message({ voterSet: [1, voterSet], totalBytes: [2, uint64] })
 /** raft/messages.ts has the same names. */
 const body = oneOf('type', {
   voteRequest: [10, message({ preVote: [1, bool], position: [2, position] })],
-  voteResponse: [11, message({ leader: [1, leader], preVote: [2, bool], granted: [3, bool] })],
+  voteResponse: [
+    11,
+    message({ leader: [1, leader], preVote: [2, bool], granted: [3, bool], grantedUnverified: [4, optional(bool)] }),
+  ],
   beginEpochRequest: [12, message({ leader: [1, voter] })],
   beginEpochResponse: [13, message({ leader: [1, leader] })],
   endEpochRequest: [14, message({ successors: [1, list(replicaKey)] })],
@@ -172,6 +175,8 @@ function bodyOf(sent: Message, attached: Attachment): Body {
       return { ...sent, result: fetchResultFields(sent.result, attached) }
     case 'fetchSnapshotResponse':
       return { ...sent, result: snapshotResultFields(sent.result, attached) }
+    case 'voteResponse':
+      return { grantedUnverified: undefined, ...sent }
     default:
       return sent
   }

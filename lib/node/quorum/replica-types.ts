@@ -53,6 +53,10 @@ export interface MetadataReplica {
   resign(): void
   /** Handles a Raft message from another node. */
   message(from: PeerIdentity, payload: Payload): void
+  /** Treats the disk as a possibly older copy until the replica has caught up with a leader. */
+  markUnverified(): void
+  /** The node has connected. */
+  connected(nodeId: NodeId): void
   /** The last connection to the node has closed, or none could be opened. */
   disconnected(nodeId: NodeId): void
   /** Stops the replica. Resolves when the current disk write has ended. */

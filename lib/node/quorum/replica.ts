@@ -227,6 +227,14 @@ class Replica implements MetadataReplica {
     if (this.#state === 'open') this.#receiver.receive(from, payload)
   }
 
+  markUnverified(): void {
+    this.#do(() => this.#raft.markUnverified())
+  }
+
+  connected(nodeId: NodeId): void {
+    this.#raft.connected(nodeId)
+  }
+
   disconnected(nodeId: NodeId): void {
     this.#do(() => this.#raft.disconnected(nodeId))
   }
@@ -404,6 +412,7 @@ class Replica implements MetadataReplica {
       voters: log.voters,
       isActive: this.#isActive,
       isRecovering: this.#writer.isRecovering,
+      isUnverified: this.#raft.isUnverified,
     })
   }
 

@@ -12,6 +12,7 @@ export interface ReplicaStatus {
   readonly voters: VoterSet
   readonly isActive: boolean
   readonly isRecovering: boolean
+  readonly isUnverified: boolean
 }
 
 /** The status of one replica over time. */
@@ -95,6 +96,7 @@ function isSame(a: ReplicaStatus, b: ReplicaStatus): boolean {
     a.epoch === b.epoch &&
     a.voters === b.voters &&
     a.isActive === b.isActive &&
-    a.isRecovering === b.isRecovering
+    a.isRecovering === b.isRecovering &&
+    a.isUnverified === b.isUnverified
   )
 }

@@ -23,6 +23,20 @@ export interface FetchPosition {
   readonly logStartOffset: Offset
 }
 
+/** The state of a leader's log, with which a follower checks a request to remove records. Earlier releases omit it. */
+export interface LeaderLog {
+  readonly partitionEpoch: PartitionEpoch
+  readonly logStartOffset: Offset
+  readonly highWatermark: Offset
+  /** The offset of the leader's first record in an epoch above the follower's last one, or the end of its log. */
+  readonly nextEpochStart: Offset
+  /**
+   * The end of the log at the election, if the leader has not shared an ISR since its process started, so that nothing
+   * has confirmed that its disk is current. Otherwise -1.
+   */
+  readonly unverifiedEnd: Offset
+}
+
 /** The leader's response for one partition. */
 export type FetchResult =
   | {
@@ -40,7 +54,7 @@ export type FetchResult =
    * The logs diverge. The leader's largest epoch that is not above the follower's last one ends here (KIP-320). There
    * is no high watermark, as the follower has to truncate first.
    */
-  | { readonly kind: 'diverging'; readonly epoch: LeaderEpoch; readonly endOffset: Offset }
+  | { readonly kind: 'diverging'; readonly epoch: LeaderEpoch; readonly endOffset: Offset; readonly leader?: LeaderLog }
   /**
    * The follower is behind the leader's log start, or the logs cannot be compared: it deletes its records and continues
    * at the log start.
@@ -52,6 +66,7 @@ export type FetchResult =
        * The follower's log is a prefix of the leader's, so deleting it loses nothing, but compaction has removed
        * tombstones or markers that the follower never received.
        */
+      readonly leader?: LeaderLog
       readonly missedTombstones?: true
     }
   /** The follower's epoch is out of date; it waits for newer metadata. */

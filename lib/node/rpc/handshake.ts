@@ -6,6 +6,7 @@ import type { NodeId } from '../../common/ids.ts'
 import { codeOf, message, optional, sint32, text, uint32, type ValueOf } from '../../common/message.ts'
 import { messageCodec } from './message-codec.ts'
 import { metadataEntryVersion } from './metadata-entry.ts'
+import { type PeerHistory, peerHistory } from './peer-history.ts'
 import type { LocalPeer } from './ports.ts'
 import type { PeerIdentity } from './types.ts'
 
@@ -34,13 +35,15 @@ const hello = message({
   wantedNodeId: [8, optional(sint32)],
   /** The newest version of metadata entries that the node reads; 0 in releases that read only up to 2. */
   metadataVersion: [9, uint32],
+  /** Omitted by earlier releases. */
+  history: [10, optional(peerHistory)],
 })
 const helloCodec = messageCodec(hello)
 
 /** Sent instead of a hello, before the connection is closed. */
 const rejectionCodec = messageCodec(
   message({
-    kind: [1, optional(codeOf({ cluster: 1, version: 2, node: 3, self: 4, full: 5 }))],
+    kind: [1, optional(codeOf({ cluster: 1, version: 2, node: 3, self: 4, full: 5, duplicate: 6 }))],
     reason: [2, text],
   }),
 )
@@ -57,10 +60,14 @@ export interface Hello {
   readonly release: string
   /** The node that the other side expects here; undefined if it only knows the address. */
   readonly wantedNodeId: NodeId | undefined
+  readonly history: PeerHistory | undefined
 }
 
-/** Why a handshake failed; `self`: the node connected to itself. */
-export type RejectionKind = 'other' | 'cluster' | 'version' | 'node' | 'self' | 'full'
+/**
+ * Why a handshake failed. `self`: the node connected to itself. `duplicate`: another running process has the id of the
+ * connecting node.
+ */
+export type RejectionKind = 'other' | 'cluster' | 'version' | 'node' | 'self' | 'full' | 'duplicate'
 
 /** A failed handshake, with a reason for the logs of both sides. */
 export interface Rejected {
@@ -96,6 +103,7 @@ export function encodeHello(
     release,
     wantedNodeId,
     metadataVersion: metadataEntryVersion,
+    history: local.historyCheck?.own(),
   })
 }
 
@@ -127,6 +135,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     peer,
     release: sanitize(fields.release),
     wantedNodeId,
+    history: fields.history,
   }
 }
 
@@ -161,7 +170,8 @@ export function checkHello(local: LocalPeer, hello: Hello, wanted: NodeId | unde
       reason: `two nodes have id ${local.nodeId}: one with directory ${local.directoryId}, one with directory ${peer.directoryId}`,
     }
   }
-  return { version }
+  const conflict = hello.history && local.historyCheck?.conflict(peer, hello.history)
+  return conflict === undefined ? { version } : { kind: 'cluster', reason: conflict }
 }
 
 /** Encodes a rejection. */

@@ -8,8 +8,9 @@ import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { DirectoryId, Millis, NodeId } from '../../common/ids.ts'
 import { bool, list, mapped, message, sint32, text, type Type } from '../../common/message.ts'
 import type { Clock } from '../../common/ports.ts'
+import { decodeHello, type Hello } from './handshake.ts'
 import { messageCodec } from './message-codec.ts'
-import { decodeFrame, emptyPayload, encodeFrame, frameKinds, helloMagic } from './peer-frames.ts'
+import { decodeFrame, emptyPayload, encodeFrame, frameKinds, helloMagic, type PeerFrame } from './peer-frames.ts'
 import { plainTransport, readyEvent } from './transport.ts'
 import type { Payload } from './types.ts'
 
@@ -97,25 +98,32 @@ export function answerIntroduction(socket: Socket, own: Introduction): void {
   socket.end(() => socket.destroy())
 }
 
-/**
- * Looks at the first bytes of a connection that was accepted before the node knows its cluster. If they ask for an
- * introduction, calls `asked`; otherwise they stay unread.
- */
-export function watchForIntroduction(socket: Socket, asked: () => void): void {
+/** Listeners for the first frame of a connection. */
+export interface FirstFrameListeners {
+  introductionRequested(): void
+  /** A member of a cluster is calling. Its hello stays unread, for the handshake that follows later. */
+  helloReceived(hello: Hello): void
+}
+
+/** Looks at the first bytes of a connection that was accepted before the node knows its cluster. */
+export function watchFirstFrame(socket: Socket, listeners: FirstFrameListeners): void {
   socket.once('readable', () => {
     const chunk = socket.read() as Buffer | null
     if (chunk === null) return
-    if (asksIntroduction(chunk)) asked()
-    else socket.unshift(chunk)
+    const frame = firstFrame(chunk)
+    if (frame?.kind === frameKinds.introduction) return listeners.introductionRequested()
+    const hello = frame?.kind === frameKinds.hello ? decodeHello(frame.payload.header) : undefined
+    if (hello !== undefined) listeners.helloReceived(hello)
+    socket.unshift(chunk)
   })
 }
 
-function asksIntroduction(chunk: Buffer): boolean {
+function firstFrame(chunk: Buffer): PeerFrame | undefined {
   try {
     const [first] = new FrameSplitter(maxBytes).push(chunk)
-    return first !== undefined && decodeFrame(first).kind === frameKinds.introduction
+    return first && decodeFrame(first)
   } catch (error) {
-    if (error instanceof BadFrameError) return false
+    if (error instanceof BadFrameError) return undefined
     throw error
   }
 }

@@ -63,8 +63,8 @@ export interface ConnectionOwner {
   readonly limits: PeerLimits
   readonly ports: PeerPorts
   readonly handlers: PeerHandlers
-  /** False if there are too many connections. Must not throw. */
-  admits(peer: PeerIdentity, connection: PeerConnection): boolean
+  /** Returns why a valid hello is rejected because of the existing connections, if it is. Must not throw. */
+  rejection(peer: PeerIdentity, connection: PeerConnection): Rejected | undefined
   /** The handshake succeeded. */
   ready(connection: PeerConnection): void
   /** For nodes that do not know their cluster yet. */
@@ -134,6 +134,11 @@ export class PeerConnection {
     return this.#readyAt === undefined ? 0 : this.#owner.ports.clock.monotonic() - this.#readyAt
   }
 
+  /** When the last frame arrived, by the monotonic clock. */
+  get lastReceivedAt(): Millis {
+    return this.#lastReceivedAt
+  }
+
   /** The peer's address, for log messages. */
   get remote(): string {
     return `${this.#socket.remoteAddress ?? '?'}:${this.#socket.remotePort ?? 0}`
@@ -174,9 +179,13 @@ export class PeerConnection {
       silent >= pingAfterMs &&
       (this.#lastPingAt === undefined || clock.monotonic() - this.#lastPingAt >= pingAfterMs)
     ) {
-      this.#lastPingAt = clock.monotonic()
-      this.#write(frameKinds.ping, undefined, 0, emptyPayload)
+      this.ping()
     }
+  }
+
+  ping(): void {
+    this.#lastPingAt = this.#owner.ports.clock.monotonic()
+    this.#write(frameKinds.ping, undefined, 0, emptyPayload)
   }
 
   /** Restarts the measurement of silence, after this process itself was suspended. */
@@ -312,15 +321,14 @@ export class PeerConnection {
       this.reject(result)
       return
     }
-    if (!this.#owner.admits(hello.peer, this)) {
-      this.reject({ kind: 'full', reason: `node ${local.nodeId} has too many connections` })
-      return
-    }
+    const rejected = this.#owner.rejection(hello.peer, this)
+    if (rejected !== undefined) return this.reject(rejected)
     this.#peer = hello.peer
     this.#release = hello.release
     this.#readyAt = this.#owner.ports.clock.monotonic()
     this.#splitter.limit(limits.maxFrameBytes)
     if (this.side.kind === 'accepted') this.#sendHello()
+    if (hello.history !== undefined) local.historyCheck?.connected(hello.peer, hello.history)
     this.#owner.ready(this)
   }
 

@@ -2,10 +2,11 @@
 import { createServer, type AddressInfo, type OnReadOpts, type Server, type Socket } from 'node:net'
 import { parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
-import type { Millis, NodeId } from '../../common/ids.ts'
+import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Timer } from '../../common/ports.ts'
-import type { RejectionKind } from './handshake.ts'
-import { answerIntroduction, askIntroduction, type Introduction, watchForIntroduction } from './introduction.ts'
+import { DuplicateCheck } from './duplicate-check.ts'
+import type { Rejected, RejectionKind } from './handshake.ts'
+import { answerIntroduction, askIntroduction, type Introduction, watchFirstFrame } from './introduction.ts'
 import { type ConnectionOwner, type Ending, PeerConnection } from './peer-connection.ts'
 import { type Dial, type LinkOwner, PeerLink } from './peer-link.ts'
 import { defaultPeerLimits, type LocalPeer, type PeerLimits, type PeerPorts } from './ports.ts'
@@ -30,6 +31,8 @@ export interface PeerNode extends Peers {
   introduce(own: () => Introduction): void
   /** Asks the node at `address` for its cluster; undefined without an answer. */
   askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
+  /** The clusters of the nodes that have called for this node's id since `introduce` was called, and before `serve`. */
+  callingClusters(): readonly Uuid[]
   /** Starts handshakes with this identity. Before that, messages are dropped and requests fail. */
   serve(local: LocalPeer, handlers: PeerHandlers): void
   /**
@@ -49,6 +52,9 @@ const readBufferBytes = 256 * 1024
 /** Failures that are remembered so as to log each once. */
 const maxLoggedFailures = 1000
 
+/** More than one calling cluster is an error already, so only a few are kept for its message. */
+const maxCallingClusters = 4
+
 /** Creates the peers of a node. */
 export function createPeers(limits: Partial<PeerLimits>, ports: PeerPorts): PeerNode {
   return new PeerConnections({ ...defaultPeerLimits, ...limits }, ports)
@@ -59,6 +65,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   readonly ports: PeerPorts
   readonly #transport: PeerTransport
   readonly #server: Server
+  readonly #duplicates: DuplicateCheck
   readonly #links = new Map<NodeId, PeerLink>()
   /** The ids of connected nodes by the negative id of their address. */
   readonly #realIds = new Map<NodeId, NodeId>()
@@ -68,6 +75,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   readonly #handshaking = new Map<PeerConnection, { done(ending: Ending | undefined): void }>()
   readonly #connected = new Set<PeerConnection>()
   readonly #loggedFailures = new Map<string, NodeId | undefined>()
+  readonly #callingClusters = new Set<Uuid>()
   #owner: ConnectionOwner | undefined
   #introduction: (() => Introduction) | undefined
   #sweep: Timer | undefined
@@ -77,6 +85,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   constructor(limits: PeerLimits, ports: PeerPorts) {
     this.limits = limits
     this.ports = ports
+    this.#duplicates = new DuplicateCheck(limits, ports.clock)
     this.#transport = ports.transport ?? plainTransport
     this.#server = createServer({ noDelay: true }, (socket) =>
       this.#transport.accept(socket, (ready) => this.#accept(ready)),
@@ -103,6 +112,10 @@ class PeerConnections implements PeerNode, LinkOwner {
     return askIntroduction(address, timeoutMs, this.ports.clock, this.#transport)
   }
 
+  callingClusters(): readonly Uuid[] {
+    return [...this.#callingClusters]
+  }
+
   serve(local: LocalPeer, handlers: PeerHandlers): void {
     assert(this.#owner === undefined, 'serve() is called once')
     const { limits, ports } = this
@@ -111,14 +124,14 @@ class PeerConnections implements PeerNode, LinkOwner {
       limits,
       ports,
       handlers,
-      admits: (peer, connection) => this.#admits(peer, connection),
+      rejection: (peer, connection) => this.#rejection(peer, connection),
       ready: (connection) => this.#ready(connection),
       ended: (connection, ending) => this.#ended(connection, ending),
       introduction: () => this.#introduction?.(),
     }
     for (const [socket, timer] of this.#early) {
       timer.cancel()
-      // Those of watchForIntroduction: what they put back would be received twice.
+      // The bytes that the listeners of watchFirstFrame put back would be received twice.
       socket.removeAllListeners('readable')
       this.#accept(socket)
     }
@@ -184,6 +197,7 @@ class PeerConnections implements PeerNode, LinkOwner {
         if (ending !== undefined) {
           this.#transport.failed(parsed)
           this.#logFailure(link.nodeId, address, ending)
+          if (ending.rejected?.kind === 'duplicate') owner.local.onDuplicate?.(ending.rejected.reason)
         }
         link.dialled(ending)
         if (ending !== undefined || connection.peer === undefined || connection.peer.nodeId === link.nodeId) return
@@ -255,15 +269,28 @@ class PeerConnections implements PeerNode, LinkOwner {
   #watch(socket: Socket): void {
     const own = this.#introduction
     if (own === undefined) return
-    watchForIntroduction(socket, () => {
-      this.#early.delete(socket)
-      answerIntroduction(socket, own())
+    watchFirstFrame(socket, {
+      introductionRequested: () => {
+        this.#early.delete(socket)
+        answerIntroduction(socket, own())
+      },
+      helloReceived: ({ clusterId, wantedNodeId }) => {
+        // A new broker with a configured cluster id calls too, but it knows only the address, not the node.
+        if (wantedNodeId === own().nodeId && this.#callingClusters.size < maxCallingClusters)
+          this.#callingClusters.add(clusterId)
+      },
     })
   }
 
-  #admits({ nodeId }: PeerIdentity, { side }: PeerConnection): boolean {
-    if (side.kind === 'dialled') return true
-    return this.#connected.size < this.limits.maxConnections || (this.#links.get(nodeId)?.connections.length ?? 0) > 0
+  #rejection({ nodeId, incarnationId }: PeerIdentity, { side }: PeerConnection): Rejected | undefined {
+    const existing = this.#links.get(nodeId)?.connections ?? []
+    const ofOtherProcess = existing.filter(({ peer }) => peer?.incarnationId !== incarnationId)
+    const duplicate = this.#duplicates.rejection(incarnationId, ofOtherProcess)
+    // On a connection that this node made, `duplicate` means that this node is the second process.
+    if (side.kind === 'dialled') return duplicate && { ...duplicate, kind: 'node' }
+    if (duplicate !== undefined || existing.length > 0 || this.#connected.size < this.limits.maxConnections)
+      return duplicate
+    return { kind: 'full', reason: `node ${this.#owner?.local.nodeId} has too many connections` }
   }
 
   #ready(connection: PeerConnection): void {

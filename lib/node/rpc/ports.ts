@@ -1,6 +1,7 @@
 /** Dependencies and limits of peer connections. */
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/ports.ts'
+import type { HistoryCheck } from './peer-history.ts'
 import type { PeerTransport } from './transport.ts'
 import type { PeerIdentity } from './types.ts'
 
@@ -84,4 +85,7 @@ export interface LocalPeer extends PeerIdentity {
   readonly clusterId: Uuid
   /** Version of Samsa, for log messages. */
   readonly release: string
+  readonly historyCheck?: HistoryCheck
+  /** Called when a peer reports that another running process has the id of this node. */
+  readonly onDuplicate?: (reason: string) => void
 }

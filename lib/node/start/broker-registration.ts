@@ -11,7 +11,8 @@ import type { Endpoint } from '../metadata/records.ts'
 import { noMajority } from '../quorum/quorum.ts'
 import type { Quorum } from '../quorum/types.ts'
 import { type LogStore, StorageError, type Store } from '../../../storage/types.ts'
-import { StartError, stoppedEarly } from './types.ts'
+import type { DirectoryCheck } from './disk/directory-check.ts'
+import { duplicateNode, StartError, stoppedEarly } from './types.ts'
 
 /** What the broker registers, and its timeouts. */
 export interface RegistrationOptions {
@@ -29,6 +30,7 @@ export interface RegistrationOptions {
 export interface RegistrationPorts {
   readonly quorum: Quorum
   readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & { readonly logs: Pick<LogStore, 'state' | 'onFull'> }
+  readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered'>
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -86,11 +88,12 @@ export class BrokerRegistration {
   /** The broker is fenced at first. Throws StartError if the registration is refused or times out. */
   async register(): Promise<void> {
     const { nodeId: brokerId, directoryId, incarnationId, endpoints, rack, registrationTimeoutMs } = this.#options
-    const { quorum, store, clock, logger } = this.#ports
+    const { quorum, store, directoryCheck, clock, logger } = this.#ports
     const deadline = clock.monotonic() + registrationTimeoutMs
     let lastReason = ''
     while (!this.#stopping) {
       const leftMs = deadline - clock.monotonic()
+      const isOutdated = directoryCheck.isOutdated(quorum.image)
       try {
         const { brokerEpoch } = await quorum.request(
           {
@@ -100,11 +103,19 @@ export class BrokerRegistration {
             directoryId,
             endpoints,
             rack,
-            keptLogs: store.keptLogs,
+            // A controller of an earlier release knows only this field.
+            keptLogs: store.keptLogs && !isOutdated,
+            isOutdated,
           },
           Math.max(1, leftMs),
         )
         this.#epoch = brokerEpoch
+        directoryCheck.registered(brokerEpoch)
+        if (isOutdated)
+          logger.warn(
+            { brokerId },
+            'the data directory is not the one of the last run: its replicas cannot lead until they have caught up',
+          )
         return await this.#recordReportedLoss()
       } catch (error) {
         if (!(error instanceof ApiError)) throw error
@@ -265,12 +276,7 @@ function heartbeatProblem({ error }: ApiError): string {
 }
 
 function registrationError(brokerId: NodeId, error: ApiError): StartError {
-  if (error.error === 'DUPLICATE_BROKER_REGISTRATION') {
-    return new StartError(
-      `another running broker is registered with node.id ${brokerId}: ${error.message}.\n  Stop it, or give this node another node.id.`,
-      { cause: error },
-    )
-  }
+  if (error.error === 'DUPLICATE_BROKER_REGISTRATION') return duplicateNode(brokerId, error.message, { cause: error })
   return new StartError(
     `this broker could not register with the active controller: ${error.message} (${error.error}).`,
     { cause: error },

@@ -5,6 +5,7 @@ import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Identity, Store } from '../../../storage/types.ts'
 import type { ClientListeners } from './client-listeners.ts'
+import type { DirectoryCheck } from './disk/directory-check.ts'
 import type { NodeFaults } from './faults.ts'
 import type { LocalNodeView } from './local-node.ts'
 import type { NodePeers } from './peer-listener.ts'
@@ -37,6 +38,7 @@ export interface NodeContext extends NodeOptions {
 export interface NodeStorage {
   readonly store: Store
   readonly identity: Identity
+  readonly directoryCheck: DirectoryCheck
 }
 
 /** A broker that has joined the metadata quorum as a voter or an observer. */

@@ -5,6 +5,9 @@
  * to the others, and formats its directory once all of them name the same directory ids. A directory id exists in one
  * directory only, so a voter that lost its data later is a new one: it joins the cluster that the others name, and
  * cannot vote in place of its old self. A voter that stops in between continues with its stored directory id.
+ *
+ * A cluster is bootstrapped once. A node that would found one first listens for calls from the nodes of an existing
+ * cluster, which keep trying to reach a voter that has lost its disk, and joins that cluster instead.
  */
 import { pause } from '../quorum/pause.ts'
 import { createHash } from 'node:crypto'
@@ -24,6 +27,8 @@ export interface FoundingPorts {
   introduce(own: () => Introduction): void
   /** Asks the node at this address; undefined without an answer. */
   ask(address: string): Promise<Introduction | undefined>
+  /** The clusters of the nodes that have tried to connect to this node since `introduce` was called. */
+  callingClusters(): readonly Uuid[]
   /** Whether the start was given up. */
   isStopped(): boolean
 }
@@ -39,6 +44,8 @@ export interface Founder {
 const intervalMs: Millis = 200
 const firstLogMs: Millis = 1000
 const logIntervalMs: Millis = 5000
+/** Longer than the longest backoff and retry interval of a node that cannot reach a voter. */
+const listenMs: Millis = 1500
 
 /** Founds a cluster with the other listed voters, or joins the one that they belong to. */
 export async function foundWithVoters(
@@ -58,6 +65,9 @@ export async function foundWithVoters(
     const found = answers.flatMap((answer) => answer ?? [])
     const clusterIds = new Set([self, ...found].flatMap(({ clusterId }) => clusterId ?? []))
     if (clusterIds.size > 1) return { clusterIds: [...clusterIds] }
+    // All voters are empty. Once they have exchanged their lists, a caller may be one of them that has just finished.
+    const calling = agreed.length === 0 ? callingCluster(self, ports) : undefined
+    if (calling !== undefined) return calling
     agreed = voters.map(({ id, address }) => ({
       id,
       address,
@@ -84,12 +94,42 @@ export async function joinServers(
     const existing = clusterOf(self, answers)
     if (existing !== undefined) return existing
     const isAlone = own !== undefined && answers.every((answer) => answer?.directoryId === self.directoryId)
-    if (isAlone) return aloneIdentity(self, own, ports.random)
+    if (isAlone) return foundAlone(self, own, ports)
     const missing = servers.filter((_, i) => answers[i] === undefined)
     // They may run a release that does not answer.
     if (missing.length > 0) return self.clusterId === undefined ? { missing } : joining(self, self.clusterId)
     return { withoutCluster: servers, advice: 'list all first voters in controller.quorum.voters to found a cluster' }
   })
+}
+
+/** Founds a cluster of one node, unless the nodes of an existing cluster call at its address. */
+export async function foundAlone(self: Founder, own: InitialVoter, ports: FoundingPorts): Promise<Identity> {
+  ports.introduce(() => ({ ...self, isFormatted: false, voters: [] }))
+  for (let waitedMs = 0; waitedMs < listenMs && ports.callingClusters().length === 0; waitedMs += intervalMs / 2)
+    await pause(ports.clock, intervalMs / 2)
+  return callingCluster(self, ports) ?? aloneIdentity(self, own, ports.random)
+}
+
+/** The identity in the cluster whose nodes are calling, if any. A configured cluster id selects among them. */
+function callingCluster(self: Founder, { callingClusters, logger }: FoundingPorts): Identity | undefined {
+  const clusterIds = callingClusters().filter((clusterId) => (self.clusterId ?? clusterId) === clusterId)
+  const [clusterId] = clusterIds
+  if (clusterId === undefined) return undefined
+  if (clusterIds.length > 1)
+    throw new StartError(
+      `nodes of different clusters are connecting to this address: ${clusterIds.join(', ')}.\n` +
+        '  Set cluster.id to the cluster that this node should join.',
+    )
+  logger.warn(
+    { clusterId },
+    'the data directory is empty, but nodes of an existing cluster are connecting: joining it instead of bootstrapping a new cluster',
+  )
+  return joining(self, clusterId)
+}
+
+/** Identifies the bootstrap in which this directory took part; undefined for a node that joined later. */
+export function originOf({ initialVoters }: Identity): string | undefined {
+  return initialVoters.length === 0 ? undefined : hashOf(textOf(initialVoters))
 }
 
 /** The identity of the only node of a new cluster. */

@@ -6,7 +6,7 @@ import type { DirectoryId, NodeId, Uuid } from '../../common/ids.ts'
 import type { Random } from '../../common/ports.ts'
 import type { ListedVoter } from '../../config/quorum-addresses.ts'
 import type { Identity, InitialVoter, Store } from '../../../storage/types.ts'
-import { aloneIdentity, type FoundingPorts, foundWithVoters, joinServers } from './founding.ts'
+import { aloneIdentity, foundAlone, type FoundingPorts, foundWithVoters, joinServers } from './founding.ts'
 import { StartError } from './types.ts'
 
 /** The identity that the configs and options ask for. */
@@ -19,6 +19,8 @@ export interface WantedIdentity {
   readonly isController: boolean
   /** host:port of the peer listener; empty without one. */
   readonly address: string
+  /** Whether the peer listener has a configured port, at which the nodes of an earlier cluster may be calling. */
+  readonly hasFixedPort?: boolean
   /** The first voters, if a new cluster is to be formed. */
   readonly initialVoters: readonly InitialVoter[]
   /** `controller.quorum.voters`. */
@@ -70,7 +72,8 @@ async function newIdentity(
   const self = { nodeId, clusterId, directoryId }
   const own = { id: nodeId, directoryId, address }
   if (initialVoters.length > 0) return initialIdentity(wanted, directoryId, ports.random)
-  if (bootstrap.length === 0) return aloneIdentity(self, own, ports.random)
+  if (bootstrap.length === 0)
+    return wanted.hasFixedPort === true ? foundAlone(self, own, ports) : aloneIdentity(self, own, ports.random)
   if (isController && voters.some(({ id }) => id === nodeId)) {
     // Stored before others hear of it: it must be the same after a restart.
     await store.saveIdentity({ ...self, clusterId: pendingCluster, initialVoters: [] })

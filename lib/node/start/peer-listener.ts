@@ -1,5 +1,5 @@
 /** The listener for other nodes, and the connections to them. */
-import type { Millis } from '../../common/ids.ts'
+import type { Millis, Uuid } from '../../common/ids.ts'
 import type { ListenerAddress } from '../../config/listeners.ts'
 import type { Introduction } from '../rpc/introduction.ts'
 import { createPeers } from '../rpc/peers.ts'
@@ -16,6 +16,8 @@ export interface NodePeers extends Peers {
   introduce(own: () => Introduction): void
   /** Asks another node for its cluster; undefined without an answer. */
   askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
+  /** See `PeerNode.callingClusters`. */
+  callingClusters(): readonly Uuid[]
   /** Accepts and makes connections from now on. */
   serve(local: LocalPeer, handlers: PeerHandlers): void
   stop(): Promise<void>
@@ -43,6 +45,7 @@ export async function bindPeers(
       isConnected: (nodeId) => peers.isConnected(nodeId),
       introduce: (own) => peers.introduce(own),
       askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
+      callingClusters: () => peers.callingClusters(),
       serve: (local, handlers) => peers.serve(local, handlers),
       stop: () => peers.stop(stopGraceMs),
       cut: () => peers.cut(),
@@ -60,6 +63,7 @@ const noPeers: NodePeers = {
   isConnected: () => false,
   introduce: () => undefined,
   askIntroduction: () => Promise.resolve(undefined),
+  callingClusters: () => [],
   serve: () => undefined,
   stop: () => Promise.resolve(),
   cut: () => undefined,

@@ -61,7 +61,7 @@ export async function registerBroker(context: BrokerContext): Promise<BrokerRegi
       sessionTimeoutMs: config['broker.session.timeout.ms'],
       registrationTimeoutMs: config['initial.broker.registration.timeout.ms'],
     },
-    { quorum, store, clock, logger },
+    { quorum, store, directoryCheck: context.directoryCheck, clock, logger },
   )
   shutdown.push(() => registration.stop())
   await registration.register()
@@ -75,6 +75,7 @@ export async function openPartitions(context: BrokerContext, registration: Broke
   await loadCodecs()
   const opening = createBroker(brokerOptions(context, brokerEpoch), {
     quorum,
+    recovery: quorum,
     logs: store.logs,
     clock,
     agingClock: context.agingClockOf?.(clock),

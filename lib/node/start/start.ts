@@ -16,7 +16,9 @@ import { StorageError, type Store } from '../../../storage/types.ts'
 import { bindListeners } from './client-listeners.ts'
 import { checkNewNode, reportConfig, reportOpenListeners, reportStoredConfigs } from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
+import { beginRun } from './disk/directory-check.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
+import { originOf } from './founding.ts'
 import { bindHttp } from './http-listener.ts'
 import { establishIdentity, isFormatted } from './identity.ts'
 import { peerTransport } from './listener-security.ts'
@@ -29,7 +31,7 @@ import { awaitQuorum } from './quorum-wait.ts'
 import { ShutdownStack } from './shutdown-stack.ts'
 import { openPartitions, registerBroker, serveClients } from './start-broker.ts'
 import { systemRefusal } from './system-refusal.ts'
-import { type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
+import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -125,26 +127,35 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
   // Already checked here, so that a refused start does not leave a directory behind.
   if (!existsSync(settings.dataDir)) checkNewNode(config)
   const store = await shutdown.opening(openNodeStore(context), (opened) => opened.close())
-  if (!isFormatted(store)) checkNewNode(config)
+  const isNew = !isFormatted(store)
+  if (isNew) checkNewNode(config)
   reportConfig(config, logger)
   reportOpenListeners(config, logger)
   const clusterId = context.clusterId ?? config['cluster.id'] ?? undefined
+  const hasFixedPort = (settings.peerListener?.port ?? 0) !== 0
   let isStopped = false
   shutdown.push(() => void (isStopped = true))
   const identity = await establishIdentity(
     store,
-    { ...settings, clusterId, address: addressOf(peers), initialVoters },
+    { ...settings, clusterId, address: addressOf(peers), initialVoters, hasFixedPort },
     {
       clock,
       random,
       logger,
       introduce: (own) => peers.introduce(own),
       ask: (address) => peers.askIntroduction(address, introductionMs),
+      callingClusters: () => peers.callingClusters(),
       isStopped: () => isStopped,
     },
   )
   peers.introduce(() => ({ ...identity, isFormatted: true, voters: identity.initialVoters }))
-  return { store, identity }
+  // Directory ids from --initial-voters are the same at every bootstrap, so they do not identify one.
+  const origin = isNew && initialVoters.length === 0 ? originOf(identity) : undefined
+  const directoryCheck = await beginRun(
+    { ...settings, identity, incarnationId: context.incarnationId, origin },
+    { store, logger, fail: context.fail },
+  )
+  return { store, identity, directoryCheck }
 }
 
 async function openNodeStore(context: NodeContext): Promise<Store> {
@@ -166,7 +177,7 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
 /** Resolves once the active controller is known and its committed metadata is replayed here. */
 async function joinQuorum(
   context: NodeContext,
-  { store, identity }: NodeStorage,
+  { store, identity, directoryCheck }: NodeStorage,
 ): Promise<Pick<BrokerContext, 'quorum' | 'peerRouter'>> {
   const { config, settings, peers, clock, random, logger, fail, shutdown, incarnationId } = context
   const { nodeId, isController, bootstrap } = settings
@@ -192,8 +203,14 @@ async function joinQuorum(
   )
   const quorum = await shutdown.opening(opening, (opened) => opened.close())
   const peerRouter = new PeerRouter(quorum.handlers)
-  peers.serve({ nodeId, directoryId, incarnationId, clusterId, release: 'samsa' }, peerRouter)
-  await awaitQuorum(quorum, bootstrap, clock, logger)
+  directoryCheck.watch(quorum)
+  const local = { nodeId, directoryId, incarnationId, clusterId, release: 'samsa', historyCheck: directoryCheck }
+  const rejected = new Promise<never>((_, reject) =>
+    peers.serve({ ...local, onDuplicate: (reason) => reject(duplicateNode(nodeId, reason)) }, peerRouter),
+  )
+  // A node that has joined the cluster keeps running, whatever connects with its id later.
+  await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger), rejected])
+  directoryCheck.joined()
   reportStoredConfigs(quorum.image, nodeId, logger)
   shutdown.pushHandover(() => quorum.resign(resignMs))
   return { quorum, peerRouter }

@@ -1,20 +1,20 @@
-/** Reads the logs of a stopped node from its data directory. The node cannot start until they are closed. */
+/** Inspects and repairs the data directory of a stopped node. The node cannot start while the directory is open. */
 import { access } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { NodeId, Offset, TopicId, TopicPartition } from '../../common/ids.ts'
 import type { LogPage, StoredFault } from '../../client/admin/stored-log.ts'
-import { emptyImage, type MetadataImage } from '../metadata/image.ts'
-import { replay } from '../metadata/replay.ts'
-import { decodeRecords } from '../quorum/record-codec.ts'
-import { decodeSnapshot } from '../quorum/snapshot-codec.ts'
-import { UnknownFormatError } from '../quorum/record-codec.ts'
+import { decodeRecords, UnknownFormatError } from '../quorum/record-codec.ts'
+import { storedImage } from '../quorum/stored-image.ts'
 import { openStore } from '../../../storage/open.ts'
-import { type MetadataStore, StorageError, type Store } from '../../../storage/types.ts'
+import { StorageError, type Store } from '../../../storage/types.ts'
+import type { AbortedTransaction } from '../../../storage/log/transaction-index.ts'
+import { type QuarantinedLog, quarantinedLogs } from './disk/quarantined-logs.ts'
+import { planRecovery, type QuorumRecovery } from './disk/quorum-recovery.ts'
+import { StartError } from './types.ts'
 import { silentLogger } from './logger.ts'
 import { systemClock } from '../../common/system-ports.ts'
 
 const formatFile = 'samsa-format'
-const metadataPageBytes = 1 << 20
 const pageBytes = 1 << 20
 
 /** The stored log of one replica. */
@@ -31,6 +31,15 @@ export interface StoppedNode {
   /** Like a running node's answer to ReadStoredLog. */
   read(log: StoppedLog, from: Offset): Promise<LogPage>
   verify(log: StoppedLog, progress: (bytes: number) => void): Promise<readonly StoredFault[]>
+  /** The aborted transactions that overlap the offsets [from, to). */
+  abortedTransactions(log: StoppedLog, from: Offset, to: Offset): Promise<readonly AbortedTransaction[]>
+  quarantined(): Promise<readonly QuarantinedLog[]>
+  /** Deletes logs permanently. */
+  remove(logs: readonly QuarantinedLog[]): Promise<void>
+  /** Plans to make this node the only voter, with the metadata of `source`. Throws StartError. */
+  planRecovery(source: StoppedNode): Promise<QuorumRecovery>
+  /** The open store, for `planRecovery` of another node. */
+  readonly store: Store
   close(): Promise<void>
 }
 
@@ -84,6 +93,7 @@ export async function openStoppedNode(directory: string): Promise<StoppedNode> {
         await store.logs.open(topicPartition)
         return store.logs.verify(topicPartition, progress)
       },
+      ...repairs(store),
       close: () => store.close(),
     }
   } catch (error) {
@@ -92,12 +102,34 @@ export async function openStoppedNode(directory: string): Promise<StoppedNode> {
   }
 }
 
+function repairs(store: Store): Omit<StoppedNode, 'nodeId' | 'logs' | 'read' | 'verify' | 'close'> {
+  return {
+    store,
+    async abortedTransactions({ topicPartition }, from, to) {
+      const { transactions } = await store.logs.open(topicPartition)
+      return transactions.aborted.filter(({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < to)
+    },
+    async quarantined() {
+      // Behind a corrupt entry, the metadata may assign logs that would look unassigned here.
+      if (store.metadata.lostEntries)
+        throw new StartError(
+          'the metadata log of this directory is corrupt.\n  Start the node, so that it fetches the log again.',
+        )
+      return quarantinedLogs(store, await storedImage(store.metadata))
+    },
+    async remove(logs) {
+      for (const { topicPartition } of logs) await store.logs.delete(topicPartition)
+    },
+    planRecovery: (source) => planRecovery(store, source.store),
+  }
+}
+
 /**
  * Topic names by id. Behind a damaged metadata entry the log cannot be replayed, but the entries that are still
  * readable show names, perhaps of topics deleted since. If two topics had the same name, the later one keeps it.
  */
 async function namesIn(store: Store): Promise<ReadonlyMap<TopicId, string>> {
-  const { topicsByName } = await imageIn(store.metadata)
+  const { topicsByName } = await storedImage(store.metadata)
   const ids = new Map<string, TopicId>()
   if (store.metadata.lostEntries) {
     try {
@@ -121,25 +153,4 @@ function topicsCreatedIn(entry: Uint8Array): (readonly [string, TopicId])[] {
     if (error instanceof UnknownFormatError) return []
     throw error
   }
-}
-
-/**
- * The metadata as of the end of the log. Its last entries may not be committed, which does no harm to a list of names.
- */
-async function imageIn(store: MetadataStore): Promise<MetadataImage> {
-  const snapshot = await store.latestSnapshot()
-  let image =
-    snapshot === undefined
-      ? emptyImage
-      : await decodeSnapshot(snapshot.bytes, snapshot.endOffset, snapshot.epoch, () => Promise.resolve())
-  for (let at = Math.max(store.startOffset, image.endOffset); at < store.endOffset;) {
-    const entries = await store.read(at, metadataPageBytes)
-    if (entries.length === 0) break
-    image = replay(
-      image,
-      entries.map(({ epoch, bytes }) => ({ epoch, records: decodeRecords(bytes) })),
-    ).image
-    at += entries.length
-  }
-  return image
 }

@@ -73,3 +73,11 @@ export class StartError extends Error {
 export function stoppedEarly(): StartError {
   return new StartError('the node was stopped while it started.')
 }
+
+/** The error of a process that starts with the id of a running node. */
+export function duplicateNode(nodeId: NodeId, reason: string, options?: ErrorOptions): StartError {
+  return new StartError(
+    `another running node has node.id ${nodeId}: ${reason}.\n  Stop it, or give this node another node.id.`,
+    options,
+  )
+}

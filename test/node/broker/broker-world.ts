@@ -9,6 +9,9 @@ import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.t
 import type { CleanupOptions } from '../../../lib/node/broker/cleanup/cleanup.ts'
 import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { IsrResponse, IsrProposal, MetadataQuorum } from '../../../lib/node/broker/metadata-quorum.ts'
+import type { RecoveryQuorum } from '../../../lib/node/broker/recovery/recovery-quorum.ts'
+import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import { noChange } from '../controller/cluster.ts'
 import type { Participation } from '../../../lib/node/broker/transactions/types.ts'
 import type { FetchRequest, FetchResult, ProduceResult } from '../../../lib/node/broker/types.ts'
 import {
@@ -70,6 +73,8 @@ export class World implements MemoryNetwork {
   readonly configs = new Map<string, LogConfig>()
   readonly #listeners = new Map<NodeId, Listener[]>()
   /** The last metadata of nodes that get no updates. */
+  /** The elections and reassignments, as the metadata log has them. */
+  readonly #records: MetadataRecord[] = []
   readonly #deaf = new Map<NodeId, MetadataImage>()
   readonly #cuts = new Set<string>()
   readonly #processes = new Map<NodeId, { lives: boolean }>()
@@ -126,6 +131,7 @@ export class World implements MemoryNetwork {
       },
       {
         quorum: this.#quorumOf(id),
+        recovery: this.#recoveryOf(id),
         logs,
         clock: this.#clockOf(id),
         logger: this.#options.logger ?? silent,
@@ -221,6 +227,8 @@ export class World implements MemoryNetwork {
 
   /** Changes partition 0 of a topic. */
   change({ topicId }: TopicPartition, change: Partial<PartitionImage>): void {
+    if (change.replicas !== undefined)
+      this.#records.push({ ...noChange, topicId, partition: 0, replicas: change.replicas })
     this.#publish(
       this.#withPartitions((one) =>
         this.image.topicsById.get(topicId)?.partitions[0] === one ? next(one, change) : one,
@@ -229,8 +237,10 @@ export class World implements MemoryNetwork {
     )
   }
 
-  /** Elects a leader, in a new epoch. */
+  /** Elects a leader, in a new epoch. The election is unclean if the leader is not in the ISR. */
   lead(topicPartition: TopicPartition, leader: NodeId, change: Partial<PartitionImage> = {}): void {
+    const election = this.partition(topicPartition).isr.includes(leader) ? 'inSync' : 'unclean'
+    this.#records.push({ ...noChange, ...topicPartition, leader, election })
     this.change(topicPartition, { leader, leaderEpoch: this.partition(topicPartition).leaderEpoch + 1, ...change })
   }
 
@@ -282,6 +292,24 @@ export class World implements MemoryNetwork {
       now: () => clock.now(),
       monotonic: () => clock.monotonic(),
       after: (delayMs, callback) => clock.after(delayMs, () => (process.lives ? callback() : undefined)),
+    }
+  }
+
+  #recoveryOf(id: NodeId): RecoveryQuorum {
+    const quorum = this.#quorumOf(id)
+    const records = this.#records
+    return {
+      get image() {
+        return quorum.image
+      },
+      async *history() {
+        yield { offset: 0, epoch: 1, timestamp: -1, records }
+      },
+      // No disk is replaced here, so no leader can be missing committed records.
+      request: (request) =>
+        request.kind === 'challengeLeader' && !request.challenge.isCommitted
+          ? Promise.resolve({ failed: { error: 'ELECTION_NOT_NEEDED', message: '' } } as never)
+          : Promise.reject(new Error(`unexpected ${request.kind}`)),
     }
   }
 

@@ -31,6 +31,7 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '../../../lib/node/metadata/image.ts'
+import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '../../../lib/node/quorum/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
@@ -114,8 +115,11 @@ export class TestQuorum implements Quorum {
     return { partitions: partitions.map(({ topicId, partition }) => ({ topicId, partition, failed: this.isrFailure })) }
   }
 
+  /** The deletions of topics. */
+  readonly records: MetadataRecord[] = []
+
   async *history(): AsyncGenerator<HistoryEntry> {
-    return Promise.resolve()
+    yield { offset: 0, epoch: 1, timestamp: -1, records: this.records }
   }
 
   status(): LocalQuorumStatus {
@@ -153,6 +157,7 @@ export class TestQuorum implements Quorum {
     topicsById.delete(topic.topicId)
     const topicsByName = new Map(this.image.topicsByName)
     topicsByName.delete(topic.name)
+    this.records.push({ type: 'removeTopic', topicId: topic.topicId })
     this.#set({ topicsById, topicsByName }, { topics: new Set([topic.topicId]), deletedTopics: [topic] })
   }
 
@@ -200,6 +205,7 @@ export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}):
 export function lonePorts(clock: Clock, logs: LogStore): PartitionPorts {
   const nothing = (): void => undefined
   return {
+    resolveConflict: () => Promise.resolve('refetch'),
     controllerContact: { isLost: false },
     nodeId,
     logs,
@@ -388,6 +394,7 @@ export async function brokerOver<Logs extends LogStore>(
     },
     {
       quorum,
+      recovery: quorum,
       logs,
       clock,
       logger: silent,

@@ -19,6 +19,7 @@ const registration = (brokerId: number, incarnationId: string, directoryId = `di
     endpoints: [{ listener: 'PLAINTEXT', host: 'h', port: 1 }],
     rack: 'r',
     keptLogs: true,
+    isOutdated: false,
   }) as const
 
 t.test('the offset of a registration is the broker epoch; a repeated registration gets the same response', (t) => {

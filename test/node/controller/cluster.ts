@@ -8,6 +8,7 @@ import type { Decision, DecisionInputs } from '../../../lib/node/controller/deci
 import type { ControllerResponse, DecidedRequest, TopicToCreate } from '../../../lib/node/controller/requests.ts'
 import type { SessionState } from '../../../lib/node/controller/broker-sessions.ts'
 import { initialFeatures } from '../../../lib/node/controller/features.ts'
+import { LogReports } from '../../../lib/node/controller/log-reports.ts'
 import { emptyImage, type MetadataImage, type PartitionImage } from '../../../lib/node/metadata/image.ts'
 import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
@@ -54,6 +55,10 @@ export class Cluster {
   /** Broker sessions; connected by default. */
   readonly sessions = new Map<number, SessionState>()
 
+  /** The time for the comparison of logs. */
+  nowMs = 0
+  readonly #reports = new LogReports()
+
   /** The epoch of each broker is its index in the list. */
   constructor(
     brokers: readonly { readonly id: number; readonly rack?: string; readonly fenced?: boolean }[],
@@ -64,6 +69,7 @@ export class Cluster {
       config: configOf(settings),
       random: new CountingRandom(),
       session: ({ brokerId }) => this.sessions.get(brokerId) ?? 'connected',
+      reportsOf: (image, topicPartition) => this.#reports.of(image, topicPartition, this.nowMs),
     }
     for (const { id, rack, fenced = false } of brokers) {
       this.replay([
@@ -101,9 +107,18 @@ export class Cluster {
 
   /** Decides a request and replays the result. */
   do<R extends DecidedRequest>(request: R): ControllerResponse<R> {
+    if (request.kind === 'reportLogs')
+      this.#reports.add(this.image, request.brokerId, request.brokerEpoch, request.logs)
     const { records, response } = this.decide(request)
     if (records.length > 0) this.replay(records)
     return response
+  }
+
+  /** Compares the logs of partitions without a leader, after all waits for replicas and their reports have ended. */
+  compareLogsLater(): void {
+    this.do({ kind: 'compareLogs' })
+    this.nowMs += 5000
+    this.do({ kind: 'compareLogs' })
   }
 
   /** Fences the broker after its session has expired. */
@@ -119,11 +134,20 @@ export class Cluster {
   /** Registers a new incarnation of the broker, which is fenced. */
   register(
     brokerId: number,
-    { keptLogs = true, directoryId = this.image.brokers.get(brokerId)?.directoryId ?? 'new' } = {},
+    { keptLogs = true, isOutdated = false, directoryId = this.image.brokers.get(brokerId)?.directoryId ?? 'new' } = {},
   ): void {
     this.sessions.set(brokerId, 'expired')
     const incarnationId = `incarnation-${brokerId}-${this.image.endOffset}`
-    this.do({ kind: 'registerBroker', brokerId, incarnationId, directoryId, endpoints: [], rack: undefined, keptLogs })
+    this.do({
+      kind: 'registerBroker',
+      brokerId,
+      incarnationId,
+      directoryId,
+      endpoints: [],
+      rack: undefined,
+      keptLogs,
+      isOutdated,
+    })
     this.sessions.delete(brokerId)
   }
 

@@ -43,6 +43,9 @@ function isIdempotent(request: DecidedRequest): boolean {
     case 'balanceLeaders':
     case 'alterPartitionReassignments':
     case 'raiseReplicas':
+    case 'reportLogs':
+    case 'compareLogs':
+    case 'challengeLeader':
     case 'createAcls':
     case 'deleteAcls':
     case 'alterQuotas':
@@ -105,6 +108,7 @@ class History {
       config: this.#config,
       random: this.#ports,
       session,
+      reportsOf: () => ({ waitedMs: Infinity, logOf: () => undefined }),
     })
     if (text(this.image) !== before) throw new Error('a decision changed its input image')
     const anywhere = (): readonly number[] => records.map((_, at) => at)

@@ -31,7 +31,8 @@ export class Holders {
     this.#lost = undefined
     if (request.kind !== 'registerBroker') return
     const known = image.brokers.get(request.brokerId)
-    if (known?.directoryId !== request.directoryId || (this.#hasElr && !request.keptLogs)) this.#lost = request.brokerId
+    const isWiped = known?.directoryId !== request.directoryId || request.isOutdated === true
+    if (isWiped || (this.#hasElr && !request.keptLogs)) this.#lost = request.brokerId
   }
 
   /** The rules that `image` breaks, after these records were replayed. */

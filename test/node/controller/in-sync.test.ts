@@ -87,10 +87,12 @@ t.test('a replica that restarts leaves the ISR; without its log it is not eligib
   cluster.heartbeat(2)
   t.equal(cluster.partition('a'), '-1 /1,2,3 last 1')
   cluster.heartbeat(1)
+  cluster.compareLogsLater()
   t.equal(cluster.partition('a'), '1 1/1,2,3', 'the last leader is the best known candidate')
   cluster.register(1, { directoryId: 'another disk' })
   cluster.heartbeat(1)
-  t.equal(cluster.partition('a'), '-1 /1,2,3', 'a replica without data is never elected automatically')
+  cluster.compareLogsLater()
+  t.equal(cluster.partition('a'), '-1 /1,2,3', 'a replica without data is not elected while another one is down')
   cluster.do({ kind: 'electLeaders', election: 'unclean', partitions: null })
   t.equal(cluster.partition('a'), '1 1/1,2,3')
   t.end()
@@ -101,6 +103,7 @@ t.test('after a power loss of all brokers the last in-sync replica leads when it
   for (const id of [1, 2, 3]) cluster.register(id, { keptLogs: false })
   t.equal(cluster.partition('a'), '-1 /1,2,3 last 3')
   for (const id of [1, 2, 3]) cluster.heartbeat(id)
+  cluster.compareLogsLater()
   t.equal(cluster.partition('a'), '3 3/1,2,3')
   t.end()
 })
@@ -159,7 +162,7 @@ t.test(
 )
 
 t.test(
-  'unclean.leader.election.enable elects a leader immediately, also for offline partitions, but never a replica that is being added',
+  'unclean.leader.election.enable elects a leader, also for offline partitions, but never a replica that is being added',
   (t) => {
     const cluster = three()
     cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1] }] }])
@@ -168,8 +171,10 @@ t.test(
     cluster.fence(1)
     t.strictSame([cluster.partition('a'), cluster.partition('b')], ['-1 /1,2,3 elr 1 last 1', '-1 /1 elr 1 last 1'])
     configure(cluster, 'a', [['unclean.leader.election.enable', 'true']])
+    cluster.compareLogsLater()
     t.equal(cluster.partition('a'), '2 2/1,2,3', 'the new leader makes the eligible replica truncate')
     cluster.fence(2)
+    cluster.compareLogsLater()
     t.equal(cluster.partition('a'), '3 3/1,2,3')
     configure(cluster, '', [['unclean.leader.election.enable', 'true']])
     cluster.do({
@@ -250,6 +255,7 @@ t.test('every change has its reason, the broker that caused it, and the kind of 
   })
   const registration = (keptLogs: boolean): DecidedRequest => ({
     kind: 'registerBroker',
+    isOutdated: false,
     brokerId: 1,
     incarnationId: `next ${keptLogs}`,
     directoryId: 'directory-1',
@@ -332,7 +338,13 @@ t.test('every change has its reason, the broker that caused it, and the kind of 
   )
   t.equal(
     describe(() => beat(1)),
-    'unfenced, 1 brokerReturned 1 lastKnown',
+    'unfenced',
+  )
+  cluster.do({ kind: 'compareLogs' })
+  cluster.nowMs += 5000
+  t.equal(
+    describe(() => ({ kind: 'compareLogs' })),
+    '1 logsCompared 1 lastKnown',
   )
   t.end()
 })

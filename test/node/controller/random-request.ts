@@ -18,6 +18,7 @@ export function randomRequest(image: MetadataImage, random: Seeded): DecidedRequ
   const uuid = (): string => random.bytes(16).toString('base64url')
   const topics = [...image.topicsById.values()]
   if (random.below(12) === 0) return randomSecurityRequest(random)
+  if (random.below(12) === 0) return { kind: 'compareLogs' }
   const chance = random.below(125)
   const known = image.brokers.get(brokerId)
   if (chance < 7 && (known?.fenced !== false || random.below(3) === 0)) {
@@ -27,6 +28,7 @@ export function randomRequest(image: MetadataImage, random: Seeded): DecidedRequ
       endpoints: [],
       rack: random.pick([undefined, 'a', 'b']),
       keptLogs: random.below(3) > 0,
+      isOutdated: random.below(12) === 0,
       incarnationId: random.below(4) === 0 ? (known?.incarnationId ?? uuid()) : uuid(),
       directoryId: random.below(12) === 0 ? uuid() : (known?.directoryId ?? uuid()),
     }

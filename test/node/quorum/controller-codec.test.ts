@@ -92,6 +92,7 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     rack: maybe(text),
     endpoints: list(() => ({ listener: text(), host: text(), port: random.below(65536) })),
     keptLogs: flag(),
+    isOutdated: maybe(flag),
   }),
   unregisterBroker: () => ({ brokerId: int() }),
   brokerHeartbeat: () => ({
@@ -121,6 +122,25 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
   electLeaders: () => ({
     election: random.pick(['preferred', 'unclean'] as const),
     partitions: orNull(() => list(() => ({ topic: text(), partition: int() }))),
+  }),
+  reportLogs: () => ({
+    brokerId: int(),
+    brokerEpoch: long(),
+    logs: list(() => ({
+      topicId: text(),
+      partition: int(),
+      leaderEpoch: int(),
+      logEndOffset: long(),
+      highWatermark: long(),
+      epochs: list(() => ({ epoch: int(), startOffset: long() })),
+      isDamaged: flag(),
+    })),
+  }),
+  compareLogs: () => ({}),
+  challengeLeader: () => ({
+    brokerId: int(),
+    brokerEpoch: long(),
+    challenge: { topicId: text(), partition: int(), leaderEpoch: int(), partitionEpoch: int(), isCommitted: flag() },
   }),
   balanceLeaders: () => ({}),
   alterPartitionReassignments: () => ({
@@ -172,6 +192,9 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
     partitions: list(() => ({ topic: text(), partition: int(), failed: failed() })),
   }),
   raiseReplicas: () => ({}),
+  reportLogs: () => ({}),
+  compareLogs: () => ({}),
+  challengeLeader: () => ({ failed: failed() }),
   updateFeatures: () => ({ features: list(() => ({ name: text(), failed: failed() })) }),
   describeQuorum: () => ({
     leaderId: int(),

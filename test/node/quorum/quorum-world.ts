@@ -307,6 +307,7 @@ export class QuorumWorld {
       endpoints: [],
       rack: undefined,
       keptLogs: true,
+      isOutdated: false,
     } as const
     const { brokerEpoch } = await this.done(
       `broker ${id} registers`,

@@ -38,7 +38,12 @@ export class MetadataController implements ModelController {
     const never = (): never => {
       throw new Error('the controller must not use randomness here')
     }
-    this.#inputs = { config, random: { below: never, uuid: never }, session: () => 'expired' }
+    this.#inputs = {
+      config,
+      random: { below: never, uuid: never },
+      session: () => 'expired',
+      reportsOf: () => ({ waitedMs: Infinity, logOf: () => undefined }),
+    }
     this.#floor = minInSync
     this.#elected = elected
     const lists = { elr: [], lastKnownElr: [], addingReplicas: [], removingReplicas: [] }
@@ -94,6 +99,7 @@ export class MetadataController implements ModelController {
       kind: 'registerBroker',
       ...registration(id, `life ${this.images.length}`, directoryId),
       keptLogs: loss === undefined,
+      isOutdated: false,
     }).brokerEpoch
   }
 
@@ -112,6 +118,7 @@ export class MetadataController implements ModelController {
       wantShutDown: false,
       isDiskFull: false,
     })
+    this.#do({ kind: 'compareLogs' })
   }
 
   alter(p: number, from: number, brokerEpoch: number, proposal: IsrProposal): string {

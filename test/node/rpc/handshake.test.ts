@@ -38,6 +38,7 @@ t.test("a hello has the peer's identity", (t) => {
     clusterId: uuid('c'),
     release: '1.2.3',
     wantedNodeId: 1,
+    history: undefined,
     peer: { nodeId: 7, directoryId: uuid('e'), incarnationId: uuid('j'), metadataVersion: metadataEntryVersion },
   })
   t.equal(hello({}, 0).wantedNodeId, 0, 'node 0 may be wanted')

@@ -225,17 +225,29 @@ t.test('nodes of different releases use their common version', async (t) => {
   t.strictSame(one.events, ['connected 8'])
 })
 
-t.test('a restarted node replaces its old connections', async (t) => {
-  const one = await start(t, 1)
-  const old = await start(t, 2)
-  await send(old, one.target, 'x')
+t.test('a restarted node replaces its old connections once they are silent', async (t) => {
+  const one = await start(t, 1, { limits: { pingAfterMs: 100, closeAfterMs: 600_000 } })
   const young = await start(t, 2)
-  await send(young, one.target, 'x')
+  const old = await openRaw(t, one)
+  old.hello({ ...young.local, incarnationId: systemRandom.uuid() })
+  await old.next('hello')
+  await until('the new process is accepted', async () => (await send(young, one.target, 'x')) === 'x')
   t.strictSame(one.events, ['connected 2', 'disconnected 2', 'connected 2'])
   t.equal(await send(one, { nodeId: 2, address: undefined }, 'back'), 'back', 'without an address')
-  await until('the old one has noticed', () => old.events.includes('disconnected 1'))
   t.equal(await send(one, young.target, 'which one?'), 'which one?')
   t.ok(one.peers.isConnected(2))
+})
+
+t.test('a second process with the id of a running node is rejected, and the first stays connected', async (t) => {
+  const one = await start(t, 1)
+  const [original, clone] = [await start(t, 2), await start(t, 2)]
+  await send(original, one.target, 'x')
+  await until('the clone is rejected as a duplicate', async () =>
+    (await send(clone, one.target, 'x')).endsWith('and that process is running'),
+  )
+  t.strictSame(one.events, ['connected 2'])
+  t.strictSame(original.events, ['connected 1'])
+  t.equal(await send(original, one.target, 'still here'), 'still here')
 })
 
 t.test('messages before a stop arrive, later ones do not', async (t) => {

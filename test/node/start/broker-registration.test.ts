@@ -58,7 +58,8 @@ function testBroker() {
     sessionTimeoutMs: 3000,
     registrationTimeoutMs: 1000,
   }
-  const broker = new BrokerRegistration(options, { quorum, store, clock, logger: silentLogger })
+  const directoryCheck = { isOutdated: () => false, registered: () => undefined }
+  const broker = new BrokerRegistration(options, { quorum, store, directoryCheck, clock, logger: silentLogger })
   broker.onControllerContact((isLost) => contactLost.push(isLost))
   const advance = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 50) {

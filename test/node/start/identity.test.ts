@@ -46,6 +46,7 @@ const portsOf = (network: Network = new Map(), address = '', isStopped = (): boo
   logger: silentLogger,
   introduce: (own) => network.set(address, own),
   ask: (other) => Promise.resolve(network.get(other)?.()),
+  callingClusters: () => [],
   isStopped,
 })
 

@@ -2,6 +2,7 @@
 import type { Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import type { LogStore } from '../../../../storage/types.ts'
+import type { ResolveConflict } from '../recovery/truncation-guard.ts'
 import type { FlushScheduler } from './flush-scheduler.ts'
 import type { IsrChanges } from './isr-changes.ts'
 import type { Replicator } from './replica-ports.ts'
@@ -37,6 +38,7 @@ export interface ReplicaPorts {
   readonly ticks: ReplicaTicks
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
+  readonly resolveConflict: ResolveConflict
   /** The state of a replica or its log is in doubt: the node must end. */
   readonly onFailure: (error: Error) => void
 }

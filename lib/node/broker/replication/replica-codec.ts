@@ -23,6 +23,7 @@ import type {
   FetchResponse,
   FetchPosition,
   FetchResult,
+  LeaderLog,
   SessionResponse,
   SessionRequest,
 } from '../../replication/fetch-messages.ts'
@@ -96,6 +97,14 @@ const requestCodec = messageCodec(
   }),
 )
 
+const leaderLog: Type<LeaderLog> = message({
+  partitionEpoch: [1, sint32],
+  logStartOffset: [2, uint64],
+  highWatermark: [3, uint64],
+  nextEpochStart: [4, uint64],
+  unverifiedEnd: [5, sint64],
+})
+
 const responseCodec = messageCodec(
   message({
     brokerEpoch: [1, uint64],
@@ -103,6 +112,8 @@ const responseCodec = messageCodec(
     sequence: [3, uint32],
     unknown: [4, bool],
     partitions: [5, list(rows)],
+    /** For responses that ask the follower to remove records; `row` is the index among all rows of `partitions`. */
+    leaderLogs: [6, list(message({ row: [1, uint32], leader: [2, leaderLog] }))],
   }),
 )
 
@@ -171,8 +182,13 @@ export function encodeResponse<Key extends OfPartition>(
   const { brokerEpoch, sessionId, sequence, unknown } = response
   const found = new Rows()
   const attachments: Buffer[] = []
+  const leaderLogs: { row: number; leader: LeaderLog }[] = []
+  let row = 0
   for (const { key, response: one } of response.partitions) {
     const { leaderEpoch, fetchOffset, lastFetchedEpoch, result } = one
+    if ((result.kind === 'diverging' || result.kind === 'outOfRange') && result.leader !== undefined)
+      leaderLogs.push({ row, leader: result.leader })
+    row++
     const hasRecords = result.kind === 'records' && result.endOffset > fetchOffset
     const batches = hasRecords ? batchesOf(key) : []
     for (const batch of batches) attachments.push(batch)
@@ -188,7 +204,7 @@ export function encodeResponse<Key extends OfPartition>(
     pushResult(numbers, result)
   }
   return {
-    header: responseCodec.encode({ brokerEpoch, sessionId, sequence, unknown, partitions: found.all }),
+    header: responseCodec.encode({ brokerEpoch, sessionId, sequence, unknown, partitions: found.all, leaderLogs }),
     attachments,
   }
 }
@@ -230,6 +246,15 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
     batches.push(attachments.slice(attached, (attached += count)).map(bufferOf))
   })
   check(attached === attachments.length, `${attachments.length - attached} batches belong to no partition`)
+  for (const { row, leader } of fields.leaderLogs) {
+    const partition = partitions[row]
+    const result = partition?.response.result
+    check(
+      partition !== undefined && (result?.kind === 'diverging' || result?.kind === 'outOfRange'),
+      `row ${row} has no leader log`,
+    )
+    partition.response = { ...partition.response, result: { ...result, leader } }
+  }
   const { brokerEpoch, sessionId, sequence, unknown } = fields
   return { response: { brokerEpoch, sessionId, sequence, unknown, partitions }, batches }
 }

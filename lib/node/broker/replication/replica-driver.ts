@@ -12,6 +12,7 @@ import type { Assignment, ClusterView, Effect, ReplicationOptions, Role } from '
 import { type LogSlice, type PartitionLog, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import { readCached } from '../fetch/gap-end.ts'
 import type { IsrProposal } from '../metadata-quorum.ts'
+import { type LeaderConflict, TruncationGuard } from '../recovery/truncation-guard.ts'
 import type { ReplicaOwner, ReplicaPorts } from './driver-ports.ts'
 import type { Flushable } from './flush-scheduler.ts'
 import { appendFault, sizeOf } from './follower-append.ts'
@@ -43,6 +44,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   readonly topicName: string
   readonly log: PartitionLog
   readonly #core: PartitionReplica
+  readonly #guard: TruncationGuard
   readonly #owner: ReplicaOwner
   readonly #ports: ReplicaPorts
   /** Effects are being carried out, or a truncation waits for disk space. */
@@ -70,6 +72,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     this.topicName = owner.topicName
     this.log = log
     this.#core = new PartitionReplica(ports.nodeId, log, options, savedHighWatermark)
+    this.#guard = new TruncationGuard(this, options.isCompacted)
     this.#owner = owner
     this.#ports = ports
     this.#reportedStoredEnd = log.storedEndOffset
@@ -110,10 +113,12 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   applyAssignment(assignment: Assignment, cluster: ClusterView): void {
     if (this.#defer(() => this.applyAssignment(assignment, cluster))) return
     this.#perform(() => this.#core.applyAssignment(assignment, cluster, this.#now()))
+    this.#guard.assigned(this.#ports.nodeId, assignment)
   }
 
   configure(options: ReplicationOptions): void {
     if (this.#defer(() => this.configure(options))) return
+    this.#guard.isCompacted = options.isCompacted
     this.#perform(() => this.#core.configure(options, this.#now()))
     this.#scheduleFlush()
   }
@@ -134,7 +139,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   }
 
   pendingResponse(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): FetchResult | undefined {
-    return this.#core.pendingResponse(from, brokerEpoch, position)
+    return this.#guard.describe(this.#core.pendingResponse(from, brokerEpoch, position), position)
   }
 
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined {
@@ -185,7 +190,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     const { role } = this.#core
     if (role.kind !== 'follower' || this.#closed || this.#backoff !== undefined || this.#ports.logs.state !== 'open')
       return undefined
-    const position = this.#core.fetchPosition()
+    const position = this.#guard.isResolving ? undefined : this.#core.fetchPosition()
     return position === undefined ? undefined : { leader: role.leader, position }
   }
 
@@ -198,9 +203,22 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#backOff()
       return
     }
+    if (this.#guard.isResolving) return
+    const conflict = this.#guard.conflictIn(response.result)
+    if (conflict !== undefined) return this.#isCurrent(response) ? this.#resolve(conflict) : undefined
     this.#fetched = batches
     this.#perform(() => this.#core.applyResponse(response))
     this.#fetched = noBatches
+  }
+
+  #resolve(conflict: LeaderConflict): void {
+    const { replicator, resolveConflict } = this.#ports
+    void this.#guard.resolve(conflict, resolveConflict).then((resolution) => {
+      if (this.#closed) return
+      if (resolution === 'refetch' && this.role.leaderEpoch === conflict.leaderEpoch) this.#backOff()
+      else replicator.scheduleFetch(this)
+    })
+    replicator.scheduleFetch(this)
   }
 
   #isCurrent({ fetchOffset, leaderEpoch }: FetchResponse): boolean {
@@ -420,8 +438,6 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#blockedTruncation = truncation
       return
     }
-    if (truncation.belowHighWatermark)
-      this.#owner.report(new Error(`truncated to ${to}`), 'committed records lost in an unclean leader election')
     if (kind === 'reset') this.#awaitReset(stored)
     this.#reportedStoredEnd = log.storedEndOffset
     this.#owner.logTruncated()

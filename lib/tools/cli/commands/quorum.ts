@@ -1,5 +1,19 @@
 /** `samsa quorum …` */
-import type { CliCommand } from '../command.ts'
+import type { CliCommand, FlagsOf } from '../command.ts'
+
+const recover = (quorum: CliCommand) =>
+  quorum
+    .command('recover')
+    .description('make a stopped node the only voter, after the majority of the voters has been lost')
+    .requiredOption('--data <directory>', 'data directory of the stopped node')
+    .option('--metadata-from <directory>', 'take the metadata from another stopped node, such as a broker')
+    .option('--execute', 'change the directory; without it, the command only shows what would happen')
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+    .note('Use it only if the other voters cannot be brought back. Changes that only they had are lost.')
+    .examples('samsa quorum recover --data /var/lib/samsa', 'samsa quorum recover --data /var/lib/samsa --execute')
+
+export type RecoverFlags = FlagsOf<typeof recover>
 
 export function addQuorum(program: CliCommand): void {
   const quorum = program.command('quorum').description('show and change the voters of the metadata quorum')
@@ -34,4 +48,5 @@ export function addQuorum(program: CliCommand): void {
     .clientOptions()
     .examples('samsa quorum transfer 2')
     .handler(async () => (await load()).quorumTransfer)
+  recover(quorum).handler(async () => (await import('../storage/recover-quorum.ts')).quorumRecover)
 }

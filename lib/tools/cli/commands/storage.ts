@@ -6,7 +6,11 @@ import { topicOrPartition, topicPartition } from '../parsers.ts'
 const dataOption = ['--data <directory>', 'read the data of a stopped node, such as .samsa/node-1'] as const
 
 export function addStorage(program: CliCommand): void {
-  addCommands(program.command('storage').description('read partitions as nodes store them'), 'storage')
+  const storage = program.command('storage').description('read partitions as nodes store them')
+  addCommands(storage, 'storage')
+  addQuarantine(
+    storage.command('quarantine').description('list, export and remove logs that a node keeps but does not serve'),
+  )
 }
 
 /** Adds them as `samsa log`, their name until people took it for that of `samsa logs`. */
@@ -57,4 +61,50 @@ export type LogFlags = FlagsOf<typeof logVerify>
 function addCommands(storage: CliCommand, name: string): void {
   logDump(storage, name).handler(async () => (await import('../storage/dump.ts')).logDump)
   logVerify(storage, name).handler(async () => (await import('../storage/verify.ts')).logVerify)
+}
+
+const stoppedNodeOptions = <Args extends readonly unknown[]>(command: CliCommand<Args>) =>
+  command
+    .requiredOption('--data <directory>', 'data directory of a stopped node, such as .samsa/node-1')
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+
+const idHelp = 'id of a log, as "list" prints it; without "/PARTITION", all partitions with that id'
+
+const quarantineList = (quarantine: CliCommand) =>
+  stoppedNodeOptions(quarantine.command('list').description('list the quarantined logs of a stopped node')).examples(
+    'samsa storage quarantine list --data /var/lib/samsa',
+  )
+
+export type QuarantineFlags = FlagsOf<typeof quarantineList>
+
+const quarantineExport = (quarantine: CliCommand) =>
+  stoppedNodeOptions(
+    quarantine
+      .command('export')
+      .description('write the records of a quarantined log to a file for "samsa restore"')
+      .argument('<id>', idHelp),
+  )
+    .option('--to <file>', 'file to write, compressed if it ends in .gz or .zst; "-" is standard output', '-')
+    .option('--topic <name>', 'topic that "samsa restore" creates (default: TOPIC-recovered)')
+    .note('Records of aborted transactions are left out. Put "--" before an id that begins with a dash.')
+    .examples('samsa storage quarantine export q2XUTD7wR1eZ0Yk3pLx9aA --data /var/lib/samsa --to orders.jsonl')
+
+export type QuarantineExportFlags = FlagsOf<typeof quarantineExport>
+
+const quarantineRemove = (quarantine: CliCommand) =>
+  stoppedNodeOptions(
+    quarantine.command('remove').description('delete quarantined logs permanently').argument('[id]', idHelp),
+  )
+    .option('--all', 'all quarantined logs')
+    .option('--execute', 'delete them; without it, the command only shows them')
+    .examples('samsa storage quarantine remove q2XUTD7wR1eZ0Yk3pLx9aA/0 --data /var/lib/samsa --execute')
+
+export type QuarantineRemoveFlags = FlagsOf<typeof quarantineRemove>
+
+function addQuarantine(quarantine: CliCommand): void {
+  const load = () => import('../storage/quarantine.ts')
+  quarantineList(quarantine).handler(async () => (await load()).quarantineList)
+  quarantineExport(quarantine).handler(async () => (await load()).quarantineExport)
+  quarantineRemove(quarantine).handler(async () => (await load()).quarantineRemove)
 }

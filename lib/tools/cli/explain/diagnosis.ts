@@ -118,27 +118,29 @@ function offlineAdvice(
   const isAlive = (id: number): boolean => brokers.find(({ brokerId }) => brokerId === id)?.state === 'alive'
   const complete = [...new Set([...(state.isr ?? []), ...(state.elr ?? [])])]
   const last = state.lastKnownElr ?? []
-  const candidates = complete.length > 0 ? complete : last.length > 0 ? last : (state.replicas ?? [])
-  const isLossCertain = complete.length === 0 && candidates.every(isAlive)
+  const replicas = state.replicas ?? []
+  const down = replicas.filter((id) => !isAlive(id))
+  if (complete.length === 0 && replicas.length > 1 && (down.length === 0 || last.some(isAlive)))
+    return [
+      'Nothing can be written or read.',
+      'No replica is known to hold all acknowledged records. The controller compares the logs of the live replicas, and elects the best one within seconds.',
+    ]
+  const candidates = complete.length > 0 ? complete : down
+  const isLossCertain = candidates.length === 0
   const oneOf = (ids: readonly number[]): string => (ids.length === 1 ? nodeNames(ids) : `one of ${nodeNames(ids)}`)
   const start = `To do: start ${oneOf(candidates)}${commandsFor(candidates, context)}`
   const remedy = isLossCertain
-    ? 'All replicas that could help are alive, but none is known to hold all acknowledged records: some were lost with a disk, or in a power cut.'
+    ? 'The only replica has started without the data directory of its last run. If that directory still exists, put it back and restart the node first.'
     : complete.length === 0
-      ? `${start}. No replica is known to hold all acknowledged records.`
+      ? `To do: start ${nodeNames(down)}${commandsFor(down, context)}. No replica is known to hold all acknowledged records, so the controller waits to compare their logs.`
       : `${start}. ${complete.length === 1 ? 'It' : 'The first one'} becomes leader, and nothing is lost.`
-  const others = (state.replicas ?? []).filter((id) => !complete.includes(id) && isAlive(id))
+  const others = replicas.filter((id) => !complete.includes(id) && isAlive(id))
   const unclean = `samsa leader elect --unclean --topics ${context.topic} --partition ${partition}`
   const lastResort =
     others.length === 0
       ? []
       : [
-          `${isLossCertain ? 'To do' : 'Only if that is impossible'}: "${unclean}" makes ${oneOf(others)} leader. Records that only other replicas have are LOST.`,
-          ...(others.length === 1
-            ? []
-            : [
-                'First stop any node that came back with an empty disk: if it became leader, all records of the others would be LOST.',
-              ]),
+          `${isLossCertain ? 'To do' : 'Only if that is impossible'}: "${unclean}" makes ${others.length === 1 ? nodeNames(others) : `the one of ${nodeNames(others)} with the best log`} leader. Records that only other replicas have are LOST.`,
         ]
   return ['Nothing can be written or read.', remedy, ...lastResort]
 }

@@ -1,13 +1,13 @@
 /** Reads stored logs, from running nodes or from the data directory of a stopped one. */
 import type { LogFlags } from '../commands/storage.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { messageOf } from '../../../common/errors.ts'
 import { ClientError } from '../../../client/errors.ts'
 import { type LogPage, readStored, type StoredFault, verifyStored } from '../../../client/admin/stored-log.ts'
-import { isNodeDirectory, openStoppedNode, type StoppedNode } from '../../../node/start/stopped-node.ts'
+import { isNodeDirectory, type StoppedNode } from '../../../node/start/stopped-node.ts'
 import { existingTopics } from '../../admin/existing-topics.ts'
 import { withCluster } from '../with-cluster.ts'
 import { exit, Failure, failureOf, noSuchPartition } from '../../common/failure.ts'
+import { withStoppedNode } from './stopped-directory.ts'
 
 /** A replica on a node. */
 export interface StoredReplica {
@@ -30,7 +30,10 @@ const verifyMs = 3_600_000
 /** Runs `work` on the logs that the flags select. Raises Failure. */
 export async function withLogs<T>(flags: LogFlags, work: (source: LogSource) => Promise<T>): Promise<T> {
   const directory = flags.data ?? ((await isNodeDirectory(flags.dir)) ? flags.dir : undefined)
-  if (directory !== undefined) return withStoppedNode(directory, work)
+  if (directory !== undefined) {
+    const ifRunning = 'Leave out --data to ask the node, or stop it first.'
+    return withStoppedNode(directory, (node) => work(stoppedNode(node, directory)), ifRunning)
+  }
   return withCluster(flags, async (cluster, timeoutMs) => {
     try {
       return await work(runningNodes(cluster, flags, timeoutMs))
@@ -81,27 +84,6 @@ function noReplica(topic: string, partition: number | undefined, { node }: LogFl
   return new Failure(exit.notFound, message, {
     advice: `"samsa topic describe ${topic}" shows its replicas. --data DIRECTORY reads the data of a stopped node.`,
   })
-}
-
-async function withStoppedNode<T>(directory: string, work: (source: LogSource) => Promise<T>): Promise<T> {
-  if (!(await isNodeDirectory(directory))) {
-    throw new Failure(exit.notFound, `directory "${directory}" is not the data directory of a node.`, {
-      advice: 'Name the directory of one node, such as .samsa/node-1.',
-    })
-  }
-  const node = await openStoppedNode(directory).catch((error: unknown) => {
-    if (error instanceof Error && 'kind' in error && error.kind === 'locked')
-      throw new Failure(exit.conflict, `the node of directory "${directory}" is running.`, {
-        advice: 'Leave out --data to ask the node, or stop it first.',
-        cause: error,
-      })
-    throw new Failure(exit.failed, `cannot open the data in "${directory}": ${messageOf(error)}`, { cause: error })
-  })
-  try {
-    return await work(stoppedNode(node, directory))
-  } finally {
-    await node.close()
-  }
 }
 
 function stoppedNode(node: StoppedNode, directory: string): LogSource {

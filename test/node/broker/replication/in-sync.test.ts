@@ -144,7 +144,7 @@ t.test('a process that is not registered yet does not resume the leadership of i
   assertMatch(t, await fetch(a, 0), { error: 'NONE', highWatermark: 4 })
 })
 
-t.test('metadata without the registration of this process deletes no logs', async (t) => {
+t.test('a start deletes a log only if current metadata records its deletion', async (t) => {
   const logs = new HeldLogs()
   const quorum = new TestQuorum()
   const before = await brokerOver(logs, quorum)
@@ -156,8 +156,13 @@ t.test('metadata without the registration of this process deletes no logs', asyn
   const early = await brokerOver(logs, behind)
   t.equal(logs.log(a).logEndOffset, 2)
   await early.broker.close()
-  const late = await brokerOver(logs, new TestQuorum())
-  t.equal(logs.partitions().length, 0, 'the topic is gone')
+  const unaware = await brokerOver(logs, new TestQuorum())
+  t.equal(logs.log(a).logEndOffset, 2, 'a log that the metadata has never heard of is quarantined')
+  await unaware.broker.close()
+  const deleted = new TestQuorum()
+  deleted.records.push({ type: 'removeTopic', topicId: a.topicId })
+  const late = await brokerOver(logs, deleted)
+  t.equal(logs.partitions().length, 0, 'the topic was deleted')
   await late.broker.close()
 })
 

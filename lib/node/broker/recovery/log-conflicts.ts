@@ -1,0 +1,94 @@
+/**
+ * Resolves conflicts between the logs of this node's followers and their leaders. Committed records are discarded only
+ * after an election that the metadata log records as unclean. Otherwise the leader is replaced. If the leader has
+ * committed other records at the same offsets, its log stays, and the follower's records are quarantined.
+ */
+import { ApiError } from '../../../common/errors.ts'
+import { type BrokerEpoch, type NodeId, partitionKey } from '../../../common/ids.ts'
+import type { Logger } from '../../../common/ports.ts'
+import type { LogStore } from '../../../../storage/types.ts'
+import { quarantineRecords } from './quarantine.ts'
+import type { RecoveryQuorum } from './recovery-quorum.ts'
+import type { GuardedReplica, LeaderConflict, Resolution } from './truncation-guard.ts'
+import { UncleanElections } from './unclean-elections.ts'
+
+/** Dependencies of the resolution. */
+export interface LogConflictDeps {
+  readonly brokerId: NodeId
+  readonly brokerEpoch: BrokerEpoch
+  readonly quorum: RecoveryQuorum
+  readonly logs: LogStore
+  readonly logger: Logger
+}
+
+/** The conflicts of one node. A replica has at most one at a time. */
+export class LogConflicts {
+  readonly #deps: LogConflictDeps
+  readonly #uncleanElections: UncleanElections
+  /**
+   * The leader that each replica has deposed. If it is elected again, the controller has found its log to be better.
+   */
+  readonly #deposed = new WeakMap<GuardedReplica, LeaderConflict>()
+
+  constructor(deps: LogConflictDeps) {
+    this.#deps = deps
+    this.#uncleanElections = new UncleanElections(deps.quorum)
+  }
+
+  readonly resolve = async (replica: GuardedReplica, conflict: LeaderConflict): Promise<Resolution> => {
+    try {
+      return await this.#resolve(replica, conflict)
+    } catch (error) {
+      // An active controller of an earlier release cannot replace the leader for records that may be uncommitted.
+      if (error instanceof ApiError && error.error === 'UNSUPPORTED_VERSION' && !conflict.isCommitted) return 'truncate'
+      this.#deps.logger.warn(
+        { ...fieldsOf(replica, conflict), err: error },
+        'keeping records that the leader is missing: the conflict could not be resolved yet',
+      )
+      return 'refetch'
+    }
+  }
+
+  async #resolve(replica: GuardedReplica, conflict: LeaderConflict): Promise<Resolution> {
+    const { logs, logger } = this.#deps
+    const { topicPartition, log } = replica
+    const fields = fieldsOf(replica, conflict)
+    if (await this.#uncleanElections.since(partitionKey(topicPartition), log.epochs.latest ?? -1)) {
+      if (conflict.isCommitted) logger.error(fields, 'committed records lost in an unclean leader election')
+      return 'truncate'
+    }
+    // The high watermark of a damaged log proves nothing, and the log is fetched again as a whole.
+    if (log.isDamaged) return 'truncate'
+    const deposed = this.#deposed.get(replica)
+    const hasLost = deposed?.leader === conflict.leader && deposed.from === conflict.from
+    if (hasLost && deposed.leaderEpoch === conflict.leaderEpoch) return 'refetch'
+    if (conflict.replaceableIn !== undefined && !hasLost)
+      return this.#challenge(replica, conflict, conflict.replaceableIn)
+    if (!conflict.isCommitted) return 'truncate'
+    const quarantined = await quarantineRecords(logs, log, conflict.from)
+    logger.error(
+      { ...fields, quarantined: `${quarantined.topicId}/${quarantined.partition}` },
+      'the leader is missing committed records and cannot be replaced: they were quarantined, see "samsa storage quarantine list"',
+    )
+    return 'truncate'
+  }
+
+  async #challenge(replica: GuardedReplica, conflict: LeaderConflict, partitionEpoch: number): Promise<Resolution> {
+    const { brokerId, brokerEpoch, quorum, logger } = this.#deps
+    const { leaderEpoch, isCommitted } = conflict
+    const challenge = { ...replica.topicPartition, leaderEpoch, partitionEpoch, isCommitted }
+    const { failed } = await quorum.request({ kind: 'challengeLeader', brokerId, brokerEpoch, challenge })
+    if (failed !== undefined) return failed.error === 'ELECTION_NOT_NEEDED' ? 'truncate' : 'refetch'
+    this.#deposed.set(replica, conflict)
+    const fields = fieldsOf(replica, conflict)
+    if (isCommitted) logger.warn(fields, 'the leader was missing committed records: it has lost its leadership')
+    else logger.info(fields, 'this replica has a longer log than its restarted leader, and takes over')
+    return 'refetch'
+  }
+}
+
+function fieldsOf({ topicName, topicPartition, log, highWatermark }: GuardedReplica, conflict: LeaderConflict): object {
+  const { leader, leaderEpoch, from } = conflict
+  const partition = `${topicName}-${topicPartition.partition}`
+  return { partition, leader, leaderEpoch, from, highWatermark, logEndOffset: log.logEndOffset }
+}

@@ -1,0 +1,90 @@
+/** Holds back the truncations of one replica that would remove records which its leader should have. */
+import type { LeaderEpoch, NodeId, Offset, PartitionEpoch, TopicPartition } from '../../../common/ids.ts'
+import { type Conflict, conflictOf, nextEpochStart } from '../../replication/conflict.ts'
+import type { FetchPosition, FetchResult } from '../../replication/fetch-messages.ts'
+import type { Assignment, Role } from '../../replication/state.ts'
+import type { PartitionLog } from '../../../../storage/types.ts'
+
+/** The replica that is guarded. */
+export interface GuardedReplica {
+  readonly topicPartition: TopicPartition
+  readonly topicName: string
+  readonly log: PartitionLog
+  readonly role: Role
+  readonly highWatermark: Offset
+}
+
+/** A conflict with the leader of an epoch. */
+export interface LeaderConflict extends Conflict {
+  readonly leader: NodeId
+  readonly leaderEpoch: LeaderEpoch
+}
+
+/** `truncate`: the records may be removed. `refetch`: the follower keeps them, and asks the leader again. */
+export type Resolution = 'truncate' | 'refetch'
+
+/** Resolves conflicts. The promise never rejects. */
+export type ResolveConflict = (replica: GuardedReplica, conflict: LeaderConflict) => Promise<Resolution>
+
+/** The guard of one replica. */
+export class TruncationGuard {
+  /** Whether `cleanup.policy` includes compact. */
+  isCompacted: boolean
+  readonly #replica: GuardedReplica
+  /** This process has shared an ISR with another replica, which proves that its log was complete. */
+  #isVerified = false
+  #partitionEpoch: PartitionEpoch = -1
+  #isResolving = false
+  #allowed: Pick<LeaderConflict, 'leaderEpoch' | 'from'> | undefined
+
+  constructor(replica: GuardedReplica, isCompacted: boolean) {
+    this.isCompacted = isCompacted
+    this.#replica = replica
+  }
+
+  /** Whether the replica must not fetch. */
+  get isResolving(): boolean {
+    return this.#isResolving
+  }
+
+  /** Must be called after the replica has applied the assignment. */
+  assigned(self: NodeId, { isr, partitionEpoch }: Assignment): void {
+    this.#partitionEpoch = partitionEpoch
+    this.#isVerified ||= this.#replica.role.kind !== 'idle' && isr.length > 1 && isr.includes(self)
+  }
+
+  /** Leader: adds the state of this log to a response that asks a follower to remove records. */
+  describe(result: FetchResult | undefined, { lastFetchedEpoch }: FetchPosition): FetchResult | undefined {
+    if (result?.kind !== 'diverging' && result?.kind !== 'outOfRange') return result
+    const { log, role, highWatermark } = this.#replica
+    const leader = {
+      partitionEpoch: this.#partitionEpoch,
+      logStartOffset: log.logStartOffset,
+      highWatermark,
+      nextEpochStart: nextEpochStart(log, lastFetchedEpoch),
+      unverifiedEnd: role.kind === 'leader' && !this.#isVerified ? role.epochStartOffset : -1,
+    }
+    return { ...result, leader }
+  }
+
+  /** Follower: returns the conflict that the leader's current response causes, unless it has been resolved. */
+  conflictIn(result: FetchResult): LeaderConflict | undefined {
+    if (result.kind !== 'diverging' && result.kind !== 'outOfRange') return undefined
+    const { log, role, highWatermark } = this.#replica
+    if (role.kind !== 'follower') return undefined
+    const conflict = conflictOf({ log, highWatermark, isCompacted: this.isCompacted }, result)
+    const { leader, leaderEpoch } = role
+    if (conflict === undefined) return undefined
+    const isAllowed = this.#allowed?.leaderEpoch === leaderEpoch && this.#allowed.from <= conflict.from
+    return isAllowed ? undefined : { ...conflict, leader, leaderEpoch }
+  }
+
+  /** Resolves when the replica may fetch again. */
+  async resolve(conflict: LeaderConflict, resolve: ResolveConflict): Promise<Resolution> {
+    this.#isResolving = true
+    const resolution = await resolve(this.#replica, conflict)
+    if (resolution === 'truncate') this.#allowed = conflict
+    this.#isResolving = false
+    return resolution
+  }
+}

@@ -1,0 +1,49 @@
+/** Turns the metadata of one surviving node into that of a quorum whose only voter is that node. */
+import type { NodeId } from '../../common/ids.ts'
+import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
+import type { MetadataRecord, MetadataVoter } from '../metadata/records.ts'
+import { imageOf } from '../metadata/replay.ts'
+import { snapshotRecords } from '../metadata/snapshot.ts'
+
+/**
+ * The lost voters may have committed changes that the survivor never received. Every counter therefore skips more
+ * values than they can plausibly have used, so that no value is used twice and the old quorum is fenced.
+ */
+const gaps = { epoch: 100_000, offset: 100_000_000, partitionEpoch: 100_000, producerIds: 100_000_000 } as const
+
+/**
+ * Returns the recovered metadata. All brokers are fenced, and no replica counts as complete, because the survivor's
+ * ISRs may be out of date: the controller elects leaders by comparing logs. `epoch` is the survivor's current Raft
+ * epoch.
+ */
+export function recoveredImage(image: MetadataImage, voter: MetadataVoter, epoch: number): MetadataImage {
+  const endOffset = image.endOffset + gaps.offset
+  const records: MetadataRecord[] = [...snapshotRecords(image)].map((record) => {
+    switch (record.type) {
+      case 'registerBroker':
+        return { ...record, fenced: true, isDiskFull: false, isShuttingDown: false }
+      case 'partition':
+        return {
+          ...record,
+          leader: -1,
+          leaderEpoch: record.leaderEpoch + gaps.partitionEpoch,
+          partitionEpoch: record.partitionEpoch + gaps.partitionEpoch,
+          isr: [],
+          elr: [],
+          lastKnownElr: lastCompleteReplicas(record),
+        }
+      default:
+        return record
+    }
+  })
+  records.push(
+    { type: 'voters', voters: [voter], offset: endOffset - 1 },
+    { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId + gaps.producerIds },
+  )
+  return imageOf(records, endOffset, Math.max(epoch, image.epoch) + gaps.epoch)
+}
+
+/** The replicas that had all acknowledged records, as far as the metadata knows. */
+export function lastCompleteReplicas({ isr, elr, lastKnownElr }: PartitionImage): readonly NodeId[] {
+  return isr.length + elr.length > 0 ? [...isr, ...elr] : lastKnownElr
+}

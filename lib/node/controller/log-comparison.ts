@@ -1,0 +1,47 @@
+/** Compares the logs of a partition's replicas when none of them is known to be complete (KIP-966). */
+import type { LeaderEpoch, NodeId, Offset } from '../../common/ids.ts'
+import type { LogReport } from './recovery-requests.ts'
+
+/** The log of one replica. */
+export interface ReplicaLogReport {
+  readonly id: NodeId
+  /** Undefined if the replica has not reported its log. */
+  readonly log: LogReport | undefined
+}
+
+/** A position in a log: the end of a record, and the epoch of that record. */
+interface Position {
+  readonly epoch: LeaderEpoch
+  readonly endOffset: Offset
+}
+
+/**
+ * Sorts replicas by their logs, best first; equal logs keep their order. Logs that reach the latest record known to be
+ * committed come first, so that uncommitted writes to an outdated leader cannot displace committed records. Among them,
+ * an intact log wins, then the later last epoch, then the longer log.
+ */
+export function rankByLog(replicas: readonly ReplicaLogReport[]): readonly NodeId[] {
+  const committed = replicas
+    .flatMap(({ log }) => (log === undefined || log.isDamaged ? [] : positionAt(log, log.highWatermark)))
+    .sort((a, b) => b.epoch - a.epoch || b.endOffset - a.endOffset)
+    .at(0)
+  const score = ({ log }: ReplicaLogReport): readonly number[] => {
+    if (log === undefined) return [-1]
+    const { epoch, endOffset } = positionAt(log, log.logEndOffset)
+    const reaches = committed === undefined || endOfEpoch(log, committed.epoch) >= committed.endOffset
+    // A damaged log accepts no appends, so it leads only if it alone has committed records.
+    return [Number(reaches), Number(!log.isDamaged), epoch, endOffset]
+  }
+  return replicas
+    .map((replica) => ({ id: replica.id, score: score(replica) }))
+    .sort((a, b) => b.score.map((value, i) => value - (a.score[i] ?? 0)).find((difference) => difference !== 0) ?? 0)
+    .map(({ id }) => id)
+}
+
+function positionAt({ epochs }: LogReport, endOffset: Offset): Position {
+  return { epoch: epochs.findLast(({ startOffset }) => startOffset < endOffset)?.epoch ?? -1, endOffset }
+}
+
+function endOfEpoch({ epochs, logEndOffset }: LogReport, epoch: LeaderEpoch): Offset {
+  return epochs.find((start) => start.epoch > epoch)?.startOffset ?? logEndOffset
+}

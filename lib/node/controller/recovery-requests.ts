@@ -1,0 +1,40 @@
+/** Requests to the active controller that recover partitions whose replicas may have lost records. */
+import { bool, call, list, message, sint32, sint64, text, type ValueOf } from '../../common/message.ts'
+import { failed } from './item-error.ts'
+
+const broker = { brokerId: [1, sint32], brokerEpoch: [2, sint64] } as const
+const partitionInEpoch = { topicId: [1, text], partition: [2, sint32], leaderEpoch: [3, sint32] } as const
+
+const logReport = message({
+  /** `leaderEpoch` is the epoch in which the partition has no leader. The log cannot change during that epoch. */
+  ...partitionInEpoch,
+  logEndOffset: [4, sint64],
+  highWatermark: [5, sint64],
+  /** The latest leader epochs of the log, in ascending order. */
+  epochs: [6, list(message({ epoch: [1, sint32], startOffset: [2, sint64] }))],
+  isDamaged: [7, bool],
+})
+
+/** The state of one replica's log. */
+export type LogReport = ValueOf<typeof logReport>
+
+const leaderChallenge = message({
+  ...partitionInEpoch,
+  /** The partition epoch that the leader had when it described its log. */
+  partitionEpoch: [4, sint32],
+  /** Whether the records that the leader is missing are known to be committed. */
+  isCommitted: [5, bool],
+})
+
+/** The claim of a follower that it has records which its leader should have. */
+export type LeaderChallenge = ValueOf<typeof leaderChallenge>
+
+/** The requests. A controller of an earlier release rejects them with UNSUPPORTED_VERSION. */
+export const recoveryApis = {
+  /** Reports the logs of partitions that have no leader, and elects the best replica where enough logs are known. */
+  reportLogs: call(40, { ...broker, logs: [3, list(logReport)] }, {}),
+  /** Repeats that election when a timeout may have passed. Sent by the active controller itself. */
+  compareLogs: call(41, {}, {}),
+  /** Takes the leadership away from a leader that is missing records. */
+  challengeLeader: call(42, { ...broker, challenge: [3, leaderChallenge] }, { failed: [1, failed] }),
+}

@@ -1,0 +1,42 @@
+/**
+ * Decides what happens when a second process connects with the id of a connected node. It is either that node after a
+ * restart, whose old connections are not closed yet, or a clone. The connected process is pinged, and keeps its
+ * connections for as long as it responds.
+ */
+import type { Millis } from '../../common/ids.ts'
+import type { Clock } from '../../common/ports.ts'
+import type { Rejected } from './handshake.ts'
+import type { PeerConnection } from './peer-connection.ts'
+import type { PeerLimits } from './ports.ts'
+
+/** The check of one node. */
+export class DuplicateCheck {
+  readonly #limits: PeerLimits
+  readonly #clock: Clock
+  /** When each second process first connected, by the connection that it would replace. */
+  readonly #attempts = new WeakMap<PeerConnection, { readonly incarnationId: string; readonly firstAt: Millis }>()
+
+  constructor(limits: PeerLimits, clock: Clock) {
+    this.#limits = limits
+    this.#clock = clock
+  }
+
+  /**
+   * Returns the rejection for the process `incarnationId`, or undefined if it may replace the `existing` connections.
+   */
+  rejection(incarnationId: string, existing: readonly PeerConnection[]): Rejected | undefined {
+    const now = this.#clock.monotonic()
+    const { pingAfterMs } = this.#limits
+    const live = existing.find(({ lastReceivedAt }) => now - lastReceivedAt < 2 * pingAfterMs)
+    if (live === undefined) return undefined
+    const previous = this.#attempts.get(live)
+    const attempt = previous?.incarnationId === incarnationId ? previous : { incarnationId, firstAt: now }
+    this.#attempts.set(live, attempt)
+    const connected = `node ${live.peer?.nodeId} is already connected from ${live.remote}`
+    live.ping()
+    // Frames that were in flight when a process died may arrive later, so only a late frame proves that it is alive.
+    return live.lastReceivedAt >= attempt.firstAt + pingAfterMs
+      ? { kind: 'duplicate', reason: `${connected}, and that process is running` }
+      : { kind: 'node', reason: `${connected}; checking whether that process is still running` }
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Verifies that a node runs on the data directory of its last run. A backup, a clone or an empty directory opens
+ * without an error, so only the rest of the cluster can tell: peers report the voters' runs that they have seen, and
+ * the metadata has the last registration of each broker. docs/recovery.md describes the effects.
+ */
+import type { BrokerEpoch, NodeId, Uuid } from '../../../common/ids.ts'
+import type { Logger } from '../../../common/ports.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { NodeQuorum } from '../../quorum/quorum.ts'
+import { storedImage } from '../../quorum/stored-image.ts'
+import type { HistoryCheck, PeerHistory } from '../../rpc/peer-history.ts'
+import type { PeerIdentity } from '../../rpc/types.ts'
+import { isVoter } from '../../../../raft/replica.ts'
+import type { DirectoryHistory, VoterRun } from '../../../../storage/directory-history.ts'
+import type { Identity, Store } from '../../../../storage/types.ts'
+import { StartError } from '../types.ts'
+import { emptyHistory, isUnknownRun, missedRegistration, supersede, withRun, withVoterRun } from './history-rules.ts'
+
+/** The node whose directory is checked. */
+export interface CheckedNode {
+  readonly identity: Identity
+  readonly incarnationId: Uuid
+  readonly isController: boolean
+  readonly dataDir: string
+  /** The origin of the cluster, if this node has just bootstrapped it. */
+  readonly origin: string | undefined
+}
+
+/** Dependencies of the check. */
+export interface DirectoryCheckDeps {
+  readonly store: Pick<Store, 'history' | 'saveHistory' | 'metadata'>
+  readonly logger: Logger
+  /** Stops the node. */
+  readonly fail: (error: Error) => void
+}
+
+type CheckedQuorum = Pick<NodeQuorum, 'raftStatus' | 'onStatus' | 'markUnverified'>
+
+/** Bounds the runs of controllers that are kept in case they turn out to be voters. */
+const maxControllerRuns = 64
+
+/** Stores the start of this run, and returns the check. */
+export async function beginRun(node: CheckedNode, deps: DirectoryCheckDeps): Promise<DirectoryCheck> {
+  const history = withRun(deps.store.history ?? (await initialHistory(node, deps)), node.incarnationId)
+  await deps.store.saveHistory(history)
+  return new DirectoryCheck(node, deps, history)
+}
+
+/** A directory of an earlier release has no history, but its metadata log includes its last registration. */
+async function initialHistory(node: CheckedNode, { store }: DirectoryCheckDeps): Promise<DirectoryHistory> {
+  const { brokers } = await storedImage(store.metadata)
+  const { nodeId, directoryId } = node.identity
+  const registered = brokers.get(nodeId)
+  const brokerEpoch = registered?.directoryId === directoryId ? registered.brokerEpoch : -1
+  return { ...emptyHistory, brokerEpoch, origin: node.origin ?? null }
+}
+
+/** The check of one run. */
+export class DirectoryCheck implements HistoryCheck {
+  readonly #node: CheckedNode
+  readonly #deps: DirectoryCheckDeps
+  readonly #controllerRuns = new Map<NodeId, VoterRun>()
+  #history: DirectoryHistory
+  #quorum: CheckedQuorum | undefined
+  #hasJoined = false
+
+  constructor(node: CheckedNode, deps: DirectoryCheckDeps, history: DirectoryHistory) {
+    this.#node = node
+    this.#deps = deps
+    this.#history = history
+  }
+
+  /** Must be called before the node connects to others. Throws StartError if the only voter is known to be outdated. */
+  watch(quorum: CheckedQuorum): void {
+    this.#quorum = quorum
+    const { suspicion } = this.#history
+    if (suspicion === 'outdated' && this.#isOnlyVoter) throw this.#outdatedOnlyVoter()
+    if (suspicion !== null && !this.#isOnlyVoter) this.#distrust(suspicion)
+    quorum.onStatus(() => this.#statusChanged())
+    this.#statusChanged()
+  }
+
+  /** The node has caught up with the active controller. From now on, an unknown run is the run of a clone. */
+  joined(): void {
+    this.#hasJoined = true
+  }
+
+  /** Whether the broker's last registration came from another directory, which may have had more records. */
+  isOutdated({ brokers }: MetadataImage): boolean {
+    return missedRegistration(this.#history, brokers.get(this.#node.identity.nodeId))
+  }
+
+  /** Records a registration. */
+  registered(brokerEpoch: BrokerEpoch): void {
+    void this.#save({ ...this.#history, brokerEpoch })
+  }
+
+  own(): PeerHistory {
+    const { runNumber, origin, voterRuns } = this.#history
+    return { runNumber: this.#node.isController ? runNumber : 0, origin: origin ?? undefined, voterRuns }
+  }
+
+  conflict(peer: PeerIdentity, { origin, voterRuns }: PeerHistory): string | undefined {
+    const { nodeId, directoryId, clusterId } = this.#node.identity
+    if (origin !== undefined && this.#history.origin !== null && origin !== this.#history.origin)
+      return `nodes ${nodeId} and ${peer.nodeId} belong to two clusters that were both bootstrapped with the id ${clusterId}; one of them started with empty controller disks`
+    const seen = voterRuns.find((run) => run.nodeId === nodeId && run.directoryId === directoryId)
+    const isOutdated = seen !== undefined && isUnknownRun(this.#history, seen)
+    if (this.#isOnlyVoter) return isOutdated || this.#history.suspicion === 'outdated' ? this.#stop(peer) : undefined
+    if (isOutdated && !this.#hasJoined) {
+      this.#distrust('outdated')
+      void this.#save({ ...supersede(this.#history, seen.runNumber), suspicion: 'outdated' })
+    }
+    return undefined
+  }
+
+  connected({ nodeId, directoryId, incarnationId }: PeerIdentity, { runNumber, origin }: PeerHistory): void {
+    // A node with metadata may belong to the earlier of two clusters with one id, so only an empty node adopts an
+    // origin.
+    if (origin !== undefined && this.#history.origin === null && this.#deps.store.metadata.endOffset === 0)
+      void this.#save({ ...this.#history, origin })
+    if (runNumber === 0 || (this.#controllerRuns.size >= maxControllerRuns && !this.#controllerRuns.has(nodeId))) return
+    this.#controllerRuns.set(nodeId, { nodeId, directoryId, incarnationId, runNumber })
+    this.#statusChanged()
+  }
+
+  get #isOnlyVoter(): boolean {
+    const status = this.#quorum?.raftStatus()
+    return status?.isVoter === true && status.voters.length === 1
+  }
+
+  #distrust(suspicion: 'copied' | 'outdated'): void {
+    this.#quorum?.markUnverified()
+    const cause =
+      suspicion === 'copied'
+        ? 'the data directory was copied while a node was running on it'
+        : 'the data directory is an older copy or a replacement: another node has seen a later run of this node'
+    this.#deps.logger.warn(
+      { dataDir: this.#node.dataDir },
+      `${cause}. Until this node has caught up, its vote counts only if all voters are running`,
+    )
+  }
+
+  /** The only voter has elected itself and extended its outdated log, so it cannot catch up with any other node. */
+  #stop(peer: PeerIdentity): string {
+    if (this.#history.suspicion !== 'outdated')
+      void this.#save({ ...this.#history, suspicion: 'outdated' }).then(() =>
+        this.#deps.fail(this.#outdatedOnlyVoter()),
+      )
+    return `node ${peer.nodeId} cannot join node ${this.#node.identity.nodeId}, whose data directory is an older copy`
+  }
+
+  #outdatedOnlyVoter(): StartError {
+    const { dataDir, identity } = this.#node
+    return new StartError(
+      `${dataDir} is an older copy or a replacement: another node has seen a later run of node ${identity.nodeId}.\n` +
+        '  If the cluster has other voters, start this node with an empty directory and without --initial-voters.\n' +
+        `  Otherwise put the newest directory back, or run "samsa quorum recover --data ${dataDir}".`,
+    )
+  }
+
+  #statusChanged(): void {
+    if (this.#quorum === undefined) return
+    const { voters, isUnverified, isRecovering } = this.#quorum.raftStatus()
+    let history = this.#history
+    for (const run of this.#controllerRuns.values())
+      if (isVoter(voters, { id: run.nodeId, directoryId: run.directoryId })) history = withVoterRun(history, run)
+    const isStopping = history.suspicion === 'outdated' && this.#isOnlyVoter
+    if (history.suspicion !== null && !isUnverified && !isRecovering && !isStopping) {
+      history = { ...history, suspicion: null }
+      this.#deps.logger.info({}, 'the metadata log is up to date: the vote of this node counts again')
+    }
+    if (history !== this.#history) void this.#save(history)
+  }
+
+  /** The store reports a failed write itself, and a write that a shutdown interrupts is not needed any more. */
+  async #save(history: DirectoryHistory): Promise<void> {
+    this.#history = history
+    await this.#deps.store.saveHistory(history).catch(() => undefined)
+  }
+}

@@ -1,0 +1,129 @@
+/** Recovers a cluster that has lost the majority of its voters, from the data directory of a stopped node. */
+import type { NodeId, Offset, Timestamp, Uuid } from '../../../common/ids.ts'
+import { lastCompleteReplicas, recoveredImage } from '../../controller/forced-recovery.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { MetadataVoter } from '../../metadata/records.ts'
+import { decodeEntry } from '../../quorum/record-codec.ts'
+import { encodeSnapshot } from '../../quorum/snapshot-codec.ts'
+import { storedImage } from '../../quorum/stored-image.ts'
+import type { Identity, Store } from '../../../../storage/types.ts'
+import { isFormatted } from '../identity.ts'
+import { StartError } from '../types.ts'
+import { emptyHistory, supersede } from './history-rules.ts'
+
+/** A partition of which the surviving node may not have all acknowledged records. */
+export interface PartitionAtRisk {
+  readonly topic: string
+  readonly partition: number
+  readonly replicas: readonly NodeId[]
+  /** The replicas that were last known to have all acknowledged records. */
+  readonly complete: readonly NodeId[]
+}
+
+/** The effects of a recovery. */
+export interface RecoveryPlan {
+  readonly clusterId: Uuid
+  readonly nodeId: NodeId
+  /** The voters that lose their vote. */
+  readonly removedVoters: readonly MetadataVoter[]
+  readonly metadata: {
+    /** The node whose copy of the metadata is used. */
+    readonly nodeId: NodeId
+    readonly endOffset: Offset
+    /** The time of its last change; -1 if it is unknown. */
+    readonly timestamp: Timestamp
+    /** Its last entries were corrupt, and are left out. */
+    readonly isTruncated: boolean
+  }
+  readonly topics: number
+  readonly partitions: number
+  readonly atRisk: readonly PartitionAtRisk[]
+}
+
+/** A recovery that has not changed anything yet. */
+export interface QuorumRecovery {
+  readonly plan: RecoveryPlan
+  /** Writes the new quorum. A crash leaves either the old or the new one. Throws StorageError. */
+  execute(): Promise<void>
+}
+
+/**
+ * Plans a recovery that makes the node of `store` the only voter, with the metadata in `source`, which is usually the
+ * same store. Throws StartError if the stores are not suitable.
+ */
+export async function planRecovery(store: Store, source: Store): Promise<QuorumRecovery> {
+  const [identity, sourceIdentity] = [identityOf(store), identityOf(source)]
+  const { clusterId, nodeId, directoryId } = identity
+  if (sourceIdentity.clusterId !== clusterId)
+    throw new StartError(`the directories belong to different clusters, ${clusterId} and ${sourceIdentity.clusterId}.`)
+  const image = await storedImage(source.metadata)
+  const { voters } = image.voters
+  if (voters.length === 0)
+    throw new StartError(
+      `the directory of node ${sourceIdentity.nodeId} has no metadata.\n` +
+        '  Use the directory of a node that ran in the cluster. For a replaced controller, pass one with --metadata-from.',
+    )
+  const partitions = [...image.topicsById.values()].flatMap(({ name, partitions: all }) =>
+    all.map((partition) => ({
+      topic: name,
+      partition: partition.partition,
+      replicas: partition.replicas,
+      complete: lastCompleteReplicas(partition),
+    })),
+  )
+  const plan: RecoveryPlan = {
+    clusterId,
+    nodeId,
+    removedVoters: voters.filter(({ id }) => id !== nodeId),
+    metadata: {
+      nodeId: sourceIdentity.nodeId,
+      endOffset: image.endOffset,
+      timestamp: await lastChange(source),
+      isTruncated: source.metadata.lostEntries,
+    },
+    topics: image.topicsById.size,
+    partitions: partitions.length,
+    atRisk: partitions.filter(({ complete }) => !complete.includes(nodeId) || !hasOwnLogs(image, identity)),
+  }
+  // A voter corrects its address when it starts.
+  const voter = { id: nodeId, directoryId, address: voters.find(({ id }) => id === nodeId)?.address ?? '' }
+  return { plan, execute: () => writeQuorum(store, source, image, voter) }
+}
+
+function hasOwnLogs({ brokers }: MetadataImage, { nodeId, directoryId }: Identity): boolean {
+  return brokers.get(nodeId)?.directoryId === directoryId
+}
+
+function identityOf(store: Store): Identity {
+  if (store.identity !== undefined && isFormatted(store)) return store.identity
+  throw new StartError('the directory does not belong to a cluster yet.\n  Use the directory of a node that ran in it.')
+}
+
+async function lastChange({ metadata }: Store): Promise<Timestamp> {
+  const [last] = await metadata.read(metadata.endOffset - 1, 1)
+  return last === undefined ? -1 : decodeEntry(last.bytes).timestamp
+}
+
+/**
+ * The new log begins with a snapshot far beyond the end of every other node's log. Each of those nodes replaces its
+ * metadata with that snapshot when it connects, whatever the old quorum had committed.
+ */
+async function writeQuorum(store: Store, source: Store, image: MetadataImage, voter: MetadataVoter): Promise<void> {
+  const epoch = Math.max(...[store, source].map(({ metadata }) => metadata.quorumState?.epoch ?? 0))
+  const recovered = recoveredImage(image, voter, epoch)
+  const bytes = await encodeSnapshot(recovered, () => Promise.resolve())
+  await store.metadata.write({
+    quorumState: { epoch: recovered.epoch, votedFor: undefined, votedForDirectory: undefined, recovering: false },
+    install: { endOffset: recovered.endOffset, epoch: recovered.epoch, bytes },
+    truncateTo: undefined,
+    append: [],
+  })
+  // Other nodes may have seen later runs of this node. The operator has declared this directory to be the current one.
+  const history = store.history ?? { ...emptyHistory, brokerEpoch: image.brokers.get(voter.id)?.brokerEpoch ?? -1 }
+  const seen = source.history?.voterRuns.find(({ nodeId }) => nodeId === voter.id)
+  await store.saveHistory({
+    ...supersede(history, seen?.runNumber ?? 0),
+    origin: source.history?.origin ?? null,
+    suspicion: null,
+  })
+}

@@ -1,0 +1,122 @@
+/** `samsa storage quarantine list|export|remove`: the logs that a node keeps, but does not serve. */
+import { decodedBatch, fetchedBatches } from '../../../client/consumer/fetched-batches.ts'
+import { bytes, plural } from '../../../common/quantities.ts'
+import type { QuarantinedLog } from '../../../node/start/disk/quarantined-logs.ts'
+import type { StoppedNode } from '../../../node/start/stopped-node.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from '../commands/storage.ts'
+import { DumpWriter } from '../move/dump-file.ts'
+import { writeChunks } from '../move/dump-streams.ts'
+import { print, printJson, Progress, say, table } from '../output.ts'
+import { jsonLines } from '../records/record-format.ts'
+import { isoTime } from '../time.ts'
+import { withStoppedNode } from './stopped-directory.ts'
+
+const reasons = {
+  unknownTopic: 'the metadata has no such topic',
+  notAssigned: 'not assigned to this node',
+  conflict: 'conflicts with the leader',
+} as const
+
+const idOf = ({ topicPartition }: QuarantinedLog): string => `${topicPartition.topicId}/${topicPartition.partition}`
+
+function logJson(log: QuarantinedLog): object {
+  const { topicPartition, maxTimestamp, ...fields } = log
+  const newest = maxTimestamp < 0 ? null : maxTimestamp
+  return { id: idOf(log), partition: topicPartition.partition, ...fields, maxTimestamp: newest }
+}
+
+function logTable(logs: readonly QuarantinedLog[]): string {
+  return table(
+    ['ID', 'TOPIC', 'OFFSETS', 'SIZE', 'NEWEST RECORD', 'REASON'],
+    logs.map((log) => [
+      idOf(log),
+      log.topic ?? '-',
+      `${log.startOffset} to ${log.endOffset}`,
+      bytes(log.sizeBytes),
+      log.maxTimestamp < 0 ? '-' : isoTime(log.maxTimestamp),
+      reasons[log.reason],
+    ]),
+  )
+}
+
+/** Lists the quarantined logs. */
+export async function quarantineList(flags: QuarantineFlags): Promise<void> {
+  const logs = await withStoppedNode(flags.data, (node) => node.quarantined())
+  if (flags.json === true) printJson({ logs: logs.map(logJson) })
+  else if (logs.length === 0) say('There are no quarantined logs.')
+  else print(logTable(logs))
+}
+
+/** Selects one log by its id, or all partitions of a topic by the part before the slash. Throws Failure. */
+function select(logs: readonly QuarantinedLog[], id: string, { data }: QuarantineFlags): readonly QuarantinedLog[] {
+  const selected = logs.filter((log) => idOf(log) === id || log.topicPartition.topicId === id)
+  if (selected.length > 0) return selected
+  throw new Failure(exit.notFound, `directory "${data}" has no quarantined log "${id}".`, {
+    advice: `"samsa storage quarantine list --data ${data}" shows the ids.`,
+  })
+}
+
+/** Writes the records of quarantined logs as a dump for `samsa restore`. */
+export async function quarantineExport(id: string, flags: QuarantineExportFlags): Promise<void> {
+  if (flags.to === '-' && flags.json === true) throw usageFailure('--json needs --to FILE.')
+  await withStoppedNode(flags.data, async (node) => {
+    const logs = select(await node.quarantined(), id, flags)
+    const topic = flags.topic ?? `${logs[0]?.topic ?? 'unknown'}-recovered`
+    const tally = { records: 0 }
+    await writeChunks(dumpChunks(node, logs, topic, tally), flags.to)
+    if (flags.json === true) printJson({ file: flags.to, topic, records: tally.records })
+    else say(`Exported ${plural(tally.records, 'record')}. "samsa restore" writes them to the topic "${topic}".`)
+  })
+}
+
+async function* dumpChunks(
+  node: StoppedNode,
+  logs: readonly QuarantinedLog[],
+  topic: string,
+  tally: { records: number },
+): AsyncGenerator<Buffer> {
+  const writer = new DumpWriter()
+  const partitions = Math.max(...logs.map(({ topicPartition }) => topicPartition.partition)) + 1
+  const dump = { version: 1, format: 'json', time: new Date().toISOString() }
+  writer.line({ dump, topics: { [topic]: { partitions } }, groups: {} })
+  const progress = new Progress()
+  try {
+    for (const log of logs) {
+      const { partition } = log.topicPartition
+      for (let from = log.startOffset; from < log.endOffset;) {
+        const { batches, nextOffset } = await node.read(log, from)
+        const aborted = await node.abortedTransactions(log, from, nextOffset)
+        const page = { topic, partition, records: Buffer.concat(batches), from, highWatermark: -1, aborted }
+        for (const batch of fetchedBatches(page)) {
+          const { records } = await decodedBatch(batch)
+          for (const record of records) jsonLines(writer.out, topic, partition, record)
+          tally.records += records.length
+        }
+        progress.show(() => `${idOf(log)}: ${plural(tally.records, 'record')}`)
+        yield* writer.take()
+        from = nextOffset
+      }
+    }
+  } finally {
+    progress.clear()
+  }
+  yield* writer.take()
+  yield writer.end(tally.records)
+}
+
+/** Deletes quarantined logs, or shows which ones it would delete. */
+export async function quarantineRemove(id: string | undefined, flags: QuarantineRemoveFlags): Promise<void> {
+  if ((id === undefined) === (flags.all !== true)) throw usageFailure('pass either the id of a log or --all.')
+  await withStoppedNode(flags.data, async (node) => {
+    const all = await node.quarantined()
+    const logs = id === undefined ? all : select(all, id, flags)
+    const executed = flags.execute === true
+    if (executed) await node.remove(logs)
+    if (flags.json === true) return printJson({ executed, logs: logs.map(logJson) })
+    if (logs.length === 0) return say('There are no quarantined logs.')
+    print(logTable(logs))
+    const count = plural(logs.length, 'log')
+    say(executed ? `Removed ${count}.` : `Nothing was removed. Add --execute to delete ${count} permanently.`)
+  })
+}

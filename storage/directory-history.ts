@@ -1,0 +1,33 @@
+/**
+ * The record of a data directory's runs, with which a node verifies that it starts from the directory of its last run.
+ */
+import type { BrokerEpoch, DirectoryId, NodeId, Uuid } from '../lib/common/ids.ts'
+
+/** One start of a voter's data directory. */
+export interface VoterRun {
+  readonly nodeId: NodeId
+  readonly directoryId: DirectoryId
+  readonly runNumber: number
+  readonly incarnationId: Uuid
+}
+
+/** The history of a data directory. It is stored as JSON, so its keys are part of the disk format. */
+export interface DirectoryHistory {
+  /** The number of the latest run. It increases with every start. */
+  readonly runNumber: number
+  /** The incarnation ids of the latest runs, oldest first. */
+  readonly recentRuns: readonly Uuid[]
+  /** The first run that can be checked: this directory has the ids of all its runs from this number on. */
+  readonly firstCheckedRun: number
+  /** The broker epoch of the latest registration, or -1 (KIP-966). */
+  readonly brokerEpoch: BrokerEpoch
+  /** Identifies the bootstrap of the cluster; null if it is not known. */
+  readonly origin: string | null
+  /**
+   * Why the metadata log may be missing entries that this node has acknowledged, until it has caught up with a leader.
+   * `copied`: the files were copied while a node had them open. `outdated`: another node has seen a later run.
+   */
+  readonly suspicion: 'copied' | 'outdated' | null
+  /** The latest run of each other voter that this node has been connected to. */
+  readonly voterRuns: readonly VoterRun[]
+}
