@@ -17,6 +17,7 @@ export function describeNode(node: SimulatedNode): string {
   if (role.kind === 'leader' && role.transfer !== undefined) parts.push(`handing-to=${role.transfer.to.id}`)
   if (!status.isVoter) parts.push('observer')
   if (status.isRecovering) parts.push('recovering')
+  if (status.isUnverified) parts.push('unverified')
   parts.push(`hw=${log.highWatermark}`, `log=${describeLog(log)}`)
   const ids = (voters: VoterSet): string => voters.map((voter) => voter.id).join(',')
   // The initial voters are omitted.
@@ -51,7 +52,7 @@ export function describeMessage(message: Message): string {
     case 'voteRequest':
       return `${head}${message.preVote ? ' pre' : ''} log=${message.position.offset}@${message.position.epoch}`
     case 'voteResponse':
-      return `${head}${message.preVote ? ' pre' : ''} ${message.granted ? 'granted' : 'refused'}`
+      return `${head}${message.preVote ? ' pre' : ''} ${message.granted ? 'granted' : message.grantedUnverified === true ? 'granted unverified' : 'refused'}`
     case 'beginEpochRequest':
       return `${head} leader=${message.leader.id}`
     case 'beginEpochResponse':

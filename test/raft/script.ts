@@ -126,6 +126,9 @@ export class ScriptCluster {
       case 'resign':
         raft.resign()
         break
+      case 'unverified':
+        raft.markUnverified()
+        break
       case 'disconnect':
         raft.disconnected(other)
         break

@@ -22,7 +22,7 @@ interface Position {
  */
 export function rankByLog(replicas: readonly ReplicaLogReport[]): readonly NodeId[] {
   const committed = replicas
-    .flatMap(({ log }) => (log === undefined || log.isDamaged ? [] : positionAt(log, log.highWatermark)))
+    .flatMap(({ log }) => (log === undefined ? [] : positionAt(log, log.highWatermark)))
     .sort((a, b) => b.epoch - a.epoch || b.endOffset - a.endOffset)
     .at(0)
   const score = ({ log }: ReplicaLogReport): readonly number[] => {

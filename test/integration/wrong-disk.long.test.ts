@@ -1,0 +1,269 @@
+/** Mistakes of operators with data directories, on real processes: no acknowledged record may be lost. */
+import { cp } from 'node:fs/promises'
+import { join } from 'node:path'
+import t from 'tap'
+import { systemRandom } from '../../lib/common/system-ports.ts'
+import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { assertMatch } from '../support/assertions.ts'
+import { ClusterNode } from '../support/cluster-processes.ts'
+import { runCommand } from '../support/commands.ts'
+import { removeFolder, temporaryFolder } from '../support/node-process.ts'
+import { until } from '../support/waiting.ts'
+
+const numbers = (from, to) => Array.from({ length: to - from + 1 }, (_, index) => String(from + index))
+const address = ({ peerPort }) => `127.0.0.1:${peerPort}`
+const listedVoters = (nodes) => ({
+  'controller.quorum.voters': nodes.map((node) => `${node.id}@${address(node)}`).join(),
+})
+
+/**
+ * Creates nodes that run from config files, as in docs/clusters.md. `settingsOf` adds the keys that find the quorum.
+ */
+async function createNodes(t, roles, settingsOf) {
+  const folder = await temporaryFolder()
+  const all = []
+  t.teardown(async () => {
+    await Promise.all(all.map((node) => node.kill()))
+    await removeFolder(folder)
+  })
+  const add = async (role) => {
+    const ports = { port: await freePort(), peerPort: await freePort() }
+    all.push(new ClusterNode(all.length + 1, role, ports, folder, {}))
+    return all.at(-1)
+  }
+  const nodes = []
+  for (const role of roles) nodes.push(await add(role))
+  const configure = (node, changes = {}, initialVoters = undefined) =>
+    node.configure(
+      {
+        'node.id': node.id,
+        'process.roles': node.roles,
+        listeners: `${node.roles.includes('broker') ? `PLAINTEXT://127.0.0.1:${node.port},` : ''}CONTROLLER://${address(node)}`,
+        'controller.listener.names': 'CONTROLLER',
+        'log.dirs': node.dataDir,
+        ...settingsOf(nodes),
+        ...changes,
+      },
+      initialVoters,
+    )
+  for (const node of nodes) await configure(node)
+  const samsa = async (args, input) => {
+    const bootstrap = nodes.filter((node) => node.running && node.roles.includes('broker'))
+    const ports = bootstrap.map(({ port }) => `127.0.0.1:${port}`).join()
+    const { code, stdout, stderr } = await runCommand([...args, '--bootstrap', ports, '--timeout', '60'], { input })
+    if (code !== 0) throw new Error(`samsa ${args.join(' ')} failed: ${stderr}`)
+    return stdout
+  }
+  return {
+    folder,
+    nodes,
+    add,
+    configure,
+    samsa,
+    produce: (from, to) => samsa(['produce', 'orders'], numbers(from, to).join('\n')),
+    consume: async (topic = 'orders') => (await samsa(['consume', topic, '--exit-at-end'])).trim().split('\n'),
+    inSync: (count) =>
+      until(`${count} replicas are in sync`, async () => {
+        const { topics } = await nodes.find((node) => node.running && node.roles.includes('broker')).metadata()
+        return topics.find(({ name }) => name === 'orders')?.partitions[0].isrNodes.length === count
+      }),
+  }
+}
+
+const startAll = (nodes) => Promise.all(nodes.map((node) => node.start()))
+const logged = (node, text) => until(`node ${node.id} logs "${text}"`, () => node.log.includes(text))
+const offline = async (...args) => JSON.parse((await runCommand([...args, '--json'])).stdout)
+
+async function restore(node, backup) {
+  await node.wipe()
+  await cp(backup, node.dataDir, { recursive: true })
+}
+
+async function threeNodes(t, settingsOf = listedVoters, beforeStart = async () => undefined) {
+  const roles = Array(3).fill('broker,controller')
+  const cluster = await createNodes(t, roles, (nodes) => ({ 'min.insync.replicas': 2, ...settingsOf(nodes) }))
+  await beforeStart(cluster)
+  await startAll(cluster.nodes)
+  await cluster.samsa(['topic', 'create', 'orders', '--partitions', '1', '--replication-factor', '3'])
+  await cluster.inSync(3)
+  await cluster.produce(1, 10)
+  return cluster
+}
+
+t.setTimeout(900_000)
+t.jobs = 3
+
+for (const source of ['stopped', 'running']) {
+  t.test(`a node restored from a copy of the ${source} node waits for the complete replica`, async (t) => {
+    const { folder, nodes, produce, consume, inSync, samsa } = await threeNodes(t)
+    const [one, two, three] = nodes
+    if (source === 'stopped') await one.stop()
+    else one.signal('SIGSTOP')
+    await cp(one.dataDir, join(folder, 'backup'), { recursive: true })
+    if (source === 'stopped') await one.start()
+    else one.signal('SIGCONT')
+    await inSync(3)
+    await produce(11, 50)
+    await three.stop()
+    await produce(51, 100)
+    for (const node of [two, one]) await node.stop()
+    await restore(one, join(folder, 'backup'))
+    for (const node of [one, three]) await node.begin()
+    await logged(one, 'its vote counts only if all voters are running')
+    await logged(one, 'waiting for the metadata quorum')
+    t.notOk(three.log.includes('node is ready'), 'the restored node does not complete a majority')
+    await two.start()
+    await inSync(3)
+    t.strictSame(await consume(), numbers(1, 100))
+    await logged(one, 'the vote of this node counts again')
+    const history = await samsa(['explain', 'orders/0'])
+    t.notOk(history.includes('MAY BE LOST'), history)
+  })
+}
+
+t.test('an empty directory with the old --initial-voters does not pass for the old node', async (t) => {
+  const clusterId = systemRandom.uuid()
+  let initialVoters
+  const { nodes, configure, consume, inSync } = await threeNodes(
+    t,
+    (nodes) => ({ 'cluster.id': clusterId, 'controller.quorum.bootstrap.servers': nodes.map(address).join() }),
+    async ({ nodes, configure }) => {
+      initialVoters = nodes.map((node) => `${node.id}@${address(node)}:${systemRandom.uuid()}`).join()
+      for (const node of nodes) await configure(node, {}, initialVoters)
+    },
+  )
+  const [one, two, three] = nodes
+  for (const node of [three, two, one]) await node.stop()
+  await one.wipe()
+  await configure(one, {}, initialVoters)
+  for (const node of [one, three]) await node.begin()
+  await logged(one, 'another node has seen a later run of this node')
+  await two.start()
+  await logged(one, 'the data directory is not the one of the last run')
+  await inSync(3)
+  t.strictSame(await consume(), numbers(1, 10))
+})
+
+t.test('a clone of a running node exits, and the original keeps its connections', async (t) => {
+  const { nodes, add, configure, produce, consume, inSync } = await threeNodes(t)
+  const original = nodes[2]
+  const clone = await add('broker,controller')
+  await original.stop()
+  await cp(original.dataDir, clone.dataDir, { recursive: true })
+  await original.start()
+  await inSync(3)
+  await configure(clone, { 'node.id': 3 })
+  await clone.begin()
+  await until('the clone has exited', () => !clone.running)
+  assertMatch(t, clone.log, /another running node has node\.id 3/)
+  t.notOk(original.log.includes('another broker has registered'))
+  await produce(11, 20)
+  await inSync(3)
+  t.strictSame(await consume(), numbers(1, 20))
+})
+
+t.test('the first node of a grown cluster joins it again after its disk was replaced', async (t) => {
+  const { nodes, samsa } = await createNodes(t, Array(3).fill('broker,controller'), ([first]) => ({
+    'controller.quorum.bootstrap.servers': address(first),
+    'controller.quorum.auto.join.enable': true,
+  }))
+  const [one, two] = nodes
+  await startAll(nodes)
+  await until('there are three voters', async () => (await samsa(['quorum', 'describe'])).includes('3 voters'))
+  await one.kill()
+  await one.wipe()
+  await one.start()
+  t.equal((await one.metadata()).clusterId, (await two.metadata()).clusterId)
+  await until('node 1 has a new vote', () => one.log.includes('"change":"addVoter","id":1'))
+})
+
+t.test('a surviving directory becomes a quorum again, and the old voters follow it', async (t) => {
+  const { nodes, produce, consume, inSync, samsa } = await threeNodes(t)
+  const [one, two, three] = nodes
+  await one.stop()
+  await samsa(['topic', 'create', 'later', '--partitions', '1', '--replication-factor', '2'])
+  await samsa(['produce', 'later'], 'only on nodes 2 and 3')
+  for (const node of [two, three]) await node.kill()
+  await two.wipe()
+  const recover = ['quorum', 'recover', '--data', one.dataDir]
+  const plan = await offline(...recover)
+  assertMatch(t, plan, { executed: false, nodeId: 1, removedVoters: [{ id: 2 }, { id: 3 }], topics: 1 })
+  t.strictSame(await offline(...recover), plan, 'the preview changes nothing')
+  t.strictSame(await offline(...recover, '--execute'), { ...plan, executed: true })
+  await one.start()
+  t.equal((await runCommand(recover)).code, 6, 'the directory of a running node is rejected')
+  await startAll([two, three])
+  await inSync(3)
+  await produce(11, 20)
+  t.strictSame(await consume(), numbers(1, 20))
+
+  await three.stop()
+  const quarantine = (...args) => offline('storage', 'quarantine', ...args, '--data', three.dataDir)
+  const { logs } = await quarantine('list')
+  assertMatch(t, logs, [{ reason: 'unknownTopic', topic: null, partition: 0, startOffset: 0, endOffset: 1 }])
+  const file = join(three.folder, 'later.jsonl')
+  const id = ['--data', three.dataDir, '--json', '--', logs[0].id]
+  await runCommand(['storage', 'quarantine', 'export', '--to', file, '--topic', 'later', ...id])
+  await three.start()
+  await samsa(['restore', file])
+  t.strictSame(await consume('later'), ['only on nodes 2 and 3'])
+  await three.stop()
+  t.strictSame(await quarantine('remove', '--all'), { executed: false, logs })
+  t.strictSame(await quarantine('remove', '--all', '--execute'), { executed: true, logs })
+  t.strictSame(await quarantine('list'), { logs: [] })
+})
+
+async function dedicatedController(t) {
+  const clusterId = systemRandom.uuid()
+  const cluster = await createNodes(t, ['broker', 'controller'], ([, controller]) => ({
+    'cluster.id': clusterId,
+    ...listedVoters([controller]),
+  }))
+  await startAll(cluster.nodes)
+  await cluster.samsa(['topic', 'create', 'orders', '--partitions', '1'])
+  await cluster.produce(1, 10)
+  return cluster
+}
+
+for (const brokerState of ['stopped', 'running']) {
+  t.test(`the metadata of a wiped controller is recovered from a broker that was ${brokerState}`, async (t) => {
+    const { nodes, consume } = await dedicatedController(t)
+    const [broker, controller] = nodes
+    if (brokerState === 'stopped') await broker.stop()
+    await controller.kill()
+    await controller.wipe()
+    await controller.begin()
+    if (brokerState === 'running') await logged(controller, 'joining it instead of bootstrapping a new cluster')
+    else {
+      await controller.ready()
+      await broker.begin()
+      await logged(broker, 'two clusters that were both bootstrapped with the id')
+    }
+    await Promise.all(nodes.map((node) => node.stop()))
+    await offline('quorum', 'recover', '--data', controller.dataDir, '--metadata-from', broker.dataDir, '--execute')
+    await startAll(nodes)
+    t.strictSame(await consume(), numbers(1, 10))
+  })
+}
+
+t.test('an only controller that was restored from a backup stops before a broker follows it', async (t) => {
+  const { folder, nodes, samsa, consume } = await dedicatedController(t)
+  const [broker, controller] = nodes
+  await controller.stop()
+  await cp(controller.dataDir, join(folder, 'backup'), { recursive: true })
+  await controller.start()
+  await samsa(['topic', 'create', 'later', '--partitions', '1'])
+  await samsa(['produce', 'later'], 'kept')
+  await controller.stop()
+  await cp(controller.dataDir, join(folder, 'newest'), { recursive: true })
+  await restore(controller, join(folder, 'backup'))
+  for (const start of ['first', 'second']) {
+    await controller.begin()
+    await until('the controller has exited', () => !controller.running)
+    assertMatch(t, controller.log, /is an older copy or a replacement/, `the ${start} start fails`)
+  }
+  await restore(controller, join(folder, 'newest'))
+  await controller.start()
+  t.ok(broker.running)
+  t.strictSame(await consume('later'), ['kept'])
+})

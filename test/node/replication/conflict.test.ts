@@ -1,0 +1,75 @@
+/** The truncations that a follower rejects because its leader is missing records that it should have. */
+import t from 'tap'
+import { conflictOf, nextEpochStart } from '../../../lib/node/replication/conflict.ts'
+import { compare } from '../../../lib/node/replication/divergence.ts'
+import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+
+/** Parses a log such as "11..2": the epoch of each record, and dots for records that compaction has removed. */
+function logOf(text, logStartOffset = 0) {
+  const epochs = new LeaderEpochs()
+  let after = logStartOffset
+  for (const [index, letter] of [...text].entries()) {
+    if (letter === '.') continue
+    epochs.assign(Number(letter), logStartOffset + index, after)
+    after = logStartOffset + index + 1
+  }
+  const logEndOffset = logStartOffset + text.length
+  return { logStartOffset, logEndOffset, storedEndOffset: logEndOffset, cleanedTo: 0, purgedTo: 0, epochs }
+}
+
+/** Returns the conflict that the response of a leader with this log causes. */
+function conflict(followerLog, highWatermark, leaderLog, facts = {}) {
+  const lastEpoch = followerLog.epochs.latest
+  const comparison = compare(leaderLog, followerLog.logEndOffset, lastEpoch)
+  const { logStartOffset } = leaderLog
+  const result =
+    comparison === 'incomparable' ? { kind: 'outOfRange', logStartOffset } : { kind: 'diverging', ...comparison }
+  const leader = facts && {
+    ...{ partitionEpoch: 7, logStartOffset, highWatermark: 0, unverifiedEnd: -1 },
+    nextEpochStart: nextEpochStart(leaderLog, lastEpoch),
+    ...facts,
+  }
+  return conflictOf({ log: followerLog, highWatermark, isCompacted: false }, { ...result, leader: leader ?? undefined })
+}
+
+t.test('allows the truncation of uncommitted records', (t) => {
+  t.equal(conflict(logOf('1111'), 2, logOf('1122')), undefined)
+  t.equal(conflict(logOf('1122'), 2, logOf('1113')), undefined)
+  t.end()
+})
+
+t.test('rejects a truncation below the high watermark', (t) => {
+  const rejected = { from: 2, isCommitted: true, replaceableIn: 7 }
+  t.strictSame(conflict(logOf('1111'), 3, logOf('11')), rejected, 'the leader is an older copy')
+  t.strictSame(conflict(logOf('1111'), 3, logOf('11555')), rejected, 'the leader has accepted new records')
+  t.strictSame(conflict(logOf('1133'), 3, logOf('112222')), rejected, 'the copy has a longer, abandoned epoch')
+  t.strictSame(conflict(logOf('1111'), 3, logOf('')), { ...rejected, from: 0 }, 'the leader is empty')
+  t.end()
+})
+
+t.test('does not replace a leader that has committed other records, or does not describe its log', (t) => {
+  const kept = { from: 2, isCommitted: true, replaceableIn: undefined }
+  t.strictSame(conflict(logOf('1111'), 3, logOf('11555'), { highWatermark: 3 }), kept)
+  t.strictSame(conflict(logOf('1111'), 3, logOf('11'), null), kept)
+  t.end()
+})
+
+t.test('does not mistake gaps left by compaction for missing records', (t) => {
+  t.equal(conflict(logOf('1111'), 4, logOf('11..22')), undefined)
+  t.equal(conflict(logOf('1111'), 4, logOf('....22')), undefined)
+  t.equal(conflict(logOf('1..33'), 5, logOf('122..4')), undefined)
+  t.equal(conflict(logOf('11111'), 5, logOf('11..22'))?.isCommitted, true, 'the gap ends below the high watermark')
+  t.end()
+})
+
+t.test('keeps a log that continues the log of an unverified leader, whatever the high watermark', (t) => {
+  const longer = { from: 2, isCommitted: false, replaceableIn: 7 }
+  t.strictSame(conflict(logOf('1111'), 0, logOf('11'), { unverifiedEnd: 2 }), longer)
+  t.strictSame(conflict(logOf('1122'), 0, logOf('115'), { unverifiedEnd: 2 }), longer)
+  t.strictSame(conflict(logOf('11'), 0, logOf(''), { unverifiedEnd: 0 }), { ...longer, from: 0 })
+  t.equal(conflict(logOf('1111'), 0, logOf('11')), undefined, 'the leader has been in sync since its start')
+  t.equal(conflict(logOf('1333'), 0, logOf('11'), { unverifiedEnd: 2 }), undefined, 'the logs diverge')
+  t.equal(conflict(logOf('1133'), 0, logOf('12'), { unverifiedEnd: 2 }), undefined, 'the leader has another epoch')
+  t.equal(conflict(logOf('1111'), 0, logOf('1', 1), { unverifiedEnd: 2 }), undefined, 'deleted records would return')
+  t.end()
+})

@@ -1,0 +1,28 @@
+/** A copy of a directory that was not closed is treated as having lost data. */
+import { cpSync, renameSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { emptyHistory } from '../../lib/node/start/disk/history-rules.ts'
+import { openTestStore, temporaryDirectory } from './stores.ts'
+
+const root = temporaryDirectory()
+const copy = (from, to) => cpSync(join(root, from), join(root, to), { recursive: true })
+
+async function stateOf(name) {
+  const store = await openTestStore(join(root, name), { flushesBeforeAck: true })
+  await store.close()
+  return { keptLogs: store.keptLogs, suspicion: store.history.suspicion }
+}
+
+t.test('only a copy of a running store counts as having lost data', async (t) => {
+  const store = await openTestStore(join(root, 'original'), { flushesBeforeAck: true })
+  await store.saveHistory(emptyHistory)
+  copy('original', 'running')
+  await store.close()
+  copy('original', 'stopped')
+  renameSync(join(root, 'original'), join(root, 'moved'))
+  t.strictSame(await stateOf('running'), { keptLogs: false, suspicion: 'copied' })
+  t.strictSame(await stateOf('running'), { keptLogs: false, suspicion: 'copied' }, 'also after a tool has closed it')
+  t.strictSame(await stateOf('stopped'), { keptLogs: true, suspicion: null })
+  t.strictSame(await stateOf('moved'), { keptLogs: true, suspicion: null })
+})
