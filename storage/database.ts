@@ -103,9 +103,12 @@ function openingError(error: unknown, what: string): StorageError {
   return damagedFiles(what, text, error)
 }
 
+/** The remedy for a store that cannot be opened. A backup of one node is missing records that other replicas have. */
+export const corruptStoreAdvice =
+  'Move the directory away, and start the node with an empty one to replicate the data again. If no other replica exists, see docs/recovery.md.'
+
 function damagedFiles(what: string, text: string, cause: unknown): StorageError {
-  const advice =
-    'Nothing was changed. Restore a copy of the directory, or start the node with an empty one to replicate the data again.'
+  const advice = `Nothing was changed. ${corruptStoreAdvice}`
   return new StorageError('corrupt', `${what}: LevelDB's own files are damaged (${text}). ${advice}`, { cause })
 }
 

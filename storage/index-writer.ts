@@ -4,7 +4,7 @@
  * reveals that.
  */
 import type { DirectoryId, Epoch, NodeId, Offset } from '../lib/common/ids.ts'
-import { type Database, type Operation, storageError } from './database.ts'
+import { corruptStoreAdvice, type Database, type Operation, storageError } from './database.ts'
 import type { DirectoryHistory } from './directory-history.ts'
 import { firstPosition, type Position } from './journal/entry.ts'
 import { keyPart, type LogNumber, table, tableKey, tableRange } from './keys.ts'
@@ -246,6 +246,5 @@ async function manifestValue(database: Database): Promise<Buffer | undefined> {
 
 /** The error for an index that cannot be trusted. */
 export function corruptIndex(where: string, fault: string): StorageError {
-  const advice = 'Restore a copy of the directory, or start the node with an empty one to replicate the data again.'
-  return new StorageError('corrupt', `${where}: the index is damaged: ${fault}. ${advice}`)
+  return new StorageError('corrupt', `${where}: the index is damaged: ${fault}. ${corruptStoreAdvice}`)
 }

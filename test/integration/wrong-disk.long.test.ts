@@ -121,6 +121,24 @@ for (const source of ['stopped', 'running']) {
   })
 }
 
+t.test('a cluster starts from backups that were taken one node at a time', async (t) => {
+  const { folder, nodes, produce, consume, inSync } = await threeNodes(t)
+  const backupOf = ({ id }) => join(folder, `backup-${id}`)
+  for (const node of nodes) {
+    await produce(node.id * 10 + 1, node.id * 10 + 10)
+    await node.stop()
+    await cp(node.dataDir, backupOf(node), { recursive: true })
+    await node.start()
+    await inSync(3)
+  }
+  await Promise.all(nodes.map((node) => node.kill()))
+  for (const node of nodes) await restore(node, backupOf(node))
+  await startAll(nodes)
+  await inSync(3)
+  await produce(41, 50)
+  t.strictSame(await consume(), numbers(1, 50))
+})
+
 t.test('an empty directory with the old --initial-voters does not pass for the old node', async (t) => {
   const clusterId = systemRandom.uuid()
   let initialVoters
