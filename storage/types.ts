@@ -180,6 +180,8 @@ export interface LogFault {
 /** The partition logs of one node. */
 export interface LogStore {
   readonly state: StoreState
+  /** Whether a write, or a call of `flush`, has been in progress for several seconds. */
+  readonly isStalled: boolean
   /** All logs of the node, open or not. */
   partitions(): readonly TopicPartition[]
   /** Opens a log, or creates an empty one at offset 0. The same partition always gives the same object. */
@@ -329,4 +331,9 @@ export class StorageError extends Error {
     super(message, options)
     this.kind = kind
   }
+}
+
+/** Whether an error says that stored data is wrong or missing. */
+export function isCorruption(error: unknown): error is StorageError {
+  return error instanceof StorageError && error.kind === 'corrupt'
 }

@@ -108,6 +108,7 @@ export function nullLogs(): LogStore {
   const keyOf = ({ topicId, partition }: TopicPartition): string => `${topicId}/${partition}`
   return {
     state: 'open',
+    isStalled: false,
     partitions: () => [...logs.values()].map((log) => log.topicPartition),
     open: (topicPartition) => {
       let log = logs.get(keyOf(topicPartition))

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
-import { assertRejects } from '../support/assertions.ts'
 import { losePower, NotingDatabase, notingFolder, type Survival, syncedFile } from '../support/power.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
@@ -142,11 +141,12 @@ async function afterwards(
   const logs = await Promise.all(
     before.store.logs.partitions().map((topicPartition) => store.logs.open(topicPartition)),
   )
-  const isDamaged = logs.some((log) => log.isDamaged)
-  // Lost flushed data cannot be told from lost unflushed data inside a log, so the log is damaged as a whole and
-  // refilled by its leader.
-  t.ok(!isDamaged || survival === 'scattered', 'logs are intact')
-  t.equal(store.keptLogs, flushesBeforeAck && !isDamaged)
+  // The journal ends at the first hole in unflushed data, so even scattered pages damage no log.
+  t.notOk(
+    logs.some((log) => log.isDamaged),
+    `logs are intact after "${survival}"`,
+  )
+  t.equal(store.keptLogs, flushesBeforeAck)
   t.strictSame(
     [store.metadata.lostEntries, store.metadata.endOffset],
     [false, before.store.metadata.endOffset],
@@ -159,7 +159,7 @@ async function afterwards(
       log.logEndOffset >= flushed && log.logEndOffset <= end,
       `log ${at} ends at ${log.logEndOffset}: at least ${flushed}, where it was flushed, and at most ${end}`,
     )
-    const upTo = log.isDamaged ? flushed : log.logEndOffset
+    const upTo = log.logEndOffset
     const found = await contentOf(log, upTo)
     if (!isAsBefore(found, known, upTo))
       t.strictSame(
@@ -167,10 +167,8 @@ async function afterwards(
         [...crcs].filter(([offset]) => offset < upTo),
         `log ${at} has the written batches up to ${upTo}`,
       )
-    if (!log.isDamaged) t.strictSame(await store.logs.verify(log.topicPartition, () => undefined), [])
-    if (log.isDamaged)
-      await assertRejects(t, log.append([tinyBatch({ base: log.logEndOffset })]), { message: /are damaged/ })
-    else await log.append([tinyBatch({ base: log.logEndOffset })])
+    t.strictSame(await store.logs.verify(log.topicPartition, () => undefined), [])
+    await log.append([tinyBatch({ base: log.logEndOffset })])
   }
   await store.close()
 }

@@ -142,7 +142,7 @@ function causeOf(
     case 'brokerRegistered':
       return `${node} restarted`
     case 'brokerLostLog':
-      return `${node} may have lost records (its machine went down, or its disk was replaced), and must catch up first`
+      return `${node} may have lost records (its machine went down, or its disk was replaced or damaged), and must catch up first`
     case 'brokerOutdatedDisk':
       return `${node} started from a data directory that is not the one of its last run (an older copy, or an empty one), and must catch up first`
     case 'leaderLackedRecords':
@@ -156,7 +156,7 @@ function causeOf(
     case 'brokerShuttingDown':
       return `${node} was shutting down`
     case 'brokerDiskFull':
-      return node === 'it' ? 'its disk is full' : `the disk of ${node} is full`
+      return node === 'it' ? 'its disk is full or stalled' : `the disk of ${node} is full or stalled`
     case 'brokerReturned':
       return `${node} came back`
     case 'leaderAsked':

@@ -25,6 +25,7 @@ import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
 import { LogReporter } from './recovery/log-reporter.ts'
 import { provenRemoved } from './recovery/quarantine.ts'
 import type { RecoveryQuorum } from './recovery/recovery-quorum.ts'
+import { Resignations } from './recovery/resignations.ts'
 import { FlushScheduler } from './replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { IsrChanges } from './replication/isr-changes.ts'
@@ -172,6 +173,7 @@ export async function createBroker(options: BrokerOptions, ports: BrokerPorts): 
       shared.ticks.close()
       await cleanup?.close()
       await replicas.close()
+      shared.resignations.close()
       shared.flushes.close()
       await shared.highWatermarks.close()
     },
@@ -218,7 +220,7 @@ function replicaPorts(
   ports: BrokerPorts,
   controllerContact: ControllerContact,
   findReplica: FindReplica,
-): PartitionPorts & { readonly isrChanges: IsrChanges } {
+): PartitionPorts & { readonly isrChanges: IsrChanges; readonly resignations: Resignations } {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
   const { quorum, logs, clock, logger, onFailure, createReplicator } = ports
   return {
@@ -234,6 +236,7 @@ function replicaPorts(
     isrChanges: new IsrChanges(nodeId, brokerEpoch, { quorum, clock, logger }),
     replicator: createReplicator?.(findReplica) ?? noReplicator,
     replication: { lagMs, isrRetryMs },
+    resignations: new Resignations(recoveryDeps(options, ports)),
     resolveConflict: new LogConflicts(recoveryDeps(options, ports)).resolve,
   }
 }

@@ -1,6 +1,7 @@
 /** The configs of a topic that its partitions use, parsed once per change instead of once per batch. */
 import type { Millis } from '../../common/ids.ts'
 import type { CodecName } from '../../protocol/records/codecs.ts'
+import type { SegmentLimits } from '../../../storage/types.ts'
 
 /** The configs of one topic. */
 export interface LogConfig {
@@ -42,4 +43,12 @@ export interface LogConfig {
   readonly minCleanableDirtyRatio: number
   /** `delete.retention.ms`: how long tombstones and transaction markers stay after the first compaction. */
   readonly deleteRetentionMs: Millis
+}
+
+/**
+ * The limits for new segments. Compaction leaves the active segment alone, so a compacted log starts a new one at least
+ * every `max.compaction.lag.ms`, if records come.
+ */
+export function segmentLimitsOf({ segmentBytes, segmentMs, compacted, maxCompactionLagMs }: LogConfig): SegmentLimits {
+  return { segmentBytes, segmentMs: compacted ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs }
 }

@@ -9,12 +9,14 @@ import type { Logger } from '../../common/ports.ts'
 import type { TransactionMarker } from '../../common/transaction-marker.ts'
 import type { PartitionImage } from '../metadata/image.ts'
 import type { ClusterView, ReplicationOptions, Role } from '../replication/state.ts'
-import { type PartitionLog, StorageError } from '../../../storage/types.ts'
+import { isCorruption, type PartitionLog, StorageError } from '../../../storage/types.ts'
 import { endOfEpoch } from './fetch/epoch-end.ts'
 import { type ReadListener, Readers } from './fetch/readers.ts'
-import type { LogConfig } from './log-config.ts'
+import { type LogConfig, segmentLimitsOf } from './log-config.ts'
 import { AckWaits } from './produce/ack-waits.ts'
 import { type Appended, appendAsLeader, appendMarker } from './produce/leader-append.ts'
+import { WriteWaits } from './produce/write-waits.ts'
+import { isDispensable, type LogDefect, type Resignations } from './recovery/resignations.ts'
 import type { ReplicaOwner, ReplicaPorts } from './replication/driver-ports.ts'
 import type { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { ReplicaDriver } from './replication/replica-driver.ts'
@@ -25,6 +27,7 @@ import { lastStableOffset } from './transactions/last-stable-offset.ts'
 export interface PartitionPorts extends ReplicaPorts {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
+  readonly resignations: Pick<Resignations, 'add'>
   readonly controllerContact: ControllerContact
   readonly replication: Omit<ReplicationOptions, 'minInSyncReplicas' | 'flushMessages' | 'isCompacted'>
 }
@@ -61,6 +64,8 @@ export class Partition implements ReplicaOwner {
   #whenOpened = noCallbacks
   /** A damaged log that could not be emptied because the disk was full. */
   #unresetLog: PartitionLog | undefined
+  /** A read or a truncation has found corrupt data in the log. */
+  #isCorrupt = false
   #image: PartitionImage | undefined
   #cluster: ClusterView | undefined
   /** Last stable offset that readers were notified of. */
@@ -70,6 +75,7 @@ export class Partition implements ReplicaOwner {
   readonly #ackWaits: AckWaits
   /** Clients that wait until all in-sync replicas have deleted records; undefined before the first. */
   #deletionWaits: AckWaits | undefined
+  #writeWaits: WriteWaits | undefined
   readonly #readers = new Readers()
   #reported: Set<string> | undefined
   #lowestTruncation: Offset = Infinity
@@ -122,7 +128,9 @@ export class Partition implements ReplicaOwner {
 
   /** The contact with the active controller was lost. */
   contactLost(): void {
-    if (this.#mayHaveNewLeader) this.#endWaits()
+    if (!this.#mayHaveNewLeader) return
+    this.#writeWaits?.end('NOT_LEADER_OR_FOLLOWER')
+    this.#endWaits()
   }
 
   /** The open replica, for replication. */
@@ -219,8 +227,9 @@ export class Partition implements ReplicaOwner {
   /** The log is open. */
   online(log: PartitionLog): void {
     if (this.#state === 'closed') return
-    this.#limitSegments(log)
+    log.setSegmentLimits(segmentLimitsOf(this.#config))
     if (log.isDamaged && this.#mayResetLog) return this.#resetLog(log)
+    if (log.isDamaged) this.#ports.resignations.add(this)
     const highWatermark = this.#ports.logs.savedHighWatermark(this.topicPartition)
     this.#replica = new ReplicaDriver(this, log, highWatermark, this.#replicationOptions(), this.#ports)
     this.#resetLastStable()
@@ -230,16 +239,16 @@ export class Partition implements ReplicaOwner {
     this.#callWhenOpened()
   }
 
-  /**
-   * Whether another replica leads and this one is neither in the ISR nor the ELR. Members of those may be elected at
-   * any moment, and the other replicas would truncate what a new leader lacks. A damaged log accepts no appends, so it
-   * leaves the ISR with the next record.
-   */
+  /** A log that the store could not open because the disk was full has no defect: it opens once there is space. */
+  get defect(): LogDefect | undefined {
+    if (this.#state === 'closed' || this.#state === 'opening') return undefined
+    if (this.#replica?.log.isDamaged === true) return 'damaged'
+    if (this.#isCorrupt) return this.#state === 'online' ? 'unreadable' : 'damaged'
+    return this.#state === 'offline' && this.#ports.logs.state === 'open' ? 'offline' : undefined
+  }
+
   get #mayResetLog(): boolean {
-    const { nodeId } = this.#ports
-    if (this.#image === undefined) return false
-    const { leader, isr, elr } = this.#image
-    return leader >= 0 && leader !== nodeId && !isr.includes(nodeId) && !elr.includes(nodeId)
+    return this.#image !== undefined && isDispensable(this.#image, this.#ports.nodeId)
   }
 
   /** Empties a log that lacks stored records, so that the replica fetches all of it from the leader. */
@@ -249,6 +258,7 @@ export class Partition implements ReplicaOwner {
       'log is damaged: deleting it and fetching it from the leader',
     )
     this.#lowestTruncation = 0
+    this.#isCorrupt = false
     log.resetTo(log.logStartOffset).then(
       () => this.online(log),
       (error: unknown) => {
@@ -263,6 +273,8 @@ export class Partition implements ReplicaOwner {
     if (this.#state === 'closed' || this.#state === 'offline') return
     this.#ports.logger.error({ partition: this.name, err: error }, 'partition is offline: its log cannot be used')
     this.#end('offline')
+    this.#isCorrupt ||= isCorruption(error) && this.#replica !== undefined
+    this.#ports.resignations.add(this)
   }
 
   /** This node has no replica of the partition any more, or stops. */
@@ -296,8 +308,10 @@ export class Partition implements ReplicaOwner {
     this.#replica?.storeOpened()
   }
 
-  /** Logs an error, once for each `message`, as clients retry again and again. */
+  /** Logs an error, once for each `message`, as clients retry again and again. A corrupt log is handed over. */
   report(error: Error, message: string): void {
+    this.#isCorrupt ||= isCorruption(error)
+    if (this.#isCorrupt) this.#ports.resignations.add(this)
     this.#reported ??= new Set()
     if (this.#reported.has(message)) return
     this.#reported.add(message)
@@ -310,15 +324,16 @@ export class Partition implements ReplicaOwner {
     const before = this.#image
     this.#image = image
     this.#cluster = cluster
-    const { replica } = this
-    if (replica?.log.isDamaged === true && this.#mayResetLog) {
-      replica.close()
-      this.#replica = undefined
-      this.#state = 'opening'
-      this.#resetLog(replica.log)
-    }
     this.#replica?.applyAssignment(image, cluster)
     if (before === undefined) return
+    // The leader may add this replica to the ISR after any fetch in the current partition epoch, so the log is emptied
+    // only at the beginning of a new one.
+    const isRepairable = this.defect === 'damaged' || this.defect === 'unreadable'
+    if (isRepairable && image.partitionEpoch > before.partitionEpoch && this.#mayResetLog) {
+      this.#opened.close()
+      this.#state = 'opening'
+      this.#resetLog(this.log)
+    }
     if (before.leaderEpoch !== image.leaderEpoch) this.#endWaits()
     else if (this.#replica?.role.kind === 'leader') logIsr(this.#ports.logger, this.name, this.#replica, before, image)
   }
@@ -326,19 +341,10 @@ export class Partition implements ReplicaOwner {
   configure(config: LogConfig): void {
     const before = this.#config
     this.#config = config
-    if (this.#replica !== undefined) this.#limitSegments(this.#replica.log)
+    this.#replica?.log.setSegmentLimits(segmentLimitsOf(config))
     const ofReplication = ['minInSyncReplicas', 'compacted', 'flushMessages', 'flushMs'] as const
     if (ofReplication.some((name) => config[name] !== before[name]))
       this.#replica?.configure(this.#replicationOptions())
-  }
-
-  /**
-   * Compaction leaves the active segment alone. So a compacted log starts a new one at least every
-   * `max.compaction.lag.ms`, if records come.
-   */
-  #limitSegments(log: PartitionLog): void {
-    const { segmentBytes, segmentMs, compacted, maxCompactionLagMs } = this.#config
-    log.setSegmentLimits({ segmentBytes, segmentMs: compacted ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs })
   }
 
   #replicationOptions(): ReplicationOptions {
@@ -363,6 +369,11 @@ export class Partition implements ReplicaOwner {
   /** Appends a marker, after `servingError` returned NONE. */
   appendMarker(marker: TransactionMarker, transactionVersion: number): Appended {
     return appendMarker(this.#opened, marker, transactionVersion, this.#ports.clock.now())
+  }
+
+  /** Resolves when this replica holds an append, or with an error as soon as another replica may be the leader. */
+  stored({ stored }: Appended): Promise<ErrorName> {
+    return (this.#writeWaits ??= new WriteWaits()).add(stored)
   }
 
   /**

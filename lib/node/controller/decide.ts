@@ -21,6 +21,7 @@ import { updateFeatures } from './features.ts'
 import { allocateProducerIds } from './allocate-producer-ids.ts'
 import { raiseReplicas } from './raise-replicas.ts'
 import type { ControllerResponse, ControllerResponses, DecidedRequest } from './requests.ts'
+import { resignReplicas } from './resign-replicas.ts'
 
 /** Decides `request` without side effects. Throws ApiError if the whole request is rejected. */
 export function decide<R extends DecidedRequest>(
@@ -71,6 +72,8 @@ function decideKind(
       return electBestReplicas(image, inputs)
     case 'challengeLeader':
       return challengeLeader(image, request, inputs)
+    case 'resignReplicas':
+      return resignReplicas(image, request, inputs)
     case 'updateFeatures':
       return updateFeatures(image, request, inputs)
     case 'createAcls':

@@ -29,6 +29,18 @@ const leaderChallenge = message({
 /** The claim of a follower that it has records which its leader should have. */
 export type LeaderChallenge = ValueOf<typeof leaderChallenge>
 
+const resignation = message({
+  topicId: [1, text],
+  partition: [2, sint32],
+  /** A copy of the request that arrives after the replica was repaired has an older epoch. */
+  partitionEpoch: [3, sint32],
+  /** Whether the log still accepts appends, and only some of its batches are unreadable. */
+  isWritable: [4, bool],
+})
+
+/** A replica whose log is damaged or offline. */
+export type Resignation = ValueOf<typeof resignation>
+
 /** The requests. A controller of an earlier release rejects them with UNSUPPORTED_VERSION. */
 export const recoveryApis = {
   /** Reports the logs of partitions that have no leader, and elects the best replica where enough logs are known. */
@@ -37,4 +49,6 @@ export const recoveryApis = {
   compareLogs: call(41, {}, {}),
   /** Takes the leadership away from a leader that is missing records. */
   challengeLeader: call(42, { ...broker, challenge: [3, leaderChallenge] }, { failed: [1, failed] }),
+  /** Removes replicas of the broker from the ISR and the ELR, wherever a complete replica can lead. */
+  resignReplicas: call(45, { ...broker, replicas: [3, list(resignation)] }, {}),
 }

@@ -233,7 +233,7 @@ const decidedApis = {
       wantFence: [4, bool],
       /** The broker wants to shut down. */
       wantShutDown: [5, bool],
-      /** The broker's disk is full: it leads only if no other replica can, and leaves ISRs that have other members. */
+      /** The broker's disk is full or stalled: it leads only if no other replica can, and leaves ISRs if it can. */
       isDiskFull: [6, bool],
     },
     {

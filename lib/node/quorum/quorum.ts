@@ -458,6 +458,7 @@ function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolea
     case 'alterPartition':
     case 'reportLogs':
     case 'challengeLeader':
+    case 'resignReplicas':
       return request.brokerId === nodeId
     case 'fenceBroker':
     case 'balanceLeaders':

@@ -30,6 +30,8 @@ export interface RegistrationOptions {
 export interface RegistrationPorts {
   readonly quorum: Quorum
   readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & { readonly logs: Pick<LogStore, 'state' | 'onFull'> }
+  /** Whether a write of the partition logs or of the metadata log is stuck. */
+  readonly isDiskStalled: () => boolean
   readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered'>
   readonly clock: Clock
   readonly logger: Logger
@@ -71,7 +73,7 @@ export class BrokerRegistration {
   /**
    * Called when contact with the active controller is lost or regained. It is lost when a session timeout has passed
    * since the last answered heartbeat was sent, since other leaders may have been elected by then. It is also lost
-   * while the disk is full, since the metadata log cannot be written.
+   * while the disk is full or stalled, since the metadata log cannot be written.
    */
   onControllerContact(listener: (isLost: boolean) => void): void {
     this.#onControllerContact = listener
@@ -181,8 +183,9 @@ export class BrokerRegistration {
     void this.#heartbeat('stay', this.#options.sessionTimeoutMs).then(() => this.#scheduleHeartbeat())
   }
 
+  /** A stalled disk is reported as a full one, so that controllers of all releases move this broker's leaderships. */
   get #isDiskFull(): boolean {
-    return this.#ports.store.logs.state === 'full'
+    return this.#ports.store.logs.state === 'full' || this.#ports.isDiskStalled()
   }
 
   /** The registration has told the controller that logs may be incomplete; the next start need not say so again. */

@@ -50,6 +50,7 @@ const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelec
 /** Registers the broker, which stays fenced until its partitions are open. */
 export async function registerBroker(context: BrokerContext): Promise<BrokerRegistration> {
   const { config, settings, identity, incarnationId, quorum, store, clock, logger, shutdown } = context
+  const isDiskStalled = (): boolean => store.logs.isStalled || quorum.isStalled
   const registration = new BrokerRegistration(
     {
       nodeId: settings.nodeId,
@@ -61,7 +62,7 @@ export async function registerBroker(context: BrokerContext): Promise<BrokerRegi
       sessionTimeoutMs: config['broker.session.timeout.ms'],
       registrationTimeoutMs: config['initial.broker.registration.timeout.ms'],
     },
-    { quorum, store, directoryCheck: context.directoryCheck, clock, logger },
+    { quorum, store, isDiskStalled, directoryCheck: context.directoryCheck, clock, logger },
   )
   shutdown.push(() => registration.stop())
   await registration.register()

@@ -65,6 +65,8 @@ export class World implements MemoryNetwork {
   readonly replicators = new Map<NodeId, MemoryReplicator>()
   /** All requested ISR changes. */
   readonly proposals: IsrProposal[] = []
+  /** All resignations of replicas. The controller ignores them. */
+  readonly resignations: { readonly id: NodeId; readonly isWritable: boolean }[] = []
   /** Brokers whose session has expired by the clock, before they were notified. */
   readonly sessionsOver = new Set<NodeId>()
   /** While set, the controller does not answer. */
@@ -306,10 +308,15 @@ export class World implements MemoryNetwork {
         yield { offset: 0, epoch: 1, timestamp: -1, records }
       },
       // No disk is replaced here, so no leader can be missing committed records.
-      request: (request) =>
-        request.kind === 'challengeLeader' && !request.challenge.isCommitted
+      request: (request) => {
+        if (request.kind === 'resignReplicas') {
+          this.resignations.push(...request.replicas.map(({ isWritable }) => ({ id, isWritable })))
+          return Promise.resolve({} as never)
+        }
+        return request.kind === 'challengeLeader' && !request.challenge.isCommitted
           ? Promise.resolve({ failed: { error: 'ELECTION_NOT_NEEDED', message: '' } } as never)
-          : Promise.reject(new Error(`unexpected ${request.kind}`)),
+          : Promise.reject(new Error(`unexpected ${request.kind}`))
+      },
     }
   }
 

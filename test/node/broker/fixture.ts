@@ -205,6 +205,7 @@ export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}):
 export function lonePorts(clock: Clock, logs: LogStore): PartitionPorts {
   const nothing = (): void => undefined
   return {
+    resignations: { add: nothing },
     resolveConflict: () => Promise.resolve('refetch'),
     controllerContact: { isLost: false },
     nodeId,

@@ -28,6 +28,7 @@ interface Write {
 /** One per node. */
 export class HeldLogs implements LogStore {
   state: StoreState = 'open'
+  isStalled = false
   /** While true, writes wait for `release`. */
   held = false
   /** Whether records are read from memory, or asynchronously as from disk. */

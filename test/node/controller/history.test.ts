@@ -46,6 +46,7 @@ function isIdempotent(request: DecidedRequest): boolean {
     case 'reportLogs':
     case 'compareLogs':
     case 'challengeLeader':
+    case 'resignReplicas':
     case 'createAcls':
     case 'deleteAcls':
     case 'alterQuotas':

@@ -137,6 +137,11 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     })),
   }),
   compareLogs: () => ({}),
+  resignReplicas: () => ({
+    brokerId: 2,
+    brokerEpoch: 17,
+    replicas: [true, false].map((isWritable) => ({ topicId: 'topic', partition: 3, partitionEpoch: 9, isWritable })),
+  }),
   challengeLeader: () => ({
     brokerId: int(),
     brokerEpoch: long(),
@@ -195,6 +200,7 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
   reportLogs: () => ({}),
   compareLogs: () => ({}),
   challengeLeader: () => ({ failed: failed() }),
+  resignReplicas: () => ({}),
   updateFeatures: () => ({ features: list(() => ({ name: text(), failed: failed() })) }),
   describeQuorum: () => ({
     leaderId: int(),

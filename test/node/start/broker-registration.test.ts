@@ -58,8 +58,17 @@ function testBroker() {
     sessionTimeoutMs: 3000,
     registrationTimeoutMs: 1000,
   }
+  const disk = { isStalled: false }
+  const isDiskStalled = (): boolean => disk.isStalled
   const directoryCheck = { isOutdated: () => false, registered: () => undefined }
-  const broker = new BrokerRegistration(options, { quorum, store, directoryCheck, clock, logger: silentLogger })
+  const broker = new BrokerRegistration(options, {
+    quorum,
+    store,
+    isDiskStalled,
+    directoryCheck,
+    clock,
+    logger: silentLogger,
+  })
   broker.onControllerContact((isLost) => contactLost.push(isLost))
   const advance = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 50) {
@@ -77,7 +86,19 @@ function testBroker() {
     store.logs.state = state
     onFull()
   }
-  return { broker, controller, clock, store, contactLost, requests, advance, start, setDisk, losses: () => losses }
+  return {
+    broker,
+    controller,
+    clock,
+    store,
+    disk,
+    contactLost,
+    requests,
+    advance,
+    start,
+    setDisk,
+    losses: () => losses,
+  }
 }
 
 t.test('registration reports whether logs are complete, and records that it did', async (t) => {
@@ -178,4 +199,18 @@ t.test('a full disk means no contact, though heartbeats are answered', async (t)
   broker.stop()
   await advance(10_000)
   t.strictSame(contactLost, [true, false], 'no more calls after stop')
+})
+
+t.test('a stalled disk is reported in heartbeats, and sends waiting clients to other brokers', async (t) => {
+  const { broker, disk, requests, contactLost, start, advance } = testBroker()
+  const lastReport = (): boolean | undefined =>
+    requests.flatMap((request) => (request.kind === 'brokerHeartbeat' ? request.isDiskFull : [])).at(-1)
+  await start()
+  disk.isStalled = true
+  await advance(1000)
+  t.strictSame([lastReport(), contactLost], [true, [true]])
+  disk.isStalled = false
+  await advance(1000)
+  t.strictSame([lastReport(), contactLost], [false, [true, false]])
+  broker.stop()
 })

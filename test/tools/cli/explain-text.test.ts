@@ -113,11 +113,11 @@ t.test('in-sync replicas', (t) => {
   )
   t.equal(
     textOf({ isr: [1, 2] }, { reason: 'brokerDiskFull', because: 3 }),
-    'node 3 left the ISR: its disk is full. In sync: 1, 2.',
+    'node 3 left the ISR: its disk is full or stalled. In sync: 1, 2.',
   )
   t.equal(
     textOf({ isr: [1, 2] }, { reason: 'brokerLostLog', because: 3 }),
-    'node 3 left the ISR: it may have lost records (its machine went down, or its disk was replaced), and must catch up first. In sync: 1, 2.',
+    'node 3 left the ISR: it may have lost records (its machine went down, or its disk was replaced or damaged), and must catch up first. In sync: 1, 2.',
   )
   t.equal(
     textOf({ isr: [1, 2, 3] }, { reason: 'leaderAsked' }, { ...whole, isr: [1, 2] }),

@@ -9,6 +9,7 @@ import { largestSectionBytes } from '../../../protocol/records/batch-reader.ts'
 import { CodecError } from '../../../protocol/records/codec-error.ts'
 import { StorageError } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
+import type { ReplicaDriver } from '../replication/replica-driver.ts'
 import { type CleaningPlan, planCleaning } from './cleaning-plan.ts'
 import { type CleaningTarget, CleaningRound } from './cleaning-round.ts'
 import { KeyHash } from './key-hash.ts'
@@ -43,8 +44,8 @@ export class Cleaner {
   readonly #ports: CleanerPorts
   readonly #hash: KeyHash
   readonly #throttler: Throttler
-  /** Partitions with unreadable records, which are skipped until the next start. */
-  readonly #unreadable = new WeakSet<Partition>()
+  /** Replicas with unreadable records, which are skipped until their log is copied again or the node restarts. */
+  readonly #unreadable = new WeakSet<ReplicaDriver>()
   readonly #running: Promise<void>
   #closed = false
 
@@ -76,8 +77,8 @@ export class Cleaner {
     let best: DirtyLog | undefined
     for (const partition of this.#ports.partitions.all()) {
       const { config, replica } = partition
-      const log = replica?.log
-      if (!config.compacted || log === undefined || log.isDamaged || this.#unreadable.has(partition)) continue
+      if (!config.compacted || replica === undefined || replica.log.isDamaged || this.#unreadable.has(replica)) continue
+      const { log } = replica
       const { segments, cleanedTo } = log
       const plan = planCleaning(
         { ...config, segments, cleanedTo, lastStableOffset: Math.min(partition.lastStableOffset, log.storedEndOffset) },
@@ -92,9 +93,10 @@ export class Cleaner {
   /** Returns whether the round was completed. */
   async #clean(dirtyLog: DirtyLog): Promise<boolean> {
     const { partition } = dirtyLog
+    const { replica } = partition
     const { clock, logger, settings } = this.#ports
     const target = this.#target(dirtyLog)
-    if (target === undefined) return false
+    if (target === undefined || replica === undefined) return false
     const began = clock.monotonic()
     try {
       const map = new OffsetMap(settings().mapBytes, this.#hash)
@@ -119,7 +121,7 @@ export class Cleaner {
         return false
       }
       if (!(error instanceof StorageError || error instanceof CodecError || error instanceof DecodeError)) throw error
-      this.#unreadable.add(partition)
+      this.#unreadable.add(replica)
       partition.report(error, 'could not compact a log: it has unreadable records')
       return false
     }

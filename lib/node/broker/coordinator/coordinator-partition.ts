@@ -8,6 +8,7 @@ import type { LeaderEpoch, Millis } from '../../../common/ids.ts'
 import type { Timer } from '../../../common/ports.ts'
 import type { TransactionMarker } from '../../../common/transaction-marker.ts'
 import type { CoordinatorShard, ShardTypes } from '../../coordinator/shard.ts'
+import { isCorruption } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
 import { type ServingPorts, ServingShard, type ShardOwner } from './serving-shard.ts'
@@ -167,7 +168,9 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       if (log.isDamaged) throw new Error('the log has lost records')
       await loadShard(log, endOffset, shard, format, clock, load)
     } catch (error) {
-      if (!load.cancelled) this.#loadFailed(leaderEpoch, error)
+      if (load.cancelled) return
+      if (isCorruption(error)) partition.report(error, 'could not read a batch')
+      this.#loadFailed(leaderEpoch, error)
       return
     }
     if (load.cancelled) return

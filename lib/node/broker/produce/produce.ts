@@ -72,7 +72,8 @@ async function append(
     const message = logs.state === 'full' ? `the disk of node ${nodeId} is full` : null
     return refused(part, refuse('KAFKA_STORAGE_ERROR', message), partition)
   }
-  const ackError = acks === -1 ? partition.servingError('leader', 'acksAll') : 'NONE'
+  // A node with a stalled disk hands over its partitions, but cannot store the metadata that names the new leaders.
+  const ackError = partition.servingError('leader', acks === -1 ? 'acksAll' : logs.isStalled ? 'wait' : 'now')
   if (ackError === 'NOT_ENOUGH_REPLICAS') return refused(part, refuseAtLog(ackError), partition)
   if (ackError !== 'NONE') return refused(part, refuse(ackError), undefined)
   const valid = validateBatch(batch, partition.config, clock.now(), maxSectionBytes, partition.name)
@@ -90,7 +91,7 @@ async function append(
     logStartOffset: partition.log.logStartOffset,
     recordErrors: noErrors,
   }
-  const stored = await appended.stored
+  const stored = await partition.stored(appended)
   if (stored !== 'NONE') return refused(part, refuse(stored), undefined)
   if (acks !== -1) return result
   const error = await partition.replicated(appended.endOffset, appended.leaderEpoch, request.timeoutMs)

@@ -25,7 +25,7 @@ export interface ReplicaOwner {
   appended(endOffset: Offset, bytes: number): void
   /** The log cannot be used any more. */
   offline(error: unknown): void
-  /** Logs an error, once for each `message`. */
+  /** Logs an error, once for each `message`, and hands over a corrupt log. */
   report(error: Error, message: string): void
 }
 

@@ -9,7 +9,13 @@ import type { FetchResponse, FetchPosition, FetchResult } from '../../replicatio
 import type { FlushMark } from '../../replication/flushed-end.ts'
 import { PartitionReplica } from '../../replication/partition-replica.ts'
 import type { Assignment, ClusterView, Effect, ReplicationOptions, Role } from '../../replication/state.ts'
-import { type LogSlice, type PartitionLog, type ReadLimits, StorageError } from '../../../../storage/types.ts'
+import {
+  isCorruption,
+  type LogSlice,
+  type PartitionLog,
+  type ReadLimits,
+  StorageError,
+} from '../../../../storage/types.ts'
 import { readCached } from '../fetch/gap-end.ts'
 import type { IsrProposal } from '../metadata-quorum.ts'
 import { type LeaderConflict, TruncationGuard } from '../recovery/truncation-guard.ts'
@@ -147,7 +153,10 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   }
 
   read(from: Offset, limits: ReadLimits): Promise<LogSlice> {
-    return this.log.read(from, limits)
+    return this.log.read(from, limits).catch((error: unknown) => {
+      if (isCorruption(error) && !this.#closed) this.#owner.report(error, 'could not read a batch')
+      throw error
+    })
   }
 
   isrProposal(): IsrProposal | undefined {

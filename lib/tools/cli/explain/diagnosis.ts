@@ -92,7 +92,7 @@ function describeReplica(
   if (broker.state === 'fenced')
     return `Node ${id} ${is} fenced${since}${broker.reason === null ? '' : `: ${fencingReason(broker.reason)}`}.${complete}`
   if (broker.isDiskFull)
-    return `Node ${id} is alive, but its disk is full. It continues when there is space.${complete}`
+    return `Node ${id} is alive, but its disk is full or stalled. It continues when the disk accepts writes.${complete}`
   if (broker.isShuttingDown) return `Node ${id} is shutting down.${complete}`
   return `Node ${id} ${is} alive${since}, but is out of sync: it is catching up, or cannot keep up. Its log may show why.${complete}`
 }

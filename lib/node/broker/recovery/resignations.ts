@@ -1,0 +1,79 @@
+/**
+ * Tells the controller about replicas whose logs are damaged or offline, so that they leave the ISR and other replicas
+ * lead. A damaged log is then emptied and copied from the leader.
+ */
+import { ApiError } from '../../../common/errors.ts'
+import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
+import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { PartitionImage } from '../../metadata/image.ts'
+import type { RecoveryQuorum } from './recovery-quorum.ts'
+
+/**
+ * The defect of a replica's log. `unreadable`: a batch is corrupt, but appends work. `damaged`: the log rejects appends
+ * or is offline, and emptying it repairs it. `offline`: the log stays unusable until the node restarts.
+ */
+export type LogDefect = 'unreadable' | 'damaged' | 'offline'
+
+/** A replica that may have a defect. */
+export interface DefectiveReplica {
+  readonly topicPartition: TopicPartition
+  readonly image: PartitionImage | undefined
+  readonly defect: LogDefect | undefined
+}
+
+/** Dependencies of the resignations. */
+export interface ResignationDeps {
+  readonly brokerId: NodeId
+  readonly brokerEpoch: BrokerEpoch
+  readonly quorum: RecoveryQuorum
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** The controller ignores a resignation while no other replica can take over, so it is repeated. */
+const repeatMs: Millis = 1000
+
+/** Whether another replica leads and this one cannot be elected, so that nothing depends on its log. */
+export function isDispensable({ leader, isr, elr }: PartitionImage, nodeId: NodeId): boolean {
+  return leader >= 0 && leader !== nodeId && !isr.includes(nodeId) && !elr.includes(nodeId)
+}
+
+/** The resignations of one broker. */
+export class Resignations {
+  readonly #deps: ResignationDeps
+  readonly #replicas = new Set<DefectiveReplica>()
+  /** Undefined only while no replica has a defect. */
+  #timer: Timer | undefined
+
+  constructor(deps: ResignationDeps) {
+    this.#deps = deps
+  }
+
+  /** Resigns the replica for as long as it has a defect. */
+  add(replica: DefectiveReplica): void {
+    this.#replicas.add(replica)
+    this.#timer ??= this.#deps.clock.after(0, () => void this.#resign())
+  }
+
+  close(): void {
+    this.#replicas.clear()
+    this.#timer?.cancel()
+  }
+
+  async #resign(): Promise<void> {
+    const { brokerId, brokerEpoch, quorum, clock, logger } = this.#deps
+    for (const replica of this.#replicas) if (replica.defect === undefined) this.#replicas.delete(replica)
+    const replicas = [...this.#replicas].flatMap(({ topicPartition, image, defect }) => {
+      if (image === undefined || image.replicas.length === 1) return []
+      if (defect === 'offline' && isDispensable(image, brokerId)) return []
+      return { ...topicPartition, partitionEpoch: image.partitionEpoch, isWritable: defect === 'unreadable' }
+    })
+    try {
+      if (replicas.length > 0) await quorum.request({ kind: 'resignReplicas', brokerId, brokerEpoch, replicas })
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error
+      logger.debug({ err: error }, 'could not resign replicas with damaged logs, retrying')
+    }
+    this.#timer = this.#replicas.size === 0 ? undefined : clock.after(repeatMs, () => void this.#resign())
+  }
+}

@@ -1,0 +1,49 @@
+/** Takes replicas whose logs are damaged or offline out of the ISR, and lets a complete replica lead. */
+import type { NodeId } from '../../common/ids.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { PartitionChangeRecord } from '../metadata/records.ts'
+import { registeredBroker } from './brokers.ts'
+import type { Decision, DecisionInputs } from './decision.ts'
+import { leaderRules, type LeaderRules } from './leader-rules.ts'
+import { minInSyncOf, partitionChange } from './partition-change.ts'
+import type { Resignation } from './recovery-requests.ts'
+import type { DecidedRequest } from './requests.ts'
+
+type Request = Extract<DecidedRequest, { kind: 'resignReplicas' }>
+
+/**
+ * Decides each partition separately; the broker repeats the resignations that have no effect. An accepted one is
+ * written even if it changes only the partition epoch, which tells the broker that it may empty the log. Throws
+ * ApiError for a stale broker epoch.
+ */
+export function resignReplicas(
+  image: MetadataImage,
+  { brokerId, brokerEpoch, replicas }: Request,
+  { config }: DecisionInputs,
+): Decision<object> {
+  registeredBroker(image, brokerId, brokerEpoch)
+  const rules = leaderRules(image, config)
+  const distinct = new Map(replicas.map((replica) => [`${replica.topicId}/${replica.partition}`, replica]))
+  const records = [...distinct.values()].flatMap((replica) => changeFor(image, rules, brokerId, replica) ?? [])
+  return { records, atomic: false, response: {} }
+}
+
+function changeFor(
+  image: MetadataImage,
+  rules: LeaderRules,
+  id: NodeId,
+  resignation: Resignation,
+): PartitionChangeRecord | undefined {
+  const topic = image.topicsById.get(resignation.topicId)
+  const partition = topic?.partitions[resignation.partition]
+  if (topic === undefined || partition?.partitionEpoch !== resignation.partitionEpoch) return undefined
+  if (!partition.replicas.includes(id)) return undefined
+  const target = { isr: partition.isr.filter((other) => other !== id), lost: { id, isWiped: false } }
+  const change = partitionChange(rules, topic, partition, target, { reason: 'brokerLostLog', because: id })
+  const { leader = partition.leader, isr = partition.isr } = change
+  // If no complete replica can lead, what is left of this log is the best copy there is.
+  if (leader === -1 || leader === id) return undefined
+  // One unreadable batch is no reason to reject all writes, or to rely on fewer copies than the topic requires.
+  if (resignation.isWritable && isr.length < minInSyncOf(rules, topic.name, partition)) return undefined
+  return change
+}
