@@ -136,8 +136,9 @@ t.test('requests during a controller failover are decided once, by the next cont
   t.ok(world.clock.monotonic() - killedAt < 1000)
   await world.settled()
   for (const [i, { topics }] of answers.entries()) {
-    assertMatch(t, topics, [{ topicId: `id-${i}`, failed: undefined }])
-    for (const { image } of world.running) t.equal(image.topicsByName.get(`k${i}`)?.topicId, `id-${i}`)
+    // A retry uses a new topic id, so only the response tells which id the topic has.
+    assertMatch(t, topics, [{ name: `k${i}`, topicId: String, failed: undefined }])
+    for (const { image } of world.running) t.equal(image.topicsByName.get(`k${i}`)?.topicId, topics[0]?.topicId)
   }
 })
 

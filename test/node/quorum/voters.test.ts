@@ -258,8 +258,13 @@ t.test('random histories: acknowledged topics exist exactly once, on all nodes',
             .quorum(at)
             .request(create(name, id, 1), 8000)
             .then(
-              ({ topics: [topic] }) =>
-                void outcomes.set(id, topic?.failed === undefined ? 'created' : topic.failed.error),
+              ({ topics: [topic] }) => {
+                // A retry uses a new topic id, so only the response tells which id the topic has.
+                if (topic?.failed !== undefined) return void outcomes.set(id, topic.failed.error)
+                const createdId = topic?.topicId ?? id
+                t.notOk(outcomes.has(createdId), `seed ${seed + run}: only one request created ${createdId}`)
+                outcomes.set(createdId, 'created')
+              },
               (error: unknown) => void outcomes.set(id, error instanceof ApiError ? error.error : String(error)),
             ),
         )
