@@ -347,6 +347,8 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     // Writes are in order: once this truncation is stored, the resets before it are.
     for (; this.#unstoredResets > 0; this.#unstoredResets--)
       this.#awaitReset(this.log.truncateTo(this.log.logEndOffset))
+    // The store may have rejected a new log start, which the leader does not send again.
+    if (!this.#busy) this.#perform(() => this.#core.stored(this.#now()))
     this.#ports.replicator.scheduleFetch(this)
   }
 

@@ -1,5 +1,6 @@
 /** The log start and the high watermark that clients have seen survive a restart. */
 import t from 'tap'
+import { StorageError } from '../../../../storage/types.ts'
 import { batchOf } from '../batches.ts'
 import { settled, type World, world } from '../broker-world.ts'
 import { advance, watched } from '../groups/groups-world.ts'
@@ -43,6 +44,23 @@ t.test('a replica joins the ISR only after it has flushed the log start', async 
   disk(w, 3).releaseFlushes()
   await advance(w, 2000)
   t.strictSame(w.partition(topic).isr, [1, 2, 3])
+})
+
+t.test('a follower whose full disk rejected the log start adopts it once there is space', async (t) => {
+  const w = await world(3)
+  const topic = await w.topic('personal')
+  await w.produce(1, topic, batchOf(5))
+  await settled()
+  const log = w.log(3, topic)
+  const deleteTo = log.deleteTo.bind(log)
+  log.deleteTo = () => Promise.reject(new StorageError('full', 'the disk is full'))
+  const response = watched(w.brokers.get(1)?.deleteRecords(topic, 5, 10_000) ?? Promise.reject(new Error('down')))
+  await advance(w, 1000)
+  t.equal(response.result(), undefined)
+  log.deleteTo = deleteTo
+  disk(w, 3).reopen()
+  await settled()
+  t.strictSame(response.result(), { error: 'NONE', logStartOffset: 5 })
 })
 
 t.test('a deletion that reached only the former leader is completed when that node is in sync again', async (t) => {
