@@ -150,12 +150,13 @@ t.test('requests do not wait for a hung controller once another is active', asyn
   } = await three()
   world.hang(leader)
   const begun = world.clock.monotonic()
-  await world.done('created', world.quorum(a).request(create('h', 'h-id'), 30_000))
+  const { topics } = await world.done('created', world.quorum(a).request(create('h', 'h-id'), 30_000))
+  assertMatch(t, topics, [{ topicId: String, failed: undefined }])
   t.comment(`answered ${world.clock.monotonic() - begun} simulated ms after the stop`)
   t.ok(world.clock.monotonic() - begun < 3000)
   world.resume(leader)
   await world.settled()
-  t.equal(world.quorum(leader).image.topicsByName.get('h')?.topicId, 'h-id')
+  t.equal(world.quorum(leader).image.topicsByName.get('h')?.topicId, topics[0]?.topicId)
   await world.clock.until(
     'the hung broker is unfenced again',
     () => world.quorum(a).image.brokers.get(leader)?.fenced === false,
