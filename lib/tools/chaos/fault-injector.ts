@@ -8,8 +8,10 @@ import type { FaultEvent, HealedEvent } from './core/events.ts'
 import {
   type ApplicationFaultKind,
   describeNumbers,
+  type DiskLossKind,
   type FaultShape,
   type FaultTarget,
+  isDiskLoss,
   isOfApplication,
   type NodeFaultKind,
   type PlannedFault,
@@ -44,6 +46,11 @@ const injectionTimeoutMs: Millis = 5000
 /** Lead of a mild fault over the one that it accompanies. */
 const mildLeadMs: Millis = 700
 
+/** The minimum age of a backup before a rollback, so that it lacks acknowledged records. */
+const backupAgeMs: Millis = 1500
+/** How late the last node returns after an outage: longer than a broker's session, so that it cannot be elected. */
+const lastStartMs: Millis = 5000
+
 /** The affected nodes, and how to heal the fault. */
 interface InjectedFault {
   readonly nodes: readonly NodeId[]
@@ -67,6 +74,8 @@ export class FaultInjector {
   readonly #signal: AbortSignal
   /** Nodes that were killed, stopped or paused and are not running again. */
   readonly #down = new Map<NodeId, 'gone' | 'paused'>()
+  /** Nodes with a backup. Each is backed up once, so later rollbacks return to a copy from an earlier process. */
+  readonly #backedUp = new Set<NodeId>()
   #inForce: FaultInForce[] = []
   #nextId = 1
   #missed = 0
@@ -203,6 +212,7 @@ export class FaultInjector {
     const { kind } = shape
     if (isOfApplication(kind)) return this.#hitApplication(kind, shape.target)
     if (kind === 'kill-all') return this.#takeDown(all, (node) => actions.kill(node), 'gone')
+    if (isDiskLoss(kind)) return this.#loseDisk(kind, shape)
     const isOfProcess = kind === 'kill' || kind === 'stop' || kind === 'pause'
     // A node that is down cannot receive a request.
     const { node, as } = await this.#find(
@@ -241,6 +251,31 @@ export class FaultInjector {
       case 'skew':
         return actions.skew(node, shape.skewMs ?? 0).then(() => heal)
     }
+  }
+
+  /** Never destroys the last complete replica: it first waits until other nodes have everything. */
+  async #loseDisk(kind: DiskLossKind, { target, isDuringOutage }: FaultShape): Promise<InjectedFault> {
+    const { actions, disks } = this.#ports
+    if (disks === undefined) throw new Error('the nodes have no directories')
+    const all = this.#cluster.nodes
+    const { node, as } = await this.#find(target, all)
+    if (kind === 'rollback' && !this.#backedUp.has(node)) {
+      await disks.backUp(node)
+      this.#backedUp.add(node)
+      await delay(this.#clock, backupAgeMs)
+    }
+    await disks.untilRedundant(node)
+    const down = isDuringOutage === true ? all : [node]
+    await this.#takeDown(down, (each) => actions.kill(each), 'gone')
+    await (kind === 'wipe' ? disks.wipe(node) : disks.rollBack(node))
+    // A majority that includes the node without its data then gets the chance to elect that node.
+    const last = down.findLast((each) => each !== node)
+    const start = async (each: NodeId): Promise<void> => {
+      if (each === last) await delay(this.#clock, lastStartMs)
+      await actions.start(each)
+      this.#down.delete(each)
+    }
+    return { nodes: [node], as, heal: async () => void (await Promise.all(down.map(start))) }
   }
 
   /** No node is affected. */

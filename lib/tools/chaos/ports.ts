@@ -38,6 +38,18 @@ export interface ChaosActions {
   heal(): Promise<void>
 }
 
+/** Actions on the data directories of nodes. */
+export interface DiskActions {
+  /** Resolves once other nodes have all data of this node, and rejects if that does not happen soon. */
+  untilRedundant(node: NodeId): Promise<void>
+  /** Copies the directory of the node, which may be running. */
+  backUp(node: NodeId): Promise<void>
+  /** Kills the node and deletes its directory. */
+  wipe(node: NodeId): Promise<void>
+  /** Kills the node and replaces its directory with the last copy. */
+  rollBack(node: NodeId): Promise<void>
+}
+
 /** Node of the active controller; undefined if it is not known. */
 export type FindController = () => Promise<NodeId | undefined>
 
@@ -65,6 +77,8 @@ export interface ChaosPorts {
   readonly actions: ChaosActions
   readonly controller: FindController
   processes(): Promise<ReadonlyMap<NodeId, ProcessState>>
+  /** Required for the faults `wipe` and `rollback`. */
+  readonly disks?: DiskActions
   /** Needed for its faults. */
   readonly application?: ApplicationProcesses
   /** Appends a line to the history; `line` has no line break. */

@@ -1,6 +1,6 @@
 /** `samsa completion`, and the hidden `samsa complete`, which its scripts call for suggestions. */
 import type { Command, Option } from 'commander'
-import { faultKinds } from '../chaos/core/schedule.ts'
+import { runFaultKinds } from '../chaos/core/schedule.ts'
 import { listGroups } from '../../client/admin/groups.ts'
 import { readState } from '../local-cluster/cluster-state.ts'
 import { usageFailure } from '../common/failure.ts'
@@ -158,7 +158,7 @@ function takesGroups([first, second]: readonly string[], given: number): boolean
 /** Kinds of faults for a list with commas. */
 function faultWords(last: string): readonly Suggestion[] {
   const before = last.slice(0, last.lastIndexOf(',') + 1)
-  return plain(faultKinds.filter((kind) => !before.split(',').includes(kind)).map((kind) => `${before}${kind}`))
+  return plain(runFaultKinds.filter((kind) => !before.split(',').includes(kind)).map((kind) => `${before}${kind}`))
 }
 
 /** Ids of the nodes of a local cluster. */

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { bundleMutant } from '../../support/mutation.ts'
-import { type ProgramMutant, programMutants } from './mutants.ts'
+import { chaosRunMutants, editsOf, type ProgramMutant } from './mutants.ts'
 
 const seconds = Number(process.env['SECONDS_EACH'] ?? '30')
 const seeds = (process.env['SEEDS'] ?? '1,2,3').split(',').map(Number)
@@ -43,10 +43,15 @@ async function run(program: string, words: readonly string[]): Promise<Ran> {
 }
 
 /** Bundles the mutant where its packages are found. Throws unless the text to replace occurs exactly once. */
-async function bundle({ name, file, edits }: ProgramMutant): Promise<string> {
+async function bundle(mutant: ProgramMutant): Promise<string> {
+  const { name } = mutant
   const outdir = resolve('dist-test/chaos-mutants', name)
-  const changes = edits.map(([find, replace]) => ({ file, find, replace }))
-  await bundleMutant(name, changes, { entryPoints: ['bin/samsa.ts'], splitting: true, packages: 'external', outdir })
+  await bundleMutant(name, editsOf(mutant), {
+    entryPoints: ['bin/samsa.ts'],
+    splitting: true,
+    packages: 'external',
+    outdir,
+  })
   return join(outdir, 'samsa.js')
 }
 
@@ -85,7 +90,7 @@ async function measure(mutant: ProgramMutant): Promise<string> {
 
 const wanted = process.argv.slice(2)
 console.log('| mutant | what is wrong | faults | verdict |\n|---|---|---|---|')
-for (const mutant of programMutants) {
+for (const mutant of chaosRunMutants) {
   if (wanted.length > 0 && !wanted.includes(mutant.name)) continue
   const verdict = await measure(mutant).catch((error: unknown) => String(error))
   console.log(`| ${mutant.name} | ${mutant.about} | ${mutant.faults} | ${verdict} |`)

@@ -1,12 +1,12 @@
 /** The mutants of `npm run chaos:mutants` still match the sources. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { programMutants } from './mutants.ts'
+import { chaosRunMutants, editsOf } from './mutants.ts'
 
 t.test('each text to replace occurs once', (t) => {
-  for (const { name, file, edits } of programMutants) {
-    const text = readFileSync(file, 'utf8')
-    for (const [find] of edits) t.equal(text.split(find).length - 1, 1, `${name}: ${file}: ${find.trim()}`)
+  for (const mutant of chaosRunMutants) {
+    for (const { file, find } of editsOf(mutant))
+      t.equal(readFileSync(file, 'utf8').split(find).length - 1, 1, `${mutant.name}: ${file}: ${find.trim()}`)
   }
   t.end()
 })

@@ -3,6 +3,7 @@
  * program is bundled, not to the sources.
  */
 import type { WorkloadKind } from '../../../lib/tools/chaos/core/events.ts'
+import type { Edit } from '../../support/mutation.ts'
 
 /** One mutant. */
 export interface ProgramMutant {
@@ -13,6 +14,8 @@ export interface ProgramMutant {
   readonly file: string
   /** Text that occurs once in the file, and its replacement. */
   readonly edits: readonly (readonly [find: string, replace: string])[]
+  /** Replacements in other files. */
+  readonly otherEdits?: readonly Edit[]
   /** Faults that reveal the bug. */
   readonly faults: string
   /** `records` if not given. */
@@ -208,3 +211,31 @@ export const programMutants: readonly ProgramMutant[] = [
     ],
   },
 ]
+
+/** Removes both lines of defence against a restored backup. */
+const outdatedDiskTrusted: ProgramMutant = {
+  name: 'outdated-disk-trusted',
+  about: 'a node trusts an earlier copy of its directory, and followers truncate committed records for it',
+  faults: 'rollback',
+  file: 'lib/node/start/disk/history-rules.ts',
+  edits: [
+    ['return seen.runNumber >= history.firstCheckedRun &&', 'return false &&'],
+    ['return registered.brokerEpoch > history.brokerEpoch &&', 'return false &&'],
+  ],
+  otherEdits: [
+    { file: 'storage/live-copy.ts', find: 'previous !== undefined && !closedCleanly', replace: 'false' },
+    {
+      file: 'lib/node/replication/conflict.ts',
+      find: 'if (from >= log.logEndOffset) return undefined',
+      replace: 'return undefined',
+    },
+  ],
+}
+
+/** All mutants of `npm run chaos:mutants`. */
+export const chaosRunMutants: readonly ProgramMutant[] = [...programMutants, outdatedDiskTrusted]
+
+/** Returns all replacements of a mutant. */
+export function editsOf({ file, edits, otherEdits = [] }: ProgramMutant): readonly Edit[] {
+  return [...edits.map(([find, replace]) => ({ file, find, replace })), ...otherEdits]
+}

@@ -9,7 +9,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import { SeededRandom } from './seeded-random.ts'
 
-/** All kinds of faults. */
+/** The faults of nodes that a run injects by default. */
 export const faultKinds = [
   'kill',
   'pause',
@@ -24,6 +24,15 @@ export const faultKinds = [
   'kill-all',
 ] as const
 
+/** Faults that destroy the data of a node. A run injects them only on request. */
+export const diskLossKinds = ['wipe', 'rollback'] as const
+
+/** A node returns with an empty directory, or with an earlier copy of its directory. */
+export type DiskLossKind = (typeof diskLossKinds)[number]
+
+/** All faults that `samsa chaos run` knows. */
+export const runFaultKinds = [...faultKinds, ...diskLossKinds] as const
+
 /** Faults of the user's application: SIGKILL, SIGTERM as in a deployment, and SIGSTOP. */
 export const applicationFaultKinds = ['app-kill', 'app-stop', 'app-pause'] as const
 
@@ -34,7 +43,12 @@ export type NodeFaultKind = (typeof faultKinds)[number]
 export type ApplicationFaultKind = (typeof applicationFaultKinds)[number]
 
 /** A kind of fault. */
-export type FaultKind = NodeFaultKind | ApplicationFaultKind
+export type FaultKind = NodeFaultKind | DiskLossKind | ApplicationFaultKind
+
+/** Whether the fault destroys the data of a node. */
+export function isDiskLoss(kind: FaultKind): kind is DiskLossKind {
+  return diskLossKinds.some((each) => each === kind)
+}
 
 /** Whether it hits the application, and not a node. */
 export function isOfApplication(kind: FaultKind): kind is ApplicationFaultKind {
@@ -76,6 +90,8 @@ export interface FaultShape {
   /** Fraction of frames, 0 to 1. */
   readonly loss?: number
   readonly skewMs?: Millis
+  /** All nodes are killed before the disk is lost, and one that has all data returns last. */
+  readonly isDuringOutage?: boolean
 }
 
 /** A fault in the schedule. */
@@ -113,6 +129,8 @@ const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   'disk-slow': [1500, 4000],
   skew: [1500, 4000],
   'kill-all': [0, 800],
+  wipe: [200, 2000],
+  rollback: [200, 2000],
   'app-kill': [100, 2000],
   'app-stop': [0, 1000],
   'app-pause': [500, 8000],
@@ -178,6 +196,9 @@ function drawFault(kind: FaultKind, plan: SchedulePlan, random: SeededRandom): F
     case 'disk-full':
     case 'kill-all':
       return { kind, target }
+    case 'wipe':
+    case 'rollback':
+      return { kind, target, isDuringOutage: random.chance(0.5) }
     case 'one-way':
       return { kind, target, direction: random.pick(['in', 'out'] as const) }
     case 'slow':
@@ -202,12 +223,13 @@ function drawTarget(plan: SchedulePlan, random: SeededRandom): FaultTarget {
 }
 
 /** The parameters of a fault as ` (...)`; '' if it has none. */
-export function describeNumbers({ direction, delayMs, loss, skewMs }: FaultShape): string {
+export function describeNumbers({ direction, delayMs, loss, skewMs, isDuringOutage }: FaultShape): string {
   const parts = [
     ...(direction === undefined ? [] : [direction === 'in' ? 'receives nothing' : 'sends nothing']),
     ...(delayMs === undefined ? [] : [`+${delayMs} ms`]),
     ...(loss === undefined || loss === 0 ? [] : [`${Math.round(loss * 100)}% lost`]),
     ...(skewMs === undefined ? [] : [`clock ${skewMs > 0 ? '+' : '-'}${Math.abs(skewMs) / 1000} s`]),
+    ...(isDuringOutage === true ? ['while all nodes are down'] : []),
   ]
   return parts.length === 0 ? '' : ` (${parts.join(', ')})`
 }

@@ -12,8 +12,12 @@ export function faultsOf(words: string, known: readonly FaultKind[]): readonly F
 }
 
 /** Those of a cluster with this many nodes. Raises Failure if it can have none of them. */
-export function nodeFaults(words: string | undefined, nodes: number): readonly FaultKind[] {
-  const kinds = possibleKinds(words === undefined ? faultKinds : faultsOf(words, faultKinds), nodes)
+export function nodeFaults(
+  words: string | undefined,
+  nodes: number,
+  known: readonly FaultKind[] = faultKinds,
+): readonly FaultKind[] {
+  const kinds = possibleKinds(words === undefined ? faultKinds : faultsOf(words, known), nodes)
   if (kinds.length > 0) return kinds
   const possible = possibleKinds(faultKinds, 1).join(', ')
   throw usageFailure('these faults need more than one node.', `A single node can have: ${possible}.`)

@@ -3,7 +3,7 @@ import type { ChaosRunFlags } from '../commands/chaos.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import { type FaultEvent, type HealedEvent, parseEvent } from '../../chaos/core/events.ts'
 import { HistoryChecker, type Verdict } from '../../chaos/core/history-checker.ts'
-import { runDefaults } from '../../chaos/core/schedule.ts'
+import { isDiskLoss, runDefaults, runFaultKinds } from '../../chaos/core/schedule.ts'
 import type { ChaosPorts } from '../../chaos/ports.ts'
 import { ChaosRun, UnhealthyClusterError, type RunOptions, scheduleOf, topicsOf } from '../../chaos/run.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
@@ -20,6 +20,7 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { plural } from '../../../common/quantities.ts'
 import { say } from '../output.ts'
 import { nodeFaults } from './fault-words.ts'
+import { diskActions, removeRunBackups, risksOfLosing, unsafeLossFailure } from './node-disks.ts'
 import { processesOf } from './node-processes.ts'
 
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
@@ -45,8 +46,8 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
       'Increase --seconds, or reduce --pause-between.',
     )
   // Fails early where fault injection is disabled.
-  if (options.kinds.some((kind) => kind !== 'kill' && kind !== 'kill-all' && kind !== 'pause' && kind !== 'stop'))
-    await actions.heal()
+  if (options.kinds.some((kind) => !['kill', 'kill-all', 'pause', 'stop'].includes(kind))) await actions.heal()
+  if (options.kinds.some(isDiskLoss)) await requireRedundancy(state, options)
   const screen = new ChaosScreen()
   const file = await HistoryFile.create(state.dir, options.seed, new Date())
   const stop = new AbortController()
@@ -54,6 +55,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
   const ports: ChaosPorts = {
     client: localClientPorts(state.dir),
     actions,
+    disks: diskActions(state.dir, options.recoveryMs),
     controller: () => activeController(state, 1500).catch(() => undefined),
     processes: async () => processesOf(await requireState(flags.dir)),
     append: (line) => {
@@ -78,6 +80,17 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
     throw error instanceof UnhealthyClusterError ? notRecovered(error, flags) : error
   } finally {
     release()
+    await removeRunBackups(state)
+  }
+}
+
+/** Raises Failure unless the cluster and the run's topic can survive the loss of any one disk. */
+async function requireRedundancy({ dir, nodes }: ClusterState, { replicas }: RunOptions): Promise<void> {
+  // With two replicas, the run's topic has min.insync.replicas=1, so one node alone may have an acknowledged record.
+  if (replicas < 3) throw usageFailure(`wipe and rollback need 3 replicas, but the run would have ${replicas}.`)
+  for (const { id } of nodes) {
+    const risks = await risksOfLosing(dir, [id], 5000)
+    if (risks.length > 0) throw unsafeLossFailure([id], [...risks, 'Leave wipe and rollback out of --faults.'])
   }
 }
 
@@ -125,7 +138,7 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
   const replicas = flags.replicationFactor ?? Math.min(3, brokers.length)
   if (replicas > brokers.length)
     throw usageFailure(`--replication-factor ${replicas} needs ${replicas} brokers, but there are ${brokers.length}.`)
-  const kinds = nodeFaults(flags.faults, state.nodes.length)
+  const kinds = nodeFaults(flags.faults, state.nodes.length, runFaultKinds)
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)
   return {
     workload: flags.workload,

@@ -1,7 +1,14 @@
 /** `samsa chaos …` */
 import { expectations } from '../../chaos/core/application/events.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
-import { applicationFaultKinds, faultKinds, noticedKinds, runDefaults } from '../../chaos/core/schedule.ts'
+import {
+  applicationFaultKinds,
+  type DiskLossKind,
+  diskLossKinds,
+  faultKinds,
+  noticedKinds,
+  runDefaults,
+} from '../../chaos/core/schedule.ts'
 import type { FaultAction } from '../chaos/faults.ts'
 import type { ProcessAction } from '../chaos/node-actions.ts'
 import { type CliCommand, type FlagsOf, Option } from '../command.ts'
@@ -20,6 +27,7 @@ export function addChaos(program: CliCommand): void {
   addProcessActions(chaos)
   addNodeFaults(chaos)
   addOtherFaults(chaos)
+  addDiskLoss(chaos)
   addRun(chaos)
   addApplication(chaos)
 }
@@ -141,6 +149,31 @@ function addOtherFaults(chaos: CliCommand): void {
     .handler(async () => (await loadFaults()).chaosHeal)
 }
 
+const diskLoss = (chaos: CliCommand, kind: DiskLossKind, summary: string, ...examples: readonly string[]) =>
+  act(chaos, kind)
+    .summary(summary)
+    .description(`${summary}; nodes that are running are killed first, and restarted afterwards`)
+    .argument('<nodes...>', targets)
+    .option('--force', 'do it even if other running nodes may not have all data')
+    .examples(...examples)
+
+export type DiskLossFlags = FlagsOf<typeof diskLoss>
+
+function addDiskLoss(chaos: CliCommand): void {
+  const load = () => import('../chaos/disk-faults.ts')
+  const loadDiskLoss = async () => (await load()).chaosDiskLoss
+  diskLoss(chaos, 'wipe', 'delete the data of nodes', 'samsa chaos wipe 3').handler(loadDiskLoss, 'wipe')
+  act(chaos, 'backup')
+    .summary('copy the data of nodes for a rollback')
+    .description('copy the data of nodes for "samsa chaos rollback"; nodes that are running are paused meanwhile')
+    .argument('<nodes...>', targets)
+    .examples('samsa chaos backup 3')
+    .handler(async () => (await load()).chaosBackup)
+  diskLoss(chaos, 'rollback', 'replace the data of nodes with their backup', 'samsa chaos rollback 3')
+    .note('"samsa chaos backup" makes the backup.')
+    .handler(loadDiskLoss, 'rollback')
+}
+
 const chaosRun = (chaos: CliCommand) =>
   chaos
     .command('run')
@@ -151,7 +184,10 @@ const chaosRun = (chaos: CliCommand) =>
       'seed of the schedule; the same seed gives the same faults (default: a new one, which is printed)',
       integer(0, 0xffffffff),
     )
-    .option('--faults <kinds>', `only these kinds, separated by commas: ${faultKinds.join(', ')}`)
+    .option(
+      '--faults <kinds>',
+      `only these kinds, separated by commas: ${faultKinds.join(', ')}; and, never by default, ${diskLossKinds.join(', ')}`,
+    )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .addOption(
       new Option('--workload <kind>', 'transactions also copies the records through chains of transactions')
