@@ -18,7 +18,8 @@ interface Content {
 
 const copyOf = ({ pages, size }: Content): Content => ({ pages: new Map(pages), size })
 
-class CachedFile implements GrowingFile {
+/** One file of a `CachedDisk`. */
+export class CachedFile implements GrowingFile {
   readonly #disk: CachedDisk
   cached: Content = { pages: new Map(), size: 0 }
   stored: Content = { pages: new Map(), size: 0 }
@@ -81,6 +82,25 @@ class CachedFile implements GrowingFile {
         if (kept < pageBytes) content.pages.set(page, Buffer.concat([bytes.subarray(0, kept)], pageBytes))
       }
     }
+  }
+
+  /** Whether the disk has the same bytes in [from, to) as the page cache. */
+  isStored(from: number, to: number): boolean {
+    if (from < to && this.stored.size < to) return false
+    for (let page = Math.floor(from / pageBytes); page * pageBytes < to; page++) {
+      const [cached, stored] = [this.cached.pages.get(page), this.stored.pages.get(page)]
+      if (cached === stored) continue
+      const [start, end] = [Math.max(0, from - page * pageBytes), Math.min(pageBytes, to - page * pageBytes)]
+      if (cached === undefined || stored?.compare(cached, start, end, start, end) !== 0) return false
+    }
+    return true
+  }
+
+  /** Flips one bit on the disk and in the page cache, without a write. */
+  flipBit(offset: number, bit: number): void {
+    const [page, at] = [Math.floor(offset / pageBytes), offset % pageBytes]
+    for (const bytes of new Set([this.cached.pages.get(page), this.stored.pages.get(page)]))
+      bytes?.writeUInt8(bytes.readUInt8(at) ^ (1 << bit), at)
   }
 
   /** Whether some pages count as written, or will, but are not on the disk. */
@@ -155,11 +175,22 @@ export class CachedDisk implements FileFolder {
     return [...this.#files.keys()]
   }
 
-  open(name: string): GrowingFile {
+  /** Returns the file with this name, if there is one. */
+  find(name: string): CachedFile | undefined {
+    return this.#files.get(name)
+  }
+
+  /** Makes the name refer to `file`, or to nothing. */
+  link(name: string, file: CachedFile | undefined): void {
+    if (file === undefined) this.#files.delete(name)
+    else this.#files.set(name, file)
+  }
+
+  open(name: string): CachedFile {
     return this.#files.get(name) ?? this.create(name)
   }
 
-  create(name: string): GrowingFile {
+  create(name: string): CachedFile {
     if (this.isFull && name.endsWith('.copy'))
       throw Object.assign(new Error('ENOSPC: no space left on device, open'), { code: 'ENOSPC' })
     const file = new CachedFile(this)

@@ -1,0 +1,73 @@
+/** A sync of the journal covers every write that ended before it, and the name of every new file. */
+import t from 'tap'
+import { systemClock } from '../../lib/common/system-ports.ts'
+import { deferred } from '../../storage/deferred.ts'
+import { type Entry, entryKind, firstPosition } from '../../storage/journal/entry.ts'
+import { changedFile, type FileFolder, wrapFolder } from '../../storage/journal/folder.ts'
+import { Journal } from '../../storage/journal/journal.ts'
+import { CachedDisk } from '../support/page-cache.ts'
+import { seeded } from '../support/seed.ts'
+
+const entry: Entry = { kind: entryKind.roll, log: 1, offset: 0, epoch: 0, value: Buffer.alloc(100) }
+
+const openJournal = (folder: FileFolder, fileBytes: number): Promise<Journal> =>
+  Journal.open({ folder, clock: systemClock, fileBytes, bootId: undefined })
+
+/** A journal on a disk that loses unsynced pages and file names with the power. */
+async function volatileJournal(fileBytes: number) {
+  const disk = new CachedDisk(seeded(1))
+  let syncedNames: readonly string[] = []
+  let writable = Promise.resolve()
+  const files = wrapFolder(disk, (file) =>
+    changedFile(file, { write: (parts, offset) => writable.then(() => file.write(parts, offset, true)) }),
+  )
+  const syncNames = (): Promise<void> => Promise.resolve(void (syncedNames = disk.names))
+  const journal = await openJournal({ ...files, sync: syncNames }, fileBytes)
+  await journal.start(firstPosition)
+  return {
+    journal,
+    /** Returns a function that lets the writes finish. */
+    holdWrites(): () => void {
+      const released = deferred()
+      writable = released.promise
+      return () => released.resolve()
+    },
+    /** Returns the ranges of positions that the next process finds. */
+    async rangesAfterPowerLoss(): Promise<readonly (readonly number[])[]> {
+      for (const name of disk.names) if (!syncedNames.includes(name)) await disk.remove(name)
+      disk.losePower(0)
+      return rangesOf(await openJournal(disk, fileBytes))
+    },
+  }
+}
+
+const rangesOf = ({ files }: Journal): readonly (readonly number[])[] => files.map(({ first, end }) => [first, end])
+
+for (const files of [1, 2, 3]) {
+  t.test(`new files survive a power loss after a sync: ${files}`, async (t) => {
+    const machine = await volatileJournal(1)
+    const { journal } = machine
+    for (let i = 0; i < files; i++) {
+      await journal.append([entry])
+      await journal.sync()
+    }
+    t.equal(journal.files.length, files)
+    t.strictSame(await machine.rangesAfterPowerLoss(), rangesOf(journal))
+  })
+}
+
+t.test('a write that was in flight during a sync is covered by the next sync', async (t) => {
+  const machine = await volatileJournal(1 << 20)
+  const { journal } = machine
+  await journal.append([entry])
+  const endOfFirst = journal.end
+  const release = machine.holdWrites()
+  const writing = journal.append([entry])
+  await journal.sync()
+  t.equal(journal.synced, endOfFirst, 'the first sync does not claim the write in flight')
+  release()
+  await writing
+  await journal.sync()
+  t.equal(journal.synced, journal.end)
+  t.strictSame(await machine.rangesAfterPowerLoss(), rangesOf(journal))
+})
