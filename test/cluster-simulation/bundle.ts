@@ -49,6 +49,10 @@ const simulatedMachine: Plugin = {
       if (pure.has(path) || importer.startsWith(modules)) return { path, external: true }
       return module === undefined ? { path, namespace: 'absent' } : { path: join(modules, `${module}.ts`) }
     })
+    // Functions cannot be wrapped at run time like methods, so the broker imports these two from the probes.
+    bundler.onResolve({ filter: /\/(produce|write-markers)\.ts$/ }, ({ importer }) =>
+      importer === resolve('lib/node/broker/broker.ts') ? { path: resolve(folder, 'invariants/probes.ts') } : undefined,
+    )
     bundler.onLoad({ filter: /./, namespace: 'absent' }, ({ path }) => ({ contents: absentModule(path) }))
   },
 }

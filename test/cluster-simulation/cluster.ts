@@ -4,6 +4,8 @@ import type { Millis, NodeId, Uuid } from '../../lib/common/ids.ts'
 import type { Logger, Random } from '../../lib/common/ports.ts'
 import type { RunningNode } from '../../lib/node/start/types.ts'
 import { current, earlier } from './releases.ts'
+import type { Shape } from './shape.ts'
+import type { Disk } from './world/disk.ts'
 import type { Machine, Process } from './world/process.ts'
 import { currentWorld, type World } from './world/world.ts'
 
@@ -20,10 +22,15 @@ export const random: Random = {
 export interface SimulatedNode {
   readonly id: NodeId
   readonly machine: Machine
+  /** Selects its ports. It equals the id, except for a clone. */
+  readonly address: number
+  readonly isBroker: boolean
+  readonly isController: boolean
   process: Process | undefined
   running: RunningNode | undefined
-  /** Its first disk is gone, and with it the vote that it had from the beginning. */
-  hasLostDisk: boolean
+  /** Whether its command line has `--initial-voters`. */
+  hasInitialVoters: boolean
+  runsEarlierRelease: boolean
   /** Until then it may not reach the active controller, although it reaches another node. */
   cutLinkUntil: Millis
 }
@@ -36,17 +43,19 @@ export interface NodeTrouble {
   loggedError(node: SimulatedNode, line: string, error: unknown): void
 }
 
-const dataDir = '/data'
+export const dataDir = '/data'
 /** How long a node may take to stop. */
 const longestStopMs: Millis = 20_000
 
-/** A cluster whose first voters are all its nodes. */
+/** A cluster whose first voters are all its controllers. */
 export class SimulatedCluster {
   readonly nodes: readonly SimulatedNode[]
-  /** When a machine last lost power. */
-  lostPowerAt: Millis = -Infinity
+  /** Second machines with the id of one of `nodes`. */
+  readonly clones = new Set<SimulatedNode>()
   /** Nodes that start before then run the earlier release. */
   upgradeAt: Millis = -Infinity
+  /** Called after each start of a process. */
+  onStart: ((node: SimulatedNode) => void) | undefined
   readonly #world: World
   readonly #trace: Trace
   readonly #clusterId: Uuid
@@ -54,26 +63,41 @@ export class SimulatedCluster {
   readonly #settings: Readonly<Record<string, string>>
   readonly #trouble: NodeTrouble
 
-  constructor(world: World, settings: Readonly<Record<string, string>>, trace: Trace, trouble: NodeTrouble) {
+  constructor(
+    world: World,
+    shape: Shape,
+    settings: Readonly<Record<string, string>>,
+    trace: Trace,
+    trouble: NodeTrouble,
+  ) {
     this.#world = world
     this.#trace = trace
     this.#settings = settings
     this.#trouble = trouble
     const uuid = (): Uuid => `A${world.random.bytes(16).toString('base64url').slice(1)}`
     this.#clusterId = uuid()
-    this.nodes = [1, 2, 3].map((id) => ({
-      id,
-      machine: world.machine(`node ${id}`),
+    this.nodes = shape.roles.map((roles, at) => ({
+      id: at + 1,
+      address: at + 1,
+      machine: world.machine(`node ${at + 1}`),
+      isBroker: roles !== 'controller',
+      isController: roles !== 'broker',
       process: undefined,
       running: undefined,
-      hasLostDisk: false,
+      hasInitialVoters: roles !== 'broker',
+      runsEarlierRelease: false,
       cutLinkUntil: -Infinity,
     }))
-    this.#voters = this.nodes.map(({ id }) => ({ id, directoryId: uuid(), address: `127.0.0.1:${peerPort(id)}` }))
+    this.#voters = this.nodes
+      .filter(({ isController }) => isController)
+      .map(({ id }) => ({ id, directoryId: uuid(), address: `127.0.0.1:${peerPort(id)}` }))
   }
 
-  get bootstrap(): readonly Address[] {
-    return this.nodes.map(({ id }) => ({ host: '127.0.0.1', port: clientPort(id) }))
+  /** The brokers, with their addresses for clients. */
+  get brokers(): readonly (Address & { readonly id: NodeId })[] {
+    return this.nodes
+      .filter(({ isBroker }) => isBroker)
+      .map(({ id }) => ({ id, host: '127.0.0.1', port: clientPort(id) }))
   }
 
   startAll(): void {
@@ -82,20 +106,20 @@ export class SimulatedCluster {
 
   /** Starts the node's process. */
   start(node: SimulatedNode): void {
-    if (node.process?.isAlive === true) return
+    if (node.process?.isAlive === true || !(this.nodes.includes(node) || this.clones.has(node))) return
     if (!node.machine.isUp) {
       node.machine.isUp = true
       node.machine.boot++
       this.#world.network.booted(node.machine)
     }
-    const name = `node ${node.id}`
+    const { name } = node.machine
     const release = (this.#world.events.now < this.upgradeAt ? earlier : undefined) ?? current
     const { resolveConfig, startNode } = release
     const process = this.#world.start(name, node.machine, () => {
       const starting = startNode({
-        config: resolveConfig(new Map(this.#configOf(node.id).map(([key, value]) => [key, { value, where: 'test' }]))),
+        config: resolveConfig(new Map(this.#configOf(node).map(([key, value]) => [key, { value, where: 'test' }]))),
         clusterId: this.#clusterId,
-        initialVoters: node.hasLostDisk ? [] : this.#voters,
+        initialVoters: node.hasInitialVoters ? this.#voters : [],
         logger: this.#logger(node),
         random,
         onFailure: (error) => this.#end(node, error),
@@ -108,12 +132,14 @@ export class SimulatedCluster {
       )
     })
     node.process = process
+    node.runsEarlierRelease = release !== current
     this.#trace(name, release === current ? 'starts' : 'starts the earlier release')
+    this.onStart?.(node)
   }
 
   /** Ends the node's process at once. */
   kill(node: SimulatedNode): void {
-    this.#trace(`node ${node.id}`, 'is killed')
+    this.#trace(node.machine.name, 'is killed')
     node.process?.kill()
     node.running = undefined
   }
@@ -122,7 +148,7 @@ export class SimulatedCluster {
   stop(node: SimulatedNode, ended: (how: 'stopped' | 'killed') => void): void {
     const { process, running } = node
     if (process === undefined || running === undefined) return ended('killed')
-    this.#trace(`node ${node.id}`, 'is stopped')
+    this.#trace(node.machine.name, 'is stopped')
     node.running = undefined
     let how: 'stopped' | 'killed' = 'killed'
     const { events } = this.#world
@@ -136,18 +162,32 @@ export class SimulatedCluster {
     events.after(longestStopMs, () => process.kill(), node.machine.kernel)
   }
 
-  /** Replaces the disk of a node by an empty one; its process ends. */
-  replaceDisk(node: SimulatedNode): void {
+  /** Kills a node and replaces its disk with a copy, or else with an empty disk. */
+  replaceDisk(node: SimulatedNode, copy?: Disk): void {
     this.kill(node)
-    this.#trace(`node ${node.id}`, 'gets an empty disk')
-    this.#world.replaceDisk(node.machine)
-    node.hasLostDisk = true
+    this.#trace(node.machine.name, copy === undefined ? 'gets an empty disk' : 'gets an older copy of its disk')
+    this.#world.replaceDisk(node.machine, copy)
+  }
+
+  /** Sets up another machine with the config of a node and a copy of its disk, but with its own address. */
+  clone(node: SimulatedNode, copy: Disk): SimulatedNode {
+    const machine = this.#world.machine(`clone of node ${node.id}`)
+    machine.disk.delayMs = node.machine.disk.delayMs
+    this.#world.replaceDisk(machine, copy)
+    const clone = { ...node, machine, address: 50 + node.id, process: undefined, running: undefined }
+    this.clones.add(clone)
+    return clone
+  }
+
+  /** Kills a clone permanently. */
+  retire(clone: SimulatedNode): void {
+    this.kill(clone)
+    this.clones.delete(clone)
   }
 
   /** Turns the node's machine off. `share` of what was not flushed is on its disk. */
   losePower(node: SimulatedNode, share: number): void {
-    this.#trace(`node ${node.id}`, 'loses power')
-    this.lostPowerAt = this.#world.events.now
+    this.#trace(node.machine.name, 'loses power')
     node.machine.isUp = false
     node.process?.kill()
     node.running = undefined
@@ -160,37 +200,34 @@ export class SimulatedCluster {
     if (node === undefined) return false
     const { network } = this.#world
     const { machine, process } = node
+    const voters = this.nodes.filter((other) => other !== node && other.isController)
     return (
       Math.max(process?.heldUntil ?? -1, node.cutLinkUntil) >= since ||
-      this.nodes.every(
-        (other) =>
-          other === node ||
-          network.wasDisturbed(machine, other.machine, since) ||
-          network.wasDisturbed(other.machine, machine, since),
-      )
+      (voters.length > 0 &&
+        voters.every(
+          (other) =>
+            network.wasDisturbed(machine, other.machine, since) || network.wasDisturbed(other.machine, machine, since),
+        ))
     )
   }
 
   #end(node: SimulatedNode, error: unknown): void {
-    this.#trace(`node ${node.id}`, `ends: ${String(error)}`)
+    this.#trace(node.machine.name, `ends: ${String(error)}`)
     this.kill(node)
-    this.#trouble.ended(node, error)
+    const hasTwin = [...this.clones].some(({ id }) => id === node.id)
+    // The rejection of a second process with the same id is final, and the operator decides which one stays.
+    if (!hasTwin || !String(error).includes('another running node has node.id')) this.#trouble.ended(node, error)
   }
 
-  #configOf(id: NodeId): (readonly [string, string])[] {
+  #configOf({ id, address, isBroker, isController }: SimulatedNode): (readonly [string, string])[] {
     return Object.entries({
       'node.id': String(id),
-      'process.roles': 'broker,controller',
-      listeners: `PLAINTEXT://127.0.0.1:${clientPort(id)},CONTROLLER://127.0.0.1:${peerPort(id)}`,
+      'process.roles': [...(isBroker ? ['broker'] : []), ...(isController ? ['controller'] : [])].join(','),
+      listeners: `${isBroker ? `PLAINTEXT://127.0.0.1:${clientPort(address)},` : ''}CONTROLLER://127.0.0.1:${peerPort(address)}`,
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.bootstrap.servers': this.#voters.map(({ address }) => address).join(','),
-      'controller.quorum.auto.join.enable': 'true',
+      'controller.quorum.auto.join.enable': String(isController),
       'log.dir': dataDir,
-      'default.replication.factor': '3',
-      'min.insync.replicas': '2',
-      'offsets.topic.replication.factor': '3',
-      'transaction.state.log.replication.factor': '3',
-      'transaction.state.log.min.isr': '2',
       'group.initial.rebalance.delay.ms': '0',
       'samsa.disk.reserve.bytes': '0',
       ...this.#settings,
@@ -198,7 +235,7 @@ export class SimulatedCluster {
   }
 
   #logger(node: SimulatedNode): Logger {
-    const who = `node ${node.id}`
+    const who = node.machine.name
     const line =
       (level: string) =>
       (fields: object, message: string): void =>
@@ -218,8 +255,8 @@ export class SimulatedCluster {
   }
 }
 
-const clientPort = (id: NodeId): number => 9000 + id
-const peerPort = (id: NodeId): number => 9100 + id
+const clientPort = (address: number): number => 9000 + address
+const peerPort = (address: number): number => 9100 + address
 
 function fieldsText(fields: object): string {
   return JSON.stringify(fields, (_, value: unknown) => (value instanceof Error ? value.message : value))

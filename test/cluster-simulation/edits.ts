@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { Edit } from '../support/mutation.ts'
+import { cachedPages } from './plan.ts'
 
 type Change = readonly [file: string, find: string, replace: string]
 
@@ -46,8 +47,26 @@ const ofClients: readonly Change[] = [
   ['run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
 ]
 
+/** Sizes that the few records of a history would otherwise never reach. Earlier releases keep their own. */
+const sizes: readonly Change[] = [
+  [
+    'storage/log/index-page.ts',
+    'export const pageEntries = 128\n',
+    'export let pageEntries = 128\nglobalThis.setPageEntries = (count) => (pageEntries = count)\n',
+  ],
+  ['storage/log/page-store.ts', 'const cachedPages = 256\n', `const cachedPages = ${cachedPages}\n`],
+  ['lib/common/reusable-memory.ts', 'const smallestBytes = 64 << 10\n', 'const smallestBytes = 64\n'],
+  ['lib/config/topic-configs.ts', 'minSegmentBytes = 1048576\n', 'minSegmentBytes = 1024\n'],
+  [
+    'lib/node/broker/cleanup/cleaning-round.ts',
+    '{ readBytes: 256 << 10, replacementBytes: 512 << 10 }',
+    '{ readBytes: 1024, replacementBytes: 2048 }',
+  ],
+]
+
 /** The edits of this clone. */
 export const usualEdits: readonly Edit[] = [
+  ...sizes.map(([file, find, replace]) => ({ file, find, replace })),
   ...ofNodes.map(([file, find, replace]) => ({ file: join('lib/node', file), find, replace })),
   ...ofClients.map(([file, find, replace]) => ({ file: join('lib/tools/chaos', file), find, replace })),
 ]
@@ -63,7 +82,8 @@ export function earlierRelease(folder: string): readonly Edit[] {
   }
   const replace = `import { resolveConfig as resolveEarlier } from ${JSON.stringify(pathOf('config/resolve.ts'))}
     import { startNode as startEarlier } from ${JSON.stringify(pathOf('start/start.ts'))}
-    export const earlier = { resolveConfig: resolveEarlier, startNode: startEarlier }`
+    import { loadCodecs as loadEarlier } from ${JSON.stringify(pathOf('protocol/records/codecs.ts'))}
+    export const earlier = { resolveConfig: resolveEarlier, startNode: startEarlier, loadCodecs: loadEarlier }`
   return [
     ...ofNodes.map(([file, find, replace]) => ({ file: pathOf(file), find, replace })),
     {

@@ -27,6 +27,13 @@ export function drawMoments(choice: Seeded, faults: readonly PlannedFault[], isB
   return faults.flatMap(around).sort((a, b) => a - b)
 }
 
+/** Returns moments from start to end, about five a second. Some are close enough for their writes to overlap. */
+export function drawSteadyMoments(choice: Seeded, endMs: Millis): readonly Millis[] {
+  const moments: Millis[] = []
+  for (let atMs = 0; atMs < endMs; atMs += 1 + choice.below(choice.pick([10, 800]))) moments.push(atMs)
+  return moments
+}
+
 /** How long it is until the next moment; from `endMs` on they come regularly. */
 export function untilNext(moments: readonly Millis[], endMs: Millis, nowMs: Millis): Millis {
   const next = moments.find((atMs) => atMs > nowMs) ?? endMs

@@ -1,16 +1,7 @@
 /** Bugs that the simulator must notice. They are put in while Samsa is bundled for it. */
 import { programMutants } from '../tools/chaos/mutants.ts'
-
-/** One bug. */
-export interface Mutant {
-  readonly name: string
-  /** What is wrong, and where the bug occurred. */
-  readonly about: string
-  /** Path from the root. */
-  readonly file: string
-  /** Texts that occur once in the file, and their replacements. */
-  readonly edits: readonly (readonly [find: string, replace: string])[]
-}
+import { latentMutants } from './latent-mutants.ts'
+import type { Mutant } from './mutant.ts'
 
 /** Bugs between the cores: in the store, the brokers, the quorum and the client. */
 const between: readonly Mutant[] = [
@@ -42,6 +33,12 @@ const between: readonly Mutant[] = [
     about: 'a start after a power loss counts as one after a crash',
     file: 'storage/journal/journal.ts',
     edits: [['bootId !== undefined && writtenIn === bootId', 'bootId !== undefined || writtenIn === bootId']],
+  },
+  {
+    name: 'backup-trusted',
+    about: 'a broker that starts from a backup counts as complete (KAFKA-15586)',
+    file: 'lib/node/start/disk/history-rules.ts',
+    edits: [['if (registered === undefined) return false', 'if (registered === undefined || history) return false']],
   },
   {
     name: 'commit-answered-early',
@@ -159,4 +156,8 @@ const between: readonly Mutant[] = [
 const ofTheCore = 'old-leader-answers'
 
 /** Those of chaos runs, and others. */
-export const mutants: readonly Mutant[] = [...between, ...programMutants.filter(({ name }) => name !== ofTheCore)]
+export const mutants: readonly Mutant[] = [
+  ...latentMutants,
+  ...between,
+  ...programMutants.filter(({ name }) => name !== ofTheCore),
+]

@@ -7,10 +7,11 @@ import { systemClock } from '../../lib/common/system-ports.ts'
 import type { Millis, NodeId } from '../../lib/common/ids.ts'
 import { delay } from '../../lib/tools/chaos/ports.ts'
 import type { SimulatedCluster, SimulatedNode, Trace } from './cluster.ts'
+import { mainTopic } from './plan.ts'
 import type { Machine, Process } from './world/process.ts'
 import type { World } from './world/world.ts'
 
-const topics = ['orders', 'keys', 'queue', '__consumer_offsets']
+const topics = [mainTopic, 'keys', 'queue', 'ledger', 'sequences', '__consumer_offsets', '__transaction_state']
 const lookMs: Millis = 2500
 /** Looks after which the replicas count as moved: a node may still pass on a request that was given up. */
 const mostCalmLooks = 4
@@ -25,7 +26,7 @@ export class Operator {
   readonly #trace: Trace
   readonly #process: Process
   /** The brokers that replicas belong on. */
-  #wanted: readonly NodeId[]
+  #wanted: readonly NodeId[] = []
   #isMoving = false
   #isRestarting = false
   /** How often nothing had to be moved since the last time. */
@@ -37,7 +38,11 @@ export class Operator {
     this.#newClient = newClient
     this.#trace = trace
     this.#process = world.start('operator', machine, () => undefined)
-    this.#wanted = cluster.nodes.map(({ id }) => id)
+  }
+
+  /** Whether replicas are still being moved. */
+  get isMoving(): boolean {
+    return this.#isMoving
   }
 
   /** Moves all replicas to these brokers. */

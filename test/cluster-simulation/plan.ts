@@ -1,11 +1,12 @@
 /** What a seed draws: its machines, configs, work and faults. */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
-import { drawMoments } from './moments.ts'
-import { drawFaults, drawUpgrade } from './planned-fault.ts'
+import { drawMoments, drawSteadyMoments } from './moments.ts'
+import { drawFaults, drawLastingFault, drawUpgrade } from './planned-fault.ts'
+import { replicationConfigs, type ShapeName, shapes } from './shape.ts'
 
 /** Work beside that of a chaos run. */
-export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics'] as const
+export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics', 'ledger', 'sequences'] as const
 
 /** One of `jobNames`. */
 export type JobName = (typeof jobNames)[number]
@@ -13,12 +14,18 @@ export type JobName = (typeof jobNames)[number]
 /** How long a history has faults. */
 export const durationMs: Millis = 60_000
 
+/** The topic of the chaos run. */
+export const mainTopic = 'orders'
+
+/** Capacity of each node's cache of index pages. */
+export const cachedPages = 3
+
 /** All about a history but its delays. */
 export type Plan = ReturnType<typeof drawPlan>
 
 /** So that a minute is long enough for cleanups, and for groups to lose members; with few partitions to move. */
 const smallConfigs = {
-  'log.cleaner.backoff.ms': '5000',
+  'log.cleaner.backoff.ms': '3000',
   'log.retention.check.interval.ms': '5000',
   'controller.quorum.election.timeout.ms': '1600',
   'controller.quorum.fetch.timeout.ms': '4800',
@@ -36,39 +43,88 @@ const smallConfigs = {
 
 /** With each of these, the few records of a history take a way that otherwise needs megabytes or minutes. */
 const tightConfigs: readonly Readonly<Record<string, string>>[] = [
-  { 'samsa.tail.cache.bytes': '0' },
   { 'metadata.log.max.record.bytes.between.snapshots': '1500', 'controller.quorum.fetch.snapshot.max.bytes': '1024' },
   { 'replica.fetch.max.bytes': '500' },
   { 'replica.lag.time.max.ms': '7000' },
   { 'leader.imbalance.check.interval.seconds': '5' },
 ]
 
-/** Most jobs and half of the tight configs are left out, so that none always hides what another would show. */
+/** Segments of a few batches, so that the internal topics are compacted too. */
+const tinySegments = {
+  'log.segment.bytes': '1024',
+  'offsets.topic.segment.bytes': '1024',
+  'transaction.state.log.segment.bytes': '1024',
+}
+
+const otherShapes: readonly ShapeName[] = ['one node', 'five nodes', 'dedicated controllers']
+
+/**
+ * Most jobs and half of the tight configs are left out, so that none always hides what another would show. An upgrade
+ * keeps the sizes that are stored on disk, because an earlier release shares that disk.
+ */
 export function drawPlan(choice: Seeded, upgrades = false) {
-  const oneIn = <T>(count: number, all: readonly T[]): readonly T[] => all.filter(() => choice.below(count) === 0)
-  const flushes = choice.below(2) === 0
+  const isOneIn = (count: number): boolean => choice.below(count) === 0
+  const shape = otherShapes[choice.below(10)] ?? 'three nodes'
+  const flushes = isOneIn(2)
   // Most bugs show in batches of several records, but some only while there is always a write under way.
-  const isBusy = choice.below(8) === 0
-  const configs = [smallConfigs, ...oneIn(2, tightConfigs), { 'log.flush.before.ack': String(flushes) }]
-  const limits = { beginMs: 1000, endMs: durationMs, flushes }
+  const load = (['steady', 'bursts', 'bursts'] as const)[choice.below(10)] ?? 'light'
+  const tailCacheBytes = choice.pick([0, 1500, 16 << 20])
+  const configs = [
+    smallConfigs,
+    replicationConfigs(shapes[shape]),
+    ...tightConfigs.filter(() => isOneIn(2)),
+    ...(isOneIn(2) && !upgrades ? [tinySegments] : []),
+    { 'log.flush.before.ack': String(flushes), 'samsa.tail.cache.bytes': String(tailCacheBytes) },
+  ]
+  const fragileNode = choice.below(shapes[shape].roles.length)
+  const limits = { beginMs: 1000, endMs: durationMs, flushes, shape: shapes[shape], fragileNode }
   const upgrade = upgrades ? [drawUpgrade(choice, limits)] : []
   const faults = [...upgrade, ...drawFaults(choice, limits)]
   return {
+    shape,
     flushes,
+    /** Index of the only node that loses acknowledged records, so that a complete replica always exists. */
+    fragileNode,
     networkMs: choice.pick([0.2, 1, 5]),
     diskMs: choice.pick([0.5, 5, 40]),
     configs: Object.fromEntries(configs.flatMap((some) => Object.entries(some))),
     /** Size of journal files, and of what is written between checkpoints. */
     journalBytes: choice.pick([4096, 32 << 20]),
+    /** Batches in a page of the offset index. */
+    pageEntries: isOneIn(2) && !upgrades ? 4 : 128,
+    socketBytes: isOneIn(3) ? 256 : 512 << 10,
+    tailCacheBytes,
     partitions: choice.pick([1, 1, 2]),
     /** For each producer and partition; below 1, some moments are skipped. */
     recordsPerMoment: choice.pick([0.6, 1, 3]),
-    workload: choice.below(8) === 0 ? ('transactions' as const) : ('records' as const),
+    // Together with the ledger, half of the histories have transactions.
+    workload: isOneIn(4) ? ('transactions' as const) : ('records' as const),
     reading: choice.pick(['follow', 'random'] as const),
-    jobs: oneIn(4, jobNames),
-    isBusy,
+    jobs: jobNames.filter((name) => isOneIn(name === 'ledger' ? 3 : 4)),
+    load,
     upgradeAtMs: upgrade[0]?.atMs ?? 0,
     faults,
-    moments: drawMoments(choice, faults, isBusy),
+    /** Whether half of all starts end in a crash, whatever their reason. */
+    interruptsStarts: isOneIn(4),
+    lastingFault: isOneIn(3) ? drawLastingFault(choice, limits) : undefined,
+    moments: drawMoments(choice, faults, load !== 'light'),
+    /** Further moments, at which only the producers of the chaos run write. */
+    steadyMoments: load === 'steady' ? drawSteadyMoments(choice, durationMs) : [],
+  }
+}
+
+/** Returns a plan for three nodes without faults or jobs. The seed still draws the delays, sizes and configs. */
+export function quietPlan(plan: Plan, flushes: boolean): Plan {
+  const shape = 'three nodes'
+  const configs = { ...plan.configs, ...replicationConfigs(shapes[shape]), 'log.flush.before.ack': String(flushes) }
+  return {
+    ...plan,
+    shape,
+    flushes,
+    configs,
+    partitions: 1,
+    faults: [],
+    interruptsStarts: false,
+    lastingFault: undefined,
   }
 }

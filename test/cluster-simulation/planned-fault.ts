@@ -1,38 +1,50 @@
 /** Which faults a seed has. */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
+import type { Shape } from './shape.ts'
 
-/** What happens to a node, and ends after a while. */
-export const faultKinds = [
-  'kill',
-  'power',
-  'pause',
-  'isolate',
-  'one-way',
-  'cut-link',
-  'slow-network',
-  'clients-cut',
-  'slow-clients',
-  'slow-disk',
-  'full-disk',
-  'failing-disk',
-  'clock-jump',
-  'clock-rate',
-  'kill-all',
-  'power-all',
-  'last-words',
-  'left-behind',
-  'busy-crash',
-  'replaced-disk',
-  'damaged-disk',
-  'rotting-disk',
-  'reassignment',
-  'new-leaders',
-  'rolling-restart',
-] as const
+/** The kinds of faults, with their shortest and longest duration. */
+const holds = {
+  kill: [50, 10_000],
+  power: [500, 12_000],
+  'interrupted-start': [100, 4000],
+  pause: [200, 20_000],
+  isolate: [300, 16_000],
+  'one-way': [300, 16_000],
+  'cut-link': [1000, 20_000],
+  'slow-network': [1000, 15_000],
+  'clients-cut': [300, 15_000],
+  'slow-clients': [2000, 15_000],
+  'slow-disk': [1000, 15_000],
+  'stalled-disk': [1000, 20_000],
+  'full-disk': [1000, 15_000],
+  'briefly-full-disk': [100, 4000],
+  'failing-disk': [500, 8000],
+  'clock-jump': [500, 12_000],
+  'clock-rate': [3000, 20_000],
+  'kill-all': [50, 3000],
+  'power-all': [500, 5000],
+  'deposed-leader': [6000, 14_000],
+  'last-words': [300, 14_000],
+  'left-behind': [100, 6000],
+  'busy-crash': [200, 3000],
+  'replaced-disk': [500, 8000],
+  'wiped-disk': [500, 8000],
+  'restored-backup': [3000, 25_000],
+  'restored-file-copy': [1000, 25_000],
+  'restored-snapshot': [1000, 25_000],
+  'damaged-disk': [1000, 12_000],
+  'rotting-disk': [2000, 16_000],
+  reassignment: [1000, 20_000],
+  'returning-replica': [10_000, 25_000],
+  'new-leaders': [10, 20],
+  'rolling-restart': [100, 2000],
+} as const satisfies Readonly<Record<string, readonly [Millis, Millis]>>
 
-/** One of `faultKinds`. */
-export type FaultKind = (typeof faultKinds)[number]
+/** Something that happens to a node, and ends after a while. */
+export type FaultKind = keyof typeof holds
+
+const faultKinds = Object.keys(holds) as readonly FaultKind[]
 
 /** A fault of a schedule. */
 export interface PlannedFault {
@@ -53,53 +65,62 @@ export interface FaultLimits {
   readonly endMs: Millis
   /** Whether acknowledged records are on disks, so that all machines may lose power. */
   readonly flushes: boolean
-}
-
-/** Shortest and longest duration. */
-const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
-  kill: [50, 10_000],
-  power: [500, 12_000],
-  pause: [200, 20_000],
-  isolate: [300, 16_000],
-  'one-way': [300, 16_000],
-  'cut-link': [1000, 20_000],
-  'slow-network': [1000, 15_000],
-  'clients-cut': [300, 15_000],
-  'slow-clients': [2000, 15_000],
-  'slow-disk': [1000, 15_000],
-  'full-disk': [1000, 15_000],
-  'failing-disk': [500, 8000],
-  'clock-jump': [500, 12_000],
-  'clock-rate': [3000, 20_000],
-  'kill-all': [50, 3000],
-  'power-all': [500, 5000],
-  'last-words': [300, 14_000],
-  'left-behind': [100, 6000],
-  'busy-crash': [200, 3000],
-  'replaced-disk': [500, 8000],
-  'damaged-disk': [1000, 12_000],
-  'rotting-disk': [2000, 16_000],
-  reassignment: [1000, 20_000],
-  'new-leaders': [10, 20],
-  'rolling-restart': [100, 2000],
+  readonly shape: Shape
+  /** Index of the only node that may lose acknowledged records, if there are other replicas. */
+  readonly fragileNode: number
 }
 
 /** These lose what was flushed. */
-const lossyKinds: ReadonlySet<FaultKind> = new Set(['failing-disk', 'replaced-disk', 'damaged-disk', 'rotting-disk'])
+const lossyKinds: ReadonlySet<FaultKind> = new Set([
+  'replaced-disk',
+  'wiped-disk',
+  'restored-backup',
+  'restored-file-copy',
+  'damaged-disk',
+  'rotting-disk',
+])
 
-const diskKinds: ReadonlySet<FaultKind> = new Set(['full-disk', 'failing-disk', 'damaged-disk', 'rotting-disk'])
+/** These lose what was not flushed. */
+const volatileKinds: ReadonlySet<FaultKind> = new Set(['power', 'failing-disk'])
 
-/** Whether the store of the node with this index may report errors after the fault. */
-export const harmsDisk = ({ kind, node }: PlannedFault, index: number): boolean => node === index && diskKinds.has(kind)
+/** These lead to recovery and truncation, where most bugs of the store are, so they are drawn more often. */
+const frequentKinds: ReadonlySet<FaultKind> = new Set(['power', 'interrupted-start', 'deposed-leader'])
 
-/**
- * Only one disk loses what was flushed, or only acknowledged: that of the first node. Everything else must survive any
- * number of these faults.
- */
-function isAllowed({ kind, node }: PlannedFault, { flushes }: FaultLimits): boolean {
-  if (lossyKinds.has(kind)) return node === 0
-  if (kind === 'power') return flushes || node === 0
-  return kind !== 'power-all' || flushes
+/** These need other nodes. */
+const clusterKinds: ReadonlySet<FaultKind> = new Set([
+  'isolate',
+  'one-way',
+  'cut-link',
+  'slow-network',
+  'deposed-leader',
+  'last-words',
+  'left-behind',
+  'reassignment',
+  'returning-replica',
+  'new-leaders',
+])
+
+/** Whether acknowledged records survive if the node with this index loses what it has not flushed. */
+export function mayLosePower(node: number, limits: Omit<FaultLimits, 'beginMs' | 'endMs'>): boolean {
+  return limits.flushes || (limits.shape.replicas > 1 && node === limits.fragileNode)
+}
+
+/** Whether a complete replica of each partition survives any number of such faults. */
+function isSurvivable(kind: FaultKind, limits: FaultLimits): boolean {
+  // Such a voter cannot know what it has forgotten, so it is safe only while the others have all the metadata.
+  if (kind === 'restored-snapshot') return false
+  if (lossyKinds.has(kind) || clusterKinds.has(kind)) return limits.shape.replicas > 1
+  if (volatileKinds.has(kind)) return mayLosePower(limits.fragileNode, limits)
+  return kind !== 'power-all' || limits.flushes
+}
+
+function drawNode(random: Seeded, kind: FaultKind, limits: FaultLimits): number {
+  const node = random.below(limits.shape.roles.length)
+  const needsFragile =
+    lossyKinds.has(kind) ||
+    kind === 'failing-disk' ||
+    ((kind === 'power' || kind === 'interrupted-start') && !mayLosePower(node, limits))
+  return needsFragile ? limits.fragileNode : node
 }
 
 /** A node that has just recovered often meets the next fault within this time. */
@@ -115,7 +136,9 @@ const inFlightMs: readonly Millis[] = [3, 15, 80]
  * begin while something is written, during another one or soon after it: most bugs need that.
  */
 export function drawFaults(random: Seeded, limits: FaultLimits): readonly PlannedFault[] {
-  const kinds = faultKinds.filter(() => random.below(2) === 0)
+  const kinds = faultKinds
+    .filter((kind) => random.below(2) === 0 && isSurvivable(kind, limits))
+    .flatMap((kind) => (frequentKinds.has(kind) ? [kind, kind, kind] : [kind]))
   if (kinds.length === 0) return []
   const faults: PlannedFault[] = []
   for (let atMs = limits.beginMs; ;) {
@@ -127,16 +150,44 @@ export function drawFaults(random: Seeded, limits: FaultLimits): readonly Planne
     const kind = random.pick(kinds)
     const [least, most] = holds[kind]
     if (atMs + least > limits.endMs) return faults
-    const fault = {
+    faults.push({
       atMs,
       holdMs: Math.min(least + random.below(most - least), limits.endMs - atMs),
       kind,
-      node: random.below(3),
+      node: drawNode(random, kind, limits),
       size: random.below(1000) / 1000,
       afterWriteMs: random.below(2) === 0 ? random.below(random.pick(inFlightMs) * 100) / 100 : undefined,
-    }
-    if (isAllowed(fault, limits)) faults.push(fault)
+    })
   }
+}
+
+/** Faults during which a cluster must keep working, however long they last. */
+const lastingKinds: readonly FaultKind[] = [
+  'kill',
+  'pause',
+  'isolate',
+  'one-way',
+  'stalled-disk',
+  'full-disk',
+  'failing-disk',
+  'damaged-disk',
+  'rotting-disk',
+  'replaced-disk',
+  'wiped-disk',
+  'restored-backup',
+  'restored-file-copy',
+  'restored-snapshot',
+]
+
+/** `last-replica` stops all brokers but one. Only dedicated controllers keep their quorum through that. */
+export type LastingFault = PlannedFault | 'last-replica'
+
+/** Draws a fault that begins when the cluster has recovered from all others; undefined for a single node. */
+export function drawLastingFault(random: Seeded, { shape }: FaultLimits): LastingFault | undefined {
+  if (shape.replicas === 1) return undefined
+  if (shape.roles.includes('controller') && random.below(2) === 0) return 'last-replica'
+  const [kind, node] = [random.pick(lastingKinds), random.below(shape.roles.length)]
+  return { atMs: Infinity, holdMs: Infinity, kind, node, size: random.below(1000) / 1000, afterWriteMs: undefined }
 }
 
 /** The restarts that follow the installation of a new release. Other faults may restart a node sooner. */
@@ -156,5 +207,6 @@ const commonKinds: ReadonlySet<FaultKind> = new Set([
 
 /** In words, for the trace. */
 export function describeFault({ kind, node, holdMs }: PlannedFault): string {
-  return `${kind}${commonKinds.has(kind) ? '' : ` node ${node + 1}`} for ${holdMs} ms`
+  const duration = holdMs === Infinity ? 'that lasts' : `for ${holdMs} ms`
+  return `${kind}${commonKinds.has(kind) ? '' : ` node ${node + 1}`} ${duration}`
 }

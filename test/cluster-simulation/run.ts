@@ -2,29 +2,36 @@
 import { systemClock } from '../../lib/common/system-ports.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
-import type { Address } from '../../lib/common/address.ts'
 import type { Millis } from '../../lib/common/ids.ts'
-import { loadCodecs } from '../../lib/protocol/records/codecs.ts'
-import type { Verdict } from '../../lib/tools/chaos/core/history-checker.ts'
 import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosPorts } from '../../lib/tools/chaos/ports.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
-import { seeded } from '../support/seed.ts'
-import { type NodeTrouble, random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
-import { schedule } from './faults.ts'
+import { type Seeded, seeded } from '../support/seed.ts'
+import { random, SimulatedCluster, type Trace } from './cluster.ts'
+import type { Scene } from './faults/scene.ts'
+import { interruptStarts, schedule } from './faults/schedule.ts'
+import { Internals } from './invariants/internals.ts'
+import { watchInvariants } from './invariants/watch.ts'
+import { outlastFault } from './lasting-fault.ts'
 import { untilNext } from './moments.ts'
+import { judgeNodes } from './node-errors.ts'
 import { Operator } from './operator.ts'
-import { drawPlan, durationMs, type JobName } from './plan.ts'
-import { harmsDisk, type PlannedFault } from './planned-fault.ts'
-import { earlier } from './releases.ts'
+import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan } from './plan.ts'
+import { mayLosePower, type PlannedFault } from './planned-fault.ts'
+import { current, earlier } from './releases.ts'
+import { shapes } from './shape.ts'
 import { consumerGroup } from './jobs/group.ts'
 import type { Finish, Job, JobPorts } from './jobs/job.ts'
+import { ledger } from './jobs/ledger.ts'
 import { compareReplicas } from './jobs/replicas.ts'
+import { sequences } from './jobs/sequences.ts'
 import { briefTopics } from './jobs/topics.ts'
 import { trimmedLog } from './jobs/trimmed-log.ts'
 import { committedOffset, compactedKeys, topicConfig } from './jobs/values.ts'
+import type { WrongDiskCase } from './wrong-disks/cases.ts'
+import { playWrongDisk } from './wrong-disks/scenario.ts'
 import { Causes } from './world/causes.ts'
-import { World } from './world/world.ts'
+import { currentWorld, World } from './world/world.ts'
 
 /** What a history came to. */
 export interface Outcome {
@@ -36,7 +43,6 @@ export interface Outcome {
   readonly simulatedMs: Millis
   /** All that the seed has. */
   readonly faults: readonly PlannedFault[]
-  readonly acknowledged: number
   /** Numbers of events by the code that caused them, if wanted. */
   readonly causes: ReadonlyMap<string, number> | undefined
 }
@@ -50,6 +56,8 @@ export interface SimulationOptions {
   readonly luck?: number
   /** The planted bug that counts, of those in the bundle. */
   readonly bug?: string
+  /** Plays this case of the matrix test instead of the seed's work and faults. */
+  readonly wrongDisk?: WrongDiskCase
   /** Whether to count what causes events, which takes time. */
   readonly wantsCauses?: boolean
 }
@@ -59,7 +67,7 @@ export type Simulate = (seed: number, options?: SimulationOptions) => Promise<Ou
 /** How long it may take until everything works again after the last fault. */
 const recoveryMs: Millis = 60_000
 /** Several times as many as usual: more mean that something is repeated without a pause. */
-const mostEvents = 150_000
+const mostEvents = 400_000
 /** How soon a node is started again that ended by itself. */
 const restartMs: Millis = 1000
 
@@ -69,8 +77,7 @@ const runOptions = {
   kinds: [],
   pauseMs: 1000,
   rate: 0,
-  topic: 'orders',
-  replicas: 3,
+  topic: mainTopic,
 } as const
 
 const jobs: Readonly<Record<JobName, Job>> = {
@@ -80,16 +87,33 @@ const jobs: Readonly<Record<JobName, Job>> = {
   group: consumerGroup,
   'trimmed log': trimmedLog,
   topics: briefTopics,
+  ledger,
+  sequences,
 }
 
-export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wantsCauses } = {}) => {
+/** The globals that edits.ts and switches.ts use or define. */
+interface Hooks {
+  plantedBug?: string | undefined
+  simulatedPlan?: Plan
+  untilNextMoment?: () => Millis
+  setPageEntries?: (count: number) => void
+}
+
+function setHooks(plan: Plan, bug: string | undefined): void {
+  const writingMoments = [...plan.moments, ...plan.steadyMoments].sort((a, b) => a - b)
+  const hooks = globalThis as Hooks
+  hooks.plantedBug = bug
+  hooks.simulatedPlan = plan
+  hooks.untilNextMoment = () => untilNext(writingMoments, durationMs, currentWorld().events.now)
+  hooks.setPageEntries?.(plan.pageEntries)
+}
+
+export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wantsCauses, wrongDisk } = {}) => {
   const choice = seeded(seed)
-  const plan = drawPlan(choice, earlier !== undefined)
-  const untilNextMoment = (): Millis => untilNext(plan.moments, durationMs, world.events.now)
-  // For the edits in edits.ts and switches.ts.
-  Object.assign(globalThis, { plantedBug: bug, simulatedPlan: plan, untilNextMoment })
-  // WebAssembly is compiled in a thread.
-  await loadCodecs()
+  const drawn = drawPlan(choice, earlier !== undefined)
+  const plan = wrongDisk === undefined ? drawn : quietPlan(drawn, wrongDisk.flushes)
+  setHooks(plan, bug)
+  await Promise.all([current.loadCodecs(), earlier?.loadCodecs()])
   let failure: string | undefined
   const trace: Trace = (who, what) => {
     if (print === undefined) return
@@ -101,81 +125,39 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
     failure ??= why
   }
   const faults = only === undefined ? plan.faults : plan.faults.filter((_, index) => only.includes(index))
-  print?.(`plan: ${JSON.stringify({ ...plan, faults: faults.length, moments: plan.moments.length })}`)
+  print?.(`plan: ${JSON.stringify({ ...plan, faults: faults.length, moments: undefined, steadyMoments: undefined })}`)
   // Samsa makes many errors while nodes are down, and their stacks take time.
   const { stackTraceLimit } = Error
   if (print === undefined) Error.stackTraceLimit = 0
   const world = new World(seed + luck * 2 ** 24, (owner, error) =>
     fail(`${owner.name} did not catch: ${(error as Error).stack}`),
   )
-  world.network.delayMs = plan.networkMs
   if (wantsCauses === true) {
     world.events.causes = new Causes()
     Error.stackTraceLimit = 25
   }
-  const desk = world.machine('operator')
-  const restart = (node: SimulatedNode): void =>
-    void world.events.after(restartMs, () => cluster.start(node), desk.kernel)
-  const cluster: SimulatedCluster = new SimulatedCluster(world, plan.configs, trace, judgeNodes(faults, restart, fail))
-  cluster.upgradeAt = plan.upgradeAtMs
-  for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
+  const scene = createScene(world, plan, trace, fail)
+  watchInvariants(scene, plan, fail)
+  const { cluster } = scene
+  if (plan.interruptsStarts) interruptStarts(scene, durationMs)
   cluster.startAll()
-  const later = (delayMs: Millis, run: () => void): void => void world.events.after(delayMs, run, desk.kernel)
-  const brokers = cluster.nodes.map(({ id }, at) => ({ id, ...(cluster.bootstrap[at] as Address) }))
-  const newClient = (connect = connectTcp): Cluster => chaosClient(brokers, { connect, clock: systemClock, random })
-  const operator = new Operator(world, desk, cluster, newClient, trace)
-  const clients = world.machine('client')
-  const scene = { world, cluster, operator, clients, flushes: plan.flushes, trace, later }
   schedule(faults, scene)
-  await world.events.run(() => failure !== undefined || cluster.nodes.every(({ running }) => running !== undefined))
-  let verdict: Verdict | undefined
-  const history: string[] = []
+  const mustEnd = (): boolean =>
+    failure !== undefined || world.events.now > durationMs + 10 * recoveryMs || world.events.count > mostEvents
+  await world.events.run(() => mustEnd() || cluster.nodes.every(({ running }) => running !== undefined))
+  const ports = jobPorts(scene, plan, choice, fail)
   let isOver = false
-  const ports = chaosPorts(cluster, (line) => {
-    history.push(line)
-    trace('client', line)
+  world.start('client', scene.clients, () => {
+    const clients =
+      wrongDisk === undefined ? runClients(seed, plan, scene, ports) : playWrongDisk(wrongDisk, scene, ports)
+    clients.then(
+      () => (isOver = true),
+      (error: unknown) => fail(`the run: ${(error as Error).stack}`),
+    )
   })
-  const run = async (): Promise<void> => {
-    const jobPorts: JobPorts = {
-      topic: runOptions.topic,
-      partitions: plan.partitions,
-      newClient,
-      wasAlone: (port, since) => cluster.wasAlone(port, since),
-      lostPower: (since) => cluster.lostPowerAt >= since,
-      clock: systemClock,
-      untilNextMoment,
-      choice,
-      fail,
-      trace: (what) => trace('client', what),
-    }
-    const scrutiny = { pollMs: 6000, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
-    const options = { ...runOptions, ...plan, scrutiny, durationMs, seed, nodes: brokers.map(({ id }) => id), brokers }
-    const running = new ChaosRun(options, ports, new AbortController().signal).run()
-    const finishes = await startJobs(plan.jobs, jobPorts)
-    verdict = await running
-    if (verdict.passed) {
-      await Promise.all(finishes.map((finish) => finish(recoveryMs)))
-      await compareReplicas(jobPorts, recoveryMs)
-    }
-    isOver = true
-  }
-  world.start('client', clients, () => {
-    run().catch((error: unknown) => fail(`the run: ${(error as Error).stack}`))
-  })
-  await world.events.run(
-    () =>
-      isOver ||
-      failure !== undefined ||
-      world.events.now > durationMs + 5 * recoveryMs ||
-      world.events.count > mostEvents,
-  )
+  await world.events.run(() => isOver || mustEnd())
   world.end()
   Error.stackTraceLimit = stackTraceLimit
-  if (verdict?.passed === false)
-    fail(
-      verdict.anomalies[0]?.what ??
-        `recovered ${verdict.ended?.recovered}, ${verdict.ended?.crashes} crashes; ${history.filter((line) => line.includes('"recovery"')).at(-1)}`,
-    )
   if (!isOver) fail('the run did not end')
   return {
     seed,
@@ -184,32 +166,82 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
     events: world.events.count,
     simulatedMs: world.events.now,
     faults: plan.faults,
-    acknowledged: verdict?.records.acknowledged ?? 0,
     causes: world.events.causes?.counts,
   }
 }
 
-/** Only a bad disk excuses a node that ends or logs an error. */
-function judgeNodes(
-  faults: readonly PlannedFault[],
-  restart: (node: SimulatedNode) => void,
-  fail: (why: string) => void,
-): NodeTrouble {
-  const hasBadDisk = ({ id }: SimulatedNode): boolean => faults.some((fault) => harmsDisk(fault, id - 1))
-  // Each release has classes of its own.
-  const is = (error: unknown, ...names: string[]): boolean => error instanceof Error && names.includes(error.name)
+/** Clients bootstrap from different brokers, so that they do not all depend on the first one. */
+function newClient({ brokers }: SimulatedCluster, connect = connectTcp): Cluster {
+  const first = random.below(brokers.length)
+  return chaosClient([...brokers.slice(first), ...brokers.slice(0, first)], { connect, clock: systemClock, random })
+}
+
+function jobPorts(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) => void): JobPorts {
+  const { cluster, internals, world } = scene
   return {
-    // Nodes end when their disk fails, and cannot start while it is full or damaged.
-    ended(node, error) {
-      if (hasBadDisk(node) && is(error, 'StorageError', 'StartError')) restart(node)
-      else fail(`node ${node.id} ended: ${(error as Error).stack}`)
-    },
-    // A node survives a bug in a request, and only its log tells of it.
-    loggedError(node, line, error) {
-      const isAboutDisk = hasBadDisk(node) && (error === undefined || is(error, 'StorageError'))
-      if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)
-    },
+    topic: mainTopic,
+    partitions: plan.partitions,
+    replicas: scene.replicas,
+    compactedTo: (name) => internals.compactedTo(name),
+    newClient: (connect) => newClient(cluster, connect),
+    wasAlone: (port, since) => cluster.wasAlone(port, since),
+    isUpgraded: () => cluster.nodes.every(({ runsEarlierRelease }) => !runsEarlierRelease),
+    clock: systemClock,
+    untilNextMoment: () => untilNext(plan.moments, durationMs, world.events.now),
+    choice,
+    fail,
+    trace: (what) => scene.trace('client', what),
   }
+}
+
+/** Sets up the machines, and a cluster that has not started yet. */
+function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string) => void): Scene {
+  const shape = shapes[plan.shape]
+  world.network.delayMs = plan.networkMs
+  world.network.bufferBytes = plan.socketBytes
+  const desk = world.machine('operator')
+  const later = (delayMs: Millis, run: () => void): void => void world.events.after(delayMs, run, desk.kernel)
+  const trouble = judgeNodes((node) => later(restartMs, () => cluster.start(node)), fail)
+  const cluster: SimulatedCluster = new SimulatedCluster(world, shape, plan.configs, trace, trouble)
+  cluster.upgradeAt = plan.upgradeAtMs
+  for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
+  return {
+    world,
+    cluster,
+    operator: new Operator(world, desk, cluster, () => newClient(cluster), trace),
+    internals: new Internals(cluster),
+    clients: world.machine('client'),
+    replicas: shape.replicas,
+    mayLosePower: ({ id }) => mayLosePower(id - 1, { ...plan, shape }),
+    trace,
+    later,
+  }
+}
+
+/** Runs the chaos workload and the jobs during the faults, then checks the cluster that has recovered. */
+async function runClients(seed: number, plan: Plan, scene: Scene, ports: JobPorts): Promise<void> {
+  const { cluster, replicas } = scene
+  const { brokers } = cluster
+  let recovery: string | undefined
+  const append = (line: string): void => {
+    if (line.includes('"recovery"')) recovery = line
+    ports.trace(line)
+  }
+  const scrutiny = { pollMs: 6000, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
+  const nodes = cluster.nodes.map(({ id }) => id)
+  const options = { ...runOptions, ...plan, scrutiny, durationMs, seed, replicas, nodes, brokers }
+  const running = new ChaosRun(options, chaosPorts(cluster, append), new AbortController().signal).run()
+  const finishes = await startJobs(plan.jobs, ports)
+  const verdict = await running
+  if (!verdict.passed) {
+    const { anomalies, ended } = verdict
+    return ports.fail(anomalies[0]?.what ?? `recovered ${ended?.recovered}, ${ended?.crashes} crashes; ${recovery}`)
+  }
+  await Promise.all(finishes.map((finish) => finish(recoveryMs)))
+  await compareReplicas(ports, recoveryMs)
+  if (plan.lastingFault === undefined) return
+  await outlastFault(plan.lastingFault, scene, ports)
+  await compareReplicas(ports, recoveryMs)
 }
 
 /** Waits for the topic of the run, which they use. */

@@ -5,6 +5,8 @@
  *
  * With --upgrade, nodes begin with the release whose sources are in the folder.
  *
+ * With --wrong-disk TEXT, the cases of wrong-disks/cases.ts run whose names contain the text, instead of seeds.
+ *
  * With --seed:
  *   --trace       everything that happens
  *   --shrink      looks for the fewest faults with which it still fails
@@ -20,6 +22,7 @@ import { mutants } from './mutants.ts'
 import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
 import { switchable } from './switches.ts'
+import { wrongDiskCases } from './wrong-disks/cases.ts'
 
 const { values } = parseArgs({
   options: {
@@ -32,6 +35,7 @@ const { values } = parseArgs({
     luck: { type: 'string', default: '0' },
     bug: { type: 'string' },
     upgrade: { type: 'string' },
+    'wrong-disk': { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
@@ -87,11 +91,29 @@ async function shrink({ seed, faults, failure }: Outcome, only = faults.map((_, 
   else report(last.outcome, ` --only ${kept.join(',') || 'none'} --luck ${last.luck}`)
 }
 
-if (values.seed !== undefined) {
+const tracing = values.trace ? { print: (line: string) => console.log(line) } : {}
+
+async function playWrongDisks(text: string): Promise<void> {
+  const cases = wrongDiskCases.filter(({ name }) => name.includes(text))
+  if (cases.length === 0) throw new Error(`no case has "${text}" in its name, such as ${wrongDiskCases[0]?.name}`)
+  let failures = 0
+  for (const wrongDisk of cases) {
+    const options = { ...common, ...tracing, wrongDisk, luck: Number(values.luck) }
+    const { failure } = await simulate(wrongDiskCases.indexOf(wrongDisk) + 1, options)
+    if (failure === undefined) continue
+    console.log(`${wrongDisk.name}: ${failure}`)
+    failures++
+    process.exitCode = 1
+  }
+  console.log(`${cases.length} cases: ${failures} failed`)
+}
+
+if (values['wrong-disk'] !== undefined) await playWrongDisks(values['wrong-disk'])
+else if (values.seed !== undefined) {
   const only = values.only === 'none' ? [] : values.only?.split(',').map(Number)
   const outcome = await simulate(Number(values.seed), {
     ...common,
-    ...(values.trace ? { print: (line) => console.log(line) } : {}),
+    ...tracing,
     ...(only === undefined ? {} : { only }),
     luck: Number(values.luck),
     wantsCauses: values.causes,
@@ -115,7 +137,7 @@ if (values.seed !== undefined) {
   }
   for (let seed = Number(values.from); done < Number(values.seeds); seed++) {
     if (done > 0 && done % seedsPerLine === 0) printCounts()
-    const outcome = await simulate(seed)
+    const outcome = await simulate(seed, common)
     done++
     events += outcome.events
     simulatedMs += outcome.simulatedMs

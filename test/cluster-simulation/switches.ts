@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import ts from 'typescript'
 import type { Edit } from '../support/mutation.ts'
-import type { Mutant } from './mutants.ts'
+import type { Mutant } from './mutant.ts'
 
 /** The innermost function around a change. */
 interface Place {

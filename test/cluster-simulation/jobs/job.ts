@@ -1,6 +1,6 @@
 /** What all work beside the records and transactions of a chaos run has in common. */
 import { throwError } from '../../../lib/client/admin/changes.ts'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
+import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
 import type { Cluster } from '../../../lib/client/cluster.ts'
 import { Consumer } from '../../../lib/client/consumer/consumer.ts'
@@ -18,11 +18,15 @@ export interface JobPorts {
   /** The topic of the chaos run. */
   readonly topic: string
   readonly partitions: number
+  /** The replication factor of all topics. */
+  readonly replicas: number
+  /** Returns the offset from which no replica of a partition, such as "keys-0", has been compacted. */
+  readonly compactedTo: (name: string) => Offset
   readonly newClient: (connect?: Connect) => Cluster
   /** Whether the broker at this port was paused or cut off from the quorum at any time since then. */
   readonly wasAlone: (port: number, since: Millis) => boolean
-  /** Whether any machine has lost power since then. */
-  readonly lostPower: (since: Millis) => boolean
+  /** Whether no node runs an earlier release, which may promise less. */
+  readonly isUpgraded: () => boolean
   readonly clock: Clock
   /** See moments.ts. */
   readonly untilNextMoment: () => Millis
@@ -76,38 +80,40 @@ export async function eventually(
   }
 }
 
-/** Creates a topic with one partition. */
+/** Creates a topic with one partition and the default replication factor. */
 export async function createTopic(
   cluster: Cluster,
   name: string,
   configs: Readonly<Record<string, string>>,
   timeoutMs: Millis = 60_000,
 ): Promise<void> {
-  throwError(await createTopics(cluster, [{ name, partitions: 1, replicationFactor: 3, configs }], timeoutMs))
+  throwError(await createTopics(cluster, [{ name, partitions: 1, replicationFactor: -1, configs }], timeoutMs))
 }
 
 /** An idempotent producer that outlasts all faults. */
 export const patientProducer = (cluster: Cluster): Producer =>
   new Producer(cluster, { lingerMs: 5, requestTimeoutMs: 2000, deliveryTimeoutMs: 600_000 })
 
-/** All records of a topic with one partition. */
+/** Reads all records of a partition. Throws if the client is closed before the end. */
 export async function readTopic(
   cluster: Cluster,
   topic: string,
+  isolation: Isolation = 'readUncommitted',
+  partition = 0,
 ): Promise<{ readonly start: Offset; readonly end: Offset; readonly records: readonly ConsumedRecord[] }> {
-  const place = { topic, partition: 0 }
+  const place = { topic, partition }
   const offsetAt = async (timestamp: number): Promise<Offset> =>
-    (await listOffsets(cluster, [{ ...place, timestamp }], 10_000))[0]?.offset ?? 0
+    (await listOffsets(cluster, [{ ...place, timestamp }], 10_000, isolation))[0]?.offset ?? 0
   const start = await offsetAt(earliestTimestamp)
   const end = await offsetAt(latestTimestamp)
   // The next request on the connection waits for the fetch that is left over.
-  const consumer = new Consumer(cluster, { ...readingOptions, maxWaitMs: 50 })
+  const consumer = new Consumer(cluster, { ...readingOptions, maxWaitMs: 50, isolation })
   consumer.assign([{ ...place, offset: start }])
   const records: ConsumedRecord[] = []
   try {
     for (let at = start; at < end;) {
       const chunk = await consumer.next()
-      if (chunk === undefined) break
+      if (chunk === undefined) throw new Error(`${topic}/${partition} could only be read up to offset ${at}`)
       records.push(...chunk.records)
       at = chunk.nextOffset
     }

@@ -1,6 +1,6 @@
 /**
  * A log whose oldest records are deleted, on request and in some histories by retention. What was not deleted
- * stays as it was acknowledged. What was stays deleted, but for the cases in docs/replication.md.
+ * stays as it was acknowledged. What was deleted while all replicas were in sync stays deleted.
  */
 import { deleteRecords } from '../../../lib/client/admin/topics.ts'
 import type { Offset } from '../../../lib/common/ids.ts'
@@ -15,7 +15,7 @@ const topic = 'queue'
 const valueAt = (offset: Offset): string => String(offset).padEnd(300, '.')
 
 export const trimmedLog: Job = async (ports) => {
-  const { clock, choice, fail, trace, wasAlone, lostPower } = ports
+  const { clock, choice, fail, trace, wasAlone, isUpgraded } = ports
   const sent = new SentRequests()
   const cluster = ports.newClient(sent.connect)
   const hasRetention = choice.below(2) === 0
@@ -25,8 +25,8 @@ export const trimmedLog: Job = async (ports) => {
   let written: Offset = 0
   /** The highest start that was asked for. */
   let asked: Offset = 0
-  /** The last start that all replicas have acknowledged, and when that was asked for. */
-  let deleted = { before: 0, at: 0 }
+  /** The last start that all replicas have acknowledged. */
+  let deleted: Offset = 0
 
   const check = async (): Promise<undefined> => {
     const begunAt = clock.monotonic()
@@ -35,8 +35,7 @@ export const trimmedLog: Job = async (ports) => {
     if (wrong !== undefined) fail(`${topic} has a wrong record at offset ${wrong.offset}, or lacks the one before`)
     if (!hasRetention && start > asked) fail(`${topic} starts at ${start}, but only ${asked} was asked for`)
     if (brokers.some((port) => wasAlone(port, begunAt))) return
-    if (start < deleted.before && !lostPower(deleted.at))
-      fail(`${topic} starts at ${start}, but records below ${deleted.before} were deleted`)
+    if (start < deleted) fail(`${topic} starts at ${start}, but records below ${deleted} were deleted`)
     if (end !== written) fail(`${topic} ends at ${end}, but ${written} records were acknowledged`)
   }
   const write = async (offset: Offset): Promise<void> => {
@@ -44,14 +43,14 @@ export const trimmedLog: Job = async (ports) => {
     if (delivery.offset !== offset) fail(`record ${offset} of ${topic} was acknowledged at ${delivery.offset}`)
   }
   const isInSync = async (): Promise<boolean> =>
-    (await cluster.metadata([topic])).topics[0]?.partitions[0]?.isr.length === 3
+    (await cluster.metadata([topic])).topics[0]?.partitions[0]?.isr.length === ports.replicas
   const trim = async (): Promise<void> => {
-    const [before, at] = [asked + choice.below(written - asked + 1), clock.monotonic()]
-    const wasInSync = await isInSync()
+    const before = asked + choice.below(written - asked + 1)
+    const wasInSync = isUpgraded() && (await isInSync())
     asked = before
     await deleteRecords(cluster, topic, 0, before, 5000)
     trace(`${topic}: records below ${before} are deleted`)
-    if (wasInSync && (await isInSync())) deleted = { before, at }
+    if (wasInSync && (await isInSync())) deleted = before
   }
   const stop = repeat(ports, topic, 2, async () => {
     if (choice.below(3) === 0) await check()

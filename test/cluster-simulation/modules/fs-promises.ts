@@ -3,7 +3,7 @@ import type { FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { fileError } from '../world/disk.ts'
 import { accessSync, describe, close as closeFile, readFileSync, statSync } from './fs.ts'
-import { currentDisk, later } from './later.ts'
+import { currentDisk, later, syncFile, takeSpace } from './later.ts'
 
 export const stat = (path: string): Promise<ReturnType<typeof statSync>> => later(() => statSync(path))
 export const access = (path: string): Promise<void> => later(() => accessSync(path))
@@ -12,9 +12,8 @@ export const readFile = (path: string, encoding?: string): Promise<string | Buff
 
 export function mkdir(path: string, { recursive = false } = {}): Promise<void> {
   return later(() => {
-    const { directories } = currentDisk()
-    for (let at = path; !directories.has(at); at = dirname(at)) {
-      directories.add(at)
+    for (let at = path; !currentDisk().directories.has(at); at = dirname(at)) {
+      currentDisk().createDirectory(at)
       if (!recursive) return
     }
   })
@@ -40,13 +39,13 @@ export async function writeFile(path: string, content: Content, options?: { read
     // Such files only show whether there is space, and take the time of large ones.
     path.endsWith('.try') ? [] : typeof content === 'string' ? [Buffer.from(content)] : [content].flat()
   const file = await later(() => {
-    currentDisk().takeSpace(path)
-    const created = currentDisk().files.create(path)
+    takeSpace(path)
+    const created = currentDisk().create(path)
     void created.write(parts, 0, true)
     return created
   })
   if (options?.flush !== true) return
-  await file.sync()
+  await syncFile(file)
   await later(() => undefined, currentDisk().flushDelay())
 }
 
@@ -54,7 +53,8 @@ export async function writeFile(path: string, content: Content, options?: { read
 export function rename(path: string, newPath: string): Promise<void> {
   const { files } = currentDisk()
   if (files.sizeOf(path) === undefined) return Promise.reject(fileError('ENOENT', 'rename', path))
-  return files.rename(path, newPath).then(() => undefined)
+  currentDisk().rename(path, newPath)
+  return Promise.resolve()
 }
 
 export function rm(path: string, { force = false } = {}): Promise<void> {
@@ -62,7 +62,7 @@ export function rm(path: string, { force = false } = {}): Promise<void> {
     const { directories, files } = currentDisk()
     if (!force) statSync(path)
     const isBelow = (each: string): boolean => each === path || each.startsWith(`${path}/`)
-    for (const each of files.names.filter(isBelow)) void files.remove(each)
+    for (const each of files.names.filter(isBelow)) currentDisk().remove(each)
     for (const each of [...directories].filter(isBelow)) directories.delete(each)
   })
 }
@@ -75,7 +75,7 @@ export function open(path: string): Promise<Pick<FileHandle, 'fd' | 'sync' | 'cl
   return later(() => {
     statSync(path)
     const fd = describe({ path, file: undefined })
-    const sync = (): Promise<void> => later(() => undefined, currentDisk().flushDelay())
+    const sync = (): Promise<void> => later(currentDisk().beginDirectorySync(path), currentDisk().flushDelay())
     return { fd, sync, close: () => new Promise((resolve) => closeFile(fd, () => resolve())) }
   })
 }

@@ -1,8 +1,9 @@
 /** In place of node:fs: the disk of the simulated machine, with the calls that Samsa makes. */
+import type { Stats } from 'node:fs'
 import { type GrowingFile, readParts } from '../../../storage/journal/folder.ts'
 import { fileError } from '../world/disk.ts'
 import { currentWorld } from '../world/world.ts'
-import { currentDisk, later } from './later.ts'
+import { currentDisk, later, syncFile, takeSpace } from './later.ts'
 
 type Done<T = void> = (error: Error | null, result?: T) => void
 
@@ -37,10 +38,9 @@ export function describe(open: OpenFile): number {
 const closers = new Map<number, () => void>()
 
 export function openSync(path: string, flags: string): number {
-  const { files: cached } = currentDisk()
   if (flags !== 'w+') return describe({ path, file: currentDisk().open(path, 'open') })
-  currentDisk().takeSpace(path)
-  return describe({ path, file: cached.create(path) })
+  takeSpace(path)
+  return describe({ path, file: currentDisk().create(path) })
 }
 
 export function close(descriptor: number, done: Done): void {
@@ -59,7 +59,7 @@ function callBack<T>(result: Promise<T>, done: Done<T>): void {
 
 export function writevSync(descriptor: number, parts: readonly Buffer[], offset: number): number {
   const { path, file } = opened(descriptor)
-  currentDisk().takeSpace(path)
+  takeSpace(path)
   void file.write(parts, offset, true)
   return parts.reduce((sum, { length }) => sum + length, 0)
 }
@@ -95,17 +95,14 @@ export function fdatasync(descriptor: number, done: Done): void {
   const { file } = opened(descriptor)
   const delayMs = currentDisk().flushDelay()
   const wait = (): Promise<void> => later(() => undefined, delayMs)
-  callBack(currentWorld().random.below(4) > 0 ? wait().then(() => file.sync()) : file.sync().finally(wait), done)
+  const sync = (): Promise<void> => syncFile(file)
+  callBack(currentWorld().random.below(4) > 0 ? wait().then(sync) : sync().finally(wait), done)
 }
 
-/** Directories are written at once. */
 export function fsync(descriptor: number, done: Done): void {
-  if (files.get(descriptor)?.file !== undefined) fdatasync(descriptor, done)
-  else
-    callBack(
-      later(() => undefined, currentDisk().flushDelay()),
-      done,
-    )
+  const open = files.get(descriptor)
+  if (open === undefined || open.file !== undefined) fdatasync(descriptor, done)
+  else callBack(later(currentDisk().beginDirectorySync(open.path), currentDisk().flushDelay()), done)
 }
 
 export function ftruncateSync(descriptor: number, size: number): void {
@@ -134,10 +131,10 @@ export function readFileSync(path: string, encoding?: string): string | Buffer {
   return encoding === undefined ? bytes : bytes.toString('latin1')
 }
 
-export function statSync(path: string): { readonly size: number; isDirectory(): boolean } {
+export function statSync(path: string): Pick<Stats, 'size' | 'ino' | 'birthtimeMs' | 'isDirectory'> {
   const size = currentDisk().files.sizeOf(path)
   if (size === undefined && !currentDisk().directories.has(path)) throw fileError('ENOENT', 'stat', path)
-  return { size: size ?? 0, isDirectory: () => size === undefined }
+  return { size: size ?? 0, ino: 1, birthtimeMs: currentDisk().birthtimeMs, isDirectory: () => size === undefined }
 }
 
 export function accessSync(path: string): void {

@@ -1,7 +1,7 @@
 /** In place of the package `level`: databases on the disks of simulated machines. */
 import { type Change, StoredDatabase } from '../world/stored-database.ts'
 import { currentWorld } from '../world/world.ts'
-import { currentDisk, later } from './later.ts'
+import { currentDisk, later, tryWrite } from './later.ts'
 
 interface RangeOptions {
   readonly gte?: Buffer
@@ -63,7 +63,7 @@ export class Level {
       write: ({ sync }: { readonly sync: boolean }) =>
         later(
           () => {
-            if (this.#disk.isFull)
+            if (!tryWrite())
               throw levelError('LEVEL_IO_ERROR', `IO error: ${this.#directory}/000005.log: No space left on device`)
             this.#open().write(changes, sync)
           },

@@ -10,9 +10,6 @@ export { isIP, SocketAddress }
 
 const localAddress = '127.0.0.1'
 
-/** What the systems at both ends keep while the receiver does not read. */
-const bufferBytes = 512 * 1024
-
 /** How long a first packet waits for its answer before it is sent again; then twice as long. */
 const connectRetryMs = 1000
 
@@ -110,11 +107,14 @@ export class Socket extends Duplex {
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    this.#send(chunk, done)
+    this.#send([chunk], done)
   }
 
   override _writev(chunks: readonly { readonly chunk: Buffer }[], done: () => void): void {
-    this.#send(Buffer.concat(chunks.map(({ chunk }) => chunk)), done)
+    this.#send(
+      chunks.map(({ chunk }) => chunk),
+      done,
+    )
   }
 
   override _final(done: () => void): void {
@@ -132,12 +132,13 @@ export class Socket extends Duplex {
     done(error)
   }
 
-  #send(bytes: Buffer, done: () => void): void {
+  #send(chunks: readonly Buffer[], done: () => void): void {
     const other = this.#other
     if (other === undefined || this.#way === undefined) {
-      this.#early = () => this.#send(bytes, done)
+      this.#early = () => this.#send(chunks, done)
       return
     }
+    const bytes = Buffer.concat(chunks)
     other.#pendingBytes += bytes.length
     const { network, random, events } = currentWorld()
     events.note(bytes.length)
@@ -145,8 +146,15 @@ export class Socket extends Duplex {
     const cut = random.below(16) === 0 ? random.below(bytes.length) : 0
     if (cut > 0) network.send(this.#way, () => other.#arrived(bytes.subarray(0, cut)))
     network.send(this.#way, () => other.#arrived(cut === 0 ? bytes : bytes.subarray(cut)))
-    if (other.#pendingBytes <= bufferBytes) done()
-    else this.#unblock = done
+    if (other.#pendingBytes <= network.bufferBytes) return done()
+    // The receiver owns `bytes`, and may change them.
+    const written = Buffer.from(bytes)
+    this.#unblock = () => {
+      // A real socket reads what did not fit into its buffer only now.
+      if (!written.equals(Buffer.concat(chunks)))
+        throw new Error('a buffer changed while a socket was still sending it')
+      done()
+    }
   }
 
   #end(): void {
@@ -199,7 +207,8 @@ export class Socket extends Duplex {
   #taken(bytes: number): void {
     this.#pendingBytes -= bytes
     const other = this.#other
-    if (other === undefined || other.#unblock === undefined || this.#pendingBytes > bufferBytes) return
+    if (other === undefined || other.#unblock === undefined) return
+    if (this.#pendingBytes > currentWorld().network.bufferBytes) return
     const unblock = other.#unblock
     other.#unblock = undefined
     currentWorld().events.after(0, unblock, other.#owner)

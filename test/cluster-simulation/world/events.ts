@@ -79,6 +79,7 @@ export class Events {
       this.count++
       this.note(owner.number)
       this.note(this.now * 1000)
+      owner.onEvent?.()
       try {
         run()
       } catch (error) {

@@ -23,11 +23,20 @@ export class Way {
   lastAt: Millis = 0
   /** What was sent while the link was cut. */
   readonly stalled: (() => void)[] = []
+  /** The link has healed, and the delivery of `stalled` is scheduled. */
+  isResuming = false
 
   constructor(from: Process, to: Process) {
     this.from = from
     this.to = to
   }
+}
+
+/** A fault of one direction of a link. An infinite delay cuts the link. */
+interface LinkFault {
+  readonly from: Machine
+  readonly to: Machine
+  readonly delayMs: Millis
 }
 
 /** Up to how long TCP waits before it sends again what got no answer. */
@@ -38,10 +47,12 @@ export class Network {
   readonly ports = new Map<number, OpenPort>()
   /** Most things arrive within this time, some take ten times as long. */
   delayMs: Millis = 1
+  /** Bytes that the two systems of a connection buffer before a writer has to wait. */
+  bufferBytes = 512 * 1024
   readonly #random: Seeded
   readonly #events: Events
-  readonly #cuts = new Set<string>()
-  readonly #slow = new Map<string, Millis>()
+  /** The faults in force. Several may affect the same link. */
+  #faults: readonly LinkFault[] = []
   /** When the last fault of a link has ended. */
   readonly #healedAt = new Map<string, Millis>()
   readonly #stalled = new Set<Way>()
@@ -62,42 +73,61 @@ export class Network {
   /** A draw of how long something takes from one machine to another. */
   delay(from: Machine, to: Machine): Millis {
     const usual = (0.05 + this.#random.below(1000) / 1000) * this.delayMs * (this.#random.below(100) === 0 ? 10 : 1)
-    const more = this.#slow.get(linkOf(from, to)) ?? 0
+    const more = this.#faultsOf(from, to).find(({ delayMs }) => delayMs < Infinity)?.delayMs ?? 0
     return more === 0 ? usual : usual + this.#random.below(2 * more)
   }
 
   /** Whether nothing gets from one machine to the other. */
   isCut(from: Machine, to: Machine): boolean {
-    return !to.isUp || (this.#cuts.size > 0 && this.#cuts.has(linkOf(from, to)))
+    return !to.isUp || this.#faultsOf(from, to).some(({ delayMs }) => delayMs === Infinity)
   }
 
-  /** Cuts a link in one direction. */
-  cut(from: Machine, to: Machine): void {
-    this.#cuts.add(linkOf(from, to))
+  /** Cuts a link in one direction. Returns a function that ends this fault. */
+  cut(from: Machine, to: Machine): () => void {
+    return this.slow(from, to, Infinity)
   }
 
-  /** Delays everything on a link by about this much more. */
-  slow(from: Machine, to: Machine, delayMs: Millis): void {
-    this.#slow.set(linkOf(from, to), delayMs)
+  /** Delays everything on a link by about this much more. Returns a function that ends this fault. */
+  slow(from: Machine, to: Machine, delayMs: Millis): () => void {
+    const fault = { from, to, delayMs }
+    this.#faults = [...this.#faults, fault]
+    return () => this.#heal(fault)
   }
 
   /** Whether the link was cut or slow at any time since then. */
   wasDisturbed(from: Machine, to: Machine, since: Millis): boolean {
-    const link = linkOf(from, to)
-    return this.#cuts.has(link) || this.#slow.has(link) || (this.#healedAt.get(link) ?? -1) >= since
+    return this.#faultsOf(from, to).length > 0 || (this.#healedAt.get(linkOf(from, to)) ?? -1) >= since
   }
 
-  /** Ends all faults of links. */
-  heal(): void {
-    for (const link of [...this.#cuts, ...this.#slow.keys()]) this.#healedAt.set(link, this.#events.now)
-    this.#cuts.clear()
-    this.#slow.clear()
-    const ways = [...this.#stalled]
-    this.#stalled.clear()
-    for (const way of ways) {
+  #faultsOf(from: Machine, to: Machine): readonly LinkFault[] {
+    return this.#faults.length === 0
+      ? this.#faults
+      : this.#faults.filter((fault) => fault.from === from && fault.to === to)
+  }
+
+  #heal(fault: LinkFault): void {
+    this.#faults = this.#faults.filter((other) => other !== fault)
+    this.#healedAt.set(linkOf(fault.from, fault.to), this.#events.now)
+    for (const way of this.#stalled) {
+      if (this.isCut(way.from.machine, way.to.machine)) continue
+      this.#stalled.delete(way)
       way.lastAt = Math.max(way.lastAt, this.#events.now + this.#random.below(retransmissionMs))
-      for (const happen of way.stalled.splice(0)) this.#events.after(way.lastAt - this.#events.now, happen, way.to)
+      way.isResuming = true
+      this.#events.after(way.lastAt - this.#events.now, () => this.#resume(way), way.to)
     }
+  }
+
+  /** Delivers the oldest thing that was stalled, unless the link has been cut again. */
+  #resume(way: Way): void {
+    if (this.isCut(way.from.machine, way.to.machine)) {
+      way.isResuming = false
+      this.#stalled.add(way)
+      return
+    }
+    const happen = way.stalled.shift()
+    way.isResuming = way.stalled.length > 0
+    if (way.isResuming) this.#events.after(0, () => this.#resume(way), way.to)
+    happen?.()
   }
 
   /** `reset` tells an end that the machine at the other one has forgotten the connection, once it is back. */
@@ -114,7 +144,7 @@ export class Network {
   #arrive(way: Way, happen: () => void): void {
     if (way.stalled.length === 0 && !this.isCut(way.from.machine, way.to.machine)) return happen()
     way.stalled.push(happen)
-    this.#stalled.add(way)
+    if (!way.isResuming) this.#stalled.add(way)
   }
 }
 

@@ -37,6 +37,10 @@ export class Process {
   clockRate = 1
   /** What makes up for changes of the rate: clocks do not jump then. */
   clockBaseMs: Millis = 0
+  /** Errors that its disk has returned to it. */
+  readonly diskErrors = new Set<'ENOSPC' | 'EIO'>()
+  /** Called when one of its events begins. */
+  onEvent: (() => void) | undefined
   readonly #release: (event: Event) => void
   /** When it was last paused; infinite while it is. */
   heldUntil: Millis = -Infinity

@@ -48,6 +48,13 @@ export class StoredDatabase {
     return found
   }
 
+  /** Returns a flushed copy that no process has open. */
+  copy(): StoredDatabase {
+    const copy = new StoredDatabase()
+    copy.write([...this.#entries.values()], true)
+    return copy
+  }
+
   /** LevelDB's log is written in order, so some writes since the last flush survive, and none after a lost one. */
   losePower(random: Seeded, share: number): void {
     const survivors = random.below(Math.ceil(this.#undo.length * share) + 1)

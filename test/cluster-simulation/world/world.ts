@@ -41,11 +41,10 @@ export class World {
     return machine
   }
 
-  /** Puts an empty disk in place of the machine's. */
-  replaceDisk(machine: Machine): void {
-    const { delayMs } = machine.disk
-    machine.disk = new Disk(this.random)
-    machine.disk.delayMs = delayMs
+  /** Replaces the machine's disk, by default with an empty one. */
+  replaceDisk(machine: Machine, disk = new Disk(this.random)): void {
+    disk.delayMs = machine.disk.delayMs
+    machine.disk = disk
   }
 
   /** Starts a process, which begins with `main`. */

@@ -1,0 +1,74 @@
+/** Actions of an operator that disturb a cluster, intended ones and mistakes. */
+import type { SimulatedNode } from '../cluster.ts'
+import type { PlannedFault } from '../planned-fault.ts'
+import type { Disk } from '../world/disk.ts'
+import type { Injector, Scene } from './scene.ts'
+
+/** Moves all replicas off a node. Returns a function that moves them back. */
+function drain(node: SimulatedNode, { cluster, operator, replicas }: Scene): () => void {
+  const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== node.id)
+  operator.moveReplicas(others.slice(-replicas))
+  return () => operator.moveReplicas([...(node.isBroker ? [node.id] : []), ...others].slice(0, replicas))
+}
+
+/**
+ * Starts a node from an older copy of its disk, or from an empty one. In half of the cases the whole cluster restarts
+ * with it, in a random order.
+ */
+function startFrom(copy: Disk | undefined, node: SimulatedNode, { size }: PlannedFault, scene: Scene): void {
+  const { cluster, world, later } = scene
+  // The faults that corrupt a disk also plan its repair, which a copy would undo.
+  if (copy?.isDamaged === true) return cluster.start(node)
+  cluster.replaceDisk(node, copy)
+  for (const restarted of size < 0.5 || copy?.isSnapshot === true ? [node] : cluster.nodes) {
+    cluster.kill(restarted)
+    later(world.random.below(6000), () => cluster.start(restarted))
+  }
+}
+
+export const operatorFaults = {
+  reassignment: (node, _, scene) => drain(node, scene),
+  // The node never learns that its replicas were gone, and the others compact as if it did not exist.
+  'returning-replica'(node, { size }, scene) {
+    scene.cluster.kill(node)
+    const moveBack = drain(node, scene)
+    return () => {
+      moveBack()
+      scene.later(size * 6000, () => scene.cluster.start(node))
+    }
+  },
+  'new-leaders'(node, _, { operator }) {
+    operator.chooseLeaders(node.id)
+    return () => undefined
+  },
+  'rolling-restart'(_, { holdMs }, { operator }) {
+    operator.restartAll(holdMs)
+    return () => undefined
+  },
+  'replaced-disk'(node, _, { cluster }) {
+    cluster.replaceDisk(node)
+    node.hasInitialVoters = false
+    return () => cluster.start(node)
+  },
+  // The node's command line still has `--initial-voters`, so the empty directory gets the id of the old one.
+  'wiped-disk'(node, fault, scene) {
+    scene.cluster.kill(node)
+    return () => startFrom(undefined, node, fault, scene)
+  },
+  'restored-backup'(node, fault, scene) {
+    let copy: Disk | undefined
+    scene.cluster.stop(node, () => {
+      copy = node.machine.disk.copy('files')
+      scene.cluster.start(node)
+    })
+    return () => (copy === undefined ? undefined : startFrom(copy, node, fault, scene))
+  },
+  'restored-file-copy'(node, fault, scene) {
+    const copy = node.machine.disk.copy('files')
+    return () => startFrom(copy, node, fault, scene)
+  },
+  'restored-snapshot'(node, fault, scene) {
+    const copy = node.machine.disk.copy('blocks')
+    return () => startFrom(copy, node, fault, scene)
+  },
+} satisfies Record<string, Injector>

@@ -1,0 +1,98 @@
+/**
+ * Searches the ordinary seeds, from 1 on, for one that finds a planted bug. No seed is chosen for a bug, since most
+ * changes of Samsa give every seed another history.
+ */
+import { seeded } from '../support/seed.ts'
+import { drawPlan, type JobName, type Plan } from './plan.ts'
+import type { FaultKind } from './planned-fault.ts'
+import type { Simulate } from './run.ts'
+
+/** Something that a history must have for a bug to show. A search skips other seeds without running them. */
+type Need = (plan: Plan) => boolean
+
+const job =
+  (name: JobName): Need =>
+  ({ jobs }) =>
+    jobs.includes(name)
+const config =
+  (name: string): Need =>
+  ({ configs }) =>
+    name in configs
+const faults =
+  (count: number, ...kinds: readonly FaultKind[]): Need =>
+  (plan) =>
+    plan.faults.filter(({ kind }) => kinds.includes(kind)).length >= count
+const chain: Need = ({ workload }) => workload === 'transactions'
+const transactions: Need = (plan) => chain(plan) || job('ledger')(plan)
+const replicated: Need = ({ shape }) => shape !== 'one node'
+const flushing: Need = ({ flushes }) => flushes
+const notFlushing: Need = ({ flushes }) => !flushes
+const smallFiles: Need = ({ journalBytes }) => journalBytes < 1 << 20
+const smallCache: Need = ({ tailCacheBytes }) => tailCacheBytes < 1 << 20
+const smallSockets: Need = ({ socketBytes }) => socketBytes < 1024
+const snapshots = config('metadata.log.max.record.bytes.between.snapshots')
+const powerLoss = faults(1, 'power', 'interrupted-start', 'busy-crash')
+const cutOffLeader = faults(1, 'deposed-leader')
+
+/** Bugs that are not listed may show in any history. */
+const needs: Readonly<Record<string, readonly Need[]>> = {
+  'aborted-not-listed': [transactions],
+  'aborted-offsets-count': [chain],
+  'backup-trusted': [faults(1, 'restored-backup', 'wiped-disk')],
+  'commit-answered-early': [job('offset'), faults(1, 'last-words')],
+  'compaction-past-open-transactions': [job('ledger')],
+  'damaged-left-out': [smallCache, faults(1, 'rotting-disk')],
+  'duplicate-acknowledged-at-once': [replicated],
+  'end-told-too-soon': [replicated, faults(1, 'kill-all', 'left-behind')],
+  'epochs-not-truncated': [cutOffLeader],
+  'failed-flush-trusted': [faults(1, 'failing-disk')],
+  'flush-mark-taken-late': [flushing],
+  'gaps-taken': [job('sequences')],
+  'group-not-loaded': [job('offset')],
+  'half-committed': [transactions],
+  'index-not-flushed': [faults(1, 'power-all')],
+  'log-start-not-stored': [job('trimmed log')],
+  'loss-forgotten-at-second-start': [notFlushing, replicated, powerLoss],
+  'loss-not-told': [notFlushing, replicated, powerLoss],
+  'lost-leader-acknowledges': [replicated],
+  'marker-not-replicated': [transactions],
+  'new-disk-refused': [faults(1, 'replaced-disk')],
+  'new-replica-in-sync': [faults(1, 'reassignment')],
+  'newest-value-removed': [job('keys')],
+  'no-truncation': [cutOffLeader],
+  'open-transactions-shown': [transactions],
+  'producers-not-rebuilt': [cutOffLeader],
+  'read-buffer-reused-early': [smallCache, smallSockets],
+  'reboot-not-noticed': [notFlushing, replicated, powerLoss],
+  'rollback-keeps-producers': [faults(1, 'full-disk', 'briefly-full-disk')],
+  'snapshot-without-configs': [snapshots],
+  'snapshot-without-producer-ids': [snapshots],
+  'successor-with-same-epoch': [chain],
+  'tail-cache-leak': [smallCache],
+  'truncation-not-journaled': [cutOffLeader],
+  'unread-committed': [job('group')],
+  'used-file-deleted': [smallFiles],
+}
+
+/** The seeds from 1 up to this one run in the long tier. */
+export const ordinarySeeds = 150
+
+/** A seed that fails with a bug, and how. */
+export interface Sighting {
+  readonly seed: number
+  readonly failure: string
+  /** How many seeds were run. */
+  readonly tried: number
+}
+
+/** Runs the seeds up to `lastSeed` that have what the bug needs, until one fails. */
+export async function findBug(simulate: Simulate, bug: string, lastSeed: number): Promise<Sighting | undefined> {
+  for (let [seed, tried] = [1, 0]; seed <= lastSeed; seed++) {
+    const plan = drawPlan(seeded(seed))
+    if (needs[bug]?.every((has) => has(plan)) === false) continue
+    tried++
+    const { failure } = await simulate(seed, { bug })
+    if (failure !== undefined) return { seed, failure, tried }
+  }
+  return undefined
+}

@@ -1,0 +1,31 @@
+/** The caches of each store stay within their limits. The bytes are counted where they are held, not by the cache. */
+import { cachedPages, type Plan } from '../plan.ts'
+import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
+
+export function caches(internals: Internals, { tailCacheBytes }: Plan, fail: Fail): Invariants {
+  return {
+    sweep() {
+      for (const replicas of internals.replicasByNode()) {
+        const name = `node ${replicas[0]?.node.id}`
+        const bytes = replicas.reduce((sum, replica) => sum + evictableBytes(replica), 0)
+        if (bytes > tailCacheBytes) fail(`${name} has ${bytes} stored bytes in a tail cache of ${tailCacheBytes}`)
+        const pages = replicas.reduce((sum, replica) => sum + pagesInCache(replica), 0)
+        if (pages > cachedPages) fail(`${name} has ${pages} index pages in a cache of ${cachedPages}`)
+      }
+    },
+  }
+}
+
+/** Batches that are not stored yet must stay in memory, whatever the limit. */
+function evictableBytes({ log }: LiveReplica): number {
+  let sum = 0
+  for (const { end, bytes } of log.tail.from(0)) if (end <= log.storedEndOffset) sum += bytes.length
+  return sum
+}
+
+function pagesInCache({ store, log: { state } }: LiveReplica): number {
+  let count = 0
+  for (let page = 0; page < state.index.pageCount; page++)
+    if (store.pages.cachedPage(state.number, state.index.summaryOf(page).firstOffset) !== undefined) count++
+  return count
+}

@@ -1,0 +1,139 @@
+/**
+ * Committed and acknowledged records are where the configs promise: stored by every in-sync replica, and on its disk if
+ * acknowledgements wait for flushes. A violation is found at once, without a crash at the right moment.
+ */
+import { type LeaderEpoch, type Offset, partitionKey, type TopicPartition } from '../../../lib/common/ids.ts'
+import { baseOffset, nextOffset } from '../../../lib/common/record-batch.ts'
+import type { Partition } from '../../../lib/node/broker/partition.ts'
+import { entryBytes, type Position } from '../../../storage/journal/entry.ts'
+import { fileHeaderBytes } from '../../../storage/journal/journal-file.ts'
+import type { Journal } from '../../../storage/journal/journal.ts'
+import type { LogState } from '../../../storage/log/log-state.ts'
+import type { NodeLogStore } from '../../../storage/log/log-store.ts'
+import { dataDir, type SimulatedNode } from '../cluster.ts'
+import type { Plan } from '../plan.ts'
+import { earlier } from '../releases.ts'
+import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
+
+/** The journal entry of a batch. */
+interface BatchEntry {
+  readonly endOffset: Offset
+  readonly from: Position
+  readonly to: Position
+}
+
+/** The highest high watermark of any leader, and the epoch of that leader. */
+interface Committed {
+  readonly end: Offset
+  readonly leaderEpoch: LeaderEpoch
+}
+
+export class Durability implements Invariants {
+  readonly #internals: Internals
+  readonly #plan: Plan
+  readonly #fail: Fail
+  readonly #committed = new Map<string, Committed>()
+  readonly #incompleteLeaders = new Map<Partition, { readonly end: Offset; readonly problem: string }>()
+  /** Batches that have not been looked for on the disk yet. */
+  readonly #unchecked = new Map<LogState, readonly BatchEntry[]>()
+  readonly #checkedTo = new Map<Journal, Position>()
+
+  constructor(internals: Internals, plan: Plan, fail: Fail) {
+    this.#internals = internals
+    this.#plan = plan
+    this.#fail = fail
+  }
+
+  /** A start must not rely on pages that an earlier process has failed to write. */
+  storeOpened({ journal }: NodeLogStore): void {
+    this.journalSynced(journal)
+  }
+
+  journalSynced(journal: Journal): void {
+    const { node } = this.#internals
+    const problem = whyVolatile(node, journal, this.#checkedTo.get(journal) ?? 0, journal.synced)
+    if (problem !== undefined) this.#fail(`node ${node.id} counts its journal as synced, but ${problem}`)
+    this.#checkedTo.set(journal, journal.synced)
+  }
+
+  batchAppended(log: LogState, batch: Buffer, from: Position): void {
+    if (!this.#plan.flushes) return
+    const notTruncated = (this.#unchecked.get(log) ?? []).filter(({ endOffset }) => endOffset <= baseOffset(batch))
+    this.#unchecked.set(log, [
+      ...notTruncated,
+      { endOffset: nextOffset(batch), from, to: from + entryBytes(batch.length) },
+    ])
+  }
+
+  roleChanged(partition: Partition): void {
+    const { role, topicPartition, leaderEpoch, log, name } = partition
+    const committed = this.#committed.get(partitionKey(topicPartition))
+    this.#incompleteLeaders.delete(partition)
+    if (role !== 'leader' || committed === undefined || leaderEpoch < committed.leaderEpoch) return
+    if (log.logEndOffset >= committed.end) return
+    const { id, machine } = this.#internals.node
+    const problem = `node ${id} leads ${name} with a log that ends at ${log.logEndOffset}, but the records below ${committed.end} are committed`
+    // Nobody can know that before a follower compares the logs, and then the leader must lose without a commit.
+    if (machine.disk.isSnapshot) this.#incompleteLeaders.set(partition, { end: log.logEndOffset, problem })
+    else this.#fail(problem)
+  }
+
+  highWatermarkRaised(partition: Partition, to: Offset): void {
+    const { role, topicPartition, leaderEpoch, name } = partition
+    const committed = this.#committed.get(partitionKey(topicPartition))?.end ?? 0
+    if (role !== 'leader') {
+      // Leaders of an earlier release do not report what they commit.
+      if (to > committed && earlier === undefined)
+        this.#fail(
+          `follower ${this.#internals.node.id} of ${name} has the high watermark ${to}, but leaders only ${committed}`,
+        )
+      return
+    }
+    const incomplete = this.#incompleteLeaders.get(partition)
+    if (incomplete !== undefined && to > incomplete.end) this.#fail(`${incomplete.problem}; it committed others`)
+    if (to > committed) this.#committed.set(partitionKey(topicPartition), { end: to, leaderEpoch })
+    for (const replica of this.#internals.inSyncReplicas(partition)) {
+      const problem = this.#whyNotHeld(replica, to)
+      if (problem !== undefined)
+        this.#fail(`${name} is committed below ${to}, but on in-sync node ${replica.node.id} ${problem}`)
+    }
+  }
+
+  acknowledged(what: string, topicPartition: TopicPartition, end: Offset): void {
+    const { id } = this.#internals.node
+    const partition = this.#internals.replica(id, topicPartition)?.partition
+    const committed = Math.max(
+      this.#committed.get(partitionKey(topicPartition))?.end ?? 0,
+      partition?.highWatermark ?? 0,
+    )
+    if (end > committed)
+      this.#fail(
+        `node ${id} acknowledged a ${what} of ${partition?.name} that ends at ${end}, above the high watermark ${committed}`,
+      )
+  }
+
+  #whyNotHeld({ node, store, log }: LiveReplica, end: Offset): string | undefined {
+    if (log.storedEndOffset < end) return `the stored records end at ${log.storedEndOffset}`
+    const batches = this.#unchecked.get(log.state) ?? []
+    this.#unchecked.set(
+      log.state,
+      batches.filter(({ endOffset }) => endOffset > end),
+    )
+    return batches
+      .filter(({ endOffset }) => endOffset <= end)
+      .map(({ from, to }) => whyVolatile(node, store.journal, from, to))
+      .find((problem) => problem !== undefined)
+  }
+}
+
+/** Explains why a power loss could take a part of a journal; undefined if it would survive. */
+function whyVolatile({ machine }: SimulatedNode, journal: Journal, from: Position, to: Position): string | undefined {
+  for (const { name, first, end } of journal.files) {
+    const [start, stop] = [Math.max(from, first), Math.min(to, end)]
+    if (start >= stop) continue
+    const shift = fileHeaderBytes - first
+    const problem = machine.disk.whyVolatile(`${dataDir}/journal/${name}`, start + shift, stop + shift)
+    if (problem !== undefined) return problem
+  }
+  return undefined
+}

@@ -1,0 +1,125 @@
+/** The stores and replicas of the running nodes, as the probes have reported them. */
+import { type NodeId, type Offset, partitionKey, type TopicPartition } from '../../../lib/common/ids.ts'
+import type { Partition } from '../../../lib/node/broker/partition.ts'
+import type { NodeLogStore } from '../../../storage/log/log-store.ts'
+import type { StoredLog } from '../../../storage/log/stored-log.ts'
+import type { SimulatedCluster, SimulatedNode } from '../cluster.ts'
+import { earlier } from '../releases.ts'
+import type { Process } from '../world/process.ts'
+import { currentWorld } from '../world/world.ts'
+import type { Probes } from './probes.ts'
+
+/** An open replica on a running node. */
+export interface LiveReplica {
+  readonly node: SimulatedNode
+  readonly store: NodeLogStore
+  readonly partition: Partition
+  readonly log: StoredLog
+}
+
+/** A group of invariants. It checks at the events of the probes, and in regular sweeps over all nodes. */
+export interface Invariants extends Partial<Probes> {
+  sweep?(): void
+}
+
+/** Reports a broken invariant. */
+export type Fail = (why: string) => void
+
+/** An event inside of a node after which a fault is most likely to reveal a bug. */
+export type CriticalMoment = 'store opened' | 'log shortened'
+
+interface Inside {
+  readonly store: NodeLogStore
+  readonly partitions: Map<string, Partition>
+}
+
+/** One per simulation. */
+export class Internals implements Invariants {
+  readonly #cluster: SimulatedCluster
+  readonly #byProcess = new Map<Process | undefined, Inside>()
+  readonly #compactedTo = new Map<string, Offset>()
+  #waiting: { readonly node: SimulatedNode; readonly moment: CriticalMoment; readonly call: () => void }[] = []
+
+  constructor(cluster: SimulatedCluster) {
+    this.#cluster = cluster
+  }
+
+  /** The node whose process runs now. */
+  get node(): SimulatedNode {
+    const { current } = currentWorld().events
+    const node = [...this.#cluster.nodes, ...this.#cluster.clones].find(({ machine }) => machine === current.machine)
+    if (node === undefined) throw new Error(`${current.name} is not a node`)
+    return node
+  }
+
+  get hasSnapshotDisk(): boolean {
+    return this.#cluster.nodes.some(({ machine }) => machine.disk.isSnapshot)
+  }
+
+  storeOpened(store: NodeLogStore): void {
+    this.#byProcess.set(currentWorld().events.current, { store, partitions: new Map() })
+    this.#reached('store opened')
+  }
+
+  logShortened(): void {
+    this.#reached('log shortened')
+  }
+
+  /** Calls back when the node next reaches this moment. */
+  onNext(node: SimulatedNode, moment: CriticalMoment, call: () => void): void {
+    this.#waiting.push({ node, moment, call })
+  }
+
+  #reached(moment: CriticalMoment): void {
+    const due = this.#waiting.filter((waiter) => waiter.moment === moment && waiter.node === this.node)
+    this.#waiting = this.#waiting.filter((waiter) => !due.includes(waiter))
+    for (const { call } of due) call()
+  }
+
+  partitionAssigned(partition: Partition): void {
+    this.#byProcess
+      .get(currentWorld().events.current)
+      ?.partitions.set(partitionKey(partition.topicPartition), partition)
+  }
+
+  logReplaced({ topicPartition }: StoredLog, to: Offset): void {
+    const name = this.replica(this.node.id, topicPartition)?.partition.name
+    if (name !== undefined) this.#compactedTo.set(name, Math.max(to, this.compactedTo(name)))
+  }
+
+  /** Returns the offset from which no replica of a partition, such as "keys-0", has ever been compacted. */
+  compactedTo(name: string): Offset {
+    // An earlier release does not report what it compacts.
+    return earlier === undefined ? (this.#compactedTo.get(name) ?? 0) : Infinity
+  }
+
+  replica(id: NodeId, topicPartition: TopicPartition): LiveReplica | undefined {
+    const clone = [...this.#cluster.clones].find((one) => one.id === id && one.running !== undefined)
+    const node = clone ?? this.#cluster.nodes[id - 1]
+    const inside = node?.process?.isAlive === true ? this.#byProcess.get(node.process) : undefined
+    const partition = inside?.partitions.get(partitionKey(topicPartition))
+    if (node === undefined || inside === undefined || partition?.replica === undefined) return undefined
+    return { node, store: inside.store, partition, log: partition.log as StoredLog }
+  }
+
+  /**
+   * Returns the replicas that a leader counts as in sync, if they agree. A leader may not know yet that a replica has
+   * restarted and left the ISR. Returns none for a follower.
+   */
+  inSyncReplicas({ role, image, topicPartition, leaderEpoch }: Partition): readonly LiveReplica[] {
+    return (role === 'leader' ? (image?.isr ?? []) : [])
+      .flatMap((id) => this.replica(id, topicPartition) ?? [])
+      .filter(({ node, partition }) => partition.leaderEpoch === leaderEpoch && partition.image?.isr.includes(node.id))
+  }
+
+  /** Returns the open replicas of each node that has any. */
+  replicasByNode(): readonly (readonly LiveReplica[])[] {
+    return this.#cluster.nodes
+      .map(({ id, process }) =>
+        [...(this.#byProcess.get(process)?.partitions.values() ?? [])].flatMap(
+          ({ topicPartition }) => this.replica(id, topicPartition) ?? [],
+        ),
+      )
+      .filter(({ length }) => length > 0)
+  }
+}

@@ -1,0 +1,57 @@
+/** Metadata images at the same offset are equal, however they were built, and no producer id is issued twice. */
+import type { NodeId, Offset, ProducerId } from '../../../lib/common/ids.ts'
+import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
+import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
+import type { Fail, Internals, Invariants } from './internals.ts'
+
+export class Metadata implements Invariants {
+  readonly #internals: Internals
+  readonly #fail: Fail
+  /** The first image that any node had at each offset. Images are immutable. */
+  readonly #images = new Map<Offset, { readonly id: NodeId; readonly image: MetadataImage }>()
+  readonly #producerIds = new Set<ProducerId>()
+
+  constructor(internals: Internals, fail: Fail) {
+    this.#internals = internals
+    this.#fail = fail
+  }
+
+  metadataReplayed(image: MetadataImage): void {
+    const { id } = this.#internals.node
+    const first = this.#images.get(image.endOffset)
+    // A voter that runs on a snapshot can form a quorum with one that lags, and replace entries (docs/recovery.md).
+    const isReplaced = first?.image.epoch !== image.epoch && this.#internals.hasSnapshotDisk
+    if (first === undefined || isReplaced) {
+      this.#images.set(image.endOffset, { id, image })
+      for (const problem of imageProblems(image)) this.#fail(`the metadata at offset ${image.endOffset}: ${problem}`)
+      return
+    }
+    const path = firstDifference(first.image, image)
+    if (path !== undefined)
+      this.#fail(`the metadata at offset ${image.endOffset} differs on nodes ${first.id} and ${id}: image${path}`)
+  }
+
+  producerIdIssued(id: ProducerId): void {
+    if (this.#producerIds.has(id)) this.#fail(`producer id ${id} was issued twice`)
+    this.#producerIds.add(id)
+  }
+}
+
+/** Images have plain maps and layered ones. */
+const isMap = (value: object): value is ReadonlyMap<unknown, unknown> => 'get' in value && 'size' in value
+
+const fieldsOf = (value: object): Readonly<Record<string, unknown>> =>
+  (isMap(value) ? Object.fromEntries(value) : value) as Readonly<Record<string, unknown>>
+
+/** Returns the path and the values of a difference; undefined if there is none. The order of maps does not count. */
+function firstDifference(one: unknown, other: unknown): string | undefined {
+  if (one === other) return undefined
+  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null)
+    return ` is ${JSON.stringify(one)} and ${JSON.stringify(other)}`
+  const [ones, others] = [fieldsOf(one), fieldsOf(other)]
+  for (const key in { ...ones, ...others }) {
+    const path = firstDifference(ones[key], others[key])
+    if (path !== undefined) return `.${key}${path}`
+  }
+  return undefined
+}

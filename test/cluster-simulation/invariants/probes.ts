@@ -1,0 +1,127 @@
+/**
+ * Reports what happens inside of nodes. Public methods of their classes are wrapped when the simulator is loaded, and
+ * bundle.ts lets the broker import two functions from here. Nodes of an earlier release have classes of their own, and
+ * report nothing.
+ */
+import type { Offset, ProducerId, TopicPartition } from '../../../lib/common/ids.ts'
+import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
+import { ReusableMemory } from '../../../lib/common/reusable-memory.ts'
+import { Partition } from '../../../lib/node/broker/partition.ts'
+import { produce as realProduce } from '../../../lib/node/broker/produce/produce.ts'
+import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
+import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
+import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
+import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
+import type { Position } from '../../../storage/journal/entry.ts'
+import { Journal } from '../../../storage/journal/journal.ts'
+import { LogState } from '../../../storage/log/log-state.ts'
+import { NodeLogStore } from '../../../storage/log/log-store.ts'
+import { StoredLog } from '../../../storage/log/stored-log.ts'
+
+/** The events of nodes. Each is reported while its node's process runs. */
+export interface Probes {
+  storeOpened(store: NodeLogStore, keptLogs: boolean): void
+  journalSynced(journal: Journal): void
+  batchAppended(log: LogState, batch: Buffer, position: Position): void
+  /** The log was rolled back or truncated. */
+  logShortened(log: StoredLog): void
+  /** The log is deleted or reset on purpose. */
+  logDropped(log: StoredLog): void
+  logStartStored(log: StoredLog, start: Offset): void
+  /** Compaction replaces batches below `to`. */
+  logReplaced(log: StoredLog, to: Offset): void
+  partitionAssigned(partition: Partition): void
+  roleChanged(partition: Partition): void
+  highWatermarkRaised(partition: Partition, to: Offset): void
+  /** A producer or a transaction coordinator is told that everything below `end` is replicated. */
+  acknowledged(what: 'batch' | 'marker', topicPartition: TopicPartition, end: Offset): void
+  metadataReplayed(image: MetadataImage): void
+  producerIdIssued(id: ProducerId): void
+}
+
+let listeners: readonly Partial<Probes>[] = []
+
+/** Replaces the listeners of the previous simulation. They are called in this order. */
+export function listen(all: readonly Partial<Probes>[]): void {
+  listeners = all
+}
+
+function report<Name extends keyof Probes>(name: Name, ...args: Parameters<Probes[Name]>): void {
+  for (const listener of listeners) (listener[name] as Method<typeof args, void> | undefined)?.call(listener, ...args)
+}
+
+type Method<Args extends unknown[], Result> = (...args: Args) => Result
+
+/** Calls `probe` after each call of a method that returns. */
+function after<Name extends string, Owner extends Record<Name, Method<never[], unknown>>>(
+  owner: Owner,
+  name: Name,
+  probe: (self: Owner, args: Parameters<Owner[Name]>, result: ReturnType<Owner[Name]>) => void,
+): void {
+  const method = owner[name]
+  function probed(this: Owner, ...args: Parameters<Owner[Name]>): unknown {
+    const result = method.apply(this, args) as ReturnType<Owner[Name]>
+    probe(this, args, result)
+    return result
+  }
+  Object.assign(owner, { [name]: probed })
+}
+
+/** Runs `probe` before the caller continues. Errors are the caller's business. */
+function onSuccess<T>(promise: Promise<T>, probe: (value: T) => void): void {
+  promise.then(probe, () => undefined)
+}
+
+after(NodeLogStore, 'open', (_, __, opening) =>
+  onSuccess(opening, ({ logs, keptLogs }) => report('storeOpened', logs, keptLogs)),
+)
+after(Journal.prototype, 'sync', (journal, _, syncing) => onSuccess(syncing, () => report('journalSynced', journal)))
+after(LogState.prototype, 'append', (log, [batch, position]) => report('batchAppended', log, batch, position))
+after(StoredLog.prototype, 'truncateTo', (log) => report('logShortened', log))
+after(StoredLog.prototype, 'rollBackUnstored', (log) => report('logShortened', log))
+after(StoredLog.prototype, 'resetTo', (log) => report('logDropped', log))
+after(StoredLog.prototype, 'delete', (log) => report('logDropped', log))
+after(StoredLog.prototype, 'replace', (log, [, to]) => report('logReplaced', log, to))
+after(StoredLog.prototype, 'deleteTo', (log, _, storing) => {
+  const { state, logStartOffset } = log
+  onSuccess(storing, () => (state.dropped ? undefined : report('logStartStored', log, logStartOffset)))
+})
+after(Partition.prototype, 'applyMetadata', (partition) => report('partitionAssigned', partition))
+after(Partition.prototype, 'roleChanged', (partition) => report('roleChanged', partition))
+after(Partition.prototype, 'highWatermarkRaised', (partition, [to]) => report('highWatermarkRaised', partition, to))
+after(ProducerIds.prototype, 'next', (_, __, issuing) => onSuccess(issuing, (id) => report('producerIdIssued', id)))
+
+const followed = new WeakSet<MetadataLoader>()
+for (const name of ['commitTo', 'install'] as const)
+  after(MetadataLoader.prototype, name, (loader) => {
+    if (followed.has(loader)) return
+    followed.add(loader)
+    report('metadataReplayed', loader.image)
+    loader.subscribe((_, image) => report('metadataReplayed', image))
+  })
+
+// Like a debugging allocator, so that a use after free shows without a second read at the right moment.
+after(ReusableMemory.prototype, 'giveBack', (_, [memory]) => void memory.fill(0xdb))
+
+export const produce: typeof realProduce = (ports, request) => {
+  const producing = realProduce(ports, request)
+  onSuccess(producing, (results) => {
+    for (const [at, { topicPartition, error, baseOffset }] of results.entries()) {
+      const batch = request.partitions[at]?.records
+      if (request.acks === -1 && error === 'NONE' && batch !== undefined)
+        report('acknowledged', 'batch', topicPartition, baseOffset + lastOffsetDelta(batch) + 1)
+    }
+  })
+  return producing
+}
+
+export const writeMarkers: typeof realWriteMarkers = (ports, markers) => {
+  const writing = realWriteMarkers(ports, markers)
+  // Markers are appended within the call.
+  const ends = markers.partitions.map((partition) => ports.replicas.get(partition)?.replica?.log.logEndOffset ?? 0)
+  onSuccess(writing, (results) => {
+    for (const [at, { topicPartition, error }] of results.entries())
+      if (error === 'NONE') report('acknowledged', 'marker', topicPartition, ends[at] ?? 0)
+  })
+  return writing
+}

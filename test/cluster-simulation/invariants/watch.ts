@@ -1,0 +1,31 @@
+/** Checks the internal invariants of a cluster during a whole history. */
+import type { Millis } from '../../../lib/common/ids.ts'
+import type { Scene } from '../faults/scene.ts'
+import type { Plan } from '../plan.ts'
+import { caches } from './caches.ts'
+import { Durability } from './durability.ts'
+import type { Fail, Invariants } from './internals.ts'
+import { logStates } from './log-state.ts'
+import { Metadata } from './metadata.ts'
+import { listen } from './probes.ts'
+import { Recovery } from './recovery.ts'
+
+const sweepMs: Millis = 1000
+
+/** Call this before the nodes start. */
+export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: Fail): void {
+  const all: readonly Invariants[] = [
+    internals,
+    new Durability(internals, plan, fail),
+    new Recovery(internals, fail),
+    new Metadata(internals, fail),
+    logStates(internals, fail),
+    caches(internals, plan, fail),
+  ]
+  listen(all)
+  const sweep = (): void => {
+    for (const invariants of all) invariants.sweep?.()
+    later(sweepMs, sweep)
+  }
+  later(sweepMs, sweep)
+}

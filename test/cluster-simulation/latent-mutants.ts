@@ -1,0 +1,117 @@
+/**
+ * Bugs that mostly do harm only after a second fault at the right moment. It takes the internal invariants to find them
+ * in few histories.
+ */
+import type { Mutant } from './mutant.ts'
+
+export const latentMutants: readonly Mutant[] = [
+  {
+    name: 'producers-not-rebuilt',
+    about: 'producers keep the sequence numbers of truncated batches',
+    file: 'storage/log/stored-log.ts',
+    edits: [['    rebuildProducers(state, host.pages, host.journal, this.#tail)\n', '']],
+  },
+  {
+    name: 'epochs-not-truncated',
+    about: 'leader epochs survive the truncation of their batches (KIP-101)',
+    file: 'storage/log/log-state.ts',
+    edits: [['    this.epochs.truncateTo(this.endOffset)\n', '']],
+  },
+  {
+    name: 'truncation-not-journaled',
+    about: 'a restart undoes a truncation',
+    file: 'storage/log/stored-log.ts',
+    edits: [['    state.applied = host.queue.addMarker(state.number, entryKind.truncate, state.endOffset)\n', '']],
+  },
+  {
+    name: 'rollback-keeps-producers',
+    about: 'producers keep the sequence numbers of batches that a full disk has refused',
+    file: 'storage/log/log-state.ts',
+    edits: [['      if (last.id >= 0) this.producers.restore(last.id, last.before)\n', '']],
+  },
+  {
+    name: 'duplicate-acknowledged-at-once',
+    about: 'a retried batch is acknowledged before it is replicated',
+    file: 'lib/node/broker/produce/produce.ts',
+    edits: [
+      ['if (acks !== -1) return result\n', 'if (acks !== -1 || appended.duplicateTimestamp !== -1) return result\n'],
+    ],
+  },
+  {
+    name: 'marker-not-replicated',
+    about: 'a transaction marker is acknowledged before it is replicated',
+    file: 'lib/node/broker/transactions/write-markers.ts',
+    edits: [['partition.replicated(appended.endOffset, appended.leaderEpoch, timeoutMs)', "'NONE'"]],
+  },
+  {
+    name: 'flush-mark-taken-late',
+    about: 'a flush counts for records that were stored while it ran',
+    file: 'lib/node/broker/replication/flush-scheduler.ts',
+    edits: [['replica.flushed(mark)', 'replica.flushed(replica.flushMark())']],
+  },
+  {
+    name: 'folder-not-synced',
+    about: 'the directory of a new journal file is not synced (etcd#6368)',
+    file: 'storage/journal/journal-sync.ts',
+    edits: [['      if (isNew) await this.#journal.folder.sync()\n', '']],
+  },
+  {
+    name: 'write-beside-sync-counts',
+    about: 'a write that ends after a sync has begun counts as synced',
+    file: 'storage/journal/journal.ts',
+    edits: [
+      ['    const writing = info.file.write(', '    info.isSynced = false\n    const writing = info.file.write('],
+      ['may not have included it.\n    info.isSynced = false\n', 'may not have included it.\n'],
+    ],
+  },
+  {
+    name: 'failed-flush-trusted',
+    about: 'a start trusts the page cache after a failed fsync (fsyncgate in PostgreSQL)',
+    file: 'storage/journal/failed-writes.ts',
+    edits: [['return await copyEntries(this.#folder, info, from)', 'return void (await info.file.sync())']],
+  },
+  {
+    name: 'read-buffer-reused-early',
+    about: 'a read buffer is reused before the socket has sent it (KAFKA-19012)',
+    file: 'lib/node/server/connection.ts',
+    edits: [
+      [
+        'this.#socket.write(piece, (error) => error ?? sent(piece))',
+        'this.#socket.write(piece), setImmediate(() => sent(piece))',
+      ],
+    ],
+  },
+  {
+    name: 'snapshot-without-producer-ids',
+    about: 'snapshots of the metadata lack the next producer id (KAFKA-13357)',
+    file: 'lib/node/metadata/snapshot.ts',
+    edits: [['if (image.nextProducerId > 0) yield', 'if (image.nextProducerId < 0) yield']],
+  },
+  {
+    name: 'compaction-past-open-transactions',
+    about: 'a record of an open transaction replaces the committed value of its key (redpanda#4824)',
+    file: 'lib/node/broker/cleanup/cleaner.ts',
+    edits: [['Math.min(partition.lastStableOffset, ', 'Math.min(partition.highWatermark, ']],
+  },
+  {
+    name: 'loss-forgotten-at-second-start',
+    about: 'a second start forgets a loss that the controller has not heard of (KAFKA-10471)',
+    file: 'storage/data-loss.ts',
+    edits: [['manifest.untoldLoss !== true && ', '']],
+  },
+  {
+    name: 'tail-cache-leak',
+    about: 'a read during a write pins all later batches of a log in memory (a bug of Samsa)',
+    file: 'storage/log/tail-cache.ts',
+    edits: [
+      [
+        'this.dropBelow(this.#hasReaders ? Math.min(end, this.#uncountedEnd) : end)',
+        'if (!this.#hasReaders) this.dropBelow(end)',
+      ],
+      [
+        "assert(this.#batches[this.#first] === batch, 'the cache evicts the batches of a log in order')",
+        'if (this.#batches[this.#first] !== batch) return',
+      ],
+    ],
+  },
+]
