@@ -319,6 +319,11 @@ class NodeStore implements Store {
     await this.#writer.commit([], (manifest) => ({ ...manifest, history }))
   }
 
+  get memoryUse(): Store['memoryUse'] {
+    const { cache, queue } = this.logs
+    return { tailCache: cache.bytes, writeQueue: queue.end - queue.storedEnd }
+  }
+
   salvagedMetadata(): AsyncIterable<MetadataEntry> {
     return this.metadata.salvaged()
   }

@@ -309,6 +309,8 @@ export interface Store {
    * report it again.
    */
   lossReported(): Promise<void>
+  /** The bytes of record batches that the store holds in memory. */
+  readonly memoryUse: { readonly tailCache: number; readonly writeQueue: number }
   /** Waits for pending writes and closes the store. All later calls reject. */
   close(): Promise<void>
 }

@@ -1,6 +1,7 @@
 /** Validation of topic names, with Kafka's rules and messages. */
 /** Kafka's limit: the name of a partition's directory must fit a file system. */
-const maxTopicNameLength = 249
+/** The longest valid topic name, as in Kafka. */
+export const maxTopicNameLength = 249
 
 /** The error in a topic name, or undefined. */
 export function topicNameProblem(name: string): string | undefined {

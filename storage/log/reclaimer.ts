@@ -165,7 +165,10 @@ export class Reclaimer {
     // Recovery replays all entries since the last checkpoint.
     const files = journal.files.slice(0, -1).filter((file) => file.end <= writer.manifest.applied && !live.uses(file))
     await journal.remove(files)
-    for (const file of files) live.forget(file)
+    for (const file of files) {
+      live.forget(file)
+      this.#stuck.delete(file)
+    }
     return files.length > 0
   }
 

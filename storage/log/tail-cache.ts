@@ -125,9 +125,16 @@ export class TailCache {
   /** In order of their positions: the oldest first, those not stored yet last. */
   #queue: { readonly tail: CachedTail; batch: CachedBatch }[] = []
   #first = 0
+  /** The number of large batches in each allocation, such as a request with the batches of many partitions. */
+  readonly #allocations = new Map<ArrayBufferLike, number>()
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
+  }
+
+  /** The memory that the counted batches keep alive. */
+  get bytes(): number {
+    return this.#bytes
   }
 
   add(tail: CachedTail, base: Offset, end: Offset, position: Position, bytes: Buffer): void {
@@ -137,7 +144,20 @@ export class TailCache {
     const batch = { base, end, position, bytes: owned, isRemoved: false }
     tail.push(batch)
     this.#queue.push({ tail, batch })
-    this.#bytes += owned.length
+    this.#count(owned, 1)
+  }
+
+  /** A large batch is not copied, so it counts with its whole allocation, once for all batches in that allocation. */
+  #count({ length, buffer }: Buffer, change: 1 | -1): void {
+    if (length < copyBelowBytes) {
+      this.#bytes += change * length
+      return
+    }
+    const before = this.#allocations.get(buffer) ?? 0
+    const after = before + change
+    if (after === 0) this.#allocations.delete(buffer)
+    else this.#allocations.set(buffer, after)
+    if (before === 0 || after === 0) this.#bytes += change * buffer.byteLength
   }
 
   /** Evicts the oldest batches if the cache is too large, but none at or above `storedEnd`. */
@@ -146,7 +166,7 @@ export class TailCache {
       const oldest = this.#queue[this.#first]
       if (oldest === undefined || (oldest.batch.position >= storedEnd && !oldest.batch.isRemoved)) break
       this.#first++
-      this.#bytes -= oldest.batch.bytes.length
+      this.#count(oldest.batch.bytes, -1)
       if (!oldest.batch.isRemoved) oldest.tail.dropOldest(oldest.batch)
       oldest.batch = removed
     }

@@ -100,3 +100,18 @@ t.test('stored batches never exceed the limit, in any order of appends, reads an
   })
   t.doesNotThrow(() => fc.assert(property, { seed: chooseSeed() }))
 })
+
+t.test('batches count with the requests that they keep in memory', async (t) => {
+  const [batchBytes, requestBytes] = [40_000, 1_000_000]
+  const cache = new TailCache(3 * requestBytes)
+  const tail = new CachedTail()
+  for (let offset = 0; offset < 20; offset += 2) {
+    const request = Buffer.alloc(requestBytes)
+    for (const i of [0, 1])
+      cache.add(tail, offset + i, offset + i + 1, offset + i, request.subarray(i * batchBytes, (i + 1) * batchBytes))
+    tail.noteRead()
+    cache.evict(offset + 2)
+  }
+  t.equal(tail.firstOffset, 14, 'the batches of three requests are left')
+  t.equal(cache.bytes, 3 * requestBytes)
+})

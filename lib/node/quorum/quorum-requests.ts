@@ -63,6 +63,7 @@ export class QuorumRequests {
   #describe(status: RaftStatus): QuorumView {
     const now = this.#clock.now()
     const progress = new Map(status.replicas.map((replica) => [replicaName(replica.key), replica]))
+    for (const name of this.#caughtUp.keys()) if (!progress.has(name)) this.#caughtUp.delete(name)
     const describe = (key: { readonly id: NodeId; readonly directoryId: string }): QuorumReplica => {
       const { id, directoryId } = key
       if (id === this.#nodeId)

@@ -13,6 +13,9 @@ export interface FlushMark {
   readonly truncations: number
 }
 
+/** Limits the memory of a replica that is truncated again and again. */
+const maxRememberedTruncations = 8
+
 /** Invariant: the records below `endOffset` that the log has now are flushed. */
 export class FlushedEnd {
   #endOffset: Offset
@@ -53,6 +56,10 @@ export class FlushedEnd {
   truncatedTo(offset: Offset): void {
     while ((this.#lowest.at(-1)?.offset ?? -1) >= offset) this.#lowest.pop()
     this.#lowest.push({ number: ++this.#truncations, offset })
+    const [oldest, next] = this.#lowest
+    // Merging the two oldest lets a flush that began between them cover less than it could, which is safe.
+    if (this.#lowest.length > maxRememberedTruncations && oldest !== undefined && next !== undefined)
+      this.#lowest.splice(0, 2, { number: next.number, offset: oldest.offset })
     this.#endOffset = Math.min(this.#endOffset, offset)
     this.#startOffset = Math.min(this.#startOffset, offset)
   }

@@ -6,12 +6,15 @@
 import type { ErrorName } from '../../common/errors.ts'
 import { type LeaderEpoch, type Millis, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
 import type { Random } from '../../common/ports.ts'
+import { maxTopicNameLength } from '../../common/topic-names.ts'
 
 /** The epoch of a full request that creates no session. */
 const finalEpoch = -1
 /** The epoch of a full request that creates a session. */
 const initialEpoch = 0
 const maxEpoch = 0x7fffffff
+/** The limit for the partitions of all sessions together, which take about 250 bytes each. */
+const defaultMaxPartitions = 500_000
 
 /** A partition in a fetch request. Version 13 replaced `topic` by `topicId`. */
 export interface RequestedPartition {
@@ -128,15 +131,18 @@ export class FetchSession {
   }
 }
 
-/** The sessions of a node, at most `slots`. */
+/** The sessions of a node, at most `slots`. A client whose partitions do not fit fetches without a session. */
 export class FetchSessions {
   readonly #slots: number
   readonly #evictAfterMs: Millis
   readonly #random: Random
+  readonly #maxPartitions: number
   readonly #sessions = new Map<number, FetchSession>()
+  #partitionCount = 0
 
   /** When all slots are taken, sessions idle for `evictAfterMs` are evicted, and older ones by larger ones. */
-  constructor(slots: number, evictAfterMs: Millis, random: Random) {
+  constructor(slots: number, evictAfterMs: Millis, random: Random, maxPartitions = defaultMaxPartitions) {
+    this.#maxPartitions = maxPartitions
     this.#slots = slots
     this.#evictAfterMs = evictAfterMs
     this.#random = random
@@ -151,20 +157,25 @@ export class FetchSessions {
   begin(request: SessionRequest, now: Millis): FetchContext {
     const { sessionId, sessionEpoch, partitions } = request
     if (sessionEpoch === finalEpoch || sessionEpoch === initialEpoch) {
-      this.#sessions.delete(sessionId)
+      this.#delete(sessionId)
       const unique = withoutDuplicates(partitions)
-      const session = sessionEpoch === initialEpoch ? this.#create(unique.length, request.usesTopicIds, now) : undefined
-      session?.add(unique)
+      const session = sessionEpoch === initialEpoch ? this.#create(unique, request.usesTopicIds, now) : undefined
       return { kind: 'full', partitions: unique, session }
     }
     const session = this.#sessions.get(sessionId)
     if (session === undefined) return { kind: 'error', error: 'FETCH_SESSION_ID_NOT_FOUND' }
     if (session.nextEpoch !== sessionEpoch) return { kind: 'error', error: 'INVALID_FETCH_SESSION_EPOCH' }
     if (session.usesTopicIds !== request.usesTopicIds) return { kind: 'error', error: 'FETCH_SESSION_TOPIC_ID_ERROR' }
+    const sizeBefore = session.size
     session.add(partitions)
     session.remove(request.forgotten)
+    this.#partitionCount += session.size - sizeBefore
+    if (this.#partitionCount > this.#maxPartitions || partitions.some(hasOversizedName)) {
+      this.#delete(sessionId)
+      return { kind: 'error', error: 'FETCH_SESSION_ID_NOT_FOUND' }
+    }
     if (session.size === 0) {
-      this.#sessions.delete(sessionId)
+      this.#delete(sessionId)
       return { kind: 'full', partitions: [], session: undefined }
     }
     session.nextEpoch = sessionEpoch === maxEpoch ? 1 : sessionEpoch + 1
@@ -172,13 +183,23 @@ export class FetchSessions {
     return { kind: 'incremental', partitions: session.partitions, session }
   }
 
-  #create(size: number, usesTopicIds: boolean, now: Millis): FetchSession | undefined {
-    if (this.#sessions.size >= this.#slots && !this.#evict(size, now)) return undefined
+  #create(partitions: readonly RequestedPartition[], usesTopicIds: boolean, now: Millis): FetchSession | undefined {
+    const size = partitions.length
+    if (size > this.#maxPartitions || partitions.some(hasOversizedName)) return undefined
+    while (this.#sessions.size >= this.#slots || this.#partitionCount + size > this.#maxPartitions)
+      if (!this.#evict(size, now)) return undefined
     let id = 0
     while (id === 0 || this.#sessions.has(id)) id = this.#random.below(maxEpoch)
     const session = new FetchSession(id, usesTopicIds, now)
+    session.add(partitions)
     this.#sessions.set(id, session)
+    this.#partitionCount += size
     return session
+  }
+
+  #delete(id: number): boolean {
+    this.#partitionCount -= this.#sessions.get(id)?.size ?? 0
+    return this.#sessions.delete(id)
   }
 
   #evict(size: number, now: Millis): boolean {
@@ -195,8 +216,12 @@ export class FetchSessions {
         smaller = session
     }
     const victim = stale ?? smaller
-    return victim !== undefined && this.#sessions.delete(victim.id)
+    return victim !== undefined && this.#delete(victim.id)
   }
+}
+
+function hasOversizedName({ topic }: RequestedPartition): boolean {
+  return topic.length > maxTopicNameLength
 }
 
 function keyOf({ topic, topicId, partition }: ForgottenPartition): string {

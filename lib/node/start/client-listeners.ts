@@ -26,6 +26,7 @@ import { type ListenerSecurityPorts, loginOptions, tlsOptions } from './listener
 export interface ClientListeners {
   /** Advertised to clients, in the order of `listeners`. */
   readonly endpoints: readonly Endpoint[]
+  readonly requestMemory: Pick<RequestMemory, 'heldBytes'>
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
   stop(graceMs: Millis): Promise<void>
@@ -70,6 +71,7 @@ export async function bindListeners(
   }
   return {
     endpoints,
+    requestMemory: memory,
     serve: (dispatcher, nodeId, quorum, throttling) => {
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
       const findCredential = credentialsIn(() => quorum.image.security)

@@ -106,7 +106,7 @@ export async function serveClients(
   const { counters } = context.view
   // Without an HTTP listener nobody can read them.
   const isCounted = context.http !== undefined
-  if (isCounted) counters.watch(quorum)
+  if (isCounted) counters.watch(quorum, () => bufferBytes(context))
   const groupActivity = new GroupActivity(clock, logger)
   const audit = new Audit(logger, clock, groupActivity)
   const authorizer = authorizerOf(context, audit)
@@ -127,6 +127,11 @@ export async function serveClients(
   const throttling = throttlingOf(context)
   const dispatcher = new Dispatcher(apis, logger, authorizer, throttling)
   listeners.serve(dispatcher, settings.nodeId, quorum, throttling)
+}
+
+function bufferBytes({ store, listeners }: BrokerContext): Record<string, number> {
+  const { tailCache, writeQueue } = store.memoryUse
+  return { tail_cache: tailCache, write_queue: writeQueue, requests: listeners.requestMemory.heldBytes }
 }
 
 function throttlingOf({ config, quorum, clock, shutdown, view }: BrokerContext): Throttling {

@@ -177,6 +177,8 @@ t.test('metrics agree with what was done', async (t) => {
   t.equal(value('kafka_topic_partition_current_offset{topic="orders",partition="1"}'), 5)
   t.equal(value('kafka_consumergroup_lag{consumergroup="billing",topic="orders",partition="1"}'), 0)
   t.ok(Number(value('samsa_request_duration_seconds_count{request="Produce"}')) >= 6)
+  t.ok(Number(value('samsa_buffer_bytes{buffer="tail_cache"}')) > 6 * 60)
+  for (const buffer of ['write_queue', 'requests']) t.ok(Number(value(`samsa_buffer_bytes{buffer="${buffer}"}`)) >= 0)
   const series = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
   t.equal(new Set(series.map((line) => line.slice(0, line.lastIndexOf(' ')))).size, series.length, 'each series once')
 })

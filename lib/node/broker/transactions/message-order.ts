@@ -13,6 +13,9 @@ export interface MessageNumber {
   readonly number: number
 }
 
+/** Every restart of a broker adds a process. No message stays in flight while this many others send theirs. */
+const maxProcesses = 1000
+
 /** What a node has received from the others. */
 export class MessageOrder {
   /** The newest number of each process. Those of dead ones stay: their last messages may still be on the way. */
@@ -22,7 +25,10 @@ export class MessageOrder {
   accepts({ sender, startedMs, number }: MessageNumber): boolean {
     const origin = `${sender}/${startedMs}`
     if (number < (this.#newest.get(origin) ?? 0)) return false
+    this.#newest.delete(origin)
     this.#newest.set(origin, number)
+    const [leastRecent = origin] = this.#newest.keys()
+    if (this.#newest.size > maxProcesses) this.#newest.delete(leastRecent)
     return true
   }
 }

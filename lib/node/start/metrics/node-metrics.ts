@@ -32,6 +32,7 @@ export class NodeMetrics {
   readonly #dataDir: string | undefined
   readonly #process = new ProcessMetrics()
   #isr: IsrCounter | undefined
+  #bufferBytes: () => Readonly<Record<string, number>> = () => ({})
 
   /** `dataDir`: undefined if the node keeps its data in memory. */
   constructor(config: BrokerConfig, dataDir: string | undefined, clock: Clock) {
@@ -41,10 +42,15 @@ export class NodeMetrics {
     this.throttledClients = new ThrottledClients(clock)
   }
 
-  /** Counts changes of the ISR from now on. */
-  watch(quorum: NodeQuorum): void {
+  /** Counts changes of the ISR from now on. `bufferBytes` returns the sizes of the node's buffers, by name. */
+  watch(quorum: NodeQuorum, bufferBytes: () => Readonly<Record<string, number>>): void {
+    this.#bufferBytes = bufferBytes
     const isr = new IsrCounter(nodeIdOf(this.#config), quorum.image)
-    quorum.subscribe((delta, image) => isr.apply(delta, image))
+    quorum.subscribe((delta, image) => {
+      isr.apply(delta, image)
+      // A node whose metrics are never scraped must forget deleted topics too.
+      if (delta.deletedTopics.length > 0) this.traffic.keepOnly(image.topicsById)
+    })
     this.#isr = isr
   }
 
@@ -62,6 +68,12 @@ export class NodeMetrics {
       ...partitionMetrics(broker.nodeId, quorum.image, this.#isr, minIsrOf),
       ...this.#topics(quorum),
       this.#sizes(quorum, broker),
+      {
+        name: 'samsa_buffer_bytes',
+        type: 'gauge',
+        help: 'Memory held by the tail cache, by writes that wait for the disk, and by client requests.',
+        samples: Object.entries(this.#bufferBytes()).map(([buffer, value]) => ({ labels: { buffer }, value })),
+      },
       {
         name: 'samsa_request_duration_seconds',
         type: 'histogram',
@@ -81,9 +93,9 @@ export class NodeMetrics {
   }
 
   #topics({ image }: NodeQuorum): readonly MetricFamily[] {
+    this.traffic.keepOnly(image.topicsById)
     const known = [...this.traffic.byTopic].flatMap(([id, traffic]) => {
       const topic = image.topicsById.get(id)?.name
-      if (topic === undefined) this.traffic.byTopic.delete(id)
       return topic === undefined ? [] : [{ topic, traffic }]
     })
     return totals.map(([name, help, field]) => ({

@@ -38,6 +38,11 @@ export class TopicCounters {
     }
   }
 
+  /** Forgets the totals of all other topics. */
+  keepOnly(topics: ReadonlyMap<TopicId, unknown>): void {
+    for (const topicId of this.byTopic.keys()) if (!topics.has(topicId)) this.byTopic.delete(topicId)
+  }
+
   #produced(partitions: readonly ProducePartition[], results: readonly ProduceResult[]): void {
     for (let i = 0; i < results.length; i++) {
       const result = results[i] as ProduceResult

@@ -1,0 +1,56 @@
+/** Small caches of a node that have no test file of their own forget their oldest entries at their limits. */
+import t from 'tap'
+import { MessageOrder } from '../../lib/node/broker/transactions/message-order.ts'
+import type { RequestOutcome } from '../../lib/node/quorum/controller-codec.ts'
+import { RepeatedRequests } from '../../lib/node/quorum/repeated-requests.ts'
+import { FlushedEnd } from '../../lib/node/replication/flushed-end.ts'
+import type { PeerIdentity } from '../../lib/node/rpc/types.ts'
+import type { NodeLogStore } from '../../storage/log/log-store.ts'
+import type { StoredLog } from '../../storage/log/stored-log.ts'
+import { pageEntries } from '../../storage/log/index-page.ts'
+import { openTestStore, partition } from '../storage/stores.ts'
+import { tinyBatch } from '../support/tiny-batch.ts'
+
+t.test('the order of marker messages is remembered for 1,000 processes', async (t) => {
+  const order = new MessageOrder()
+  for (let startedMs = 0; startedMs <= 1000; startedMs++) order.accepts({ sender: 1, startedMs, number: 5 })
+  t.equal(order.accepts({ sender: 1, startedMs: 1, number: 4 }), false)
+  t.equal(order.accepts({ sender: 1, startedMs: 0, number: 4 }), true)
+})
+
+t.test('the controller remembers the outcomes of 1,000 requests of a node', async (t) => {
+  const requests = new RepeatedRequests()
+  const sender = { nodeId: 1, incarnationId: 'one' } as PeerIdentity
+  const decided: number[] = []
+  const send = (number: number): Promise<RequestOutcome> =>
+    requests.once(sender, number, async () => ({ kind: 'answered', response: {}, endOffset: decided.push(number) }))
+  for (let number = 0; number <= 1000; number++) await send(number)
+  for (const number of [1, 0]) await send(number)
+  t.strictSame(decided.slice(1001), [0])
+})
+
+t.test('a replica remembers few truncations, and an old flush then covers less', async (t) => {
+  const flushed = new FlushedEnd(0)
+  flushed.truncatedTo(10)
+  const oldMark = flushed.mark(1000)
+  for (let offset = 20; offset <= 200; offset += 10) flushed.truncatedTo(offset)
+  flushed.flushed(oldMark)
+  t.equal(flushed.endOffset, 10)
+  flushed.flushed(flushed.mark(1000))
+  t.equal(flushed.endOffset, 1000)
+})
+
+t.test('the store caches 256 index pages', async (t) => {
+  const store = await openTestStore(undefined)
+  t.teardown(() => store.close())
+  const logs = store.logs as NodeLogStore
+  const log = (await logs.open(partition(1))) as StoredLog
+  await log.append(Array.from({ length: 258 * pageEntries }, (_, base) => tinyBatch({ base })))
+  await logs.checkpoint()
+  const firstOffsets = Array.from({ length: 257 }, (_, page) => page * pageEntries)
+  for (const offset of firstOffsets) await logs.pages.readPage(log.state.number, offset)
+  t.strictSame(
+    firstOffsets.filter((offset) => logs.pages.cachedPage(log.state.number, offset) === undefined),
+    [0],
+  )
+})
