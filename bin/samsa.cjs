@@ -1,10 +1,10 @@
 #!/usr/bin/env node
-/** The command `samsa`. It runs the build, and says what is missing without one or in an old Node.js. */
+/** The `samsa` executable. It runs the build, or reports that the build is missing or Node.js is too old. */
 'use strict'
 
 const { existsSync } = require('fs')
 const { dirname, join } = require('path')
-const { refusal } = require('./node-version.cjs')
+const { refusal } = require('./runtime/node-version.cjs')
 
 const root = dirname(__dirname)
 

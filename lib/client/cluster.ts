@@ -32,7 +32,7 @@ export interface ClusterOptions extends ConnectionOptions {
 /** The defaults of Kafka's clients. */
 export const defaultClusterOptions = {
   clientId: 'samsa',
-  clientVersion: '0.1.0',
+  clientVersion: '0.2.0',
   connectTimeoutMs: 10_000,
   requestTimeoutMs: 30_000,
   retryBackoffMs: 100,

@@ -82,7 +82,11 @@ t.test('the package has what users need, and nothing else', async (t) => {
     [],
   )
   const { stdout } = await runChild('tar', ['xzOf', tarball, 'package/package.json'])
-  assertMatch(t, JSON.parse(stdout), { scripts: undefined }, 'no scripts, which package managers block or warn about')
+  t.strictSame(
+    Object.keys(JSON.parse(stdout).scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name)),
+    [],
+    'it has no install scripts, which package managers block or warn about',
+  )
   t.end()
 })
 

@@ -6,10 +6,10 @@ import { apis } from '../../lib/protocol/apis.ts'
 import { missing, supportPage } from './support-page.ts'
 
 const file = join('docs', 'protocol-support.md')
-const rewrite = 'npm run build:test && REWRITE=1 node dist-test/protocol/support.test.js'
+const rewrite = 'npm run generate'
 
 t.test('docs/protocol-support.md is up to date', async (t) => {
-  if (process.env['REWRITE'] === '1') writeFileSync(file, supportPage())
+  if (process.env['UPDATE'] === '1') writeFileSync(file, supportPage())
   const written = existsSync(file) ? readFileSync(file, 'utf8') : ''
   t.equal(written, supportPage(), `rewrite it with: ${rewrite}`)
 })

@@ -1,4 +1,4 @@
-/** Runs every script of test/raft/scripts (REWRITE, SCRIPT: test/support/scripts.ts). */
+/** Runs every script of test/raft/scripts (UPDATE, SCRIPT: test/support/scripts.ts). */
 import { testScripts } from '../support/scripts.ts'
 import { ScriptCluster } from './script.ts'
 

@@ -1,4 +1,4 @@
-/** The entry point of the test runner. bin/build-tests.js selects and builds the files, and then calls one function. */
+/** The entry point of the test runner. bin/build/tests.js selects and builds the files, and then calls one function. */
 import { randomInt } from 'node:crypto'
 import { appendFileSync, readFileSync } from 'node:fs'
 import { runTests, type TestRun } from './test-runs.ts'

@@ -1,5 +1,5 @@
 /**
- * Scripts that show what a core does: text files of commands, and behind a line of dashes what they print. REWRITE=1
+ * Scripts that show what a core does: text files of commands, and behind a line of dashes what they print. UPDATE=1
  * writes what is printed into the scripts: read the difference, and commit only what you can explain. SCRIPT=name runs
  * one.
  */
@@ -36,7 +36,7 @@ export function testScripts(title: string, folder: string, open: () => Stage): v
       const path = join(folder, name)
       const expected = readFileSync(path, 'utf8').trimEnd()
       const printed = replay(open(), expected)
-      if (process.env['REWRITE'] === '1') writeFileSync(path, `${printed}\n`)
+      if (process.env['UPDATE'] === '1') writeFileSync(path, `${printed}\n`)
       else t.equal(printed, expected, name)
     }
     t.end()

@@ -288,7 +288,7 @@ export const registries: readonly string[] = [
 
 /** Files that nothing imports on purpose. */
 export const entries: readonly RegExp[] = [
-  /^bin\/(samsa|cached-start)\.ts$/,
+  /^bin\/runtime\/(program|cached-start)\.ts$/,
   /\.test\.ts$/,
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,

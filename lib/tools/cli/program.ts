@@ -39,7 +39,7 @@ import { formerNames, type HelpSection, ProgramHelp } from './help.ts'
 import { visible } from '../common/visible-text.ts'
 
 /** The version in package.json; a test compares them. */
-export const version = '0.1.0'
+export const version = '0.2.0'
 
 interface Section extends HelpSection {
   readonly commands: readonly ((program: CliCommand) => void)[]

@@ -1,4 +1,4 @@
-/** Runs test/node/coordinator/scripts; test/support/scripts.ts explains REWRITE and SCRIPT. */
+/** Runs test/node/coordinator/scripts; test/support/scripts.ts explains UPDATE and SCRIPT. */
 import t from 'tap'
 import { newMemberId } from '../../../lib/node/coordinator/groups/requests.ts'
 import { testScripts } from '../../support/scripts.ts'

@@ -1,4 +1,4 @@
-/** Runs test/node/coordinator/transaction-scripts; test/support/scripts.ts explains REWRITE and SCRIPT. */
+/** Runs test/node/coordinator/transaction-scripts; test/support/scripts.ts explains UPDATE and SCRIPT. */
 import { testScripts } from '../../support/scripts.ts'
 import { TransactionScript } from './transaction-script.ts'
 

@@ -1,4 +1,4 @@
-/** Runs every script of test/node/replication/scripts (REWRITE, SCRIPT: test/support/scripts.ts). */
+/** Runs every script of test/node/replication/scripts (UPDATE, SCRIPT: test/support/scripts.ts). */
 import { testScripts } from '../../support/scripts.ts'
 import { ScriptWorld } from './script.ts'
 

@@ -47,7 +47,7 @@ async function bundle(mutant: ProgramMutant): Promise<string> {
   const { name } = mutant
   const outdir = resolve('dist-test/chaos-mutants', name)
   await bundleMutant(name, editsOf(mutant), {
-    entryPoints: ['bin/samsa.ts'],
+    entryPoints: { samsa: 'bin/runtime/program.ts' },
     splitting: true,
     packages: 'external',
     outdir,

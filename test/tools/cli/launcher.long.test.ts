@@ -10,8 +10,9 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 t.test('it says what is missing', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
-  await mkdir(join(folder, 'bin'))
-  for (const file of ['package.json', 'bin/samsa.cjs', 'bin/node-version.cjs']) await cp(file, join(folder, file))
+  await mkdir(join(folder, 'bin/runtime'), { recursive: true })
+  for (const file of ['package.json', 'bin/samsa.cjs', 'bin/runtime/node-version.cjs'])
+    await cp(file, join(folder, file))
   const launcher = join(folder, 'bin/samsa.cjs')
   assertMatch(t, await runChild(process.execPath, [launcher, 'up']), {
     code: 1,

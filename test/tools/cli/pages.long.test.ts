@@ -48,7 +48,7 @@ ${firstProgram('docs/testing-your-app.md', '## Test a failure')}`,
       'samsa up --from shop': 'samsa down --wipe; samsa up --from shop',
     },
     omitted: {
-      'npm install --save-dev PATH/samsa-0.1.0.tgz': packed,
+      'npm install --save-dev PATH/samsa-0.2.0.tgz': packed,
       'npx samsa exec -- vitest run': otherTools,
       'npx samsa exec -- pytest': otherTools,
       'npx samsa exec -- mvn test': otherTools,

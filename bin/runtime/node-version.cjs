@@ -1,10 +1,10 @@
 /**
- * Says what is wrong with the version of Node.js, or nothing. An old one may not even parse the build: so this file is
- * plain, old JavaScript, and part of the repository.
+ * Exports an error message if Node.js is too old. An old version may not even parse the build, so this file uses only
+ * old JavaScript syntax and is not built.
  */
 'use strict'
 
-const { engines } = require('../package.json')
+const { engines } = require('../../package.json')
 
 const least = engines.node.replace('>=', '')
 

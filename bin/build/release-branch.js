@@ -1,21 +1,21 @@
 /**
- * `npm run release-branch`: commits the package, as `npm pack` makes it, to the branch `release`. Package managers
- * install that from a git URL in seconds; for other branches they first install everything that the build needs.
+ * `npm run release-branch`: commits the packed package to the branch `release`. Package managers install that
+ * branch from a git URL in seconds, because it needs no build.
  */
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-release-'))
 
-// What git or npm has said needs no stack trace.
+// git or npm has already printed its error, so a stack trace would only add noise.
 process.on('uncaughtException', (error) => {
   if (error.status === undefined) process.stderr.write(`${error.stack}\n`)
   process.exitCode = 1
 })
 
-/** Runs a program, and returns what it prints. git has an index and a tree of its own, so the clone stays as it is. */
+/** Runs a program and returns its output. git uses a separate index and work tree, so the clone is not changed. */
 function run(program, ...words) {
   const env = { ...process.env, GIT_INDEX_FILE: join(folder, 'index'), GIT_WORK_TREE: join(folder, 'package') }
   return execFileSync(program, words, { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).trim()
@@ -24,6 +24,10 @@ function run(program, ...words) {
 try {
   const tarball = run('npm', 'pack', '--silent', '--pack-destination', folder).split('\n').at(-1)
   run('tar', 'xzf', join(folder, tarball), '-C', folder)
+  // With a `build` or `prepack` script, npm would install all development dependencies for a git URL.
+  const manifest = join(folder, 'package/package.json')
+  const { scripts: _, devDependencies: __, ...published } = JSON.parse(readFileSync(manifest, 'utf8'))
+  writeFileSync(manifest, `${JSON.stringify(published, null, 2)}\n`)
   run('git', 'add', '--all', '--force', '.')
   const tree = run('git', 'write-tree')
   const known = run('git', 'for-each-ref', '--format=%(objectname)', 'refs/heads/release')

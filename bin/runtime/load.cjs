@@ -1,6 +1,6 @@
 /**
- * Loads a module of the build for `require`. Jest has a `require` of its own that cannot load ES modules; `_load` is
- * what Node.js itself uses.
+ * Loads an ES module of the build from CommonJS. Jest replaces `require` with a version that cannot load ES modules, so
+ * this file calls `_load`, which Node.js itself uses.
  */
 'use strict'
 

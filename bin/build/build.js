@@ -1,6 +1,5 @@
 /**
- * `npm run build`: makes dist/ from the sources: the command, the modules that programs import with their declarations,
- * and the page.
+ * `npm run build`: builds the command, the public modules with their type declarations, and the web UI into dist/.
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -8,10 +7,10 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { licensesOf } from './licenses.js'
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)))
+process.chdir(fileURLToPath(new URL('../..', import.meta.url)))
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
 
-/** Modules that programs import, with the files that their declarations come from. */
+/** The source files of the public type declarations, by folder. */
 const declared = {
   'tools/testing': ['index'],
   client: [
@@ -27,24 +26,24 @@ const declared = {
   'tools/streams': ['index', 'duration', 'program', 'trial', 'core/graph', 'worker/run'],
 }
 
-/** Takes LevelDB's binary from where users have it. */
+/** Loads LevelDB's native binary through leveldb.cjs, which finds it in the installed package. */
 const levelDb = {
   name: 'leveldb',
   setup({ onResolve }) {
     onResolve({ filter: /^\.\/binding$/ }, ({ importer }) =>
-      importer.includes('classic-level') ? { path: '../../bin/leveldb.cjs', external: true } : undefined,
+      importer.includes('classic-level') ? { path: '../../bin/runtime/leveldb.cjs', external: true } : undefined,
     )
   },
 }
-// Existing files stay: nodes that run have them in memory, and would crash.
+// Existing binaries are not overwritten, because running nodes have them mapped into memory and would crash.
 cpSync('node_modules/classic-level/prebuilds', 'dist/leveldb/prebuilds', { recursive: true, force: false })
 
-/** See import.cjs. */
+/** Routes dynamic imports of users' files through bin/runtime/import.cjs. */
 const computedImports = {
   name: 'computed-imports',
   setup({ onLoad }) {
     onLoad({ filter: /[\\/]lib[\\/]tools[\\/].*\.ts$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replaceAll(/\bimport\((?=\w)/g, "require('../../bin/import.cjs')("),
+      contents: readFileSync(path, 'utf8').replaceAll(/\bimport\((?=\w)/g, "require('../../bin/runtime/import.cjs')("),
       loader: 'ts',
     }))
   },
@@ -55,8 +54,8 @@ const forNode = {
   ...common,
   platform: 'node',
   target: 'node20',
-  // What is installed with Samsa stays outside; of other packages only the parts in use get into dist/.
-  external: [...Object.keys(dependencies), ...Object.keys(optionalDependencies), '../../bin/import.cjs'],
+  // Runtime dependencies stay external. All other packages are bundled.
+  external: [...Object.keys(dependencies), ...Object.keys(optionalDependencies), '../../bin/runtime/import.cjs'],
   alias: {
     'protobufjs/minimal.js': './node_modules/protobufjs/minimal.js',
     long: './node_modules/long/umd/index.js',
@@ -64,11 +63,11 @@ const forNode = {
   sourcemap: true,
 }
 
-/** Split into parts that load when they are needed, and then made scripts, since only those can come from a cache. */
+/** Bundles the command into lazily loaded chunks, and converts them to CommonJS, which V8's code cache requires. */
 async function buildProgram() {
   const modules = await build({
     ...forNode,
-    entryPoints: { program: 'bin/samsa.ts' },
+    entryPoints: { program: 'bin/runtime/program.ts' },
     splitting: true,
     plugins: [levelDb, computedImports],
     outdir: 'dist/bin',
@@ -88,11 +87,11 @@ async function buildProgram() {
   return modules
 }
 
-// A command that does not start the loader of ES modules takes a tenth less time.
+// A command starts 10% faster if Node.js does not need to initialize its ES module loader.
 mkdirSync('dist/bin', { recursive: true })
 writeFileSync('dist/bin/package.json', '{ "type": "commonjs" }\n')
 const results = await Promise.all([
-  build({ ...forNode, entryPoints: ['bin/cached-start.ts'], format: 'cjs', outfile: 'dist/bin/samsa.js' }),
+  build({ ...forNode, entryPoints: ['bin/runtime/cached-start.ts'], format: 'cjs', outfile: 'dist/bin/samsa.js' }),
   buildProgram(),
   build({
     ...forNode,
@@ -103,7 +102,7 @@ const results = await Promise.all([
     },
     splitting: true,
     plugins: [levelDb],
-    // CommonJS packages call `require` for modules of Node.js.
+    // Bundled CommonJS packages need `require` for built-in modules.
     banner: {
       js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url);",
     },

@@ -11,7 +11,7 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { build, stop } from 'esbuild'
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)))
+process.chdir(fileURLToPath(new URL('../..', import.meta.url)))
 const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: {
@@ -24,7 +24,7 @@ const { values: options, positionals: names } = parseArgs({
 })
 const shared = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'warning' }
 
-/** Plugins of tap that no test uses. In one file without them, tap loads in a third of the time. */
+/** The tap plugins that no test uses. Bundled without them, tap loads three times as fast. */
 const unusedPlugins = /^@tapjs\/(chdir|filter|fixture|mock|node-serialize|snapshot|spawn|stdin|typescript|worker)$/
 const lightTap = resolve('dist-test/tap.js')
 
@@ -35,7 +35,7 @@ const withoutUnusedPlugins = {
     const contents =
       'export const plugin = () => ({}), config = {}, loader = undefined, importLoader = undefined, testFileExtensions = undefined'
     onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents }))
-    // It prints elements of React in differences, and would load React for that.
+    // tap uses this module to print React elements in diffs, and it would load React.
     onLoad({ filter: /react-element-to-jsx-string\.js$/ }, () => ({ contents: 'export default String' }))
   },
 }

@@ -1,13 +1,13 @@
-/** The packages of which the build holds parts, each with its license. */
+/** Collects the licenses of the packages that are bundled into the build. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Licenses of code inside a package that its own license does not name. */
+/** License files of third-party code that a package includes. */
 const within = {
   'classic-level': ['deps/leveldb/leveldb-1.20/LICENSE', 'deps/snappy/snappy/COPYING'],
 }
 
-/** A text for users; `files` are those that the build read. */
+/** Returns the license texts of the packages that the bundled `files` belong to. */
 export function licensesOf(files) {
   const folders = files.map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0])
   return [...new Set(folders)]

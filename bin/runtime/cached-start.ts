@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Becomes dist/bin/samsa.js: runs the program with the code that V8 compiled in earlier runs. The compile cache of
- * Node.js is missing in version 20, and a node that is killed never writes it.
+ * Runs the command with the code that V8 compiled in earlier runs. This file is built as dist/bin/samsa.js. The compile
+ * cache of Node.js is not used, because version 20 does not have it, and a node that is killed would never write it.
  */
 import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -9,15 +9,15 @@ import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 
-/** Beside the code, so that only who may change the code can change what is kept of it. */
+/** The cache is next to the code, so that changing it requires the same permissions. */
 const folder = join(__dirname, '../compiled')
-/** A command that still runs by then has started. */
+/** A long-running command saves the cache after this time. */
 const startMs = 2000
 const checksumBytes = 4
-/** It stands for the version of V8, its flags and the processor. */
+/** Identifies the V8 version, its flags and the CPU. */
 const tag = cachedDataVersionTag()
 
-/** A part of the program that was compiled in this process. */
+/** A chunk that was compiled in this process. */
 interface Compiled {
   readonly cache: string
   readonly sourceChecksum: number
@@ -27,7 +27,7 @@ interface Compiled {
 const unsaved: Compiled[] = []
 const loaded = new Map<string, object>()
 
-/** V8 checks neither the bytes of a cache nor more of the source than its length. */
+/** Verifies a checksum, because V8 checks only the length of the source, and does not check the cache at all. */
 function readCache(path: string, sourceChecksum: number): Buffer | undefined {
   try {
     const stored = readFileSync(path)
@@ -51,16 +51,16 @@ function writeCache({ cache, sourceChecksum, script }: Compiled): void {
   }
 }
 
-/** After the run, so that the functions which it has called are in the cache. */
+/** Saves the cache late, so that it includes the lazily compiled functions that this run has called. */
 function save(): void {
   // With other flags, the next start would reject the code.
   if (unsaved.length === 0 || cachedDataVersionTag() !== tag) return
   try {
     mkdirSync(folder, { recursive: true })
     accessSync(folder, constants.W_OK)
-    for (const each of unsaved) writeCache(each)
+    for (const compiled of unsaved) writeCache(compiled)
   } catch {
-    // A full disk, or an installation of another user: the next start compiles again.
+    // The disk is full, or another user owns the installation. The next start compiles the code again.
   }
   unsaved.length = 0
 }
@@ -70,14 +70,14 @@ function compile(path: string): Script {
   const sourceChecksum = crc32(source)
   const cache = join(folder, `${basename(path, '.js')}-${tag}`)
   const cachedData = readCache(cache, sourceChecksum)
-  // As bytes: a second string of that size would stay until the whole heap is collected.
+  // Buffers are concatenated instead of strings, because a second large string would stay until the next full GC.
   const text = Buffer.concat([Buffer.from('(function (module, require, __filename) {'), source, Buffer.from('\n})')])
   const script = new Script(text.toString(), { filename: path, cachedData })
   if (cachedData === undefined || script.cachedDataRejected === true) unsaved.push({ cache, sourceChecksum, script })
   return script
 }
 
-/** `require` for the parts of the program, which all lie in this folder and have no cycles. */
+/** Implements `require` for the chunks, which are all in this folder and have no import cycles. */
 function load(name: string): unknown {
   if (!name.startsWith('./')) return require(name)
   if (!loaded.has(name)) {
@@ -85,7 +85,8 @@ function load(name: string): unknown {
     const module = { exports: {} }
     const run = compile(path).runInThisContext() as (...given: unknown[]) => void
     run(module, load, path)
-    // Values in place of esbuild's getters, which every call across parts would pay for. Lint keeps exports constant.
+    // Copying replaces esbuild's getters, which would slow down calls between chunks. A lint rule keeps exports
+    // constant.
     loaded.set(name, { __esModule: true, ...module.exports })
   }
   return loaded.get(name)

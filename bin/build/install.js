@@ -8,7 +8,7 @@
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { refusal } from './node-version.cjs'
+import { refusal } from '../runtime/node-version.cjs'
 
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
 const { dependencies, optionalDependencies, devDependencies, buildDependencies } = readJson('package.json')

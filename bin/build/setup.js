@@ -1,13 +1,13 @@
 /**
- * `npm run setup`: builds Samsa in a fresh clone and installs the command `samsa`. Most packages are for tests only and
- * stay away, but where they are installed they remain.
+ * `npm run setup`: builds Samsa in a fresh clone and installs the command `samsa`. It does not install the packages
+ * that only the tests need, but keeps them if they are already installed.
  */
 import { execFileSync } from 'node:child_process'
 import { accessSync, constants, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 
-// What npm has said needs no stack trace.
+// npm has already printed its error, so a stack trace would only add noise.
 process.on('uncaughtException', (error) => {
   if (error.status === undefined) process.stderr.write(`${error.stack}\n`)
   process.exitCode = 1
@@ -27,13 +27,13 @@ function isWritable(folder) {
   }
 }
 
-/** Where npm installs commands; a user who may not write there has a folder of their own. */
+/** Returns npm's global prefix, or ~/.local if the user has no permission to write there. */
 function commandPrefix() {
   const usual = npm(['prefix', '--global'])
   return ['lib/node_modules', 'bin'].every((name) => isWritable(join(usual, name))) ? usual : join(homedir(), '.local')
 }
 
-execFileSync(process.execPath, ['bin/install.js', 'build'], { stdio: 'inherit' })
+execFileSync(process.execPath, ['bin/build/install.js', 'build'], { stdio: 'inherit' })
 rmSync('dist', { recursive: true, force: true })
 await import('./build.js')
 const prefix = commandPrefix()

@@ -1,4 +1,0 @@
-/** `require('samsa/testing')` */
-'use strict'
-
-module.exports = require('./load.cjs')('../dist/tools/testing/index.js')
