@@ -108,8 +108,8 @@ t.test('links, files, scripts and commands in the documentation exist', (t) => {
   t.end()
 })
 
-t.test('the figures of README.md are those of the benchmarks', (t) => {
-  const [, table = ''] = /## Figures([^]*?)\n## /.exec(readFileSync('README.md', 'utf8')) ?? []
+t.test('the results in README.md appear in the benchmarks', (t) => {
+  const [, table = ''] = /## Benchmarks([^]*?)\n## /.exec(readFileSync('README.md', 'utf8')) ?? []
   const figures = table.split('\n').flatMap(
     (line) =>
       line

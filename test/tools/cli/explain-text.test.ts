@@ -79,12 +79,12 @@ t.test('leaders', (t) => {
       { reason: 'brokerReturned', because: 2, election: 'eligible' },
       { ...whole, leader: -1, isr: [] },
     ),
-    /^node 2 is leader \(epoch 4\): node 2 came back; node 2 was out of sync, but held all acknowledged records\./,
+    /^node 2 is leader \(epoch 4\): node 2 came back; node 2 was out of sync, but eligible: no record was acknowledged without it\./,
   )
   assertMatch(
     t,
     textOf({ leader: 2 }, { election: 'lastKnown' }, { ...whole, leader: -1, isr: [] }),
-    /node 2 was the last leader, and no replica holds more: RECORDS .+ MAY BE LOST/,
+    /node 2 was the last leader: RECORDS .+ MAY BE LOST/,
   )
   t.equal(
     textOf({ leader: 3 }, { reason: 'balancing' }),
@@ -260,14 +260,14 @@ t.test('diagnoses', (t) => {
   assertMatch(
     t,
     lost.advice,
-    /Node 1 has been unregistered[^]*start node 2 \(start 2\)\. No replica is known to hold all/,
+    /Node 1 has been unregistered[^]*start nodes 1, 2 and 3 \(start 1; start 2; start 3\)\. No replica is known to hold all/,
   )
   assertExcludes(t, lost.advice, /unclean/, 'no live replica could lead')
   const hopeless = diagnosisOf({ leader: -1, isr: [] }, [broker(1), broker(2), broker(3)])
   assertMatch(
     t,
     hopeless.advice,
-    /none is known to hold all[^]*To do: "samsa leader elect --unclean .+makes one of nodes 1, 2 and 3 leader[^]*First stop any node that came back with an empty disk/,
+    /No replica is known to hold all acknowledged records\. The controller compares the logs of the live replicas/,
   )
   assertExcludes(t, hopeless.advice, /start/, 'all are alive')
   assertMatch(
