@@ -207,11 +207,7 @@ t.test('all lose power at once: only the last records are lost, and "samsa expla
     lost = await load.lost(node)
     t.comment(`${lost} of ${load.acknowledged} acknowledged records lost`)
     const { stdout } = await runCommand(['explain', topic, '--bootstrap', `127.0.0.1:${node.port}`])
-    assertMatch(
-      t,
-      stdout,
-      /was the last leader, and no replica holds more: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/,
-    )
+    assertMatch(t, stdout, /has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/)
     await cluster.end()
   }
 })

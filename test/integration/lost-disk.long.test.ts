@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { storedCrc } from '../../lib/common/record-batch.ts'
 import { listOffsets } from '../../lib/protocol/schemas/02-list-offsets.ts'
-import { assertMatch } from '../support/assertions.ts'
+import { assertMatch, containing } from '../support/assertions.ts'
 import {
   type ClusterNode,
   type ClusterOptions,
@@ -96,7 +96,7 @@ t.test('the disk of a leader is lost under load: it comes back empty, and counts
   )
 })
 
-t.test('the last in-sync replica loses its disk: there is no leader until an administrator chooses one', async (t) => {
+t.test('the last in-sync replica loses its disk: the best remaining log leads, and the loss is reported', async (t) => {
   const random = seeded(chooseSeed())
   const { cluster, load } = await underLoad(t, random, {
     roles: ['controller', 'broker', 'broker', 'broker'],
@@ -115,24 +115,20 @@ t.test('the last in-sync replica loses its disk: there is no leader until an adm
   await last.kill()
   await last.wipe()
   for (const node of [last, ...others]) await node.start()
-  const seen = (await sightOf(last, topic))[0]
-  t.strictSame(
-    seen,
-    { leader: -1, isr: [], elr: [] },
-    'those that live are not taken: what only the last one had would be lost in silence',
-  )
-  const [other] = others as [ClusterNode]
-  const bootstrap = ['--bootstrap', `127.0.0.1:${other.port}`]
-  const { stdout } = await runCommand(['explain', topic, ...bootstrap])
-  assertMatch(t, stdout, new RegExp(`node ${last.id} may have lost records[^]*no leader[^]*none is known to hold all`))
-  assertMatch(t, stdout, /samsa leader elect --unclean[^]*First stop any node that came back with an empty disk/)
-  await last.stop()
-  const election = await runCommand(['leader', 'elect', '--unclean', '--topics', topic, ...bootstrap])
-  t.equal(election.code, 0, election.stdout + election.stderr)
-  await last.start()
   await inSync(cluster)
   t.equal(await load.lost(last), load.acknowledged - held, 'what only the lost disk had is lost, and nothing else')
-  assertMatch(t, (await runCommand(['explain', topic, ...bootstrap])).stdout, /ACKNOWLEDGED RECORDS MAY BE LOST/)
+  const { stdout } = await runCommand(['explain', topic, '--bootstrap', `127.0.0.1:${last.port}`])
+  assertMatch(
+    t,
+    stdout,
+    containing(`node ${last.id} started from a data directory that is not the one of its last run`),
+  )
+  const elected = /node (\d) has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/.exec(stdout)?.[1]
+  t.ok(
+    others.some(({ id }) => String(id) === elected),
+    'a replica with records was elected, not the empty one',
+    { stdout },
+  )
 })
 
 /** Flips some bits in the journal; returns how many. */
@@ -152,25 +148,25 @@ async function flipBits(node: ClusterNode, random: Seeded, count: number): Promi
   return flipped
 }
 
-/** Reads everything that a node has, batch by batch: each is right, or refused. Answers with how many were refused. */
-async function refusedBatches(t: Test, node: ClusterNode, sound: readonly Buffer[]): Promise<number> {
-  let refused = 0
+/** Reads every batch from a node, and returns how many it rejects or does not have. Wrong data fails the test. */
+async function countUnserved(t: Test, node: ClusterNode, sound: readonly Buffer[]): Promise<number> {
+  let unserved = 0
   for (const batch of sound) {
     const offset = Number(batch.readBigInt64BE(0))
     try {
-      const { batches } = await fetchOnce(await node.wire(), topic, 0, offset, 1)
-      const [found] = batches
-      if (found === undefined || storedCrc(found) !== storedCrc(batch))
-        t.fail(`node ${node.id} serves something else at ${offset}`)
+      const [found] = (await fetchOnce(await node.wire(), topic, 0, offset, 1)).batches
+      // A replica that is copying its log again has nothing to return yet.
+      if (found === undefined) unserved++
+      else if (storedCrc(found) !== storedCrc(batch)) t.fail(`node ${node.id} serves a different batch at ${offset}`)
     } catch (error) {
       if (!(error instanceof AnswerError)) throw error
-      refused++
+      unserved++
     }
   }
-  return refused
+  return unserved
 }
 
-t.test('bits flip on the disk of a leader: nothing wrong is served, and an empty directory mends it', async (t) => {
+t.test('bits flip on the disk of a leader: nothing wrong is served, and the node repairs its log', async (t) => {
   const random = seeded(chooseSeed())
   const { cluster, load } = await underLoad(
     t,
@@ -192,22 +188,16 @@ t.test('bits flip on the disk of a leader: nothing wrong is served, and an empty
   await runCommand(['leader', 'elect', '--topics', topic, ...bootstrap])
   await inSync(cluster, hurt.id)
   const sound = await readPartition(await (others[0] as ClusterNode).wire(), topic, 0)
-  const refused = await refusedBatches(t, hurt, sound)
-  t.comment(`the leader, node ${hurt.id}, refuses ${refused} of ${sound.length} batches`)
-  // A bit in what was written last is noticed at the start, when others lead: then all of it is filled again, and
-  // nothing is left to refuse.
-  const isEmptied = hurt.log.includes('log is damaged: deleting it')
-  t.ok(
-    isEmptied ? refused === 0 : refused > 0,
-    isEmptied ? 'what was damaged is good again' : 'what is damaged is refused',
-  )
-  if (!isEmptied) assertMatch(t, hurt.log, /are damaged/, 'and its log says so')
-  t.strictSame((await load.complaints(others)).slice(0, 20), [], 'others have everything')
+  // The node finds corruption in its newest records at startup, and in older records when they are read.
+  await until('the node serves every batch', async () => (await countUnserved(t, hurt, sound)) === 0, 240_000)
+  assertMatch(t, hurt.log, /log is damaged: deleting it/)
+  await inSync(cluster)
+  t.strictSame((await load.complaints(cluster.nodes)).slice(0, 20), [], 'all replicas have everything')
   await hurt.stop()
   await hurt.wipe()
   await hurt.start()
   await inSync(cluster)
-  t.strictSame((await load.complaints(cluster.nodes)).slice(0, 20), [], 'and fill it again')
+  t.strictSame((await load.complaints(cluster.nodes)).slice(0, 20), [], 'a wiped node is filled again')
 })
 
 t.test(
