@@ -1,6 +1,6 @@
 /**
- * The transactions of a run: stages of processors that copy its topic into one topic after the other, while they are
- * killed and fall silent at random, and readers of what they commit.
+ * The transactional workload of a run. Stages of processors copy the run's topic from one topic to the next, while
+ * processors are killed or suspended at random. Readers record what the stages commit.
  */
 import { latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -20,45 +20,45 @@ import type { Recorder } from './recorder.ts'
 const stages = [1, 2] as const
 const processorsPerStage = 2
 
-/** Topic that a stage writes. */
+/** Returns the output topic of a stage. */
 function outputOf(topic: string, stage: number): string {
   return `${topic}-stage-${stage}`
 }
 
-/** All topics that the transactions of a run write. */
+/** Returns all topics that the transactional workload writes. */
 export function chainTopics(topic: string): readonly string[] {
   return stages.map((stage) => outputOf(topic, stage))
 }
 
-/** For one run. */
+/** Runs the processors and readers of all stages. */
 export class Chain {
   readonly #topic: string
   readonly #partitions: readonly number[]
   readonly #newClient: () => Cluster
   readonly #recorder: Recorder
-  readonly #ports: ClientPorts
+  readonly #deps: ClientPorts
   readonly #random: SeededRandom
   readonly #processors = new Set<Processor>()
-  /** Number of copies that the follower of the last stage has read, by partition. */
+  /** The number of copies that the reader of the last stage has read, keyed by partition. */
   readonly #copied = new Map<number, number>()
   readonly #work: Promise<void>[] = []
   #followers: Consumer[] = []
   #transactions = 0
-  #isCalm = false
+  #isFinishing = false
   #hasStopped = false
 
   constructor(
     { topic, partitions }: { readonly topic: string; readonly partitions: number },
     newClient: () => Cluster,
     recorder: Recorder,
-    ports: ClientPorts,
+    deps: ClientPorts,
     random: SeededRandom,
   ) {
     this.#topic = topic
     this.#partitions = Array.from({ length: partitions }, (_, partition) => partition)
     this.#newClient = newClient
     this.#recorder = recorder
-    this.#ports = ports
+    this.#deps = deps
     this.#random = random
   }
 
@@ -69,21 +69,21 @@ export class Chain {
   }
 
   /**
-   * Lets the processors copy the rest, up to the `ends` of the run's topic, and reads all stages from start to end.
-   * Returns whether both were possible.
+   * Lets the processors copy the remaining records, up to the `ends` of the run's topic, and then reads every stage
+   * from start to end. Returns whether both succeeded in time.
    */
   async finish(ends: readonly (Offset | undefined)[], limitMs: Millis): Promise<boolean> {
-    this.#isCalm = true
+    this.#isFinishing = true
     const deadline = this.#recorder.now() + limitMs
     const lagging = (): readonly number[] =>
       this.#partitions.filter((partition) => (this.#copied.get(partition) ?? 0) < (ends[partition] ?? 0))
-    while (lagging().length > 0 && this.#recorder.now() < deadline) await delay(this.#ports.clock, 50)
+    while (lagging().length > 0 && this.#recorder.now() < deadline) await delay(this.#deps.clock, 50)
     for (const partition of lagging())
       this.#recorder.trouble(
         finalReader,
         `only ${this.#copied.get(partition) ?? 0} of ${ends[partition]} records of partition ${partition} went through all stages`,
       )
-    const isWhole = lagging().length === 0
+    const isComplete = lagging().length === 0
     await this.stop()
     try {
       await this.#endTransactions(limitMs)
@@ -93,7 +93,7 @@ export class Chain {
       return false
     }
     this.#recorder.add({ e: 'stagesRead', t: this.#recorder.now() })
-    return isWhole
+    return isComplete
   }
 
   /** Kills all processors. */
@@ -105,32 +105,32 @@ export class Chain {
   }
 
   #roles(): readonly ProcessorRole[] {
-    const places = Array.from({ length: Math.min(processorsPerStage, this.#partitions.length) }, (_, place) => place)
+    const slots = Array.from({ length: Math.min(processorsPerStage, this.#partitions.length) }, (_, slot) => slot)
     return stages.flatMap((stage) =>
-      places.map((place) => ({
-        name: `${outputOf(this.#topic, stage)}-${place}`,
+      slots.map((slot) => ({
+        name: `${outputOf(this.#topic, stage)}-${slot}`,
         stage,
         input: stage === 1 ? this.#topic : outputOf(this.#topic, stage - 1),
         output: outputOf(this.#topic, stage),
         group: outputOf(this.#topic, stage),
-        partitions: this.#partitions.filter((partition) => partition % processorsPerStage === place),
+        partitions: this.#partitions.filter((partition) => partition % processorsPerStage === slot),
         newTransaction: () => this.#transactions++,
       })),
     )
   }
 
-  /** Killed processors may have left some that are open, or whose markers are written only in part. */
+  /** Completes the transactions of killed processors, which may be open or have only some of their markers. */
   async #endTransactions(limitMs: Millis): Promise<void> {
     const cluster = this.#newClient()
     await Promise.all(this.#roles().map(({ name }) => new TransactionalProducer(cluster, name, limitMs, {}).begin()))
   }
 
-  /** Starts a processor whenever the one before has ended, or was killed, or does not answer. */
+  /** Starts a new processor whenever the previous one has failed, was killed or was suspended. */
   async #keepRunning(role: ProcessorRole): Promise<void> {
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     while (!this.#hasStopped) {
       const timeoutMs = this.#random.pick([3000, 15_000])
-      const processor = new Processor(this.#newClient(), role, timeoutMs, this.#recorder, this.#ports)
+      const processor = new Processor(this.#newClient(), role, timeoutMs, this.#recorder, this.#deps)
       this.#processors.add(processor)
       let isRunning = true
       const running = processor
@@ -142,24 +142,24 @@ export class Chain {
           isRunning = false
           this.#processors.delete(processor)
         })
-      // A silent one ends later than its successors begin.
+      // A suspended processor outlives the start of its successors.
       this.#work.push(running)
       await Promise.race([running, delay(clock, this.#random.between(500, 10_000))])
-      if (this.#isCalm) await running
+      if (this.#isFinishing) await running
       else if (isRunning && this.#random.chance(0.5)) {
         this.#recorder.trouble(role.name, 'killed')
         processor.kill()
       } else if (isRunning) {
-        const silenceMs = this.#random.between(50, 5000)
-        this.#recorder.trouble(role.name, `silent for ${silenceMs} ms`)
-        processor.fallSilent(delay(clock, silenceMs))
+        const suspensionMs = this.#random.between(50, 5000)
+        this.#recorder.trouble(role.name, `silent for ${suspensionMs} ms`)
+        processor.fallSilent(delay(clock, suspensionMs))
         await delay(clock, this.#random.between(0, 1000))
       }
       await delay(clock, 50)
     }
   }
 
-  /** Reads what a stage commits, as it comes. */
+  /** Tails the committed output of a stage. */
   async #follow(stage: number): Promise<void> {
     const topic = outputOf(this.#topic, stage)
     const positions = new Map(this.#partitions.map((partition) => [partition, 0]))
@@ -172,12 +172,12 @@ export class Chain {
         for (let chunk = await consumer.next(); chunk !== undefined; chunk = await consumer.next()) {
           const { partition, records, nextOffset } = chunk
           positions.set(partition, nextOffset)
-          this.#note('follow', stage, chunk)
+          this.#recordCopies('follow', stage, chunk)
           if (stage === stages.length) this.#copied.set(partition, (this.#copied.get(partition) ?? 0) + records.length)
         }
       } catch (error) {
         if (!this.#hasStopped) this.#recorder.trouble(`reader of stage ${stage}`, error)
-        await delay(this.#ports.clock, 200)
+        await delay(this.#deps.clock, 200)
       }
       consumer.close()
     }
@@ -190,13 +190,13 @@ export class Chain {
     const ends = await listOffsets(cluster, queries, limitMs, 'readCommitted')
     const open = new Map(ends.filter(({ offset }) => offset > 0).map(({ partition, offset }) => [partition, offset]))
     const consumer = new Consumer(cluster, { ...readingOptions, isolation: 'readCommitted', retryTimeoutMs: limitMs })
-    const timer = this.#ports.clock.after(limitMs, () => consumer.close())
+    const timer = this.#deps.clock.after(limitMs, () => consumer.close())
     consumer.assign([...open.keys()].map((partition) => ({ topic, partition, offset: 0 })))
     try {
       while (open.size > 0) {
         const chunk = await consumer.next()
         if (chunk === undefined) throw new Error(`stage ${stage} could not be read to its end in time`)
-        this.#note(finalReader, stage, chunk)
+        this.#recordCopies(finalReader, stage, chunk)
         if (chunk.nextOffset < (open.get(chunk.partition) ?? 0)) continue
         open.delete(chunk.partition)
         consumer.unassign(topic, chunk.partition)
@@ -207,7 +207,7 @@ export class Chain {
     }
   }
 
-  #note(reader: string, stage: number, { partition, records }: RecordChunk): void {
+  #recordCopies(reader: string, stage: number, { partition, records }: RecordChunk): void {
     const runs: [Offset, number, Offset, number][] = []
     for (const { offset, value } of records) {
       const copy = decodeCopy(value)

@@ -1,14 +1,16 @@
-/** Clients of a run, with short timeouts: the downtimes they measure should be those of the cluster. */
+/**
+ * The clients of a run. Their timeouts are short, so that the measured downtime is the cluster's and not the client's.
+ */
 import { Cluster } from '../../client/cluster.ts'
 import type { Address } from '../../common/address.ts'
 import type { ClientPorts } from '../../client/ports.ts'
 import type { Millis } from '../../common/ids.ts'
 
-/** Request timeout. */
+/** The timeout of every request. */
 export const answerTimeoutMs: Millis = 2000
 
-/** With its own connections. */
-export function chaosClient(bootstrap: readonly Address[], ports: ClientPorts): Cluster {
+/** Creates a client with its own connections. */
+export function chaosClient(bootstrap: readonly Address[], deps: ClientPorts): Cluster {
   const options = {
     bootstrap,
     clientId: 'samsa-chaos',
@@ -18,5 +20,5 @@ export function chaosClient(bootstrap: readonly Address[], ports: ClientPorts): 
     retryBackoffMaxMs: 250,
     metadataMaxAgeMs: 5000,
   }
-  return new Cluster(options, ports)
+  return new Cluster(options, deps)
 }

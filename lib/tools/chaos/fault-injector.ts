@@ -1,6 +1,6 @@
 /**
- * Injects the faults of a schedule: waits for each fault's time and for a healthy cluster, chooses the node, injects
- * the fault and heals it. Keeps track of all faults in force, so that none outlives the run.
+ * Injects the faults of a schedule: waits until a fault is due and the cluster is healthy, chooses the node, injects
+ * the fault and heals it. Tracks all active faults, so that none outlives the run.
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
@@ -18,12 +18,12 @@ import {
 } from './core/schedule.ts'
 import { type ChaosPorts, delay } from './ports.ts'
 
-/** The history of a run, as far as faults need it. */
+/** The part of a run's history that the fault injector writes to. */
 export interface FaultLog {
   /** Milliseconds since the start of the run. */
   now(): Millis
   add(event: FaultEvent | HealedEvent): void
-  /** An error that is expected during faults. */
+  /** Records an error that is expected during faults. */
   trouble(who: string, error: unknown): void
 }
 
@@ -33,9 +33,9 @@ export interface ClusterState {
   /** Faults within a node are requested through its client listener, which only brokers have. */
   readonly brokers: readonly NodeId[]
   leaderOf(partition: number): NodeId | undefined
-  /** All brokers answer, all replicas are in sync, and every partition has acknowledged records since `sinceMs`. */
+  /** Whether all brokers respond, all replicas are in sync, and every partition has acknowledged since `sinceMs`. */
   isHealthy(sinceMs: Millis): boolean
-  /** A fault waits at most this long for that, by default 10 s. */
+  /** How long a fault waits for a healthy cluster. Defaults to 10 s. */
   readonly patienceMs?: Millis
 }
 
@@ -43,7 +43,7 @@ const defaultPatienceMs: Millis = 10_000
 /** How long a failed injection is retried. */
 const injectionTimeoutMs: Millis = 5000
 
-/** Lead of a mild fault over the one that it accompanies. */
+/** How much earlier a mild fault starts than the fault that it accompanies. */
 const mildLeadMs: Millis = 700
 
 /** The minimum age of a backup before a rollback, so that it lacks acknowledged records. */
@@ -59,13 +59,13 @@ interface InjectedFault {
   readonly heal: () => Promise<void>
 }
 
-/** For display. */
+/** An active fault, for display. */
 export interface FaultInForce {
   readonly id: number
   readonly what: string
 }
 
-/** For one run. */
+/** Injects and heals the faults of one run. */
 export class FaultInjector {
   readonly #ports: ChaosPorts
   readonly #cluster: ClusterState
@@ -89,7 +89,7 @@ export class FaultInjector {
     this.#signal = signal
   }
 
-  /** Currently in force. */
+  /** The active faults. */
   get inForce(): readonly FaultInForce[] {
     return this.#inForce
   }
@@ -118,8 +118,8 @@ export class FaultInjector {
       const dueAt = fault.atMs + lateMs
       if (!fault.hasty) {
         const { patienceMs = defaultPatienceMs } = this.#cluster
-        const patientUntil = Math.min(this.#recorder.now() + patienceMs, untilMs)
-        await this.#until(() => this.#cluster.isHealthy(healedAt) || this.#recorder.now() >= patientUntil)
+        const waitUntilMs = Math.min(this.#recorder.now() + patienceMs, untilMs)
+        await this.#until(() => this.#cluster.isHealthy(healedAt) || this.#recorder.now() >= waitUntilMs)
       }
       await this.#until(() => this.#recorder.now() >= Math.min(dueAt, untilMs))
       if (this.#signal.aborted || this.#recorder.now() >= untilMs) break
@@ -156,16 +156,16 @@ export class FaultInjector {
 
   async #perform(fault: PlannedFault): Promise<void> {
     // The mild fault starts first: with a slow disk or network, a crash interrupts more work.
-    const addition = fault.with === undefined ? undefined : await this.#begin(fault.with, this.#nextId + 1)
-    if (addition !== undefined) {
-      const worksAt = this.#recorder.now() + mildLeadMs
-      await this.#until(() => this.#recorder.now() >= worksAt)
+    const companion = fault.with === undefined ? undefined : await this.#begin(fault.with, this.#nextId + 1)
+    if (companion !== undefined) {
+      const mainFaultAt = this.#recorder.now() + mildLeadMs
+      await this.#until(() => this.#recorder.now() >= mainFaultAt)
     }
     const main = await this.#begin(fault)
     const end = this.#recorder.now() + fault.holdMs
     await this.#until(() => this.#recorder.now() >= end)
-    // It also ends last: healing it may need a node that is down until the main fault ends.
-    for (const made of [main, addition]) if (made !== undefined) await this.#end(made)
+    // // The mild fault also ends last: healing it may need a node that is down until the main fault ends.
+    for (const injected of [main, companion]) if (injected !== undefined) await this.#end(injected)
   }
 
   async #begin(
@@ -174,21 +174,21 @@ export class FaultInjector {
   ): Promise<{ readonly id: number; readonly made: InjectedFault } | undefined> {
     const id = this.#nextId++
     try {
-      const made = await this.#retrying(() => this.#make(shape))
+      const injected = await this.#retrying(() => this.#make(shape))
       const what = isOfApplication(shape.kind)
-        ? `${shape.kind}${made.as ?? ''}`
-        : `${shape.kind === 'kill-all' ? 'kill' : shape.kind} node${made.nodes.length === 1 ? '' : 's'} ${made.nodes.join(', ')}${made.as ?? ''}${describeNumbers(shape)}`
+        ? `${shape.kind}${injected.as ?? ''}`
+        : `${shape.kind === 'kill-all' ? 'kill' : shape.kind} node${injected.nodes.length === 1 ? '' : 's'} ${injected.nodes.join(', ')}${injected.as ?? ''}${describeNumbers(shape)}`
       this.#recorder.add({
         e: 'fault',
         t: this.#recorder.now(),
         id,
         kind: shape.kind,
-        nodes: made.nodes,
+        nodes: injected.nodes,
         what,
         ...(beside === undefined ? {} : { beside }),
       })
       this.#inForce = [...this.#inForce, { id, what }]
-      return { id, made }
+      return { id, made: injected }
     } catch (error) {
       if (!this.#signal.aborted) this.#missed++
       this.#recorder.trouble(`fault ${id} (${shape.kind})`, error)
@@ -196,9 +196,9 @@ export class FaultInjector {
     }
   }
 
-  async #end({ id, made }: { readonly id: number; readonly made: InjectedFault }): Promise<void> {
+  async #end({ id, made: injected }: { readonly id: number; readonly made: InjectedFault }): Promise<void> {
     try {
-      await this.#retrying(made.heal)
+      await this.#retrying(injected.heal)
     } catch (error) {
       this.#recorder.trouble(`end of fault ${id}`, error)
     }
@@ -278,7 +278,7 @@ export class FaultInjector {
     return { nodes: [node], as, heal: async () => void (await Promise.all(down.map(start))) }
   }
 
-  /** No node is affected. */
+  /** Injects a fault into a process of the application. No node is affected. */
   async #hitApplication(kind: ApplicationFaultKind, target: FaultTarget): Promise<InjectedFault> {
     const { application } = this.#ports
     if (application === undefined) throw new Error('there is no application')
@@ -292,7 +292,7 @@ export class FaultInjector {
     return { nodes: [], as, heal: () => application.start(instance) }
   }
 
-  /** Takes nodes down. */
+  /** Takes nodes down, and returns how to bring them back. */
   async #takeDown(
     nodes: readonly NodeId[],
     takeDown: (node: NodeId) => Promise<void>,
@@ -308,12 +308,15 @@ export class FaultInjector {
     return { nodes, heal }
   }
 
-  /** The target, or another node if that is not possible. */
-  async #find(target: FaultTarget, among: readonly NodeId[]): Promise<{ readonly node: NodeId; readonly as: string }> {
-    const found = await this.#wanted(target)
-    if (found !== undefined && among.includes(found)) {
+  /** Resolves the target to a node, or falls back to another node if the target is not available. */
+  async #find(
+    target: FaultTarget,
+    candidates: readonly NodeId[],
+  ): Promise<{ readonly node: NodeId; readonly as: string }> {
+    const wanted = await this.#wanted(target)
+    if (wanted !== undefined && candidates.includes(wanted)) {
       return {
-        node: found,
+        node: wanted,
         as:
           target.who === 'controller'
             ? ', the controller'
@@ -322,7 +325,7 @@ export class FaultInjector {
               : '',
       }
     }
-    const node = among[target.who === 'node' ? target.place % among.length : 0]
+    const node = candidates[target.who === 'node' ? target.place % candidates.length : 0]
     if (node === undefined) throw new Error('no node can have this fault now')
     return { node, as: '' }
   }
@@ -367,7 +370,7 @@ export class FaultInjector {
     }
   }
 
-  async #until(holds: () => boolean): Promise<void> {
-    while (!this.#signal.aborted && !holds()) await delay(this.#clock, 20)
+  async #until(condition: () => boolean): Promise<void> {
+    while (!this.#signal.aborted && !condition()) await delay(this.#clock, 20)
   }
 }

@@ -1,12 +1,12 @@
-/** Sizes of faults as people type them: delays, losses, clock skews, sides of a split. */
+/** Parses the arguments of faults: delays, loss rates, clock skews and the sides of a split. */
 import { maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
 import { shortDurationMs } from '../../common/time-text.ts'
 import { usageFailure } from '../common/failure.ts'
 
-/** Additional time for each write of `disk-slow` without `--delay`. */
+/** The delay that `disk-slow` adds to each write if `--delay` is not given. */
 export const defaultDiskDelayMs = 50
 
-/** Parses `200ms`, `1.5s`, or plain milliseconds. Raises Failure. */
+/** Parses `200ms`, `1.5s`, or plain milliseconds. Throws Failure. */
 export function parseDelay(text: string): number {
   const ms = parseMs(text)
   if (ms !== undefined && ms >= 0 && ms <= maxFaultDelayMs) return ms
@@ -16,7 +16,7 @@ export function parseDelay(text: string): number {
   )
 }
 
-/** Parses `5%`, or a number from 0 to 1. Raises Failure. */
+/** Parses `5%`, or a number from 0 to 1. Throws Failure. */
 export function parseLoss(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim())
   const loss = match === null ? NaN : Number(match[1]) / (match[2] === '%' ? 100 : 1)
@@ -24,7 +24,7 @@ export function parseLoss(text: string): number {
   throw usageFailure(`"${text}" is not a valid loss.`, 'Use a percentage such as 5%, or a number from 0 to 1.')
 }
 
-/** Parses `+30s`, `-500ms`, `0`. Raises Failure. */
+/** Parses `+30s`, `-500ms`, `0`. Throws Failure. */
 export function parseSkew(text: string): number {
   const match = /^([+-]?)(.+)$/.exec(text.trim())
   const ms = parseMs(match?.[2] ?? '')
@@ -32,7 +32,7 @@ export function parseSkew(text: string): number {
   throw usageFailure(`"${text}" is not a valid clock skew.`, 'Use +30s, -500ms, +2h, or 0 to correct the clock.')
 }
 
-/** Parses `1,2/3`. Raises Failure. */
+/** Parses `1,2/3`. Throws Failure. */
 export function parseSides(text: string): readonly (readonly number[])[] {
   const groups = text
     .split('/')
@@ -43,13 +43,13 @@ export function parseSides(text: string): readonly (readonly number[])[] {
       `"${text}" does not name the sides of a split.`,
       'Use the node ids of each side, with a slash between the sides, such as 1,2/3.',
     )
-  const duplicate = ids.find((id, at) => ids.indexOf(id) !== at)
+  const duplicate = ids.find((id, index) => ids.indexOf(id) !== index)
   if (duplicate !== undefined)
     throw usageFailure(`node ${duplicate} is named twice.`, 'A node can be on one side only.')
   return groups
 }
 
-/** A duration; a plain number is in milliseconds. */
+/** Parses a duration. A plain number is in milliseconds. */
 function parseMs(text: string): number | undefined {
   const ms = shortDurationMs(text.trim().replace(/\d$/, '$&ms').replace(/min$/, 'm'))
   return ms === undefined ? undefined : Math.round(ms)

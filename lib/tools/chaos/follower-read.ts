@@ -1,4 +1,6 @@
-/** Reads records from a follower, as rack-aware consumers do (KIP-392): these must be committed too. */
+/**
+ * Reads records from a follower, as rack-aware consumers do (KIP-392). Followers too must serve only committed records.
+ */
 import type { Connection } from '../../client/connection.ts'
 import { decodeBatch, fetchedBatches } from '../../client/consumer/fetched-batches.ts'
 import type { NodeId, Offset } from '../../common/ids.ts'
@@ -7,10 +9,10 @@ import type { ReadRun } from './core/events.ts'
 import { addRuns } from './reader.ts'
 import type { Recorder } from './recorder.ts'
 
-/** Later versions of Fetch have topic ids instead of names. Followers serve consumers from version 11 on. */
+/** The last version of Fetch that uses topic names. Followers serve consumers from version 11 on. */
 const fetchByName = 12
 
-/** What to read, and from which broker. */
+/** The broker, partition and offset of a read. */
 export interface FollowerRead {
   readonly broker: NodeId
   readonly topic: string
@@ -24,19 +26,19 @@ export async function readFromFollower(
   { broker, topic, partition, from }: FollowerRead,
   recorder: Recorder,
 ): Promise<void> {
-  const asked = { partition, fetchOffset: from, partitionMaxBytes: 16 * 1024 }
+  const fetchPartition = { partition, fetchOffset: from, partitionMaxBytes: 16 * 1024 }
   const input = {
     maxWaitMs: 0,
     minBytes: 0,
     maxBytes: 16 * 1024,
     isolationLevel: 0,
-    topics: [{ topic, partitions: [asked] }],
+    topics: [{ topic, partitions: [fetchPartition] }],
   }
-  const answer = await connection.request(fetchApi, input, { maxVersion: fetchByName })
-  const answered = answer.responses[0]?.partitions[0]
-  if (answer.errorCode !== 0 || answered?.errorCode !== 0) return
-  const { highWatermark } = answered
-  const records = answered.records ?? Buffer.alloc(0)
+  const response = await connection.request(fetchApi, input, { maxVersion: fetchByName })
+  const partitionResponse = response.responses[0]?.partitions[0]
+  if (response.errorCode !== 0 || partitionResponse?.errorCode !== 0) return
+  const { highWatermark } = partitionResponse
+  const records = partitionResponse.records ?? Buffer.alloc(0)
   const runs: ReadRun[] = []
   let next = from
   for (const batch of fetchedBatches({ topic, partition, records, from, highWatermark, aborted: [] })) {

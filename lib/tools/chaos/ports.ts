@@ -1,4 +1,4 @@
-/** What a chaos run needs from its environment: control over nodes, client connections, and a file for the history. */
+/** Dependencies of a chaos run: control over nodes, client connections, and a file for the history. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientPorts } from '../../client/ports.ts'
 import type { Clock } from '../../common/ports.ts'
@@ -13,7 +13,7 @@ export interface Slowness {
   readonly loss: number
 }
 
-/** Actions on nodes. They resolve once done, also if there was nothing to do, and reject if that is impossible. */
+/** Actions on nodes. Each resolves when it has taken effect, or was not needed, and rejects if it fails. */
 export interface ChaosActions {
   /** SIGKILL; resolves once the process has exited. */
   kill(node: NodeId): Promise<void>
@@ -50,28 +50,28 @@ export interface DiskActions {
   rollBack(node: NodeId): Promise<void>
 }
 
-/** Node of the active controller; undefined if it is not known. */
+/** Returns the id of the active controller, or undefined if it is unknown. */
 export type FindController = () => Promise<NodeId | undefined>
 
 /** State of a node's process. */
 export type ProcessState = 'running' | 'paused' | 'gone'
 
-/** The processes of the user's application, numbered from 1. Each resolves once it is done. */
+/** The processes of the user's application, numbered from 1. Each action resolves when it has taken effect. */
 export interface ApplicationProcesses {
   readonly count: number
-  /** Starts those that do not run. */
+  /** Starts the process unless it is running. */
   start(instance: number): Promise<void>
-  /** SIGKILL, also for what the process has started. */
+  /** Sends SIGKILL to the process and its children. */
   kill(instance: number): Promise<void>
-  /** SIGTERM, and SIGKILL after a while. */
+  /** Sends SIGTERM, and SIGKILL after a grace period. */
   stop(instance: number): Promise<void>
   pause(instance: number): Promise<void>
   resume(instance: number): Promise<void>
-  /** Sets the function that is called when a process ends by itself. */
+  /** Sets the callback for a process that exits on its own. */
   onEnd(callback: (instance: number, code: number | undefined) => void): void
 }
 
-/** All ports of a run. */
+/** Dependencies of a chaos run. */
 export interface ChaosPorts {
   readonly client: ClientPorts
   readonly actions: ChaosActions
@@ -79,7 +79,7 @@ export interface ChaosPorts {
   processes(): Promise<ReadonlyMap<NodeId, ProcessState>>
   /** Required for the faults `wipe` and `rollback`. */
   readonly disks?: DiskActions
-  /** Needed for its faults. */
+  /** Required for application faults. */
   readonly application?: ApplicationProcesses
   /** Appends a line to the history; `line` has no line break. */
   append(line: string): void

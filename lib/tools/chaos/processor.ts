@@ -1,6 +1,6 @@
 /**
- * One process of a stage: copies records of its partitions from one topic to the next, with the offsets that it has
- * read up to in the same transaction. It can be killed, or fall silent and continue as a zombie.
+ * One processor of a stage. It copies the records of its partitions from one topic to the next, and commits its input
+ * offsets in the same transaction. It can be killed, or suspended and then resumed as a zombie.
  */
 import { fetchOffsets } from '../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -17,25 +17,25 @@ import { delay } from './ports.ts'
 import { readingOptions } from './reader.ts'
 import type { Recorder } from './recorder.ts'
 
-/** The same for all processes that replace each other. */
+/** The identity and the work of a processor, which its successors inherit. */
 export interface ProcessorRole {
-  /** Also its transactional id. */
+  /** The processor's name, which is also its transactional id. */
   readonly name: string
   readonly stage: number
   readonly input: string
   readonly output: string
   readonly group: string
   readonly partitions: readonly number[]
-  /** A number for each new transaction of the run. */
+  /** Returns a number for a new transaction that is unique within the run. */
   readonly newTransaction: () => number
 }
 
-/** A transaction takes what arrives in this time. */
+/** A transaction includes the records that arrive within this time. */
 const gatherMs: Millis = 40
-/** This share of the transactions is aborted on purpose, in percent. */
-const abortedShare = 5
+/** The percentage of transactions that are aborted on purpose. */
+const abortedPercent = 5
 
-/** One process. */
+/** A transactional read-process-write loop. */
 export class Processor {
   readonly #cluster: Cluster
   readonly #role: ProcessorRole
@@ -46,9 +46,9 @@ export class Processor {
   readonly #timeoutMs: Millis
   #consumer: Consumer | undefined
   #upcoming: Promise<RecordChunk | undefined> | undefined
-  #silence: Promise<void> | undefined
+  #suspension: Promise<void> | undefined
 
-  /** `timeoutMs`: the cluster aborts a transaction of that age. */
+  /** `timeoutMs` is the transaction timeout. */
   constructor(
     cluster: Cluster,
     role: ProcessorRole,
@@ -69,12 +69,12 @@ export class Processor {
     })
   }
 
-  /** Resolves or rejects once it cannot continue: it was killed or fenced, or a commit has an unknown outcome. */
+  /** Copies records until the processor is killed or fenced, or until a commit has an unknown outcome. */
   async run(): Promise<void> {
-    // Fences the process before it, and ends its transaction: from then on the committed offsets are final.
+    // This fences the previous processor and completes its transaction, after which the committed offsets are final.
     let producer = await this.#transactions.begin()
     try {
-      await this.#readOn()
+      await this.#seekToCommitted()
       for (;;) {
         const chunks = await this.#gather()
         if (chunks === undefined) return
@@ -85,41 +85,41 @@ export class Processor {
         })
         if (!copied) await this.#transactions.abort()
         producer = await this.#transactions.begin()
-        if (!copied) await this.#readOn()
+        if (!copied) await this.#seekToCommitted()
       }
     } finally {
       this.kill()
     }
   }
 
-  /** Closes its connections at once, in the middle of whatever it does. */
+  /** Closes the connections immediately, even in the middle of a transaction. */
   kill(): void {
     this.#consumer?.close()
     this.#cluster.close()
   }
 
-  /** Makes it stand still at its next step until `until` resolves. */
+  /** Suspends the processor at its next step, until `until` resolves. */
   fallSilent(until: Promise<void>): void {
-    this.#silence = until
+    this.#suspension = until
   }
 
-  /** Continues behind the committed offsets. */
-  async #readOn(): Promise<void> {
+  /** Resumes reading at the committed offsets. */
+  async #seekToCommitted(): Promise<void> {
     const { input, partitions, group } = this.#role
     this.#consumer?.close()
-    const asked = partitions.map((partition) => ({ topic: input, partition }))
-    const committed = await fetchOffsets(new GroupCoordinator(this.#cluster, group), asked, this.#timeoutMs)
+    const inputPartitions = partitions.map((partition) => ({ topic: input, partition }))
+    const committed = await fetchOffsets(new GroupCoordinator(this.#cluster, group), inputPartitions, this.#timeoutMs)
     this.#consumer = new Consumer(this.#cluster, { ...readingOptions, isolation: 'readCommitted' })
     this.#upcoming = undefined
     this.#consumer.assign(
-      asked.map((each) => ({
-        ...each,
-        offset: committed.find(({ partition }) => partition === each.partition)?.offset ?? 0,
+      inputPartitions.map((inputPartition) => ({
+        ...inputPartition,
+        offset: committed.find(({ partition }) => partition === inputPartition.partition)?.offset ?? 0,
       })),
     )
   }
 
-  /** undefined once the consumer is closed. */
+  /** Collects the records for one transaction. Returns undefined once the consumer is closed. */
   async #gather(): Promise<readonly RecordChunk[] | undefined> {
     const chunks: RecordChunk[] = []
     let late: Promise<'late'> | undefined
@@ -127,7 +127,7 @@ export class Processor {
       const next = (this.#upcoming ??= this.#consumer?.next())
       const chunk = await (late === undefined ? next : Promise.race([next, late]))
       if (chunk === 'late') {
-        // It is awaited for the next transaction, if there is one.
+        // The pending read is awaited by the next transaction, if there is one.
         next?.catch(() => undefined)
         return chunks
       }
@@ -138,7 +138,7 @@ export class Processor {
     }
   }
 
-  /** Returns whether the transaction was committed; otherwise it has to be aborted. */
+  /** Returns whether the transaction was committed. Otherwise the caller must abort it. */
   async #copy(
     producer: Awaited<ReturnType<TransactionalProducer['begin']>>,
     chunks: readonly RecordChunk[],
@@ -158,34 +158,34 @@ export class Processor {
     })
     for (const { partition, record } of copies)
       await producer.append(output, { partition, key: null, value: encodeCopy({ transaction: id, record }) })
-    await this.#step()
+    await this.#waitIfSuspended()
     const offsets = new Map(chunks.map(({ partition, nextOffset }) => [partition, nextOffset]))
     await this.#transactions.sendOffsets(
       Array.from(offsets, ([partition, offset]) => ({ topic: input, partition, offset })),
       { groupId: group, memberId: '', groupInstanceId: null, generationId: -1 },
     )
-    await this.#step()
-    if (this.#random.below(100) < abortedShare) return false
-    this.#state(id, 'committing')
+    await this.#waitIfSuspended()
+    if (this.#random.below(100) < abortedPercent) return false
+    this.#recordState(id, 'committing')
     try {
       await this.#transactions.commit()
     } catch (error) {
       // The transaction is still open, so it will never be committed.
-      if (error instanceof TransactionError && error.remedy === 'abort') this.#state(id, 'aborted')
+      if (error instanceof TransactionError && error.remedy === 'abort') this.#recordState(id, 'aborted')
       throw error
     }
-    this.#state(id, 'committed')
-    await this.#step()
+    this.#recordState(id, 'committed')
+    await this.#waitIfSuspended()
     return true
   }
 
-  async #step(): Promise<void> {
-    const silence = this.#silence
-    this.#silence = undefined
-    await silence
+  async #waitIfSuspended(): Promise<void> {
+    const suspension = this.#suspension
+    this.#suspension = undefined
+    await suspension
   }
 
-  #state(id: number, state: 'committing' | 'committed' | 'aborted'): void {
+  #recordState(id: number, state: 'committing' | 'committed' | 'aborted'): void {
     this.#recorder.add({ e: 'state', t: this.#recorder.now(), id, state })
   }
 }

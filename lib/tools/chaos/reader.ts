@@ -12,22 +12,22 @@ import { decodeValue } from './core/record-value.ts'
 import { delay } from './ports.ts'
 import type { Recorder } from './recorder.ts'
 
-/** Which records a reader reads. */
+/** The access pattern of a reader. */
 export type ReadingStyle = 'follow' | 'replay' | 'random'
 
-/** Options of one reader. */
+/** The options of one reader. */
 export interface ReaderSetting {
   readonly name: string
   readonly style: ReadingStyle
   readonly topic: string
   readonly partitions: number
-  /** Records per second for `replay` and `random`. */
+  /** The rate limit of `replay` and `random`, in records per second. */
   readonly rereadRate: number
-  /** The highest end offset that any leader has reported. */
+  /** Returns the highest end offset that any leader has reported. */
   readonly endOf: (partition: number) => Offset
 }
 
-/** Short waits, so that readers notice faults quickly. */
+/** Consumer options with short waits, so that readers notice faults quickly. */
 export const readingOptions = {
   maxWaitMs: 250,
   maxBytes: 512 * 1024,
@@ -36,7 +36,7 @@ export const readingOptions = {
   retryTimeoutMs: 30_000,
 } as const
 
-/** A range is written at this age or size. */
+/** A range of read records is written to the history when it reaches this age or size. */
 const spanMs: Millis = 50
 const spanRecords = 1000
 
@@ -52,7 +52,7 @@ interface Span {
 /** Reads until it is stopped. */
 export class Reader {
   readonly #cluster: Cluster
-  readonly #setting: ReaderSetting
+  readonly #options: ReaderSetting
   readonly #recorder: Recorder
   readonly #clock: Clock
   readonly #random: Random
@@ -61,37 +61,36 @@ export class Reader {
   #consumer: Consumer | undefined
   #stopped = false
 
-  constructor(cluster: Cluster, setting: ReaderSetting, recorder: Recorder, clock: Clock, random: Random) {
+  constructor(cluster: Cluster, options: ReaderSetting, recorder: Recorder, clock: Clock, random: Random) {
     this.#cluster = cluster
-    this.#setting = setting
+    this.#options = options
     this.#recorder = recorder
     this.#clock = clock
     this.#random = random
-    for (let partition = 0; partition < setting.partitions; partition++) this.#positions.set(partition, 0)
+    for (let partition = 0; partition < options.partitions; partition++) this.#positions.set(partition, 0)
   }
 
-  /** Resolves after `stop`. Errors are recorded and retried. */
+  /** Reads until `stop` is called. Errors are recorded, and the read is retried. */
   async run(): Promise<void> {
     while (!this.#stopped) {
       try {
         await this.#round()
       } catch (error) {
-        if (!this.#stopped) this.#recorder.trouble(this.#setting.name, error)
+        if (!this.#stopped) this.#recorder.trouble(this.#options.name, error)
         await delay(this.#clock, 200)
       }
       for (const partition of [...this.#spans.keys()]) this.#write(partition)
     }
   }
 
-  /** Makes `run` resolve. */
   stop(): void {
     this.#stopped = true
     this.#consumer?.close()
   }
 
-  /** Reads from new positions to their goals; `follow` has none and reads until `stop`. */
+  /** Reads each partition from a new position to a goal offset. `follow` has no goals, and reads until `stop`. */
   async #round(): Promise<void> {
-    const { style, topic, partitions, endOf, name } = this.#setting
+    const { style, topic, partitions, endOf, name } = this.#options
     const goals = new Map<number, Offset>()
     for (let partition = 0; partition < partitions; partition++) {
       if (style === 'follow') continue
@@ -107,35 +106,35 @@ export class Reader {
       onRetry: (error) => this.#recorder.trouble(name, error),
     })
     this.#consumer = consumer
-    const wanted = [...this.#positions].filter(([partition]) => style === 'follow' || goals.has(partition))
-    consumer.assign(wanted.map(([partition, offset]) => ({ topic, partition, offset })))
+    const assignment = [...this.#positions].filter(([partition]) => style === 'follow' || goals.has(partition))
+    consumer.assign(assignment.map(([partition, offset]) => ({ topic, partition, offset })))
     try {
-      await this.#take(consumer, goals)
+      await this.#consume(consumer, goals)
     } finally {
       consumer.close()
     }
   }
 
-  async #take(consumer: Consumer, goals: Map<number, Offset>): Promise<void> {
-    const begunAt = this.#clock.monotonic()
+  async #consume(consumer: Consumer, goals: Map<number, Offset>): Promise<void> {
+    const startedAt = this.#clock.monotonic()
     let records = 0
     while (!this.#stopped) {
       const chunk = await consumer.next()
       if (chunk === undefined) return
-      this.#note(chunk)
-      if (this.#setting.style === 'follow') continue
+      this.#addToSpan(chunk)
+      if (this.#options.style === 'follow') continue
       records += chunk.records.length
       if (chunk.nextOffset >= (goals.get(chunk.partition) ?? 0)) {
         goals.delete(chunk.partition)
         consumer.unassign(chunk.topic, chunk.partition)
         if (goals.size === 0) return
       }
-      const early = (records / this.#setting.rereadRate) * 1000 - (this.#clock.monotonic() - begunAt)
-      if (early > 20) await delay(this.#clock, early)
+      const aheadMs = (records / this.#options.rereadRate) * 1000 - (this.#clock.monotonic() - startedAt)
+      if (aheadMs > 20) await delay(this.#clock, aheadMs)
     }
   }
 
-  #note(chunk: RecordChunk): void {
+  #addToSpan(chunk: RecordChunk): void {
     const { partition, nextOffset, highWatermark } = chunk
     const from = this.#positions.get(partition) ?? 0
     const now = this.#clock.monotonic()
@@ -150,8 +149,8 @@ export class Reader {
     span.highWatermark = highWatermark
     span.records += chunk.records.length
     this.#positions.set(partition, nextOffset)
-    for (const [each, { begunAt, records }] of this.#spans)
-      if (now - begunAt >= spanMs || records >= spanRecords) this.#write(each)
+    for (const [spanPartition, { begunAt, records }] of this.#spans)
+      if (now - begunAt >= spanMs || records >= spanRecords) this.#write(spanPartition)
   }
 
   #write(partition: number): void {
@@ -159,7 +158,7 @@ export class Reader {
     if (span === undefined) return
     this.#spans.delete(partition)
     const { from, next, highWatermark, runs } = span
-    this.#recorder.read({ reader: this.#setting.name, partition, from, next, highWatermark, runs })
+    this.#recorder.read({ reader: this.#options.name, partition, from, next, highWatermark, runs })
   }
 }
 

@@ -17,24 +17,24 @@ import {
 import type { HistoryChecker } from './core/history-checker.ts'
 import type { RecordName } from './core/record-value.ts'
 
-/** Events that further records may still extend. */
+/** The events that further records may extend. */
 type Growing = SentEvent | AckedEvent | FailedEvent
 
 /** Above this size, repeated reads are checked but no longer written, except those of the final reader. */
 const defaultFullBytes = 192 * 1024 * 1024
 
-/** Precision of the time at which a record was sent. */
+/** The precision with which send times are recorded. */
 const sentMs: Millis = 500
 
-/** Further ones are omitted. */
+/** The maximum number of expected errors in a history. Further errors are omitted. */
 const maxTroubles = 5000
 
-/** For one history. */
+/** The recorder of one history. */
 export class Recorder {
   readonly checker: HistoryChecker
   readonly #clock: Clock
   readonly #append: (line: string) => void
-  readonly #begunAt: Millis
+  readonly #startedAt: Millis
   readonly #fullBytes: number
   readonly #open = new Map<string, Growing>()
   #closed: Growing[] = []
@@ -46,13 +46,13 @@ export class Recorder {
     this.#fullBytes = fullBytes
     this.#clock = clock
     this.#append = append
-    this.#begunAt = clock.monotonic()
+    this.#startedAt = clock.monotonic()
     this.checker = checker
   }
 
   /** Milliseconds since the start of the run, with one decimal. */
   now(): Millis {
-    return Math.round((this.#clock.monotonic() - this.#begunAt) * 10) / 10
+    return Math.round((this.#clock.monotonic() - this.#startedAt) * 10) / 10
   }
 
   /** Writes and checks an event. */
@@ -98,7 +98,7 @@ export class Recorder {
     else this.add({ e: 'same', t, reader, partition, from, next, highWatermark, digest })
   }
 
-  /** Writes all events that are complete; at the end, all. */
+  /** Writes all events that can no longer grow. With `isEnd`, it writes all events. */
   flush(isEnd = false): void {
     const now = this.now()
     for (const [key, event] of this.#open) {

@@ -1,6 +1,7 @@
 /**
- * A chaos run: writes to a topic and reads it while faults are injected by a schedule, then heals the cluster and reads
- * all records once more. Everything is recorded in a history, from which alone the verdict is derived.
+ * A chaos run: produces to a topic and consumes it while faults are injected on a schedule, then heals the cluster and
+ * reads all records once more. Every event is recorded in a history, and the verdict is derived from that history
+ * alone.
  */
 import { throwError } from '../../client/admin/changes.ts'
 import { createTopics } from '../../client/admin/topics.ts'
@@ -39,15 +40,15 @@ export interface RunOptions {
   readonly nodes: readonly NodeId[]
   /** The nodes that are brokers. */
   readonly brokers: readonly WatchedBroker[]
-  /** Limit for the cluster to be healthy before the first fault, and again after the last. */
+  /** Timeout for the cluster to become healthy before the first fault, and again after the last one. */
   readonly recoveryMs: Millis
-  /** Whether it is a cluster of another broker, such as Kafka. */
+  /** Whether the cluster runs another broker, such as Kafka. */
   readonly isPeer?: boolean
-  /** `closeScrutiny` by default. */
+  /** How intensively the cluster is polled and read. Defaults to `closeScrutiny`. */
   readonly scrutiny?: Scrutiny
 }
 
-/** Depends only on the options. */
+/** Returns the fault schedule, which depends only on the options. */
 export function scheduleOf({
   seed,
   durationMs,
@@ -59,7 +60,7 @@ export function scheduleOf({
   return drawSchedule({ seed, durationMs, pauseMs, kinds, nodes: nodes.length, partitions })
 }
 
-/** All topics that the run creates. */
+/** Returns all topics that the run creates. */
 export function topicsOf({ topic, workload }: Pick<RunOptions, 'topic' | 'workload'>): readonly string[] {
   return workload === 'transactions' ? [topic, ...chainTopics(topic)] : [topic]
 }
@@ -74,7 +75,7 @@ export interface RunView {
   readonly faults: readonly string[]
   readonly faultsBegun: number
   readonly partitions: readonly PartitionView[]
-  /** Brokers that currently answer. */
+  /** Brokers that currently respond. */
   readonly answering: readonly NodeId[]
   readonly counts: RecordCounts
   readonly longestMs: Millis
@@ -94,7 +95,7 @@ export class UnhealthyClusterError extends Error {
 
 const producers = 2
 
-/** Runs once. */
+/** A single chaos run. An instance cannot be reused. */
 export class ChaosRun {
   readonly #options: RunOptions
   readonly #ports: ChaosPorts
@@ -124,7 +125,7 @@ export class ChaosRun {
     this.#injector = new FaultInjector(ports, cluster, this.#recorder, signal)
   }
 
-  /** The current progress. */
+  /** Returns the current progress. */
   view(): RunView {
     const { checker } = this.#recorder
     return {
@@ -145,7 +146,7 @@ export class ChaosRun {
     await this.#injector.restore()
   }
 
-  /** Throws if the run cannot start, for example because the topic cannot be created. */
+  /** Runs the workload and the faults. Throws if the run cannot start, for example if the topic cannot be created. */
   async run(): Promise<Verdict> {
     const { durationMs } = this.#options
     try {
@@ -155,8 +156,8 @@ export class ChaosRun {
       if (this.#options.workload === 'transactions') this.#startChain()
       const reading = this.#readers()
       const reads = reading.map((reader) => reader.run())
-      const whole = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
-      if (!this.#signal.aborted && !whole) throw new UnhealthyClusterError(this.#watcher.partitions())
+      const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
+      if (!this.#signal.aborted && !isHealthy) throw new UnhealthyClusterError(this.#watcher.partitions())
       this.#phase = 'running'
       await this.#injector.run(scheduleOf(this.#options), this.#recorder.now() + durationMs)
       this.#phase = 'recovering'
@@ -261,20 +262,20 @@ export class ChaosRun {
   async #recover(workload: Workload): Promise<boolean> {
     await this.#injector.restore().catch((error: unknown) => this.#recorder.trouble('recovery', error))
     const since = this.#recorder.now()
-    const whole = await this.#until(() => this.#isHealthy(since), this.#options.recoveryMs, true)
+    const isHealthy = await this.#until(() => this.#isHealthy(since), this.#options.recoveryMs, true)
     workload.stop()
-    const answered = await this.#until(() => workload.unanswered === 0, this.#options.recoveryMs, true)
+    const isSettled = await this.#until(() => workload.unanswered === 0, this.#options.recoveryMs, true)
     this.#recorder.flush(true)
-    if (!whole)
+    if (!isHealthy)
       this.#recorder.trouble(
         'recovery',
         `some partitions are not in sync or not writable after ${this.#options.recoveryMs} ms`,
       )
-    if (!answered) this.#recorder.trouble('recovery', `${workload.unanswered} records still have no outcome`)
-    return whole && answered
+    if (!isSettled) this.#recorder.trouble('recovery', `${workload.unanswered} records still have no outcome`)
+    return isHealthy && isSettled
   }
 
-  /** Returns start and end offset of each partition; null if it cannot be read. */
+  /** Reads every partition. Returns the start and end offset of each, or null for one that cannot be read. */
   async #readAll(): Promise<(readonly [Offset, Offset] | null)[]> {
     const { topic, partitions, recoveryMs } = this.#options
     const cluster = this.#client()
@@ -304,23 +305,23 @@ export class ChaosRun {
     const consumer = new Consumer(this.#client(), { ...readingOptions, retryTimeoutMs: this.#options.recoveryMs })
     consumer.assign([{ topic: this.#options.topic, partition, offset: start }])
     const timer = this.#ports.client.clock.after(this.#options.recoveryMs + end - start, () => consumer.close())
-    let at = start
+    let position = start
     try {
-      while (at < end) {
+      while (position < end) {
         const chunk = await consumer.next()
         if (chunk === undefined)
-          throw new Error(`partition ${partition} could only be read up to offset ${at} of ${end}`)
+          throw new Error(`partition ${partition} could only be read up to offset ${position} of ${end}`)
         const runs: ReadRun[] = []
         addRuns(runs, chunk)
         this.#recorder.read({
           reader: finalReader,
           partition,
-          from: at,
+          from: position,
           next: chunk.nextOffset,
           highWatermark: chunk.highWatermark,
           runs,
         })
-        at = chunk.nextOffset
+        position = chunk.nextOffset
       }
       return true
     } catch (error) {
@@ -332,7 +333,7 @@ export class ChaosRun {
     }
   }
 
-  /** All replicas are in sync, and every partition has acknowledged records since `sinceMs`. */
+  /** Returns whether all replicas are in sync and every partition has acknowledged records since `sinceMs`. */
   #isHealthy(sinceMs: Millis): boolean {
     return this.#watcher.isHealthy(this.#options.replicas) && this.#workload?.wroteEverywhereSince(sinceMs) === true
   }
@@ -344,10 +345,10 @@ export class ChaosRun {
   }
 
   /** Returns whether the condition was met in time. An interrupted run waits only if `mustWait`. */
-  async #until(holds: () => boolean, limitMs: Millis, mustWait = false): Promise<boolean> {
+  async #until(condition: () => boolean, timeoutMs: Millis, mustWait = false): Promise<boolean> {
     const { clock } = this.#ports.client
-    const deadline = clock.monotonic() + limitMs
-    while (!holds()) {
+    const deadline = clock.monotonic() + timeoutMs
+    while (!condition()) {
       if (clock.monotonic() > deadline || (this.#signal.aborted && !mustWait)) return false
       await delay(clock, 20)
     }

@@ -1,19 +1,22 @@
-/** How closely a run watches the cluster. */
+/** The settings for how closely a run monitors the cluster. */
 import type { Millis } from '../../common/ids.ts'
 import type { ReadingStyle } from './reader.ts'
 
-/** What a run reads, and how often. */
+/** The readers of a run, and how often the brokers are polled. */
 export interface Scrutiny {
-  /** Time between two looks at each broker. */
+  /** The interval at which each broker is polled. */
   readonly pollMs: Millis
   /** Reads from followers start up to this many records before the end. */
   readonly followerReadBack: number
-  /** Records per second for `replay` and `random`, which would otherwise overload the nodes. */
+  /**
+   * The rate limit of the `replay` and `random` readers, in records per second. They would otherwise overload the
+   * nodes.
+   */
   readonly rereadRate: number
   readonly readers: readonly (readonly [name: string, style: ReadingStyle])[]
 }
 
-/** For real clusters. The short time between polls catches a new leader before it knows the high watermark. */
+/** The settings for real clusters. The short poll interval catches a new leader before it knows the high watermark. */
 export const closeScrutiny: Scrutiny = {
   pollMs: 50,
   followerReadBack: 300,

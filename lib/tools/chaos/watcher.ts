@@ -24,7 +24,7 @@ export interface WatchedBroker extends Address {
 
 /** A partition in one broker's metadata. */
 export interface PartitionView {
-  /** -1: none. */
+  /** The leader, or -1 if there is none. */
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
   readonly isr: readonly NodeId[]
@@ -32,71 +32,70 @@ export interface PartitionView {
 
 /** The metadata of one broker. */
 interface BrokerView {
-  /** Time of its last response. */
+  /** The time of the broker's last response. */
   readonly at: Millis
   readonly partitions: readonly PartitionView[]
 }
 
-/** Older views are ignored. */
+/** Views that are older than this are ignored. */
 const freshMs: Millis = 1500
 
-/** For one run. */
+/** Polls all brokers of a run. */
 export class Watcher {
   readonly #brokers: readonly WatchedBroker[]
   readonly #topic: string
   readonly #recorder: Recorder
-  readonly #ports: ClientPorts
-  readonly #scrutiny: Scrutiny
+  readonly #deps: ClientPorts
+  readonly #monitoring: Scrutiny
   readonly #views = new Map<NodeId, BrokerView>()
   readonly #ends = new Map<number, Offset>()
-  readonly #ended = new AbortController()
+  readonly #stopped = new AbortController()
 
   constructor(
     brokers: readonly WatchedBroker[],
     topic: string,
     recorder: Recorder,
-    ports: ClientPorts,
-    scrutiny: Scrutiny,
+    deps: ClientPorts,
+    monitoring: Scrutiny,
   ) {
     this.#brokers = brokers
     this.#topic = topic
     this.#recorder = recorder
-    this.#ports = ports
-    this.#scrutiny = scrutiny
+    this.#deps = deps
+    this.#monitoring = monitoring
   }
 
-  /** Resolves after `stop`. */
+  /** Polls until `stop` is called. */
   async run(): Promise<void> {
     await Promise.all(this.#brokers.map((broker) => this.#watch(broker)))
   }
 
-  /** Makes `run` resolve. */
   stop(): void {
-    this.#ended.abort()
+    this.#stopped.abort()
   }
 
-  /** The highest high watermark that a leader has returned. */
+  /** Returns the highest high watermark that a leader has reported. */
   endOf(partition: number): Offset {
     return this.#ends.get(partition) ?? 0
   }
 
-  /** Brokers that have answered recently. */
+  /** Returns the brokers that have responded recently. */
   answering(): readonly NodeId[] {
     const now = this.#recorder.now()
     return [...this.#views].filter(([, { at }]) => now - at < freshMs).map(([id]) => id)
   }
 
-  /** The newest view of each partition. */
+  /** Returns the newest view of each partition. */
   partitions(): readonly PartitionView[] {
     const views = this.answering().map((id) => this.#views.get(id)?.partitions ?? [])
     const count = Math.max(0, ...views.map(({ length }) => length))
-    return Array.from({ length: count }, (_, at) => {
-      const those = views.flatMap((view) => view[at] ?? [])
-      return those.reduce((best, each) => (each.epoch > best.epoch ? each : best))
+    return Array.from({ length: count }, (_, index) => {
+      const candidates = views.flatMap((view) => view[index] ?? [])
+      return candidates.reduce((best, view) => (view.epoch > best.epoch ? view : best))
     })
   }
 
-  /** Whether every broker answers and knows each partition with a leader and `replicas` in sync. */
+  /** Whether every broker responds, and reports a leader and `replicas` in-sync replicas for each partition. */
   isHealthy(replicas: number): boolean {
     const answering = this.answering()
     return this.#brokers.every(({ id }) => {
@@ -112,25 +111,25 @@ export class Watcher {
       connectTimeoutMs: 1000,
       requestTimeoutMs: answerTimeoutMs,
     }
-    while (!this.#ended.signal.aborted) {
+    while (!this.#stopped.signal.aborted) {
       try {
-        const connection = await Connection.open(broker, this.#ports, options, this.#ended.signal)
-        while (!this.#ended.signal.aborted) {
-          await this.#look(broker.id, connection)
-          await delay(this.#ports.clock, this.#scrutiny.pollMs)
+        const connection = await Connection.open(broker, this.#deps, options, this.#stopped.signal)
+        while (!this.#stopped.signal.aborted) {
+          await this.#poll(broker.id, connection)
+          await delay(this.#deps.clock, this.#monitoring.pollMs)
         }
         connection.close()
       } catch {
         // Expected: the broker is down, paused or busy.
-        await delay(this.#ports.clock, 250)
+        await delay(this.#deps.clock, 250)
       }
     }
   }
 
-  async #look(id: NodeId, connection: Connection): Promise<void> {
+  async #poll(id: NodeId, connection: Connection): Promise<void> {
     const topics = [{ name: this.#topic, topicId: zeroUuid }]
-    const answer = await connection.request(metadata, { topics, allowAutoTopicCreation: false })
-    const topic = answer.topics.find(({ name }) => name === this.#topic)
+    const response = await connection.request(metadata, { topics, allowAutoTopicCreation: false })
+    const topic = response.topics.find(({ name }) => name === this.#topic)
     if (topic === undefined || topic.errorCode !== 0) return
     const partitions = topic.partitions
       .map(({ partitionIndex, leaderId, leaderEpoch, isrNodes }) => ({
@@ -142,13 +141,18 @@ export class Watcher {
       .sort((a, b) => a.index - b.index)
     const before = this.#views.get(id)?.partitions ?? []
     for (const { index, leader, epoch, isr } of partitions) {
-      const known = before[index]
-      if (known !== undefined && known.leader === leader && known.epoch === epoch && String(known.isr) === String(isr))
+      const previous = before[index]
+      if (
+        previous !== undefined &&
+        previous.leader === leader &&
+        previous.epoch === epoch &&
+        String(previous.isr) === String(isr)
+      )
         continue
       this.#recorder.add({ e: 'view', t: this.#recorder.now(), broker: id, partition: index, leader, epoch, isr })
     }
     this.#views.set(id, { at: this.#recorder.now(), partitions })
-    await this.#askEnds(
+    await this.#pollEndOffsets(
       id,
       connection,
       partitions.filter(({ leader }) => leader === id),
@@ -156,17 +160,20 @@ export class Watcher {
     const followed = topic.partitions.filter(
       ({ leaderId, replicaNodes }) => leaderId !== id && replicaNodes.includes(id),
     )
-    const one = followed[this.#ports.random.below(Math.max(1, followed.length))]
-    if (one === undefined) return
-    const from = Math.max(0, this.endOf(one.partitionIndex) - this.#ports.random.below(this.#scrutiny.followerReadBack))
+    const sampled = followed[this.#deps.random.below(Math.max(1, followed.length))]
+    if (sampled === undefined) return
+    const from = Math.max(
+      0,
+      this.endOf(sampled.partitionIndex) - this.#deps.random.below(this.#monitoring.followerReadBack),
+    )
     await readFromFollower(
       connection,
-      { broker: id, topic: this.#topic, partition: one.partitionIndex, from },
+      { broker: id, topic: this.#topic, partition: sampled.partitionIndex, from },
       this.#recorder,
     )
   }
 
-  async #askEnds(
+  async #pollEndOffsets(
     id: NodeId,
     connection: Connection,
     led: readonly { readonly index: number; readonly epoch: LeaderEpoch }[],
@@ -178,15 +185,15 @@ export class Watcher {
       currentLeaderEpoch: epoch,
       timestamp: latestTimestamp,
     }))
-    const answer = await connection.request(listOffsets, {
+    const response = await connection.request(listOffsets, {
       replicaId: -1,
       isolationLevel: 0,
       topics: [{ name: this.#topic, partitions }],
     })
-    for (const { partitionIndex, errorCode, offset } of answer.topics[0]?.partitions ?? []) {
+    for (const { partitionIndex, errorCode, offset } of response.topics[0]?.partitions ?? []) {
       const epoch = led.find(({ index }) => index === partitionIndex)?.epoch
       if (epoch === undefined) continue
-      // Expected from a broker that no longer leads in this epoch, or does not know the high watermark yet.
+      // Errors are expected from a broker that no longer leads in this epoch, or does not know the high watermark yet.
       if (errorCode !== 0) this.#recorder.trouble(`end of ${partitionIndex} at broker ${id}`, errorName(errorCode))
       else {
         this.#recorder.add({

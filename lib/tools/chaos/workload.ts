@@ -12,7 +12,7 @@ import { answerTimeoutMs } from './clients.ts'
 import { encodeValue } from './core/record-value.ts'
 import type { Recorder } from './recorder.ts'
 
-/** Topic and rate. */
+/** The topic and the rate of the workload. */
 export interface WorkloadOptions {
   readonly topic: string
   readonly partitions: number
@@ -33,8 +33,8 @@ const certainErrors: ReadonlySet<ErrorName> = new Set([
 ])
 
 const tickMs: Millis = 25
-/** Per producer and partition. */
-const maxUnanswered = 500
+/** The maximum number of records in flight, per producer and partition. */
+const maxInFlight = 500
 
 interface Lane {
   readonly producer: number
@@ -42,12 +42,12 @@ interface Lane {
   readonly out: Producer
   nextSeq: number
   unanswered: number
-  /** Records to send now, with fractions. */
+  /** The number of records that are due, including fractions. */
   credit: number
   lastAckAt: Millis
 }
 
-/** For one run. */
+/** The producers of one run. */
 export class Workload {
   readonly #options: WorkloadOptions
   readonly #recorder: Recorder
@@ -82,18 +82,18 @@ export class Workload {
     })
   }
 
-  /** Records without an outcome. */
+  /** The number of records in flight. */
   get unanswered(): number {
     return this.#lanes.reduce((sum, { unanswered }) => sum + unanswered, 0)
   }
 
-  /** The clients must have the topic's metadata. */
+  /** Starts sending. The clients must already have the topic's metadata. */
   start(): void {
     this.#tickedAt = this.#clock.monotonic()
     this.#tick()
   }
 
-  /** Sends no more records; outcomes still arrive. */
+  /** Stops sending. The outcomes of records in flight are still recorded. */
   stop(): void {
     this.#stopped = true
     this.#timer?.cancel()
@@ -111,7 +111,7 @@ export class Workload {
     for (const lane of this.#lanes) {
       // Records that could not be sent in time are skipped, so that the rate stays constant.
       lane.credit = Math.min(lane.credit + due, 20)
-      for (; lane.credit >= 1; lane.credit--) if (lane.unanswered < maxUnanswered) this.#send(lane)
+      for (; lane.credit >= 1; lane.credit--) if (lane.unanswered < maxInFlight) this.#send(lane)
     }
     this.#recorder.flush()
     if (!this.#stopped) this.#timer = this.#clock.after(tickMs, () => this.#tick())
@@ -130,11 +130,11 @@ export class Workload {
       },
       (error: unknown) => {
         lane.unanswered--
-        // The run has ended: without a line in the history the outcome is unknown, which is right.
+        // The run has ended. Without an event in the history, the record's outcome is correctly treated as unknown.
         if (error instanceof ClientError && error.kind === 'stopped') return
-        const refusal = error instanceof AnswerError ? error.error : undefined
-        const text = refusal ?? messageOf(error)
-        this.#recorder.failed(name, text, refusal !== undefined && certainErrors.has(refusal))
+        const errorName = error instanceof AnswerError ? error.error : undefined
+        const text = errorName ?? messageOf(error)
+        this.#recorder.failed(name, text, errorName !== undefined && certainErrors.has(errorName))
       },
     )
   }

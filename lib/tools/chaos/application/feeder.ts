@@ -1,10 +1,10 @@
-/** Sends records to the topics that an application reads, evenly over time. */
+/** Sends records at a constant rate to the input topics of an application. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { Producer } from '../../../client/producer/producer.ts'
 import type { MadeRecord } from '../core/application/sample.ts'
 import { delay } from '../ports.ts'
 
-/** What is sent, and where. */
+/** The input topics, the records to send, and their rate. */
 export interface Feed {
   readonly in: readonly string[]
   readonly make: (number: number) => MadeRecord
@@ -12,13 +12,13 @@ export interface Feed {
   readonly rate: number
 }
 
-/** Resolves after `signal`, once all records are stored. */
+/** Sends records until `signal` is aborted, and resolves once all of them are acknowledged. */
 export async function feed(cluster: Cluster, { in: topics, make, rate }: Feed, signal: AbortSignal): Promise<void> {
   const { clock } = cluster.ports
   const producer = new Producer(cluster, { requestTimeoutMs: 2000 })
-  const begunAt = clock.monotonic()
+  const startedAt = clock.monotonic()
   for (let number = 0; !signal.aborted;) {
-    const due = ((clock.monotonic() - begunAt) / 1000) * rate
+    const due = ((clock.monotonic() - startedAt) / 1000) * rate
     for (; number < due; number++) {
       const { key, value, headers } = make(number)
       await producer.append(topics[number % topics.length] ?? '', {

@@ -1,4 +1,4 @@
-/** Reads topics as they grow, whatever happens to the nodes: committed records only, each once. */
+/** Tails topics through node failures. It delivers only committed records, and each of them once. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { decodedBatch, type FetchedBatch, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { readBatches } from '../../../client/consumer/ranges.ts'
@@ -7,58 +7,62 @@ import type { Offset } from '../../../common/ids.ts'
 import { nextOffset } from '../../../common/record-batch.ts'
 import { delay } from '../ports.ts'
 
-/** Where to begin in a partition. */
+/** The offset at which reading a partition starts. */
 export interface Beginning {
   readonly topic: string
   readonly partition: number
   readonly offset: Offset
 }
 
-/** For some partitions. The cluster should have no other work; see `readBatches`. */
+/** Tails a set of partitions. It needs a dedicated client, as `readBatches` explains. */
 export class Follower {
   readonly #cluster: Cluster
   readonly #positions: Map<string, Beginning>
-  readonly #take: (batch: FetchedBatch, chunk: RecordChunk) => void
-  readonly #trouble: (error: unknown) => void
-  readonly #ended = new AbortController()
+  readonly #onBatch: (batch: FetchedBatch, chunk: RecordChunk) => void
+  readonly #onError: (error: unknown) => void
+  readonly #stopped = new AbortController()
 
   constructor(
     cluster: Cluster,
-    beginnings: readonly Beginning[],
-    take: (batch: FetchedBatch, chunk: RecordChunk) => void,
-    trouble: (error: unknown) => void,
+    startPositions: readonly Beginning[],
+    onBatch: (batch: FetchedBatch, chunk: RecordChunk) => void,
+    onError: (error: unknown) => void,
   ) {
     this.#cluster = cluster
-    this.#positions = new Map(beginnings.map((each) => [partitionKey(each), each]))
-    this.#take = take
-    this.#trouble = trouble
+    this.#positions = new Map(startPositions.map((position) => [partitionKey(position), position]))
+    this.#onBatch = onBatch
+    this.#onError = onError
   }
 
-  /** The next offset to read. */
-  positionOf(place: { readonly topic: string; readonly partition: number }): Offset {
-    return this.#positions.get(partitionKey(place))?.offset ?? 0
+  /** Returns the next offset to read. */
+  positionOf(topicPartition: { readonly topic: string; readonly partition: number }): Offset {
+    return this.#positions.get(partitionKey(topicPartition))?.offset ?? 0
   }
 
-  /** Resolves after `stop`. */
+  /** Reads until `stop` is called. */
   async run(): Promise<void> {
-    while (!this.#ended.signal.aborted) {
+    while (!this.#stopped.signal.aborted) {
       try {
         await this.#read()
       } catch (error) {
-        this.#trouble(error)
+        this.#onError(error)
         await delay(this.#cluster.ports.clock, 200)
       }
     }
   }
 
   stop(): void {
-    this.#ended.abort()
+    this.#stopped.abort()
   }
 
   async #read(): Promise<void> {
-    const ranges = [...this.#positions.values()].map((each) => ({ ...each, from: each.offset, to: Infinity }))
-    for await (const batch of readBatches(this.#cluster, ranges, true, this.#ended.signal, 'readCommitted')) {
-      this.#take(batch, await decodedBatch(batch))
+    const ranges = [...this.#positions.values()].map((position) => ({
+      ...position,
+      from: position.offset,
+      to: Infinity,
+    }))
+    for await (const batch of readBatches(this.#cluster, ranges, true, this.#stopped.signal, 'readCommitted')) {
+      this.#onBatch(batch, await decodedBatch(batch))
       const { topic, partition } = batch
       this.#positions.set(partitionKey(batch), { topic, partition, offset: nextOffset(batch.bytes) })
     }

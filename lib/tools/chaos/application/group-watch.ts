@@ -1,6 +1,6 @@
 /**
- * Watches the groups that read the topics of an application: their commits and members. Both are records of
- * `__consumer_offsets`. What became of members is asked of their coordinator.
+ * Watches the offset commits and the members of the groups that read an application's topics. Both are read from
+ * `__consumer_offsets`. The reason why a member is gone is requested from its coordinator.
  */
 import type { Cluster } from '../../../client/cluster.ts'
 import { type NamedPartitions, readAssignment } from '../../../client/consumer/consumer-protocol.ts'
@@ -28,16 +28,18 @@ import { Follower } from './follower.ts'
 
 const offsetsTopic = '__consumer_offsets'
 
-/** Types of the keys. */
+/** The record types of `__consumer_offsets`, by the version number in their keys. */
 const types = { offsetCommit: 1, groupMetadata: 2, currentAssignment: 8 } as const
 
-/** The coordinator's clock may be wrong by a fault, but the record is here soon after it was written. */
+/**
+ * The longest delay until a record is read. An older timestamp means that a fault has skewed the coordinator's clock.
+ */
 const maxLagMs: Millis = 1500
 
-/** A group of the new protocol has its sessions from the brokers. */
+/** The session timeout of groups that use the consumer protocol (KIP-848), where the brokers configure it. */
 const defaultSessionMs: Millis = 45_000
 
-/** What it writes to. */
+/** The history to which group events are written. */
 export interface GroupLog {
   now(): Millis
   add(event: CommitEvent | MembersEvent | GoneEvent): void
@@ -52,10 +54,10 @@ interface Group {
   readonly gone: Set<string>
 }
 
-/** For one run. */
+/** Records the commits and the membership changes of an application's groups. */
 export class GroupWatch {
   readonly #cluster: Cluster
-  readonly #asking: Cluster
+  readonly #adminClient: Cluster
   readonly #topics: ReadonlyMap<TopicId, string>
   readonly #log: GroupLog
   readonly #wallClock: Timestamp
@@ -63,37 +65,39 @@ export class GroupWatch {
   readonly #committed = new Map<string, Offset>()
   #follower: Follower | undefined
   #hasStopped = false
-  /** When the last offset was committed. */
+  /** The time of the last offset commit. */
   committedAt: Millis = -Infinity
 
-  /** `topics`: those that the application reads. `asking` is another connection to the cluster. */
+  /** `topics` are the application's input topics. `adminClient` is a second client, for requests to coordinators. */
   constructor(
     cluster: Cluster,
-    asking: Cluster,
+    adminClient: Cluster,
     topics: ReadonlyMap<TopicId, string>,
     log: GroupLog,
     wallClock: Timestamp,
   ) {
     this.#cluster = cluster
-    this.#asking = asking
+    this.#adminClient = adminClient
     this.#topics = topics
     this.#log = log
     this.#wallClock = wallClock
   }
 
-  /** Resolves after `stop`. The topic exists only once there is a group. */
+  /** Watches until `stop` is called. It first waits for the offsets topic, which the first group creates. */
   async run(): Promise<void> {
     const { clock } = this.#cluster.ports
     while (!this.#hasStopped) {
       const info = await this.#cluster.metadata([offsetsTopic]).catch(() => undefined)
       const partitions = info?.topics[0]?.partitions ?? []
       if (partitions.length > 0) {
-        const beginnings = partitions.map(({ partition }) => ({ topic: offsetsTopic, partition, offset: 0 }))
-        const take = (_: unknown, chunk: RecordChunk): void => this.#take(chunk)
-        this.#follower = new Follower(this.#cluster, beginnings, take, (error) => this.#log.trouble('groups', error))
-        const asking = this.#askForMembers()
+        const startPositions = partitions.map(({ partition }) => ({ topic: offsetsTopic, partition, offset: 0 }))
+        const onBatch = (_: unknown, chunk: RecordChunk): void => this.#readChunk(chunk)
+        this.#follower = new Follower(this.#cluster, startPositions, onBatch, (error) =>
+          this.#log.trouble('groups', error),
+        )
+        const polling = this.#pollDepartures()
         await this.#follower.run()
-        await asking
+        await polling
         return
       }
       await delay(clock, 100)
@@ -105,30 +109,30 @@ export class GroupWatch {
     this.#follower?.stop()
   }
 
-  /** Partitions that have a member now. */
+  /** The partitions that are currently assigned to a member. */
   get assigned(): ReadonlySet<string> {
     return new Set([...this.#groups.values()].flatMap(({ members }) => members.flatMap(({ partitions }) => partitions)))
   }
 
-  /** The members that these groups have now. */
+  /** The ids of the current members of all watched groups. */
   get members(): readonly string[] {
     return [...this.#groups.values()].flatMap(({ members }) => members.map(({ id }) => id))
   }
 
-  /** The last committed offset; undefined before the first commit. */
-  committedOf(place: { readonly topic: string; readonly partition: number }): Offset | undefined {
-    return this.#committed.get(placeName(place))
+  /** Returns the last committed offset, or undefined before the first commit. */
+  committedOf(topicPartition: { readonly topic: string; readonly partition: number }): Offset | undefined {
+    return this.#committed.get(placeName(topicPartition))
   }
 
   /**
-   * Removes dead members, as the end of their sessions would do some time later: until then the others, and the
-   * restarted process, get nothing to read.
+   * Removes dead members without waiting for their sessions to expire. Until they are removed, neither the other
+   * members nor the restarted process receive their partitions.
    */
   async remove(isDead: (member: string) => boolean): Promise<void> {
     for (const [groupId, { members, isClassic }] of this.#groups) {
       const dead = members.map(({ id }) => id).filter(isDead)
       if (dead.length === 0) continue
-      const coordinator = new GroupCoordinator(this.#asking, groupId)
+      const coordinator = new GroupCoordinator(this.#adminClient, groupId)
       const errorOf = ({ errorCode }: { readonly errorCode: number }) => ({ code: errorCode })
       if (isClassic) {
         const input = { groupId, memberId: dead[0] ?? '', members: dead.map((memberId) => ({ memberId })) }
@@ -142,14 +146,14 @@ export class GroupWatch {
     }
   }
 
-  /** Members whose connections closed between these times. */
+  /** Returns the members whose connections closed between these times. */
   disconnected(from: Millis, to: Millis): ReadonlySet<string> {
     return new Set(this.#disconnected.filter(({ t }) => t >= from && t <= to).map(({ member }) => member))
   }
 
   readonly #disconnected: GoneEvent[] = []
 
-  #take({ partition, records }: RecordChunk): void {
+  #readChunk({ partition, records }: RecordChunk): void {
     for (const { key, value, timestamp } of records) {
       if (key === null) continue
       try {
@@ -170,27 +174,27 @@ export class GroupWatch {
   #read(type: number, key: Reader, value: Buffer | null, t: Millis, partition: number): void {
     switch (type) {
       case types.offsetCommit: {
-        const { group, ...place } = codec(offsetCommitKey, 0).decode(key)
-        if (![...this.#topics.values()].includes(place.topic)) return
+        const { group, ...topicPartition } = codec(offsetCommitKey, 0).decode(key)
+        if (![...this.#topics.values()].includes(topicPartition.topic)) return
         readVersioned(offsetCommitValue, value, ({ offset }) => {
-          if (this.#committed.get(placeName(place)) === offset) return
-          this.#committed.set(placeName(place), offset)
+          if (this.#committed.get(placeName(topicPartition)) === offset) return
+          this.#committed.set(placeName(topicPartition), offset)
           this.committedAt = this.#log.now()
-          this.#log.add({ e: 'commit', t, group, ...place, offset })
+          this.#log.add({ e: 'commit', t, group, ...topicPartition, offset })
         })
         return
       }
       case types.groupMetadata: {
         const { group } = codec(groupMetadataKey, 0).decode(key)
         const members = readVersioned(groupMetadataValue, value, (metadata) => metadata.members) ?? []
-        this.#changed(
+        this.#recordMembers(
           group,
           true,
           members.map(({ memberId, sessionTimeout, rebalanceTimeout, assignment }) => ({
             id: memberId,
-            // Clients of Java and C send max.poll.interval.ms as the time for a rebalance.
+            // The Java client and librdkafka send max.poll.interval.ms as the rebalance timeout.
             sessionMs: rebalanceTimeout > 0 ? Math.min(sessionTimeout, rebalanceTimeout) : sessionTimeout,
-            partitions: this.#placesOf(readAssignment(assignment) ?? []),
+            partitions: this.#partitionNames(readAssignment(assignment) ?? []),
           })),
           t,
           partition,
@@ -200,42 +204,44 @@ export class GroupWatch {
       case types.currentAssignment: {
         const { groupId, memberId } = codec(consumerMemberKey, 0).decode(key)
         const owned = readVersioned(currentAssignmentValue, value, (current) =>
-          current.assignedPartitions.map((each) => ({
-            topic: this.#topics.get(each.topicId) ?? '',
-            partitions: each.partitions,
+          current.assignedPartitions.map((assigned) => ({
+            topic: this.#topics.get(assigned.topicId) ?? '',
+            partitions: assigned.partitions,
           })),
         )
         const others = (this.#groups.get(groupId)?.members ?? []).filter(({ id }) => id !== memberId)
-        const member = { id: memberId, sessionMs: defaultSessionMs, partitions: this.#placesOf(owned ?? []) }
-        this.#changed(groupId, false, owned === null ? others : [...others, member], t, partition)
+        const member = { id: memberId, sessionMs: defaultSessionMs, partitions: this.#partitionNames(owned ?? []) }
+        this.#recordMembers(groupId, false, owned === null ? others : [...others, member], t, partition)
       }
     }
   }
 
-  #placesOf(assignment: readonly NamedPartitions[]): readonly string[] {
+  #partitionNames(assignment: readonly NamedPartitions[]): readonly string[] {
     const read = new Set(this.#topics.values())
     return assignment
       .filter(({ topic }) => read.has(topic))
       .flatMap(({ topic, partitions }) => partitions.map((partition) => placeName({ topic, partition })))
   }
 
-  /** Groups that read other topics are not noted. */
-  #changed(groupId: string, isClassic: boolean, members: readonly Member[], t: Millis, partition: number): void {
-    const known = this.#groups.get(groupId)
-    if (known === undefined && members.every(({ partitions }) => partitions.length === 0)) return
-    if (known === undefined) this.#groups.set(groupId, { isClassic, members, gone: new Set() })
-    else known.members = members
+  /** Records a membership change. Groups that read only other topics are ignored. */
+  #recordMembers(groupId: string, isClassic: boolean, members: readonly Member[], t: Millis, partition: number): void {
+    const group = this.#groups.get(groupId)
+    if (group === undefined && members.every(({ partitions }) => partitions.length === 0)) return
+    if (group === undefined) this.#groups.set(groupId, { isClassic, members, gone: new Set() })
+    else group.members = members
     const coordinator = this.#cluster.knownTopic(offsetsTopic)?.partitions[partition]?.leader ?? -1
     this.#log.add({ e: 'members', t, group: groupId, coordinator, members })
   }
 
-  /** How members ended is known only to the coordinator, and only as long as it runs. */
-  async #askForMembers(): Promise<void> {
+  /**
+   * Polls the coordinators for departed members. Only a coordinator knows why they left, and only until it restarts.
+   */
+  async #pollDepartures(): Promise<void> {
     while (!this.#hasStopped) {
       for (const [groupId, { gone }] of this.#groups) {
-        const coordinator = await new GroupCoordinator(this.#asking, groupId).nodeId().catch(() => undefined)
+        const coordinator = await new GroupCoordinator(this.#adminClient, groupId).nodeId().catch(() => undefined)
         if (coordinator === undefined) continue
-        const activity = await clientActivity(this.#asking, groupId, { coordinator, members: [] }).catch(
+        const activity = await clientActivity(this.#adminClient, groupId, { coordinator, members: [] }).catch(
           () => undefined,
         )
         for (const { memberId, how, reason, at } of activity?.ended ?? []) {

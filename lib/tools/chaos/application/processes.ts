@@ -1,6 +1,6 @@
 /**
- * The processes of the application in a run: what happens to them is written to the history, those that end by
- * themselves are started again, and the members that they leave in their groups are removed.
+ * Supervises the application's processes during a run. It writes their events to the history, restarts processes that
+ * exit unexpectedly, and removes the group members that dead processes leave behind.
  */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
@@ -9,13 +9,13 @@ import { type ApplicationProcesses, delay } from '../ports.ts'
 import type { GroupWatch } from './group-watch.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 
-/** As a supervisor does. */
+/** The delay before a process that has exited is restarted, as a supervisor would do. */
 const restartMs: Millis = 1000
 
-/** How long it takes until their coordinator has noticed closed connections. */
-const noticedMs: Millis = 3000
+/** How long a coordinator may need to notice closed connections. */
+const disconnectDetectionMs: Millis = 3000
 
-/** For one run. */
+/** Wraps the application's processes, and records what happens to them. */
 export class WatchedProcesses implements ApplicationProcesses {
   readonly count: number
   readonly #processes: ApplicationProcesses
@@ -24,7 +24,7 @@ export class WatchedProcesses implements ApplicationProcesses {
   readonly #clock: Clock
   readonly #down = new Set<number>()
   #hasStopped = false
-  /** Processes that ended by themselves. */
+  /** The unexpected exits of processes. */
   ended: ProcessEvent[] = []
 
   constructor(processes: ApplicationProcesses, groups: GroupWatch, recorder: ApplicationRecorder, clock: Clock) {
@@ -33,7 +33,7 @@ export class WatchedProcesses implements ApplicationProcesses {
     this.#groups = groups
     this.#recorder = recorder
     this.#clock = clock
-    processes.onEnd((instance, code) => this.#endedItself(instance, code))
+    processes.onEnd((instance, code) => this.#onExit(instance, code))
   }
 
   onEnd(callback: (instance: number, code: number | undefined) => void): void {
@@ -43,58 +43,58 @@ export class WatchedProcesses implements ApplicationProcesses {
   async start(instance: number): Promise<void> {
     this.#down.delete(instance)
     await this.#processes.start(instance)
-    this.#note(instance, 'started')
+    this.#record(instance, 'started')
   }
 
   async kill(instance: number): Promise<void> {
     this.#down.add(instance)
-    const dead = this.#isDead()
-    this.#note(instance, 'killed')
+    const isDead = this.#deadMemberFilter()
+    this.#record(instance, 'killed')
     await this.#processes.kill(instance)
-    this.#removeMembers(dead)
+    this.#removeMembers(isDead)
   }
 
   async stop(instance: number): Promise<void> {
     this.#down.add(instance)
-    const dead = this.#isDead()
-    this.#note(instance, 'stopping')
+    const isDead = this.#deadMemberFilter()
+    this.#record(instance, 'stopping')
     await this.#processes.stop(instance)
-    this.#note(instance, 'stopped')
-    this.#removeMembers(dead)
+    this.#record(instance, 'stopped')
+    this.#removeMembers(isDead)
   }
 
   async pause(instance: number): Promise<void> {
-    this.#note(instance, 'paused')
+    this.#record(instance, 'paused')
     await this.#processes.pause(instance)
   }
 
   async resume(instance: number): Promise<void> {
-    this.#note(instance, 'resumed')
+    this.#record(instance, 'resumed')
     await this.#processes.resume(instance)
   }
 
-  /** Starts all that are down. */
+  /** Starts all processes that are down. */
   async startAll(): Promise<void> {
     for (let instance = 1; instance <= this.count; instance++) if (this.#down.has(instance)) await this.start(instance)
   }
 
-  /** From now on, those that end stay down. */
+  /** Stops restarting processes that exit. */
   leaveAlone(): void {
     this.#hasStopped = true
   }
 
-  #endedItself(instance: number, code: number | undefined): void {
+  #onExit(instance: number, code: number | undefined): void {
     if (this.#hasStopped || this.#down.has(instance)) return
-    const dead = this.#isDead()
+    const isDead = this.#deadMemberFilter()
     this.#down.add(instance)
-    this.ended.push(this.#note(instance, 'ended', code))
-    this.#removeMembers(dead)
+    this.ended.push(this.#record(instance, 'ended', code))
+    this.#removeMembers(isDead)
     void delay(this.#clock, restartMs).then(async () => {
       if (!this.#hasStopped && this.#down.has(instance)) await this.start(instance)
     })
   }
 
-  #note(instance: number, what: ProcessEvent['what'], code?: number): ProcessEvent {
+  #record(instance: number, what: ProcessEvent['what'], code?: number): ProcessEvent {
     const event = {
       e: 'process',
       t: this.#recorder.now(),
@@ -107,10 +107,10 @@ export class WatchedProcesses implements ApplicationProcesses {
   }
 
   /**
-   * Which members are those of a process that goes down now: of a single process, all that are known, and perhaps one
-   * that has just joined; otherwise those whose connections close.
+   * Returns a predicate for the members of a process that is going down. If the application has one process, these are
+   * all known members, and possibly one that has just joined. Otherwise they are the members whose connections close.
    */
-  #isDead(): (member: string) => boolean {
+  #deadMemberFilter(): (member: string) => boolean {
     const since = this.#recorder.now()
     const members = new Set(this.count === 1 ? this.#groups.members : [])
     return (member) => members.has(member) || this.#groups.disconnected(since - 100, since + 500).has(member)
@@ -118,7 +118,7 @@ export class WatchedProcesses implements ApplicationProcesses {
 
   #removeMembers(isDead: (member: string) => boolean): void {
     const remove = async (): Promise<void> => {
-      const until = this.#recorder.now() + noticedMs
+      const until = this.#recorder.now() + disconnectDetectionMs
       do {
         await this.#groups.remove(isDead)
         await delay(this.#clock, 250)

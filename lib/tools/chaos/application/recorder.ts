@@ -1,30 +1,30 @@
-/** Writes the history of a run on an application, and keeps what the verdict needs. */
+/** Writes the history of a run against an application, and keeps the events that the verdict needs. */
 import { messageOf } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import type { ApplicationRunEvent } from '../core/application/events.ts'
 import { Observation } from '../core/application/observation.ts'
 
-/** Further ones are omitted. */
+/** The maximum number of expected errors in a history. Further errors are omitted. */
 const maxTroubles = 2000
 
-/** For one history. */
+/** The recorder of one history. */
 export class ApplicationRecorder {
   readonly seen = new Observation()
   readonly #clock: Clock
   readonly #append: (line: string) => void
-  readonly #begunAt: Millis
+  readonly #startedAt: Millis
   #troubles = 0
 
   constructor(clock: Clock, append: (line: string) => void) {
     this.#clock = clock
     this.#append = append
-    this.#begunAt = clock.monotonic()
+    this.#startedAt = clock.monotonic()
   }
 
   /** Milliseconds since the start of the run, with one decimal. */
   now(): Millis {
-    return Math.round((this.#clock.monotonic() - this.#begunAt) * 10) / 10
+    return Math.round((this.#clock.monotonic() - this.#startedAt) * 10) / 10
   }
 
   add(event: ApplicationRunEvent): void {

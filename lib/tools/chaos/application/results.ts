@@ -1,41 +1,41 @@
-/** Notes the records that the application was given, and its results, by what links them. */
+/** Records the application's inputs and results, under the value that links a result to its input. */
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { isTransactional, producerId } from '../../../common/record-batch.ts'
 import { type Match, matchedValue } from '../core/application/match.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 
-/** Where inputs and results are. */
-interface Places {
+/** The input and output topics, and the rule that links their records. */
+interface LinkedTopics {
   readonly in: readonly string[]
   readonly out: readonly string[]
   readonly match: Match
 }
 
-/** For one run. */
+/** Collects the inputs and results of one run. */
 export class Results {
-  readonly #places: Places
+  readonly #topics: LinkedTopics
   readonly #recorder: ApplicationRecorder
-  /** When the run began. */
+  /** The wall-clock time at which the run started. */
   readonly #wallClock: Timestamp
-  /** Results that belong to a record. */
+  /** The number of results that are linked to an input record. */
   linked = 0
-  /** Records in the topics of the results without the part that would link them. */
+  /** The number of output records that are missing the linking value. */
   unlinked = 0
-  /** The first of them. */
+  /** The value of the first such record. */
   example: string | null = null
-  /** When the last result was read. */
+  /** The time at which the last result was read. */
   lastAt: Millis = 0
 
-  constructor(places: Places, recorder: ApplicationRecorder, wallClock: Timestamp) {
-    this.#places = places
+  constructor(topics: LinkedTopics, recorder: ApplicationRecorder, wallClock: Timestamp) {
+    this.#topics = topics
     this.#recorder = recorder
     this.#wallClock = wallClock
   }
 
-  /** Takes records of any topic. */
+  /** Records a batch from an input or output topic. */
   take(batch: FetchedBatch, { topic, partition, records }: RecordChunk): void {
-    const { match, in: inputs, out } = this.#places
+    const { match, in: inputs, out } = this.#topics
     const t = this.#recorder.now()
     for (const record of records) {
       const { offset, timestamp, value } = record
@@ -53,10 +53,10 @@ export class Results {
       }
       this.linked++
       this.lastAt = t
-      const place = { id, key, topic, partition, offset }
+      const location = { id, key, topic, partition, offset }
       const transactional = isTransactional(batch.bytes)
       const idempotent = producerId(batch.bytes) >= 0
-      this.#recorder.add({ e: 'result', t, ...place, sent: timestamp - this.#wallClock, transactional, idempotent })
+      this.#recorder.add({ e: 'result', t, ...location, sent: timestamp - this.#wallClock, transactional, idempotent })
     }
   }
 }

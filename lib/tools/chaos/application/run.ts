@@ -1,6 +1,6 @@
 /**
- * A run on the user's application: records go into its topics while faults are injected, its results are read, and both
- * are compared once it is idle. The verdict needs nothing but the history.
+ * A chaos run against the user's application. Records are sent to its input topics while faults are injected, and its
+ * results are compared with them once it is idle. The verdict depends only on the history.
  */
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
@@ -26,42 +26,42 @@ import { ApplicationRecorder } from './recorder.ts'
 import { Results } from './results.ts'
 import { endsOfTopics, requireTopics } from './topics.ts'
 
-/** What a run does. */
+/** The workload, the faults and the cluster of a run. */
 export interface ApplicationRunOptions {
   readonly seed: number
   /** How long records are sent, and faults injected. */
   readonly durationMs: Millis
-  /** None for a run without faults. */
+  /** The kinds of faults; empty for a run without faults. */
   readonly kinds: readonly FaultKind[]
   readonly pauseMs: Millis
   /** Records per second. */
   readonly rate: number
-  /** For messages, such as `billing.js`. */
+  /** The application's name in messages, such as `billing.js`. */
   readonly name: string
   readonly in: readonly string[]
-  /** Empty if a command prints the results. */
+  /** The output topics; empty if a command prints the results. */
   readonly out: readonly string[]
   readonly match: Match
   readonly make: (number: number) => MadeRecord
   readonly expect: Expectation
   readonly nodes: readonly NodeId[]
   readonly brokers: readonly (Address & { readonly id: NodeId })[]
-  /** Of topics that do not exist; undefined: they must. */
+  /** The partition count of topics that the run creates; undefined if all topics must exist. */
   readonly partitions: number | undefined
-  /** How long the application may take until it reads its topics. */
+  /** How long the application may take to start reading its topics. */
   readonly startMs: Millis
-  /** It is stuck if nothing comes out of it for so long. */
+  /** The application is considered stuck if it produces no result for this long. */
   readonly patienceMs: Millis
 }
 
-/** What a run needs from its environment. */
+/** The dependencies of a run against an application. */
 export interface ApplicationPorts extends ChaosPorts {
   readonly application: ApplicationProcesses
-  /** Prints the results, one value a line, if they are not in topics. */
+  /** Returns the results, if the application does not write them to topics. */
   readonly results?: () => Promise<readonly string[]>
 }
 
-/** The application does not run. */
+/** The application exited although no fault was injected. */
 export class ApplicationEndedError extends Error {
   override readonly name = 'ApplicationEndedError'
   readonly code: number | undefined
@@ -72,15 +72,15 @@ export class ApplicationEndedError extends Error {
   }
 }
 
-/** It runs, but has read nothing. */
+/** The application is running, but has not read any record. */
 export class ApplicationNotReadingError extends Error {
   override readonly name = 'ApplicationNotReadingError'
 }
 
-/** Progress, for display. */
+/** The progress of a run, for display. */
 export interface ApplicationView {
   readonly phase: 'starting' | 'running' | 'waiting'
-  /** Since the first record was sent. */
+  /** The time since the first record was sent. */
   readonly elapsedMs: Millis
   readonly inputs: number
   readonly results: number
@@ -88,22 +88,22 @@ export interface ApplicationView {
   readonly faultsBegun: number
 }
 
-/** How long nothing may come before the application counts as idle. */
+/** How long the application must be quiet to be considered idle, depending on how much it has done. */
 const quietMs = { complete: 1500, uncommitted: 8000, incomplete: 6000, unread: 1500 } as const
-/** Records are sent for so long to an application that is in no group. It may read all the same. */
-const tryingMs: Millis = 1000
-/** Latest results of the application's command are asked for so often. */
-const askingMs: Millis = 1000
+/** How long records are sent to an application that has joined no group. It may read without one. */
+const probeMs: Millis = 1000
+/** The interval at which the command of `--result` is run. */
+const resultPollMs: Millis = 1000
 
-/** Runs once. */
+/** One run against an application. An instance cannot be reused. */
 export class ApplicationRun {
   readonly #options: ApplicationRunOptions
-  readonly #ports: ApplicationPorts
+  readonly #deps: ApplicationPorts
   readonly #signal: AbortSignal
   readonly #recorder: ApplicationRecorder
   readonly #clients: Cluster[] = []
-  /** The ends of all partitions at the start. */
-  #before: ReadonlyMap<string, Offset> = new Map()
+  /** The end offsets of all partitions at the start of the run. */
+  #initialEnds: ReadonlyMap<string, Offset> = new Map()
   #injector: FaultInjector | undefined
   #topics: readonly TopicInfo[] = []
   #phase: ApplicationView['phase'] = 'starting'
@@ -111,13 +111,13 @@ export class ApplicationRun {
   readonly #wallClock: Timestamp
   readonly #results: Results
 
-  /** `signal` ends the run early. */
-  constructor(options: ApplicationRunOptions, ports: ApplicationPorts, signal: AbortSignal) {
+  /** Aborting `signal` ends the run early. */
+  constructor(options: ApplicationRunOptions, deps: ApplicationPorts, signal: AbortSignal) {
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#signal = signal
-    this.#recorder = new ApplicationRecorder(ports.client.clock, (line) => ports.append(line))
-    this.#wallClock = ports.client.clock.now()
+    this.#recorder = new ApplicationRecorder(deps.client.clock, (line) => deps.append(line))
+    this.#wallClock = deps.client.clock.now()
     this.#results = new Results(options, this.#recorder, this.#wallClock)
   }
 
@@ -135,7 +135,7 @@ export class ApplicationRun {
     }
   }
 
-  /** All that was seen, for the text and the page of the verdict. */
+  /** All recorded events, for the text of the verdict and for the HTML report. */
   get seen(): Observation {
     return this.#recorder.seen
   }
@@ -145,7 +145,10 @@ export class ApplicationRun {
     await this.#injector?.restore()
   }
 
-  /** Throws ApplicationEndedError if the application ends in a run without faults, and errors of the cluster. */
+  /**
+   * Runs and returns the verdict. Throws ApplicationEndedError if the application exits in a run without faults, and
+   * passes on errors of the cluster.
+   */
   async run(): Promise<ApplicationVerdict> {
     try {
       return await this.#run()
@@ -164,32 +167,32 @@ export class ApplicationRun {
       seconds: options.durationMs / 1000,
       kinds: options.kinds,
       name: options.name,
-      processes: this.#ports.application.count,
+      processes: this.#deps.application.count,
       in: options.in,
       out: options.out,
       match: options.match.name,
       expect: options.expect,
       wallClock: this.#wallClock,
     })
-    const asking = this.#client()
-    await this.#prepare(asking)
+    const adminClient = this.#client()
+    await this.#prepare(adminClient)
     const ids = new Map(this.#topics.map(({ id, name }) => [id, name]))
-    const groups = new GroupWatch(this.#client(), asking, ids, this.#recorder, this.#wallClock)
-    const follower = await this.#follow(asking)
-    const processes = new WatchedProcesses(this.#ports.application, groups, this.#recorder, this.#ports.client.clock)
+    const groups = new GroupWatch(this.#client(), adminClient, ids, this.#recorder, this.#wallClock)
+    const follower = await this.#follow(adminClient)
+    const processes = new WatchedProcesses(this.#deps.application, groups, this.#recorder, this.#deps.client.clock)
     const names = this.#topics.map(({ name }) => name)
-    const watch = new TopicWatch(asking, names, () => this.#recorder.now())
+    const watch = new TopicWatch(adminClient, names, () => this.#recorder.now())
     const watching = [groups.run(), follower.run(), watch.run()]
     try {
       await this.#start(processes, groups)
       this.#phase = 'running'
       this.#runningSince = this.#recorder.now()
-      const isTrying = options.kinds.length === 0 && groups.assigned.size === 0
-      await this.#feed(processes, watch, isTrying ? tryingMs : options.durationMs)
+      const isProbing = options.kinds.length === 0 && groups.assigned.size === 0
+      await this.#feed(processes, watch, isProbing ? probeMs : options.durationMs)
       this.#phase = 'waiting'
       const ending = await this.#untilIdle(processes, groups, follower)
-      await this.#end(asking, ending)
-      if (isTrying && groups.assigned.size === 0 && this.#hasNothing()) throw new ApplicationNotReadingError()
+      await this.#end(adminClient, ending)
+      if (isProbing && groups.assigned.size === 0 && this.#hasNoOutput()) throw new ApplicationNotReadingError()
       return judge(this.#recorder.seen)
     } finally {
       processes.leaveAlone()
@@ -204,55 +207,62 @@ export class ApplicationRun {
 
   async #prepare(cluster: Cluster): Promise<void> {
     const { in: inputs, out, partitions, seed } = this.#options
-    this.#before = await endsOfTopics(cluster)
+    this.#initialEnds = await endsOfTopics(cluster)
     this.#topics = await requireTopics(cluster, [...new Set([...inputs, ...out])], partitions)
-    // The first question for a coordinator creates their topic, and clients meet errors until it is ready.
+    // The first FindCoordinator request creates the offsets topic, and clients get errors until that topic is ready.
     const coordinator = new GroupCoordinator(cluster, `samsa-chaos-${seed}`)
     await cluster.retry(10_000, () => committedOffsets(coordinator, 10_000))
   }
 
-  /** Other topics that have got records since the start. */
-  async #elsewhere(cluster: Cluster): Promise<readonly string[]> {
-    const filled = [...(await endsOfTopics(cluster))].filter(([place, end]) => end > (this.#before.get(place) ?? 0))
-    const names = filled.map(([place]) => place.slice(0, place.lastIndexOf('/')))
+  /** Returns the topics other than the inputs that have received records since the start. */
+  async #findOtherOutputs(cluster: Cluster): Promise<readonly string[]> {
+    const grown = [...(await endsOfTopics(cluster))].filter(
+      ([partitionName, end]) => end > (this.#initialEnds.get(partitionName) ?? 0),
+    )
+    const names = grown.map(([partitionName]) => partitionName.slice(0, partitionName.lastIndexOf('/')))
     return [...new Set(names)].filter((name) => !this.#options.in.includes(name))
   }
 
   async #follow(cluster: Cluster): Promise<Follower> {
-    const places = this.#topics.flatMap(({ name, partitions }) =>
+    const topicPartitions = this.#topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partition }) => ({ topic: name, partition })),
     )
-    const beginnings = places.map((place) => ({ ...place, offset: this.#before.get(placeName(place)) ?? 0 }))
-    await Promise.all(places.map(({ topic }) => cluster.topic(topic)))
-    const take = (batch: FetchedBatch, chunk: RecordChunk): void => this.#results.take(batch, chunk)
-    return new Follower(this.#client(), beginnings, take, (error) => this.#recorder.trouble('reader', error))
+    const startPositions = topicPartitions.map((topicPartition) => ({
+      ...topicPartition,
+      offset: this.#initialEnds.get(placeName(topicPartition)) ?? 0,
+    }))
+    await Promise.all(topicPartitions.map(({ topic }) => cluster.topic(topic)))
+    const onBatch = (batch: FetchedBatch, chunk: RecordChunk): void => this.#results.take(batch, chunk)
+    return new Follower(this.#client(), startPositions, onBatch, (error) => this.#recorder.trouble('reader', error))
   }
 
-  /** Starts the application, and waits until it reads its topics, or a group would have told so. */
+  /**
+   * Starts the application, and waits until its group has assigned all input partitions or the start timeout expires.
+   */
   async #start(processes: WatchedProcesses, groups: GroupWatch): Promise<void> {
-    const wanted = this.#topics
+    const inputPartitions = this.#topics
       .filter(({ name }) => this.#options.in.includes(name))
       .flatMap(({ name, partitions }) => partitions.map(({ partition }) => placeName({ topic: name, partition })))
     for (let instance = 1; instance <= processes.count; instance++) await processes.start(instance)
     const { startMs } = this.#options
-    // The last one to join takes partitions from the others, which is not yet the time for records.
-    const members = Math.min(processes.count, wanted.length)
+    // Each member that joins takes partitions from the others, so records are sent only after the last one has joined.
+    const members = Math.min(processes.count, inputPartitions.length)
     const isReading = (): boolean =>
-      groups.members.length >= members && wanted.every((place) => groups.assigned.has(place))
+      groups.members.length >= members && inputPartitions.every((partitionName) => groups.assigned.has(partitionName))
     await this.#until(() => isReading() || processes.ended.length > 0, startMs)
-    this.#refuseEnded(processes)
-    // It still has to ask where the partitions end.
+    this.#throwIfExited(processes)
+    // The application still has to look up its start offsets.
     if (isReading()) await this.#until(() => processes.ended.length > 0, 500)
   }
 
-  /** Without faults, nothing should end it. */
-  #refuseEnded({ ended }: WatchedProcesses): void {
+  /** Throws if a process has exited in a run without faults. */
+  #throwIfExited({ ended }: WatchedProcesses): void {
     const [first] = ended
     if (first !== undefined && this.#options.kinds.length === 0) throw new ApplicationEndedError(first.code)
   }
 
-  /** Whether there is no sign of the application. */
-  #hasNothing(): boolean {
+  /** Whether the application has produced no output at all. */
+  #hasNoOutput(): boolean {
     const { seen } = this.#recorder
     return (
       this.#results.linked +
@@ -269,21 +279,21 @@ export class ApplicationRun {
     const feeding = feed(this.#client(), this.#options, stop.signal)
     if (kinds.length === 0) await this.#until(() => processes.ended.length > 0, durationMs)
     else {
-      // Nothing is lost by an application that has not begun.
+      // Faults start after the first result, because an application that has not started cannot lose anything.
       const { out, startMs } = this.#options
       if (out.length > 0) await this.#until(() => this.#results.lastAt > 0, startMs)
       const cluster = {
         nodes,
         brokers: brokers.map(({ id }) => id),
-        leaderOf: (at: number) => watch.leaderOf(at),
-        // One that needs long to start would otherwise be killed before it has begun.
+        leaderOf: (index: number) => watch.leaderOf(index),
+        // An application that starts slowly would otherwise be killed before it has processed anything.
         patienceMs: startMs,
-        // The application has given results since then.
+        // The application must also have produced a result since then.
         isHealthy: (sinceMs: Millis) =>
           watch.isWholeSince(sinceMs) && (this.#results.lastAt > sinceMs || this.#options.out.length === 0),
       }
-      const ports = { ...this.#ports, application: processes }
-      const injector = (this.#injector = new FaultInjector(ports, cluster, this.#recorder, this.#signal))
+      const deps = { ...this.#deps, application: processes }
+      const injector = (this.#injector = new FaultInjector(deps, cluster, this.#recorder, this.#signal))
       const partitions = this.#topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
       const plan = { seed, durationMs, pauseMs, kinds, nodes: nodes.length, partitions }
       await injector.run(drawSchedule(plan), this.#recorder.now() + durationMs)
@@ -294,23 +304,23 @@ export class ApplicationRun {
     await processes.startAll()
   }
 
-  /** Waits until every record has a result and the application has settled, or it stands still. */
+  /** Waits until every record has a result and the application is idle, or until the application is stuck. */
   async #untilIdle(processes: WatchedProcesses, groups: GroupWatch, follower: Follower): Promise<Ending> {
     const { out, patienceMs, kinds } = this.#options
     const since = this.#recorder.now()
     const { inputs, results } = this.#recorder.seen
     let printed: ReadonlySet<string> = new Set()
-    let askedAt = -Infinity
+    let polledAt = -Infinity
     let printedAt = since
     for (;;) {
       if (this.#signal.aborted) return 'interrupted'
-      this.#refuseEnded(processes)
+      this.#throwIfExited(processes)
       const now = this.#recorder.now()
-      if (this.#ports.results !== undefined && now - askedAt >= askingMs) {
-        const found = new Set(await this.#ports.results())
-        if (found.size !== printed.size) printedAt = this.#recorder.now()
-        printed = found
-        askedAt = this.#recorder.now()
+      if (this.#deps.results !== undefined && now - polledAt >= resultPollMs) {
+        const latest = new Set(await this.#deps.results())
+        if (latest.size !== printed.size) printedAt = this.#recorder.now()
+        printed = latest
+        polledAt = this.#recorder.now()
       }
       const quiet = now - Math.max(since, this.#results.lastAt, printedAt, groups.committedAt)
       const isComplete = [...inputs.keys()].every((id) => (out.length === 0 ? printed.has(id) : results.has(id)))
@@ -325,40 +335,42 @@ export class ApplicationRun {
       const isUnread =
         kinds.length === 0 && groups.assigned.size === 0 && this.#results.linked + this.#results.unlinked === 0
       if (quiet > (isUnread ? quietMs.unread : patienceMs)) return 'stuck'
-      await delay(this.#ports.client.clock, 50)
+      await delay(this.#deps.client.clock, 50)
     }
   }
 
-  /** Records that the groups of the application have not committed. */
+  /** Returns the number of input records whose offsets the application's groups have not committed. */
   #lagOf(groups: GroupWatch, follower: Follower): number {
     return this.#topics
       .filter(({ name }) => this.#options.in.includes(name))
       .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
-      .map((place) => {
-        const end = follower.positionOf(place)
-        return end === (this.#before.get(placeName(place)) ?? 0) ? 0 : end - (groups.committedOf(place) ?? 0)
+      .map((topicPartition) => {
+        const end = follower.positionOf(topicPartition)
+        return end === (this.#initialEnds.get(placeName(topicPartition)) ?? 0)
+          ? 0
+          : end - (groups.committedOf(topicPartition) ?? 0)
       })
       .reduce((sum, lag) => sum + Math.max(0, lag), 0)
   }
 
   async #end(cluster: Cluster, ending: Ending): Promise<void> {
-    if (this.#ports.results !== undefined && ending !== 'interrupted')
-      this.#recorder.add({ e: 'printed', t: this.#recorder.now(), ids: await this.#ports.results() })
-    const elsewhere = this.#results.linked + this.#results.unlinked === 0 ? await this.#elsewhere(cluster) : []
+    if (this.#deps.results !== undefined && ending !== 'interrupted')
+      this.#recorder.add({ e: 'printed', t: this.#recorder.now(), ids: await this.#deps.results() })
+    const elsewhere = this.#results.linked + this.#results.unlinked === 0 ? await this.#findOtherOutputs(cluster) : []
     const { missed = 0, crashes = 0 } = this.#injector ?? {}
     const t = this.#recorder.now()
-    const found = { unlinked: this.#results.unlinked, example: this.#results.example, elsewhere }
-    this.#recorder.add({ e: 'judged', t, ending, ...found, missedFaults: missed, crashes })
+    const diagnostics = { unlinked: this.#results.unlinked, example: this.#results.example, elsewhere }
+    this.#recorder.add({ e: 'judged', t, ending, ...diagnostics, missedFaults: missed, crashes })
   }
 
-  async #until(holds: () => boolean, limitMs: Millis): Promise<void> {
+  async #until(condition: () => boolean, limitMs: Millis): Promise<void> {
     const deadline = this.#recorder.now() + limitMs
-    while (!this.#signal.aborted && !holds() && this.#recorder.now() < deadline)
-      await delay(this.#ports.client.clock, 20)
+    while (!this.#signal.aborted && !condition() && this.#recorder.now() < deadline)
+      await delay(this.#deps.client.clock, 20)
   }
 
   #client(): Cluster {
-    const client = chaosClient(this.#options.brokers, this.#ports.client)
+    const client = chaosClient(this.#options.brokers, this.#deps.client)
     this.#clients.push(client)
     return client
   }

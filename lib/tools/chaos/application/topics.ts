@@ -1,4 +1,4 @@
-/** The topics of an application: created if they may be, and where they end. */
+/** Creates an application's topics, and looks up their end offsets. */
 import { throwError } from '../../../client/admin/changes.ts'
 import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
@@ -8,7 +8,7 @@ import { placeName } from '../core/application/observation.ts'
 
 const timeoutMs = 15_000
 
-/** The end of each partition, such as `orders/3`, but not of internal topics. */
+/** Returns the end offset of each partition, keyed by names such as `orders/3`. Internal topics are left out. */
 export async function endsOfTopics(cluster: Cluster): Promise<ReadonlyMap<string, Offset>> {
   const { topics } = await cluster.metadata(null)
   const queries = topics
@@ -20,7 +20,10 @@ export async function endsOfTopics(cluster: Cluster): Promise<ReadonlyMap<string
   return new Map(ends.map((end) => [placeName(end), end.offset]))
 }
 
-/** Creates those that are missing, with so many partitions; undefined: they must exist. Throws AnswerError. */
+/**
+ * Creates missing topics with this number of partitions. If `partitions` is undefined, the topics must exist. Throws
+ * the broker's error.
+ */
 export async function requireTopics(
   cluster: Cluster,
   names: readonly string[],
@@ -29,8 +32,8 @@ export async function requireTopics(
   const { topics } = await cluster.metadata(null)
   const missing = names.filter((name) => !topics.some((topic) => topic.name === name))
   if (partitions !== undefined && missing.length > 0) {
-    const wanted = missing.map((name) => ({ name, partitions, replicationFactor: -1, configs: {} }))
-    throwError(await createTopics(cluster, wanted, timeoutMs))
+    const newTopics = missing.map((name) => ({ name, partitions, replicationFactor: -1, configs: {} }))
+    throwError(await createTopics(cluster, newTopics, timeoutMs))
   }
   return Promise.all(names.map((name) => cluster.retryTopic(timeoutMs, () => cluster.topic(name))))
 }

@@ -1,7 +1,7 @@
-/** Anomalies that a history can show. */
+/** The anomalies that a history can reveal. */
 import type { Offset } from '../../../common/ids.ts'
 
-/** Their kinds, with explanations for people. */
+/** The kinds of anomalies, with their descriptions for users. */
 export const anomalyKinds = {
   lost: 'acknowledged, but missing at the end',
   doubled: 'stored at two offsets',
@@ -19,21 +19,21 @@ export const anomalyKinds = {
   sequence: 'a producer whose sequence the brokers have lost',
 } as const
 
-/** A key of `anomalyKinds`. */
+/** A kind of anomaly. */
 export type AnomalyKind = keyof typeof anomalyKinds
 
-/** Only Samsa promises that these do not happen; Kafka may read after it has looked at the high watermark. */
-export const promises: ReadonlySet<AnomalyKind> = new Set(['exposed'])
+/** Anomalies that only Samsa rules out. Kafka may read records after it has sampled the high watermark. */
+export const samsaOnlyAnomalies: ReadonlySet<AnomalyKind> = new Set(['exposed'])
 
-/** Consecutive records with the same problem are one anomaly. */
+/** An anomaly. Consecutive records with the same problem are reported as one. */
 export interface Anomaly {
   readonly kind: AnomalyKind
   readonly partition: number
-  /** Number of affected records or offsets. */
+  /** The number of affected records or offsets. */
   readonly count: number
-  /** Describes the records and offsets. */
+  /** A description of the records and offsets. */
   readonly what: string
-  /** Line numbers in the history that prove it, from 1, ascending. */
+  /** The lines of the history that prove the anomaly, in ascending order and counted from 1. */
   readonly lines: readonly number[]
 }
 
@@ -41,13 +41,13 @@ export interface Anomaly {
 export interface Finding {
   readonly kind: AnomalyKind
   readonly partition: number
-  /** Negative: not about a record of a producer. */
+  /** The producer of the record; negative if the finding is not about a producer's record. */
   readonly producer: number
-  /** Number of the record, or the offset if `producer` is negative. Consecutive places are one anomaly. */
+  /** The record's number, or the offset if `producer` is negative. Consecutive values are merged into one anomaly. */
   readonly place: number
-  /** Actual or expected offset; -1: none. */
+  /** The actual or expected offset, or -1. */
   readonly offset: Offset
-  /** Follows the name of the record in the description. */
+  /** The text that follows the record's name in the description. */
   readonly text: string
   readonly lines: readonly number[]
 }
@@ -58,20 +58,20 @@ interface Row {
   count: number
 }
 
-/** Further anomalies are only counted. */
+/** The maximum number of anomalies that are kept. Further ones are only counted. */
 const maxRows = 200
 
 /** Combines consecutive findings into anomalies. */
 export class Findings {
   readonly #rows: Row[] = []
   readonly #open = new Map<string, Row>()
-  #more = 0
-  /** Kinds that do not count. */
+  #omitted = 0
+  /** The kinds of anomalies that are not reported. */
   ignored: ReadonlySet<AnomalyKind> = new Set()
 
-  /** Number of anomalies. */
+  /** The number of anomalies, including those that were not kept. */
   get count(): number {
-    return this.#rows.length + this.#more
+    return this.#rows.length + this.#omitted
   }
 
   add(finding: Finding): void {
@@ -83,13 +83,13 @@ export class Findings {
       row.last = finding
       return
     }
-    const begun = { first: finding, last: finding, count: 1 }
-    this.#open.set(key, begun)
-    if (this.#rows.length < maxRows) this.#rows.push(begun)
-    else this.#more++
+    const newRow = { first: finding, last: finding, count: 1 }
+    this.#open.set(key, newRow)
+    if (this.#rows.length < maxRows) this.#rows.push(newRow)
+    else this.#omitted++
   }
 
-  /** In the order in which they were found. */
+  /** Returns the anomalies in the order in which they were found. */
   all(): readonly Anomaly[] {
     return this.#rows.map(({ first, last, count }) => ({
       kind: first.kind,
@@ -108,6 +108,6 @@ function describe(first: Finding, last: Finding, count: number): string {
     if (count === 1) return `${where}: ${first.text}`
     return `${where}: ${first.text} (the first of ${count} in a row, up to ${last.place})`
   }
-  const who = `${where}: ${count === 1 ? 'record' : `${count} records,`} ${range(first.place, last.place)} of producer ${first.producer}`
-  return count === 1 ? `${who} ${first.text}` : `${who}; the first ${first.text}`
+  const subject = `${where}: ${count === 1 ? 'record' : `${count} records,`} ${range(first.place, last.place)} of producer ${first.producer}`
+  return count === 1 ? `${subject} ${first.text}` : `${subject}; the first ${first.text}`
 }

@@ -1,8 +1,8 @@
-/** Measures how long partitions were unavailable to producers and consumers, by fault. */
+/** Measures how long each fault made partitions unavailable to producers and consumers. */
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { ChaosEvent } from './events.ts'
 
-/** Downtime after the end of a fault still counts for it, up to this time or the next fault. */
+/** Downtime is attributed to a fault for this long after it was healed, or until the next fault. */
 const aftermathMs: Millis = 5000
 
 /** A fault with the downtime that it caused. */
@@ -12,17 +12,19 @@ export interface FaultReport {
   readonly nodes: readonly NodeId[]
   readonly what: string
   readonly atMs: Millis
-  /** undefined: still in force at the end of the history. */
+  /** The time at which the fault was healed; undefined if it was still active at the end of the history. */
   readonly healedMs: Millis | undefined
-  /** Id of the fault that this mild one accompanied. */
+  /** The id of the fault that this mild fault accompanied. */
   readonly beside: number | undefined
-  /** Longest time between two acknowledgements in any partition. */
+  /** The longest time between two acknowledgements in any partition. */
   readonly unwritableMs: Millis
-  /** Longest time between two reads at the end of any partition. */
+  /** The longest time between two reads at the end of any partition. */
   readonly unreadableMs: Millis
 }
 
-/** Summary of a kind. The times exclude accompanying faults; undefined if there were no others. */
+/**
+ * The summary of one kind of fault. The times exclude accompanying faults, and are undefined if there were no others.
+ */
 export interface KindReport {
   readonly kind: string
   readonly count: number
@@ -41,7 +43,7 @@ interface Fault {
   healedMs: Millis | undefined
 }
 
-/** Prefix of the readers that always read at the end of the log. */
+/** The name prefix of the readers that tail the log. */
 export const followingReader = 'follow'
 
 /** Collects the times of acknowledgements and reads. */
@@ -51,7 +53,7 @@ export class Downtime {
   readonly #faults: Fault[] = []
   #longestMs = 0
 
-  /** Longest time so far between two acknowledgements in any partition. */
+  /** The longest time so far between two acknowledgements in any partition. */
   get longestMs(): Millis {
     return this.#longestMs
   }
@@ -84,12 +86,12 @@ export class Downtime {
     }
   }
 
-  /** In the order of the faults. */
+  /** Returns a report for each fault, in the order of injection. */
   faults(): readonly FaultReport[] {
-    return this.#faults.map((fault, at) => {
+    return this.#faults.map((fault, index) => {
       const nextAt =
-        this.#faults.slice(at + 1).find((next) => next.atMs > (fault.healedMs ?? Infinity))?.atMs ?? Infinity
-      // Downtime that starts shortly before the next fault is most likely caused by that.
+        this.#faults.slice(index + 1).find((next) => next.atMs > (fault.healedMs ?? Infinity))?.atMs ?? Infinity
+      // Downtime that starts shortly before the next fault is most likely caused by that fault.
       const until = Math.min((fault.healedMs ?? Infinity) + aftermathMs, nextAt - 250)
       return {
         ...fault,
@@ -100,17 +102,17 @@ export class Downtime {
   }
 }
 
-/** Sorted by kind. */
+/** Summarizes the faults by kind, in alphabetical order. */
 export function byKind(faults: readonly FaultReport[]): readonly KindReport[] {
   const kinds = [...new Set(faults.map(({ kind }) => kind))].sort()
   return kinds.map((kind) => {
-    const those = faults.filter((fault) => fault.kind === kind)
-    const alone = those.filter(({ beside }) => beside === undefined)
+    const ofKind = faults.filter((fault) => fault.kind === kind)
+    const alone = ofKind.filter(({ beside }) => beside === undefined)
     const times = alone.map(({ unwritableMs }) => unwritableMs).sort((a, b) => a - b)
     const readTimes = alone.map(({ unreadableMs }) => unreadableMs).sort((a, b) => a - b)
     return {
       kind,
-      count: those.length,
+      count: ofKind.length,
       medianMs: times[(times.length - 1) >>> 1],
       worstMs: times.at(-1),
       worstReadMs: readTimes.at(-1),
@@ -119,25 +121,27 @@ export function byKind(faults: readonly FaultReport[]): readonly KindReport[] {
 }
 
 /** Adds a time and returns the time since the previous one. */
-function addTime(times: Map<number, Millis[]>, partition: number, at: Millis): Millis {
-  const known = times.get(partition)
-  if (known === undefined) {
-    times.set(partition, [at])
+function addTime(times: Map<number, Millis[]>, partition: number, time: Millis): Millis {
+  const partitionTimes = times.get(partition)
+  if (partitionTimes === undefined) {
+    times.set(partition, [time])
     return 0
   }
-  const before = known.at(-1) as Millis
-  if (at > before) known.push(at)
-  return at - before
+  const before = partitionTimes.at(-1) as Millis
+  if (time > before) partitionTimes.push(time)
+  return time - before
 }
 
-/** The longest interval between two consecutive times that starts before `until`, without the part before `from`. */
+/**
+ * Returns the longest interval between consecutive times that starts before `until`, without its part before `from`.
+ */
 function longestGap(times: ReadonlyMap<number, readonly Millis[]>, from: Millis, until: Millis): Millis {
   let longest = 0
-  for (const known of times.values()) {
-    for (let i = 1; i < known.length; i++) {
-      const begin = known[i - 1] as Millis
-      const end = known[i] as Millis
-      if (begin < until && end > from) longest = Math.max(longest, end - Math.max(begin, from))
+  for (const partitionTimes of times.values()) {
+    for (let i = 1; i < partitionTimes.length; i++) {
+      const start = partitionTimes[i - 1] as Millis
+      const end = partitionTimes[i] as Millis
+      if (start < until && end > from) longest = Math.max(longest, end - Math.max(start, from))
     }
   }
   return longest

@@ -1,29 +1,29 @@
-/** Checks the lines of a history: a file may be damaged, or not be one. */
+/** Validates the lines of a history, because a file may be corrupt or not a history at all. */
 
-/** Limit for offsets and counts, so that a damaged history cannot exhaust the memory. */
+/** The limit for offsets and counts, so that a corrupt history cannot exhaust the memory. */
 const maxNumber = 2 ** 27
 
-/** What each field of an event must be. */
+/** A validator for each field of an event. */
 export type Shape = Readonly<Record<string, (value: unknown) => boolean>>
 
-/** Text. */
+/** Accepts strings. */
 export const isText = (value: unknown): boolean => typeof value === 'string'
-/** A finite number. */
+/** Accepts finite numbers. */
 export const isNumber = (value: unknown): boolean => typeof value === 'number' && Number.isFinite(value)
-/** true or false. */
+/** Accepts booleans. */
 export const isTruth = (value: unknown): boolean => typeof value === 'boolean'
-/** A whole number within the bounds. */
+/** Returns a validator for integers from `min` up to, but not including, `bound`. */
 export const integerFrom =
-  (least: number, bound = maxNumber) =>
+  (min: number, bound = maxNumber) =>
   (value: unknown): boolean =>
-    typeof value === 'number' && Number.isSafeInteger(value) && value >= least && value < bound
-/** A list of such values. */
+    typeof value === 'number' && Number.isSafeInteger(value) && value >= min && value < bound
+/** Returns a validator for arrays whose items all pass `isItem`. */
 export const listOf =
-  (each: (value: unknown) => boolean) =>
+  (isItem: (value: unknown) => boolean) =>
   (value: unknown): boolean =>
-    Array.isArray(value) && value.every(each)
+    Array.isArray(value) && value.every(isItem)
 
-/** undefined if the line is not one of these events, which `e` names. */
+/** Parses a line as the event that its field `e` specifies. Returns undefined if it is not a valid event. */
 export function parseShaped<Event extends { readonly e: string }>(
   line: string,
   shapes: Readonly<Record<Event['e'], Shape>>,
@@ -37,6 +37,6 @@ export function parseShaped<Event extends { readonly e: string }>(
   if (typeof value !== 'object' || value === null || !('e' in value) || typeof value.e !== 'string') return undefined
   if (!Object.hasOwn(shapes, value.e)) return undefined
   const fields = value as Readonly<Record<string, unknown>>
-  const isEvent = Object.entries(shapes[value.e as Event['e']]).every(([name, holds]) => holds(fields[name]))
+  const isEvent = Object.entries(shapes[value.e as Event['e']]).every(([name, isValid]) => isValid(fields[name]))
   return isEvent ? (value as Event) : undefined
 }

@@ -18,24 +18,24 @@ export interface BegunEvent {
   readonly minInsyncReplicas: number
   readonly nodes: readonly NodeId[]
   readonly wallClock: Timestamp
-  /** Not in histories of earlier versions, which only had `records`. */
+  /** Absent in histories of earlier versions, which had only the workload `records`. */
   readonly workload?: WorkloadKind
-  /** The brokers are not Samsa's, which promise more; see `promises`. */
+  /** The brokers are not Samsa, so the anomalies in `samsaOnlyAnomalies` are ignored. */
   readonly isPeer?: boolean
 }
 
-/** What a run does besides writing and reading records: nothing, or chains of transactions. */
+/** The workloads of a run: plain records, or records that are also copied by a chain of transactions. */
 export const workloadKinds = ['records', 'transactions'] as const
 
-/** One of `workloadKinds`. */
+/** A workload. */
 export type WorkloadKind = (typeof workloadKinds)[number]
 
 interface RecordRun {
   readonly t: Millis
-  /** Index of the producer. */
+  /** The index of the producer. */
   readonly producer: number
   readonly partition: number
-  /** Number of the first record; each producer counts its records per partition from 0. */
+  /** The number of the first record. Each producer numbers its records per partition, from 0. */
   readonly seq: number
   readonly count: number
 }
@@ -46,7 +46,7 @@ export interface SentEvent extends RecordRun {
 }
 
 /**
- * Records were acknowledged, the first one at `offset`. That is -1 if the response did not have it, as for some
+ * Records were acknowledged, starting at `offset`. The offset is -1 if the response did not include it, as after some
  * retries.
  */
 export interface AckedEvent extends RecordRun {
@@ -54,24 +54,24 @@ export interface AckedEvent extends RecordRun {
   readonly offset: Offset
 }
 
-/** Records failed. Unless this is `certain`, they may be stored nevertheless. */
+/** Sending records failed. Unless the failure is `certain`, the records may have been stored. */
 export interface FailedEvent extends RecordRun {
   readonly e: 'failed'
   readonly error: string
   readonly certain: boolean
 }
 
-/** Consecutive records that were read; producer -1: not from this run. */
+/** Consecutive records that were read. The producer is -1 for records that this run did not write. */
 export type ReadRun = readonly [offset: Offset, producer: number, seq: number, count: number]
 
 interface ReadSpan {
   readonly t: Millis
   readonly reader: string
   readonly partition: number
-  /** Start of the range; `next` is its exclusive end. */
+  /** The first offset of the range, whose exclusive end is `next`. */
   readonly from: Offset
   readonly next: Offset
-  /** In the response with the last of these records. */
+  /** The high watermark in the response that contained the last of these records. */
   readonly highWatermark: Offset
 }
 
@@ -87,19 +87,21 @@ export interface SameEvent extends ReadSpan {
   readonly digest: number
 }
 
-/** A transaction gets its records; only then they are sent. */
+/** A transaction was assigned its records. This event is written before they are sent. */
 export interface TransactionEvent {
   readonly e: 'transaction'
   readonly t: Millis
   readonly id: number
-  /** From 1; the first one copies the run's topic, each other the one before. */
+  /** The stage, from 1. The first stage copies the run's topic, and every other stage copies the previous one. */
   readonly stage: number
   readonly processor: string
-  /** Offsets in the run's topic of the records that it copies. */
+  /** The records that the transaction copies, identified by their offsets in the run's topic. */
   readonly copies: readonly (readonly [partition: number, first: Offset, count: number])[]
 }
 
-/** `committing` comes before the request, the others after its confirmation. */
+/**
+ * The state of a transaction changed. `committing` is written before the request, the other states after the response.
+ */
 export interface TransactionStateEvent {
   readonly e: 'state'
   readonly t: Millis
@@ -114,7 +116,7 @@ export interface CopiesEvent {
   readonly reader: string
   readonly stage: number
   readonly partition: number
-  /** Consecutive copies of one transaction; `first` is an offset in the run's topic. */
+  /** Consecutive copies that one transaction wrote. `first` is an offset in the run's topic. */
   readonly runs: readonly (readonly [offset: Offset, transaction: number, first: Offset, count: number])[]
 }
 
@@ -127,9 +129,9 @@ export interface StagesReadEvent {
 /** A leader returned its high watermark (ListOffsets, latest). */
 export interface MarkEvent {
   readonly e: 'mark'
-  /** Time of the response. */
+  /** The time of the response. */
   readonly t: Millis
-  /** Time of the request. */
+  /** The time of the request. */
   readonly asked: Millis
   readonly broker: NodeId
   readonly partition: number
@@ -137,28 +139,28 @@ export interface MarkEvent {
   readonly highWatermark: Offset
 }
 
-/** A broker's metadata of a partition has changed. */
+/** A partition has changed in the metadata of one broker. */
 export interface ViewEvent {
   readonly e: 'view'
   readonly t: Millis
   readonly broker: NodeId
   readonly partition: number
-  /** -1: none. */
+  /** The leader, or -1 if there is none. */
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
   readonly isr: readonly NodeId[]
 }
 
-/** A fault is in force. */
+/** A fault was injected. */
 export interface FaultEvent {
   readonly e: 'fault'
   readonly t: Millis
   readonly id: number
   readonly kind: string
   readonly nodes: readonly NodeId[]
-  /** Description. */
+  /** A description for users. */
   readonly what: string
-  /** Id of the fault that this mild one accompanies. */
+  /** The id of the fault that this mild fault accompanies. */
   readonly beside?: number
 }
 
@@ -169,7 +171,7 @@ export interface HealedEvent {
   readonly id: number
 }
 
-/** An expected error: a refused request, an unreachable broker, a failed injection. */
+/** An error that is expected during faults, such as a rejected request, an unreachable broker or a failed injection. */
 export interface TroubleEvent {
   readonly e: 'trouble'
   readonly t: Millis
@@ -184,11 +186,11 @@ export interface EndedEvent {
   readonly reason: 'complete' | 'interrupted'
   /** All nodes are running, all replicas are in sync, and all partitions are writable. */
   readonly recovered: boolean
-  /** Number of failed injections. */
+  /** The number of faults that could not be injected. */
   readonly missedFaults: number
-  /** Number of nodes that exited on their own. */
+  /** The number of unexpected node exits. */
   readonly crashes: number
-  /** Start and end offset of each partition; null if it could not be read. */
+  /** The start and end offset of each partition, or null if the partition could not be read. */
   readonly ends: readonly (readonly [start: Offset, end: Offset] | null)[]
 }
 
@@ -211,15 +213,15 @@ export type ChaosEvent =
   | TroubleEvent
   | EndedEvent
 
-/** Name of the reader that reads everything at the end. */
+/** The name of the reader that reads everything at the end of a run. */
 export const finalReader = 'final'
 
-/** Without a line break. */
+/** Encodes an event as one line, without the line break. */
 export function encodeEvent(event: ChaosEvent): string {
   return JSON.stringify(event)
 }
 
-/** undefined if the line is not a valid event. */
+/** Parses a line of the history. Returns undefined if it is not a valid event. */
 export function parseEvent(line: string): ChaosEvent | undefined {
   return parseShaped<ChaosEvent>(line, shapes)
 }
@@ -253,7 +255,7 @@ const span: Shape = {
   highWatermark: integerFrom(-1),
 }
 
-/** Faults are the same in the histories of all runs. */
+/** The validators of the events that the histories of all kinds of runs share. */
 export const faultShapes = {
   fault: {
     t: isNumber,

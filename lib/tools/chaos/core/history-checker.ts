@@ -1,6 +1,6 @@
 /** Checks a history for anomalies (see `anomalyKinds`), event by event: during the run, or later from its file. */
 import type { Millis, Offset } from '../../../common/ids.ts'
-import { type Anomaly, Findings, promises } from './anomaly.ts'
+import { type Anomaly, Findings, samsaOnlyAnomalies } from './anomaly.ts'
 import { Downtime, type FaultReport } from './downtime.ts'
 import { type BegunEvent, type ChaosEvent, type EndedEvent, finalReader, type ReadRun } from './events.ts'
 import { PartitionChecker } from './partition-checker.ts'
@@ -15,32 +15,32 @@ export interface Verdict {
   readonly passed: boolean
   readonly begun: BegunEvent | undefined
   readonly anomalies: readonly Anomaly[]
-  /** May exceed the length of `anomalies`. */
+  /** The number of anomalies, which may exceed the length of `anomalies`. */
   readonly anomalyCount: number
   readonly records: RecordCounts
   readonly transactions: TransactionCounts
   readonly faults: readonly FaultReport[]
   readonly longestMs: Millis
-  /** undefined: the history is incomplete, since the run was killed. */
+  /** The last event; undefined if the run was killed and its history is incomplete. */
   readonly ended: EndedEvent | undefined
   readonly lastMs: Millis
 }
 
-/** Numbers of records. */
+/** The numbers of records, by outcome. */
 export interface RecordCounts {
   readonly sent: number
   readonly acknowledged: number
-  /** Failed, but possibly stored. */
+  /** Records that failed, but may have been stored. */
   readonly unknown: number
-  /** Rejected, so certainly not stored. */
+  /** Records that were rejected, and so are certainly not stored. */
   readonly refused: number
-  /** By all readers together. */
+  /** Records read by all readers together. */
   readonly read: number
-  /** Stored in the partitions at the end. */
+  /** Records that the partitions contain at the end. */
   readonly kept: number
 }
 
-/** For one history. */
+/** The checker of one history. */
 export class HistoryChecker {
   readonly #findings = new Findings()
   readonly #partitions = new Map<number, PartitionChecker>()
@@ -51,29 +51,29 @@ export class HistoryChecker {
   #ended: EndedEvent | undefined
   #lastMs = 0
 
-  /** Records counted so far. */
+  /** The record counts so far. */
   get counts(): RecordCounts {
     return this.#counts
   }
 
-  /** Longest time so far between two acknowledgements in any partition. */
+  /** The longest time so far between two acknowledgements in any partition. */
   get longestMs(): Millis {
     return this.#downtime.longestMs
   }
 
-  /** Anomalies found so far; some can be found only at the end. */
+  /** The number of anomalies so far. Some can be detected only at the end. */
   get anomalyCount(): number {
     return this.#findings.count
   }
 
-  /** `line` is the event's line in the history, from 1. */
+  /** Checks an event. `line` is its line number in the history, counted from 1. */
   add(event: ChaosEvent, line: number): void {
     this.#downtime.add(event)
     if (event.e !== 'begun') this.#lastMs = Math.max(this.#lastMs, event.t)
     switch (event.e) {
       case 'begun':
         this.#begun = event
-        if (event.isPeer === true) this.#findings.ignored = promises
+        if (event.isPeer === true) this.#findings.ignored = samsaOnlyAnomalies
         return
       case 'sent':
         this.#counts.sent += event.count
@@ -114,15 +114,15 @@ export class HistoryChecker {
     }
   }
 
-  /** Digest of these records; undefined unless exactly these were read at these offsets before. */
+  /** Returns a digest of these records, or undefined unless exactly these records were read at these offsets before. */
   digestOf(partition: number, from: Offset, next: Offset, runs: readonly ReadRun[]): number | undefined {
     return this.#partition(partition).digestOf(from, next, runs)
   }
 
-  /** The result up to now. */
+  /** Returns the verdict on the events so far. */
   verdict(): Verdict {
     const ended = this.#ended
-    const whole =
+    const isComplete =
       this.#begun !== undefined &&
       ended !== undefined &&
       ended.recovered &&
@@ -130,7 +130,7 @@ export class HistoryChecker {
       ended.crashes === 0
     return {
       passed:
-        whole &&
+        isComplete &&
         ended.ends.length === this.#begun?.partitions &&
         ended.ends.every((end) => end !== null) &&
         this.#findings.count === 0,

@@ -1,6 +1,6 @@
-/** A compact growing array, since a run has millions of records. */
+/** A compact, growable array of numbers, because a run has millions of records. */
 
-/** Entries that were not set read as `absent`. */
+/** An array whose unset entries read as `absent`. */
 export class NumberColumn {
   readonly #absent: number
   #values: Float64Array
@@ -16,18 +16,18 @@ export class NumberColumn {
     return this.#length
   }
 
-  get(at: number): number {
-    return this.#values[at] ?? this.#absent
+  get(index: number): number {
+    return this.#values[index] ?? this.#absent
   }
 
-  set(at: number, value: number): void {
-    if (at >= this.#values.length) this.#grow(at + 1)
-    this.#values[at] = value
-    if (at >= this.#length) this.#length = at + 1
+  set(index: number, value: number): void {
+    if (index >= this.#values.length) this.#grow(index + 1)
+    this.#values[index] = value
+    if (index >= this.#length) this.#length = index + 1
   }
 
-  #grow(least: number): void {
-    const larger = new Float64Array(Math.max(least, 2 * this.#values.length)).fill(this.#absent)
+  #grow(minLength: number): void {
+    const larger = new Float64Array(Math.max(minLength, 2 * this.#values.length)).fill(this.#absent)
     larger.set(this.#values)
     this.#values = larger
   }

@@ -16,18 +16,18 @@ import type {
   ViewEvent,
 } from './events.ts'
 
-/** Exceeds the `seq` of any record. */
+/** An upper bound for the `seq` of any record. */
 const seqBound = 2 ** 27
 
-/** The records of one producer, by `seq`. */
+/** The state of one producer's records, indexed by `seq`. */
 interface Track {
   sent: number
-  /** Acknowledged offset; -1: not in the response; -2: not acknowledged. */
+  /** The acknowledged offset; -1 if the response had none, and -2 if the record was not acknowledged. */
   readonly acked: NumberColumn
   readonly ackedLine: NumberColumn
-  /** Offset at which it was read; -1: not read yet. */
+  /** The offset at which the record was read, or -1 if it has not been read. */
   readonly found: NumberColumn
-  /** 1: failed, possibly stored; 2: rejected. */
+  /** 1 if the record failed but may be stored, and 2 if it was rejected. */
   readonly failed: NumberColumn
   readonly failedLine: NumberColumn
 }
@@ -46,18 +46,18 @@ function mix(digest: number, id: number): number {
   return Math.imul(low ^ (low >>> 15) ^ Math.floor(id / seqBound), 0x01000193) >>> 0
 }
 
-/** For one partition. */
+/** The checker of one partition. */
 export class PartitionChecker {
   readonly #partition: number
   readonly #findings: Findings
   readonly #tracks = new Map<number, Track>()
-  /** Record at each offset, as last read; -1: not read; -2: not from this run. */
+  /** The record that was last read at each offset; -1 if none was read, and -2 if this run did not write it. */
   readonly #content = new NumberColumn(-1)
   readonly #contentLine = new NumberColumn(0)
   readonly #marks = new Map<LeaderEpoch, Marks>()
   readonly #leaders = new Map<LeaderEpoch, { readonly leader: NodeId; readonly line: number }>()
-  #highestShown = { offset: 0, line: 0 }
-  /** Range that the final reader has read without a gap. */
+  #highestVisible = { offset: 0, line: 0 }
+  /** The range that the final reader has read without a gap. */
   #final: { readonly start: Offset; end: Offset; line: number } | undefined
 
   constructor(partition: number, findings: Findings) {
@@ -96,7 +96,7 @@ export class PartitionChecker {
   }
 
   /**
-   * Digest of the records from `from` to `next`, exclusive; undefined if one was not read before or differs from
+   * Returns a digest of the records in [from, next), or undefined if one of them was not read before or differs from
    * `runs`.
    */
   digestOf(from: Offset, next: Offset, runs?: readonly ReadRun[]): number | undefined {
@@ -111,23 +111,23 @@ export class PartitionChecker {
   }
 
   #isSame(from: Offset, next: Offset, runs: readonly ReadRun[]): boolean {
-    let at = from
+    let expected = from
     for (const [offset, producer, seq, count] of runs) {
-      if (offset !== at || producer < 0) return false
+      if (offset !== expected || producer < 0) return false
       for (let i = 0; i < count; i++) if (this.#content.get(offset + i) !== producer * seqBound + seq + i) return false
-      at += count
+      expected += count
     }
-    return at === next
+    return expected === next
   }
 
   read(event: ReadEvent, line: number, isFinal: boolean): void {
-    let at = event.from
+    let expected = event.from
     for (const [offset, producer, seq, count] of event.runs) {
-      if (offset !== at) this.#gap(event, at, offset, line)
-      for (let i = 0; i < count; i++) this.#found(offset + i, producer, seq + i, line)
-      at = offset + count
+      if (offset !== expected) this.#gap(event, expected, offset, line)
+      for (let i = 0; i < count; i++) this.#checkRecord(offset + i, producer, seq + i, line)
+      expected = offset + count
     }
-    if (at !== event.next) this.#gap(event, at, event.next, line)
+    if (expected !== event.next) this.#gap(event, expected, event.next, line)
     this.#span(event, line, isFinal)
   }
 
@@ -149,8 +149,8 @@ export class PartitionChecker {
   mark({ asked, t, broker, epoch, highWatermark }: MarkEvent, line: number): void {
     for (const [earlier, { times, highest, lines }] of this.#marks) {
       if (earlier > epoch) continue
-      const at = lastAtMost(times, asked)
-      const seen = highest[at]
+      const index = lastAtMost(times, asked)
+      const seen = highest[index]
       if (seen === undefined || seen <= highWatermark) continue
       const text = `the high watermark was ${seen} in leader epoch ${earlier} and then ${highWatermark} in leader epoch ${epoch} (broker ${broker})`
       this.#report({
@@ -159,7 +159,7 @@ export class PartitionChecker {
         place: highWatermark,
         offset: highWatermark,
         text,
-        lines: [lines[at] ?? 0, line],
+        lines: [lines[index] ?? 0, line],
       })
     }
     const marks = this.#marks.get(epoch) ?? { times: [], highest: [], lines: [] }
@@ -169,30 +169,30 @@ export class PartitionChecker {
       marks.highest.push(highWatermark)
       marks.lines.push(line)
     }
-    this.#shown(highWatermark, line)
+    this.#recordVisible(highWatermark, line)
   }
 
   view({ broker, leader, epoch }: ViewEvent, line: number): void {
     if (leader < 0) return
-    const known = this.#leaders.get(epoch)
-    if (known === undefined) this.#leaders.set(epoch, { leader, line })
-    else if (known.leader !== leader) {
-      const text = `leader epoch ${epoch} is led by node ${known.leader}, but according to broker ${broker} by node ${leader}`
-      this.#report({ kind: 'leaders', producer: -1, place: epoch, offset: -1, text, lines: [known.line, line] })
+    const first = this.#leaders.get(epoch)
+    if (first === undefined) this.#leaders.set(epoch, { leader, line })
+    else if (first.leader !== leader) {
+      const text = `leader epoch ${epoch} is led by node ${first.leader}, but according to broker ${broker} by node ${leader}`
+      this.#report({ kind: 'leaders', producer: -1, place: epoch, offset: -1, text, lines: [first.line, line] })
     }
   }
 
   /** Runs the checks that need the complete history. Returns the number of records. */
   finish(start: Offset, end: Offset, line: number): number {
-    if (this.#highestShown.offset > end) {
-      const text = `ends at offset ${end}, but was visible up to ${this.#highestShown.offset}`
+    if (this.#highestVisible.offset > end) {
+      const text = `ends at offset ${end}, but was visible up to ${this.#highestVisible.offset}`
       this.#report({
         kind: 'shrunk',
         producer: -1,
         place: end,
         offset: end,
         text,
-        lines: [this.#highestShown.line, line],
+        lines: [this.#highestVisible.line, line],
       })
     }
     const read = this.#final
@@ -209,26 +209,27 @@ export class PartitionChecker {
     for (let seq = 0; seq < track.acked.length; seq++) {
       const acked = track.acked.get(seq)
       if (acked === -2) continue
-      const found = track.found.get(seq)
-      const isThere = found >= start && found < end && this.#content.get(found) === producer * seqBound + seq
-      const lines = [track.ackedLine.get(seq), found >= 0 ? this.#contentLine.get(found) : line]
-      if (!isThere) {
-        const place = acked < 0 ? '' : ` at offset ${acked}`
+      const readOffset = track.found.get(seq)
+      const isPresent =
+        readOffset >= start && readOffset < end && this.#content.get(readOffset) === producer * seqBound + seq
+      const lines = [track.ackedLine.get(seq), readOffset >= 0 ? this.#contentLine.get(readOffset) : line]
+      if (!isPresent) {
+        const location = acked < 0 ? '' : ` at offset ${acked}`
         this.#report({
           kind: 'lost',
           producer,
           place: seq,
           offset: acked,
-          text: `was acknowledged${place}, but is missing at the end`,
+          text: `was acknowledged${location}, but is missing at the end`,
           lines,
         })
-      } else if (acked >= 0 && acked !== found) {
+      } else if (acked >= 0 && acked !== readOffset) {
         this.#report({
           kind: 'misplaced',
           producer,
           place: seq,
-          offset: found,
-          text: `was acknowledged at offset ${acked}, but is at ${found}`,
+          offset: readOffset,
+          text: `was acknowledged at offset ${acked}, but is at ${readOffset}`,
           lines,
         })
       }
@@ -269,12 +270,12 @@ export class PartitionChecker {
     }
   }
 
-  #found(offset: Offset, producer: number, seq: number, line: number): void {
+  #checkRecord(offset: Offset, producer: number, seq: number, line: number): void {
     const before = this.#content.get(offset)
     const id = producer < 0 ? -2 : producer * seqBound + seq
     if (before === id && before !== -2) return
     if (before !== -1 && before !== id) {
-      const text = `offset ${offset} had ${name(before)} and now has ${name(id)}`
+      const text = `offset ${offset} had ${describeRecord(before)} and now has ${describeRecord(id)}`
       this.#report({
         kind: 'changed',
         producer: -1,
@@ -297,8 +298,8 @@ export class PartitionChecker {
       })
       return
     }
-    const { found } = this.#track(producer)
-    const elsewhere = found.get(seq)
+    const { found: readOffsets } = this.#track(producer)
+    const elsewhere = readOffsets.get(seq)
     if (elsewhere >= 0 && elsewhere !== offset) {
       const text = `is at offset ${elsewhere} and at ${offset}`
       this.#report({
@@ -310,8 +311,8 @@ export class PartitionChecker {
         lines: [this.#contentLine.get(elsewhere), line],
       })
     }
-    // The final position counts.
-    if (elsewhere < 0 || this.#content.get(elsewhere) !== id) found.set(seq, offset)
+    // If the record has moved, keep its latest offset.
+    if (elsewhere < 0 || this.#content.get(elsewhere) !== id) readOffsets.set(seq, offset)
   }
 
   #span(event: ReadEvent | SameEvent, line: number, isFinal: boolean): void {
@@ -320,7 +321,7 @@ export class PartitionChecker {
       const text = `reader ${reader} got records up to offset ${next} in a response with high watermark ${highWatermark}`
       this.#report({ kind: 'exposed', producer: -1, place: highWatermark, offset: next, text, lines: [line] })
     }
-    this.#shown(next, line)
+    this.#recordVisible(next, line)
     if (!isFinal) return
     if (this.#final === undefined) this.#final = { start: from, end: next, line }
     else if (from === this.#final.end) this.#final.end = next
@@ -331,8 +332,8 @@ export class PartitionChecker {
     this.#report({ kind: 'gap', producer: -1, place: from, offset: to, text, lines: [line] })
   }
 
-  #shown(offset: Offset, line: number): void {
-    if (offset > this.#highestShown.offset) this.#highestShown = { offset, line }
+  #recordVisible(offset: Offset, line: number): void {
+    if (offset > this.#highestVisible.offset) this.#highestVisible = { offset, line }
   }
 
   #track(producer: number): Track {
@@ -364,11 +365,11 @@ const sequenceErrors: ReadonlySet<string> = new Set([
   'INVALID_PRODUCER_ID_MAPPING',
 ])
 
-function name(id: number): string {
+function describeRecord(id: number): string {
   return id < 0 ? 'another record' : `record ${id % seqBound} of producer ${Math.floor(id / seqBound)}`
 }
 
-/** Index of the last value up to `bound` in an ascending list; -1 if there is none. */
+/** Returns the index of the last value that is at most `bound` in an ascending list, or -1 if there is none. */
 function lastAtMost(values: readonly number[], bound: number): number {
   let low = 0
   let high = values.length

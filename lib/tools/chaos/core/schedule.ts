@@ -30,13 +30,13 @@ export const diskLossKinds = ['wipe', 'rollback'] as const
 /** A node returns with an empty directory, or with an earlier copy of its directory. */
 export type DiskLossKind = (typeof diskLossKinds)[number]
 
-/** All faults that `samsa chaos run` knows. */
+/** All faults that `samsa chaos run` supports. */
 export const runFaultKinds = [...faultKinds, ...diskLossKinds] as const
 
 /** Faults of the user's application: SIGKILL, SIGTERM as in a deployment, and SIGSTOP. */
 export const applicationFaultKinds = ['app-kill', 'app-stop', 'app-pause'] as const
 
-/** A fault of nodes. */
+/** A fault of a node. */
 export type NodeFaultKind = (typeof faultKinds)[number]
 
 /** A fault of a process of the application. */
@@ -50,7 +50,7 @@ export function isDiskLoss(kind: FaultKind): kind is DiskLossKind {
   return diskLossKinds.some((each) => each === kind)
 }
 
-/** Whether it hits the application, and not a node. */
+/** Returns whether the fault affects the application rather than a node. */
 export function isOfApplication(kind: FaultKind): kind is ApplicationFaultKind {
   return applicationFaultKinds.some((each) => each === kind)
 }
@@ -64,16 +64,16 @@ const networkKinds: readonly FaultKind[] = ['isolate', 'one-way', 'split', 'slow
 /** Kinds that take no node down, so that they can accompany another fault. */
 const mild: readonly FaultKind[] = ['slow', 'disk-slow', 'skew']
 
-/** Faults for an application by default: those that its clients notice, and that a cluster soon recovers from. */
+/** Default faults of `samsa chaos app`: those that clients notice and that a cluster recovers from quickly. */
 export const noticedKinds: readonly FaultKind[] = [
   ...applicationFaultKinds,
   ...(['kill', 'pause', 'stop', 'isolate', 'slow', 'disk-slow'] as const),
 ]
 
-/** These accompany faults of the application: what it has sent is still on its way when it dies. */
+/** Faults that accompany application faults, so that requests are still in flight when the application dies. */
 const delaying: readonly FaultKind[] = ['pause', 'slow', 'disk-slow']
 
-/** The node of a fault, or the process of the application; `place` is an index in their list. */
+/** The target of a fault: a node or an application process. `place` is an index into the list of those. */
 export type FaultTarget =
   | { readonly who: 'process'; readonly place: number }
   | { readonly who: 'controller' }
@@ -96,10 +96,10 @@ export interface FaultShape {
 
 /** A fault in the schedule. */
 export interface PlannedFault extends FaultShape {
-  /** Since the start; later if the cluster takes longer to recover from the previous fault. */
+  /** Time since the start of the run. The fault is delayed if the cluster recovers slowly from the previous one. */
   readonly atMs: Millis
   readonly holdMs: Millis
-  /** Does not wait until all replicas are in sync again. */
+  /** Whether the fault starts without waiting until all replicas are in sync again. */
   readonly hasty: boolean
   /** An accompanying mild fault, which starts a little earlier. */
   readonly with: FaultShape | undefined
@@ -116,7 +116,7 @@ export interface SchedulePlan {
   readonly partitions: number
 }
 
-/** Shortest and longest duration. Those of `pause` lie on both sides of the default session timeout of 3 s. */
+/** Minimum and maximum duration of each fault. The range of `pause` spans the default session timeout of 3 s. */
 const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   kill: [200, 3000],
   pause: [500, 6000],
@@ -142,8 +142,8 @@ export function possibleKinds(wanted: readonly FaultKind[], nodes: number): read
 }
 
 /**
- * Each kind once, in a new order. The application gets every second fault, beginning with a SIGKILL before it has
- * settled.
+ * Returns each kind once, in random order. Every second fault hits the application, starting with a SIGKILL before it
+ * has committed any offsets.
  */
 function nextKinds(kinds: readonly FaultKind[], isFirst: boolean, random: SeededRandom): FaultKind[] {
   const ofNodes = random.shuffled(kinds.filter((kind) => !isOfApplication(kind)))
@@ -156,7 +156,7 @@ function nextKinds(kinds: readonly FaultKind[], isFirst: boolean, random: Seeded
   return own.flatMap((kind, at) => [kind, ...ofNodes.slice(at, at + 1)])
 }
 
-/** Each kind occurs once before any occurs again. */
+/** Draws a schedule from the seed. Each kind occurs once before any kind repeats. */
 export function drawSchedule(plan: SchedulePlan): readonly PlannedFault[] {
   const random = new SeededRandom(plan.seed)
   const kinds = possibleKinds(plan.kinds, plan.nodes)
@@ -166,19 +166,19 @@ export function drawSchedule(plan: SchedulePlan): readonly PlannedFault[] {
   while (kinds.length > 0) {
     if (bag.length === 0) bag = nextKinds(kinds, faults.length === 0, random)
     const kind = bag.shift() as FaultKind
-    const [least, most] = holds[kind]
-    const drawnMs = random.between(least, most)
+    const [minMs, maxMs] = holds[kind]
+    const drawnMs = random.between(minMs, maxMs)
     // Even a short run should have a fault, so the first one is shortened if necessary.
     const holdMs =
-      faults.length === 0 ? Math.max(least, Math.min(drawnMs, Math.floor(plan.durationMs - atMs))) : drawnMs
+      faults.length === 0 ? Math.max(minMs, Math.min(drawnMs, Math.floor(plan.durationMs - atMs))) : drawnMs
     if (atMs + holdMs > plan.durationMs) break
     const shape = drawFault(kind, plan, random)
     const companions = isOfApplication(kind) ? delaying : mild
     const second = plan.nodes > 1 ? kinds.filter((each) => companions.includes(each) && each !== kind) : []
-    const share = isOfApplication(kind) && faults.length > 0 ? 0.7 : 0.25
-    const addition =
-      second.length > 0 && random.chance(share) ? drawFault(random.pick(second), plan, random) : undefined
-    faults.push({ ...shape, atMs: Math.round(atMs), holdMs, hasty: random.chance(0.25), with: addition })
+    const probability = isOfApplication(kind) && faults.length > 0 ? 0.7 : 0.25
+    const companion =
+      second.length > 0 && random.chance(probability) ? drawFault(random.pick(second), plan, random) : undefined
+    faults.push({ ...shape, atMs: Math.round(atMs), holdMs, hasty: random.chance(0.25), with: companion })
     atMs += holdMs + random.between(plan.pauseMs / 2, plan.pauseMs * 1.5)
   }
   return faults
@@ -222,7 +222,7 @@ function drawTarget(plan: SchedulePlan, random: SeededRandom): FaultTarget {
   return { who: 'node', place: random.below(plan.nodes) }
 }
 
-/** The parameters of a fault as ` (...)`; '' if it has none. */
+/** Formats the parameters of a fault as ` (...)`, or returns '' if it has none. */
 export function describeNumbers({ direction, delayMs, loss, skewMs, isDuringOutage }: FaultShape): string {
   const parts = [
     ...(direction === undefined ? [] : [direction === 'in' ? 'receives nothing' : 'sends nothing']),

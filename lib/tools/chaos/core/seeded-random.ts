@@ -10,14 +10,14 @@ export class SeededRandom {
     for (let i = 0; i < 4; i++) this.#next()
   }
 
-  /** An integer from 0 to `bound`, exclusive. */
+  /** Returns an integer from 0 up to, but not including, `bound`. */
   below(bound: number): number {
     return Math.floor((this.#next() / 2 ** 32) * bound)
   }
 
-  /** An integer from `least` to `most`, inclusive. */
-  between(least: number, most: number): number {
-    return least + this.below(most - least + 1)
+  /** Returns an integer from `min` to `max`, inclusive. */
+  between(min: number, max: number): number {
+    return min + this.below(max - min + 1)
   }
 
   /** Returns true with this probability. */
@@ -25,7 +25,7 @@ export class SeededRandom {
     return this.#next() < probability * 2 ** 32
   }
 
-  /** The list must not be empty. */
+  /** Returns a random item of a list, which must not be empty. */
   pick<T>(values: readonly T[]): T {
     const value = values[this.below(values.length)]
     if (value === undefined) throw new RangeError('cannot pick from an empty list')
@@ -34,10 +34,10 @@ export class SeededRandom {
 
   /** Returns a shuffled copy. */
   shuffled<T>(values: readonly T[]): T[] {
-    const left = [...values]
-    const found: T[] = []
-    while (left.length > 0) found.push(...left.splice(this.below(left.length), 1))
-    return found
+    const remaining = [...values]
+    const result: T[] = []
+    while (remaining.length > 0) result.push(...remaining.splice(this.below(remaining.length), 1))
+    return result
   }
 
   #next(): number {

@@ -6,11 +6,11 @@
 import type { AnomalyKind, Findings } from './anomaly.ts'
 import { type CopiesEvent, finalReader, type TransactionEvent, type TransactionStateEvent } from './events.ts'
 
-/** Transactions by their outcome. */
+/** The numbers of transactions, by outcome. */
 export interface TransactionCounts {
   readonly committed: number
   readonly aborted: number
-  /** Neither was confirmed, because the processor was killed or fenced. */
+  /** Transactions without a confirmed outcome, because the processor was killed or fenced. */
   readonly unknown: number
 }
 
@@ -20,22 +20,22 @@ interface Transaction {
   readonly size: number
   state: TransactionStateEvent['state'] | 'open'
   stateLine: number
-  /** Line of the first read of it. */
+  /** The line at which a record of the transaction was first read. */
   readLine: number
-  /** Number of its records that were there at the end. */
+  /** The number of its records that were present at the end. */
   kept: number
 }
 
-/** What one reader has received of one partition of a stage. */
+/** The progress of one reader in one partition of a stage. */
 interface Progress {
-  /** The next record in order. */
+  /** The next record that is expected. */
   next: number
-  /** Records before `next` that were not received. */
+  /** The records before `next` that were not received. */
   readonly missing: Set<number>
   line: number
 }
 
-/** For one history. */
+/** The checker for the transactions of one history. */
 export class TransactionChecker {
   readonly #findings: Findings
   readonly #transactions = new Map<number, Transaction>()
@@ -45,7 +45,7 @@ export class TransactionChecker {
     this.#findings = findings
   }
 
-  /** Transactions counted so far. */
+  /** The transaction counts so far. */
   get counts(): TransactionCounts {
     const counts = { committed: 0, aborted: 0, unknown: 0 }
     for (const { state } of this.#transactions.values())
@@ -53,13 +53,13 @@ export class TransactionChecker {
     return counts
   }
 
-  /** A transaction gets its records. */
+  /** Records that a transaction was assigned its records. */
   begun(event: TransactionEvent, line: number): void {
     const size = event.copies.reduce((sum, [, , count]) => sum + count, 0)
     this.#transactions.set(event.id, { event, line, size, state: 'open', stateLine: line, readLine: 0, kept: 0 })
   }
 
-  /** The end of a transaction was requested or confirmed. */
+  /** Records that a commit was requested, or that an outcome was confirmed. */
   changed({ id, state }: TransactionStateEvent, line: number): void {
     const transaction = this.#transactions.get(id)
     if (transaction === undefined) return
@@ -67,20 +67,20 @@ export class TransactionChecker {
     transaction.stateLine = line
   }
 
-  /** Committed records were read. */
+  /** Checks committed records that a reader has received. */
   read(event: CopiesEvent, line: number): void {
     const { reader, stage, partition, runs } = event
     const progress = this.#progressOf(reader, stage, partition)
     for (const [offset, id, first, count] of runs) {
       const transaction = this.#transactions.get(id)
       if (transaction === undefined) {
-        this.#find('foreign', event, first, `at offset ${offset} is of no transaction of this run`, [line])
+        this.#report('foreign', event, first, `at offset ${offset} is of no transaction of this run`, [line])
         continue
       }
       transaction.readLine ||= line
       if (reader === finalReader) transaction.kept += count
       if (transaction.state === 'open' || transaction.state === 'aborted')
-        this.#find('aborted', event, first, `was read at offset ${offset} (transaction ${id})`, [
+        this.#report('aborted', event, first, `was read at offset ${offset} (transaction ${id})`, [
           transaction.line,
           transaction.stateLine,
           line,
@@ -93,27 +93,27 @@ export class TransactionChecker {
         } else {
           const kind = progress.missing.delete(copy) ? 'reordered' : 'doubled'
           const text = kind === 'doubled' ? 'came again' : 'came after later ones'
-          this.#find(kind, event, copy, `${text}, at offset ${offset + copy - first} (transaction ${id})`, [line])
+          this.#report(kind, event, copy, `${text}, at offset ${offset + copy - first} (transaction ${id})`, [line])
         }
       }
     }
     progress.line = line
   }
 
-  /** Every stage was read to its end by the final reader. */
+  /** Runs the checks that require the final reader to have read every stage to its end. */
   finish(line: number): void {
     for (const [key, { missing, line: lastLine }] of this.#progress) {
       const [reader = '', stage, partition] = key.split(' ')
       const where = { reader, stage: Number(stage), partition: Number(partition) }
       for (const copy of [...missing].sort((a, b) => a - b))
-        this.#find('lost', where, copy, 'is missing, but later ones are there', [lastLine])
+        this.#report('lost', where, copy, 'is missing, but later ones are there', [lastLine])
     }
-    for (const { event, size, state, kept, readLine, line: begunLine, stateLine } of this.#transactions.values()) {
+    for (const { event, size, state, kept, readLine, line: startLine, stateLine } of this.#transactions.values()) {
       if (kept === size || (kept === 0 && state !== 'committed' && readLine === 0)) continue
       const [partition, first] = event.copies[0] ?? [0, 0]
       const where = { reader: finalReader, stage: event.stage, partition }
       const text = `begins transaction ${event.id} (${state}), of which ${kept} of ${size} records are there`
-      this.#find(kept === 0 ? 'lost' : 'torn', where, first, text, [begunLine, stateLine, readLine, line])
+      this.#report(kept === 0 ? 'lost' : 'torn', where, first, text, [startLine, stateLine, readLine, line])
     }
   }
 
@@ -124,7 +124,7 @@ export class TransactionChecker {
     return progress
   }
 
-  #find(
+  #report(
     kind: AnomalyKind,
     { reader, stage, partition }: Pick<CopiesEvent, 'reader' | 'stage' | 'partition'>,
     copy: number,

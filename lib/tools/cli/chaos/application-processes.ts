@@ -1,14 +1,14 @@
-/** Runs the user's application as one or more processes, each with a process group of its own. */
+/** Runs the user's application as one or more processes, each in a separate process group. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApplicationProcesses } from '../../chaos/ports.ts'
 import { startFailure } from '../exec/command-process.ts'
 
-/** How long a process may take after SIGTERM. */
+/** How long a process may take to exit after SIGTERM. */
 export const graceMs = 5000
 
-/** More output is read, but not kept. */
+/** The size limit of the application's log. Further output is read and discarded. */
 export const maxLogBytes = 10_000_000
 
 interface Running {
@@ -17,7 +17,7 @@ interface Running {
   isWanted: boolean
 }
 
-/** For one run. */
+/** The processes that run the application's command. */
 export class CommandProcesses implements ApplicationProcesses {
   readonly count: number
   readonly #command: readonly string[]
@@ -26,14 +26,14 @@ export class CommandProcesses implements ApplicationProcesses {
   readonly #log: number
   readonly #running = new Map<number, Running>()
   #onEnd: (instance: number, code: number | undefined) => void = () => undefined
-  /** Bytes that the processes have printed. */
+  /** The number of bytes that the processes have printed. */
   printed = 0
-  /** The end of their output. */
+  /** The last part of their output. */
   tail = ''
-  /** Processes that had to be killed after SIGTERM. */
+  /** The number of processes that had to be killed after SIGTERM. */
   hung = 0
 
-  /** `watch` gets the process groups that are alive, as negative numbers. */
+  /** `watch` is called with the ids of the live process groups, as negative numbers. */
   constructor(
     count: number,
     command: readonly string[],
@@ -52,13 +52,13 @@ export class CommandProcesses implements ApplicationProcesses {
     this.#onEnd = callback
   }
 
-  /** Raises Failure if there is no such command. */
+  /** Starts a process unless it is running. Throws Failure if the command does not exist. */
   async start(instance: number): Promise<void> {
     if (this.#running.has(instance)) return
     const [program = '', ...args] = this.#command
     const env = { ...this.#env, SAMSA_PROCESS: String(instance) }
     const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, detached: true })
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => this.#keep(chunk))
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => this.#appendOutput(chunk))
     await new Promise<void>((resolve, reject) => {
       child.once('spawn', resolve)
       child.once('error', (error) => reject(startFailure(program, error)))
@@ -70,14 +70,14 @@ export class CommandProcesses implements ApplicationProcesses {
         child.once('exit', (code) => {
           signalGroup(child, 'SIGKILL')
           this.#running.delete(instance)
-          this.#tellGroups()
+          this.#reportGroups()
           resolve()
           if (running.isWanted) this.#onEnd(instance, code ?? undefined)
         })
       }),
     }
     this.#running.set(instance, running)
-    this.#tellGroups()
+    this.#reportGroups()
   }
 
   async kill(instance: number): Promise<void> {
@@ -90,12 +90,12 @@ export class CommandProcesses implements ApplicationProcesses {
     running.isWanted = false
     signalGroup(running.child, 'SIGTERM')
     const timer = new AbortController()
-    const isEnded = await Promise.race([
+    const hasExited = await Promise.race([
       running.ended.then(() => true),
       delay(graceMs, false, { signal: timer.signal }).catch(() => true),
     ])
     timer.abort()
-    if (isEnded) return
+    if (hasExited) return
     this.hung++
     await this.#end(instance, 'SIGKILL')
   }
@@ -129,11 +129,11 @@ export class CommandProcesses implements ApplicationProcesses {
     return Promise.resolve()
   }
 
-  #tellGroups(): void {
+  #reportGroups(): void {
     this.#watch([...this.#running.values()].map(({ child }) => -(child.pid ?? 0)))
   }
 
-  #keep(chunk: Buffer): void {
+  #appendOutput(chunk: Buffer): void {
     if (this.printed < maxLogBytes) writeSync(this.#log, chunk.subarray(0, maxLogBytes - this.printed))
     this.printed += chunk.length
     this.tail = (this.tail + chunk.toString()).slice(-4000)
@@ -144,6 +144,6 @@ function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {
     if (pid !== undefined) process.kill(-pid, signal)
   } catch {
-    // All of them have ended.
+    // All processes of the group have already exited.
   }
 }

@@ -1,4 +1,4 @@
-/** The progress of `samsa chaos app`: a line that is updated in place on a terminal, elsewhere one now and then. */
+/** Shows the progress of `samsa chaos app`: one line that is updated on a terminal, and a periodic line otherwise. */
 import type { Millis } from '../../../common/ids.ts'
 import { count, plural } from '../../../common/quantities.ts'
 import type { ApplicationView } from '../../chaos/application/run.ts'
@@ -7,7 +7,7 @@ import { cutOff, say } from '../output.ts'
 const terminalMs: Millis = 250
 const otherMs: Millis = 10_000
 
-/** Shows it until the returned function is called. */
+/** Shows the progress until the returned function is called. */
 export function showProgress(view: () => ApplicationView, durationMs: Millis): () => void {
   const { isTTY, columns } = process.stderr
   const show = (): void => {
@@ -22,7 +22,7 @@ export function showProgress(view: () => ApplicationView, durationMs: Millis): (
   }
 }
 
-/** What happens now. */
+/** Formats the current progress. */
 export function progressLine(view: ApplicationView, durationMs: Millis): string {
   const { phase, elapsedMs, inputs, results, faults, faultsBegun } = view
   const done = `${count(inputs)} records, ${plural(results, 'result')}`

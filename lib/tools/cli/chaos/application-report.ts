@@ -1,4 +1,4 @@
-/** What `samsa chaos app` prints: the verdict, or why the run has failed. */
+/** Prints the verdict of `samsa chaos app`, and builds the errors for runs that reach none. */
 import type { ChaosAppFlags } from '../commands/chaos.ts'
 import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run.ts'
 import { totalsText } from '../../chaos/core/application/text.ts'
@@ -9,7 +9,7 @@ import { bytes } from '../../../common/quantities.ts'
 import { print, styled } from '../output.ts'
 import { type CommandProcesses, graceMs, maxLogBytes } from './application-processes.ts'
 
-/** What each run of the command shares. */
+/** The parameters that the runs without and with faults share. */
 export interface Plan {
   readonly command: readonly string[]
   readonly flags: ChaosAppFlags
@@ -20,7 +20,7 @@ export interface Plan {
   readonly stop: AbortController
 }
 
-/** What came of one run. */
+/** The result of one run. */
 export interface Outcome {
   readonly verdict: ApplicationVerdict
   readonly lines: readonly string[]
@@ -29,26 +29,26 @@ export interface Outcome {
   readonly processes: CommandProcesses
 }
 
-/** It has ended by itself, without a fault. */
+/** Builds the error for an application that exited although no fault was injected. */
 export function endedFailure(
   { options, logPath }: Plan,
   { code }: ApplicationEndedError,
   { tail }: CommandProcesses,
 ): Failure {
   const how = code === undefined ? 'ended' : `ended with exit code ${code}`
-  const said = lastLines(tail, 8)
+  const output = lastLines(tail, 8)
   return new Failure(exit.failed, `${options.name} ${how}, but must run until it is stopped.`, {
-    advice: said === '' ? 'It printed nothing.' : `${said}\n(from ${logPath})`,
+    advice: output === '' ? 'It printed nothing.' : `${output}\n(from ${logPath})`,
   })
 }
 
-/** It has read nothing. */
+/** Builds the error for an application that has not read any record. */
 export function unreadFailure({ options, flags, logPath }: Plan, { tail }: CommandProcesses): Failure {
-  const said = lastLines(tail, 8)
+  const output = lastLines(tail, 8)
   const advice = [
     'It finds the address of the cluster in KAFKA_BROKERS and KAFKA_BOOTSTRAP_SERVERS; --env names another variable.',
     `If it takes longer to start, use --start ${flags.start * 6}.`,
-    said === '' ? 'It printed nothing.' : `${said}\n(from ${logPath})`,
+    output === '' ? 'It printed nothing.' : `${output}\n(from ${logPath})`,
   ]
   const message = `${options.name} runs, but has read nothing from ${options.in.join(', ')} in ${flags.start} s.`
   return new Failure(exit.failed, message, { advice: advice.join('\n') })
@@ -74,7 +74,7 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
   return passed ? (ending === 'interrupted' ? exit.interrupted : exit.ok) : exit.failed
 }
 
-/** What is no fault of the results, but good to know. */
+/** Returns remarks on the application's behaviour that do not affect the verdict. */
 export function notesOn({ options, logPath }: Plan, { hung, printed }: CommandProcesses): readonly string[] {
   return [
     ...(hung === 0 ? [] : [`${options.name} did not end within ${graceMs / 1000} s after SIGTERM, and was killed.`]),

@@ -1,4 +1,4 @@
-/** `samsa chaos app`: a verdict on the user's application, first without faults and then with them. */
+/** `samsa chaos app`: tests the user's application, first without faults and then with them. */
 import { execFile } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -43,15 +43,15 @@ import { processesOf } from './node-processes.ts'
 
 const run = promisify(execFile)
 
-/** Records are sent for so long without faults. */
+/** How long records are sent in the run without faults. */
 const cleanMs = 2000
 
-/** A database may be locked while the application writes. */
+/** How long the command of `--result` is retried, because a database may be locked while the application writes. */
 const maxLockedMs = 5000
 
 /** Runs the application twice, and prints the verdict. */
 export async function chaosApplication(command: readonly string[], flags: ChaosAppFlags): Promise<number> {
-  const plan = await planOf(command, flags)
+  const plan = await buildPlan(command, flags)
   const release = stopOnSignal(plan.stop)
   try {
     if (flags.json !== true) say(`${plan.options.name} without faults…`)
@@ -66,7 +66,7 @@ export async function chaosApplication(command: readonly string[], flags: ChaosA
   }
 }
 
-async function planOf(command: readonly string[], flags: ChaosAppFlags): Promise<Plan> {
+async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Promise<Plan> {
   const match = parseMatch(flags.match)
   if (match === undefined)
     throw usageFailure(
@@ -87,20 +87,20 @@ async function planOf(command: readonly string[], flags: ChaosAppFlags): Promise
   await mkdir(folder, { recursive: true })
   const logPath = join(folder, `${seed}.log`)
   await rm(logPath, { force: true })
-  // Applications may remember what they have done, so that no run repeats the values of another.
+  // Applications may deduplicate across runs, so each run uses new ids.
   const firstId = Math.floor(Date.now() / 10) % 2_000_000_000
   return {
     command,
     flags,
     seed,
-    kinds: kindsOf(flags),
+    kinds: parseKinds(flags),
     logPath,
     stop: new AbortController(),
     options: {
       seed,
       pauseMs: flags.pauseBetween * 1000,
       rate: flags.rate,
-      name: nameOf(command),
+      name: applicationName(command),
       in: flags.in,
       out: flags.out ?? [],
       match,
@@ -112,19 +112,19 @@ async function planOf(command: readonly string[], flags: ChaosAppFlags): Promise
   }
 }
 
-function kindsOf({ faults, nodes }: ChaosAppFlags): readonly FaultKind[] {
+function parseKinds({ faults, nodes }: ChaosAppFlags): readonly FaultKind[] {
   const kinds = faults === undefined ? noticedKinds : faultsOf(faults, [...applicationFaultKinds, ...faultKinds])
   return possibleKinds(kinds, nodes)
 }
 
-/** The program, and not what runs it: `billing.js` of `node billing.js`. */
-function nameOf(command: readonly string[]): string {
+/** Returns the application's name rather than its interpreter's: `billing.js` for `node billing.js`. */
+function applicationName(command: readonly string[]): string {
   const file = command.slice(1).find((word) => /^[^-].*\.\w+$/.test(word))
   const isJava = basename(command[0] ?? '') === 'java'
   return basename(file ?? (isJava ? command.at(-1) : command[0]) ?? 'the application')
 }
 
-/** The verdict on the history of an earlier run. Raises Failure. */
+/** Prints the verdict on the history of an earlier run. Throws Failure. */
 export async function checkApplication(path: string, flags: { readonly json?: true }): Promise<number> {
   const seen = new Observation()
   await eachLine(path, (line, number) => {
@@ -141,7 +141,7 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
   return verdict.passed ? exit.ok : exit.failed
 }
 
-/** One run, on a cluster of its own unless `--dir` names one. */
+/** Performs one run, on a temporary cluster unless `--dir` specifies one. */
 async function runOnce(plan: Plan, kinds: readonly FaultKind[]): Promise<Outcome> {
   const { flags } = plan
   if (flags.dir !== '') return runOn(await requireState(flags.dir), plan, kinds, () => undefined)
@@ -231,7 +231,7 @@ async function printedResults(
   }
 }
 
-/** The first signal ends the run with what is known; the watchdog cleans up after a second one. */
+/** The first signal ends the run with a verdict. The second exits immediately, and the watchdog cleans up. */
 function stopOnSignal(stop: AbortController): () => void {
   const onSignal = (): void => {
     if (stop.signal.aborted) process.exit(exit.interrupted)

@@ -1,6 +1,6 @@
 /**
- * Injects faults into the nodes of a cluster in the background: cut or slow links, full or slow disks, wrong clocks.
- * Requests go to the client listener of a node, which no fault affects. Faults of a link can be injected at either end.
+ * Injects faults into the nodes of a local cluster: cut or slow links, full or slow disks, and skewed clocks. Requests
+ * use a node's client listener, which no fault affects. A link fault can be injected at either end of the link.
  */
 import { injectFaults, type FaultCommand } from '../../../client/admin/faults.ts'
 import { AnswerError } from '../../../client/errors.ts'
@@ -26,7 +26,7 @@ import {
 
 /** The outcome for one node, with its faults. */
 export interface FaultOutcome extends NodeOutcome {
-  /** Faults that are active now; null if the node was not asked. */
+  /** The node's active faults, or null if no request was sent to it. */
   readonly faults: readonly Fault[] | null
 }
 
@@ -38,8 +38,8 @@ export type LinkFault =
 export type OwnFault = Exclude<Fault, { readonly peers: unknown }>
 
 /**
- * Injects a fault into all links of a node. A node without a client listener (controller only) cannot be asked, so the
- * other ends of its links are. Raises Failure.
+ * Injects a fault into all links of a node. A dedicated controller has no client listener, so the fault is injected at
+ * the other ends of its links. Throws Failure.
  */
 export async function faultLinks(
   state: ClusterState,
@@ -72,7 +72,7 @@ export async function faultLinks(
   return { ...changed(node, outcome), faults: null }
 }
 
-/** Injects a fault of the node itself. Raises Failure. */
+/** Injects a fault of the node itself. Throws Failure. */
 export async function faultNode(
   state: ClusterState,
   node: NodeState,
@@ -90,22 +90,22 @@ export async function faultNode(
 }
 
 /**
- * Cuts the links between the groups. Both ends are asked, so that the cut survives a restart of one of them; where one
- * cannot be asked, the other is enough. Raises Failure.
+ * Cuts the links between the groups. The fault is injected at both ends, so that it survives a restart of either. If
+ * one end is unreachable, the other is enough. Throws Failure.
  */
 export async function splitNodes(
   state: ClusterState,
   groups: readonly (readonly number[])[],
   timeoutMs: number,
 ): Promise<readonly FaultOutcome[]> {
-  const named = groups.flat().map((id) => requireNode(state, id))
+  const members = groups.flat().map((id) => requireNode(state, id))
   const reachable = (await runningBrokers(state)).map(({ id }) => id)
-  if (!named.some(({ id }) => reachable.includes(id)))
+  if (!members.some(({ id }) => reachable.includes(id)))
     throw new Failure(exit.conflict, 'none of these nodes is running.', { advice: '"samsa status" shows the nodes.' })
   const otherSides = (id: number): readonly number[] => groups.filter((group) => !group.includes(id)).flat()
-  for (const { id, port } of named) {
+  for (const { id, port } of members) {
     const peer =
-      port === null ? named.find((other) => other.port === null && otherSides(id).includes(other.id)) : undefined
+      port === null ? members.find((other) => other.port === null && otherSides(id).includes(other.id)) : undefined
     if (peer === undefined) continue
     throw new Failure(
       exit.conflict,
@@ -114,7 +114,7 @@ export async function splitNodes(
     )
   }
   return Promise.all(
-    named.map(async (node): Promise<FaultOutcome> => {
+    members.map(async (node): Promise<FaultOutcome> => {
       const peers = otherSides(node.id)
       if (!reachable.includes(node.id))
         return { ...unchanged(node, 'could not be asked, and is cut off by the other side'), faults: null }
@@ -127,8 +127,8 @@ export async function splitNodes(
 }
 
 /**
- * Removes all faults of the nodes, and those that other nodes have for links to them. Faults end with the process of
- * their node; a paused node keeps them.
+ * Removes all faults of the nodes, and the faults of other nodes on links to them. A node that has exited has no
+ * faults, and a paused node keeps them.
  */
 export async function healNodes(
   state: ClusterState,
@@ -141,14 +141,14 @@ export async function healNodes(
       ids.includes(node.id) ? healNode(state, node, timeoutMs) : healLinks(state, node, ids, timeoutMs),
     ),
   )
-  return outcomes.filter((each) => each !== undefined)
+  return outcomes.filter((outcome) => outcome !== undefined)
 }
 
 async function healNode(state: ClusterState, node: NodeState, timeoutMs: number): Promise<FaultOutcome> {
-  const found = await findProcess({ dir: state.dir, ...node })
-  if (found === undefined) return { ...unchanged(node, 'is not running, and has no faults'), faults: null }
+  const nodeProcess = await findProcess({ dir: state.dir, ...node })
+  if (nodeProcess === undefined) return { ...unchanged(node, 'is not running, and has no faults'), faults: null }
   if (node.port === null) return { ...unchanged(node, 'has no faults of its own'), faults: null }
-  if (found.paused)
+  if (nodeProcess.paused)
     return { ...unchanged(node, 'is paused, and keeps its faults until it is resumed and healed'), faults: null }
   const before = await request(state, node, {}, timeoutMs)
   if (before.length === 0) return { ...unchanged(node, 'had no faults'), faults: before }
@@ -161,8 +161,8 @@ async function healLinks(
   peers: readonly number[],
   timeoutMs: number,
 ): Promise<FaultOutcome | undefined> {
-  const found = node.port === null ? undefined : await findProcess({ dir: state.dir, ...node })
-  if (found === undefined || found.paused) return undefined
+  const nodeProcess = node.port === null ? undefined : await findProcess({ dir: state.dir, ...node })
+  if (nodeProcess === undefined || nodeProcess.paused) return undefined
   const before = await request(state, node, {}, timeoutMs)
   const after = before.length === 0 ? before : await request(state, node, { heal: peers }, timeoutMs)
   return JSON.stringify(before) === JSON.stringify(after)
@@ -170,22 +170,24 @@ async function healLinks(
     : { ...changed(node, `has its links to ${nodeNames(peers)} healed`), faults: after }
 }
 
-/** The faults of each broker that answers, by node id. */
+/** Returns the faults of each broker that responds, keyed by node id. */
 export async function activeFaults(
   state: ClusterState,
   timeoutMs: number,
 ): Promise<ReadonlyMap<number, readonly Fault[]>> {
-  const found = new Map<number, readonly Fault[]>()
+  const faultsByNode = new Map<number, readonly Fault[]>()
   await Promise.all(
     (await runningBrokers(state)).map(async (node) => {
       const faults = await askNodes([node], timeoutMs, (cluster) => injectFaults(cluster, {})).catch(() => undefined)
-      if (faults !== undefined) found.set(node.id, faults)
+      if (faults !== undefined) faultsByNode.set(node.id, faults)
     }),
   )
-  return found
+  return faultsByNode
 }
 
-/** Sorts nodes last that a fault keeps from new metadata: they are cut off, or have a full disk. */
+/**
+ * Moves nodes to the end of the list if a fault may make their metadata stale: they are cut off, or have a full disk.
+ */
 export function upToDateFirst<T extends { readonly id: number }>(
   nodes: readonly T[],
   faults: ReadonlyMap<number, readonly Fault[]>,
@@ -195,7 +197,7 @@ export function upToDateFirst<T extends { readonly id: number }>(
   return [...nodes.filter((node) => !isStale(node)), ...nodes.filter(isStale)]
 }
 
-/** A fault in a few words. */
+/** Describes a fault in a few words. */
 export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case 'cut': {
@@ -258,7 +260,7 @@ function skewText(skewMs: number): string {
   return `${duration(Math.abs(skewMs))} ${skewMs < 0 ? 'behind' : 'ahead'}`
 }
 
-/** Sends a command to a node, and returns its active faults. Raises Failure. */
+/** Sends a command to a node, and returns its active faults. Throws Failure. */
 async function request(
   state: ClusterState,
   node: NodeState,
@@ -266,9 +268,9 @@ async function request(
   timeoutMs: number,
 ): Promise<readonly Fault[]> {
   const { dir } = state
-  const found = await findProcess({ dir, ...node })
-  if (found === undefined) throw notRunningFailure(node.id, dir)
-  if (found.paused) throw pausedFailure(node.id, dir)
+  const nodeProcess = await findProcess({ dir, ...node })
+  if (nodeProcess === undefined) throw notRunningFailure(node.id, dir)
+  if (nodeProcess.paused) throw pausedFailure(node.id, dir)
   try {
     return await askNodes([node], timeoutMs, (cluster) => injectFaults(cluster, command))
   } catch (error) {
@@ -278,12 +280,15 @@ async function request(
       ? `Restart the cluster with chaos.enabled=true: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)} --set chaos.enabled=true".`
       : undefined
     const notes = { advice, detail: protocolError(error), cause: error }
-    const isRefused = error.error === 'CLUSTER_AUTHORIZATION_FAILED'
-    throw new Failure(isRefused ? exit.denied : exit.failed, error.message, notes)
+    const isDenied = error.error === 'CLUSTER_AUTHORIZATION_FAILED'
+    throw new Failure(isDenied ? exit.denied : exit.failed, error.message, notes)
   }
 }
 
-/** The actions of a chaos run on the cluster in a directory. Each reads the state again, and raises Failure. */
+/**
+ * Returns the actions of a chaos run on the cluster in `dir`. Each action reads the cluster state again, and throws
+ * Failure.
+ */
 export function chaosActions(dir: string, timeoutMs: number) {
   const on = async <T>(id: number, act: (state: ClusterState, node: NodeState) => Promise<T>): Promise<void> => {
     const state = await requireState(dir)

@@ -1,8 +1,8 @@
-/** The words of `--faults`. */
+/** Parses `--faults`. */
 import { type FaultKind, faultKinds, possibleKinds } from '../../chaos/core/schedule.ts'
 import { usageFailure } from '../../common/failure.ts'
 
-/** The kinds that are named, out of `known`. Raises Failure. */
+/** Parses a comma-separated list of faults. Throws Failure for one that is not in `known`. */
 export function faultsOf(words: string, known: readonly FaultKind[]): readonly FaultKind[] {
   return words.split(',').map((word) => {
     const kind = known.find((each) => each === word.trim())
@@ -11,7 +11,7 @@ export function faultsOf(words: string, known: readonly FaultKind[]): readonly F
   })
 }
 
-/** Those of a cluster with this many nodes. Raises Failure if it can have none of them. */
+/** Parses `--faults` and keeps the faults that a cluster of this size supports. Throws Failure if none remains. */
 export function nodeFaults(
   words: string | undefined,
   nodes: number,

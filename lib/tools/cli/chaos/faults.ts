@@ -8,7 +8,7 @@ import { faultLinks, faultNode, type FaultOutcome, healNodes, splitNodes } from 
 import type { FaultFlags } from '../commands/chaos.ts'
 import { printOutcomes } from './node-actions.ts'
 
-/** A fault of nodes. */
+/** A fault that is injected inside a node. */
 export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
 
 /** Injects a fault into nodes. */
@@ -41,7 +41,7 @@ export async function chaosFault(action: FaultAction, words: readonly string[], 
   )
 }
 
-/** Prints the outcomes of nodes that succeeded, then raises the first failure. */
+/** Prints the outcomes of nodes that succeeded, then throws the first failure. */
 async function printSettled(
   action: string,
   pending: readonly Promise<FaultOutcome>[],

@@ -5,12 +5,12 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 
-/** The folder of the histories. */
+/** Returns the folder that contains the histories. */
 export function historiesPath(dir: string): string {
   return join(dir, 'chaos')
 }
 
-/** Older histories are deleted. */
+/** The number of histories that are kept. Older ones are deleted. */
 const maxHistories = 20
 
 /** The history of one run. */
@@ -42,7 +42,7 @@ export class HistoryFile {
     if (this.#pending.length >= 256) this.#write()
   }
 
-  /** Writes the remaining lines. Raises the first error of any write. */
+  /** Writes the remaining lines. Throws the first error of any write. */
   async close(): Promise<void> {
     this.#write()
     this.#stream.end()
@@ -58,19 +58,19 @@ export class HistoryFile {
   }
 }
 
-/** Calls `onLine` for every line of a file; numbers start at 1. Raises errors of the file system. */
+/** Calls `onLine` for every line of a file; numbers start at 1. Throws errors of the file system. */
 export async function eachLine(path: string, onLine: (line: string, number: number) => void): Promise<void> {
   let number = 0
   const lines = createInterface({ input: createReadStream(path), crlfDelay: Infinity })
   for await (const line of lines) onLine(line, ++number)
 }
 
-/** These lines of a file, and the ones before and after each, by number. */
+/** Returns these lines of a file and their neighbours, keyed by line number. */
 export async function linesAround(path: string, numbers: readonly number[]): Promise<ReadonlyMap<number, string>> {
   const shown = new Set(numbers.flatMap((number) => [number - 1, number, number + 1]))
-  const found = new Map<number, string>()
+  const lines = new Map<number, string>()
   await eachLine(path, (line, number) => {
-    if (shown.has(number)) found.set(number, line)
+    if (shown.has(number)) lines.set(number, line)
   })
-  return found
+  return lines
 }

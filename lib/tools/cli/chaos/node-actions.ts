@@ -1,4 +1,4 @@
-/** `samsa chaos kill|pause|resume|stop|start`: signals to the processes of nodes, and starting them again. */
+/** `samsa chaos kill|pause|resume|stop|start`: signals and restarts node processes. */
 import type { DirFlags } from '../command.ts'
 import type { ProcessFlags } from '../commands/chaos.ts'
 import { exit, Failure } from '../../common/failure.ts'
@@ -19,15 +19,15 @@ import { waitForMajority, waitUntilReady } from '../../local-cluster/readiness.t
 import { duration } from '../../../common/quantities.ts'
 import { print, printJson } from '../output.ts'
 
-/** What happens to the process of a node. */
+/** An action on the process of a node. */
 export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
 
 interface ActionFlags extends Omit<ProcessFlags, keyof DirFlags> {
-  /** By default `timeout`. */
+  /** Defaults to `timeout`. */
   readonly majorityTimeout?: number
 }
 
-/** What an action did to one node. */
+/** The result of an action on one node. */
 export interface NodeOutcome {
   readonly id: number
   readonly pid: number | null
@@ -81,7 +81,7 @@ export async function chaosProcesses(
 }
 
 /**
- * Applies the action to all nodes at once. Raises Failure, for instance when a node to pause is down; with `isAll` such
+ * Applies the action to all nodes at once. Throws Failure, for instance when a node to pause is down; with `isAll` such
  * nodes are skipped.
  */
 export async function actOnNodes(
@@ -138,14 +138,14 @@ async function setPaused(dir: string, node: NodeState, isPaused: boolean): Promi
   return changed(node, isPaused ? 'paused' : 'resumed')
 }
 
-/** The action needs a running node. */
+/** Returns the failure for an action that needs a running node. */
 export function notRunningFailure(id: number, dir: string): Failure {
   return new Failure(exit.conflict, `node ${id} is not running.`, {
     advice: `Start it with "samsa chaos start ${id}${dirFlag(dir)}".`,
   })
 }
 
-/** The action needs a node that is not paused. */
+/** Returns the failure for an action that needs a node that is not paused. */
 export function pausedFailure(id: number, dir: string): Failure {
   return new Failure(exit.conflict, `node ${id} is paused.`, {
     advice: `Resume it with "samsa chaos resume ${id}${dirFlag(dir)}".`,

@@ -3,7 +3,7 @@ import type { ProcessState } from '../../chaos/ports.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 
-/** By node. */
+/** Returns the state of each node's process, keyed by node id. */
 export async function processesOf(state: ClusterState): Promise<ReadonlyMap<number, ProcessState>> {
   const processes = await findProcesses(state)
   return new Map(

@@ -1,11 +1,16 @@
-/** Allows one chaos run at a time on a cluster: two would heal each other's faults, and blame the cluster for them. */
+/**
+ * Allows one chaos run at a time on a cluster. Two runs would heal each other's faults, and report them as anomalies.
+ */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { historiesPath } from './history-file.ts'
 import { exit, Failure, systemCode } from '../../common/failure.ts'
 import { processExists } from '../../local-cluster/processes.ts'
 
-/** Runs `work`. Raises Failure if another run is in progress on the cluster in `dir`, an absolute path. */
+/**
+ * Runs `work` while holding the lock. Throws Failure if another run is in progress on the cluster in `dir`, an absolute
+ * path.
+ */
 export async function withRunLock<T>(dir: string, work: () => Promise<T>): Promise<T> {
   const path = join(historiesPath(dir), 'run.pid')
   await mkdir(historiesPath(dir), { recursive: true })

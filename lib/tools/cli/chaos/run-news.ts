@@ -1,4 +1,4 @@
-/** What a chaos run tells the pages of its cluster, by a file that the nodes read. */
+/** Publishes the status of a chaos run to the cluster's web UI, through a file that the nodes read. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
@@ -7,7 +7,7 @@ import { count, plural } from '../../../common/quantities.ts'
 import { historiesPath } from './history-file.ts'
 import type { ScreenView } from './run-screen.ts'
 
-/** An older verdict is no news. */
+/** A status that is older than this is not shown. */
 const maxAgeMs = 600_000
 
 const newsPath = (dir: string): string => join(historiesPath(dir), 'news.json')
@@ -15,7 +15,7 @@ const newsPath = (dir: string): string => join(historiesPath(dir), 'news.json')
 const anomaliesIn = (anomalies: number, acknowledged: number): string =>
   `${plural(anomalies, 'anomaly', 'anomalies')} in ${count(acknowledged)} acknowledged records`
 
-/** News of a run in progress. */
+/** Returns the status of a run in progress. */
 export function progressNews({ seed, elapsedMs, durationMs, ...view }: ScreenView): ChaosNews {
   const { faultsBegun, faultsPlanned, anomalies, counts } = view
   const seconds = (ms: number): number => Math.round(Math.min(ms, durationMs) / 1000)
@@ -27,7 +27,7 @@ export function progressNews({ seed, elapsedMs, durationMs, ...view }: ScreenVie
   }
 }
 
-/** News of a run that has ended. */
+/** Returns the status of a run that has finished. */
 export function verdictNews({ passed, begun, anomalyCount, records }: Verdict): ChaosNews {
   return {
     at: Date.now(),
@@ -36,12 +36,12 @@ export function verdictNews({ passed, begun, anomalyCount, records }: Verdict): 
   }
 }
 
-/** Writes them. A full disk must not end the run. */
+/** Writes the status file. Errors are ignored, because a full disk must not abort the run. */
 export async function tellPages(dir: string, news: ChaosNews): Promise<void> {
   await writeFile(newsPath(dir), JSON.stringify(news)).catch(() => undefined)
 }
 
-/** Reads them; undefined if there are none, or while they are written. */
+/** Reads the status file. Returns undefined if it is missing, outdated, or being written. */
 export async function readNews(dir: string): Promise<ChaosNews | undefined> {
   try {
     const news = JSON.parse(await readFile(newsPath(dir), 'utf8')) as ChaosNews

@@ -1,4 +1,4 @@
-/** The progress of a chaos run: a screen that is updated in place on a terminal, elsewhere a line now and then. */
+/** Shows the progress of a chaos run: a screen that is updated on a terminal, and a periodic line otherwise. */
 import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
 import type { ProcessState } from '../../chaos/ports.ts'
 import type { Phase, RunView } from '../../chaos/run.ts'
@@ -20,10 +20,10 @@ const phases: Readonly<Record<Phase, string>> = {
   reading: 'reading all records again',
 }
 
-/** Partitions that are listed. */
+/** The maximum number of partitions that are listed. */
 const maxPartitions = 12
 
-/** Call `close` before printing anything else. */
+/** The progress display. Call `close` before printing anything else. */
 export class ChaosScreen {
   readonly #isTerminal = process.stderr.isTTY
   #drawnLines = 0
@@ -41,12 +41,12 @@ export class ChaosScreen {
     }
   }
 
-  /** Without a terminal, prints that a fault began or was healed. */
+  /** Prints that a fault was injected or healed, unless the output is a terminal. */
   fault(event: FaultEvent | HealedEvent, what: string): void {
     if (!this.#isTerminal) say(`${stamp(event.t)}  ${event.e === 'fault' ? what : `healed: ${what}`}`)
   }
 
-  /** Leaves the last screen as it is. */
+  /** Leaves the last screen in place. */
   close(): void {
     this.#drawnLines = 0
   }
@@ -94,8 +94,8 @@ export class ChaosScreen {
       first === undefined || last === undefined || last[0] === first[0]
         ? 0
         : ((last[1] - first[1]) * 1000) / (last[0] - first[0])
-    const found = plural(anomalies, 'anomaly', 'anomalies')
-    return `${count(rate)} records/s, ${count(counts.acknowledged)} acknowledged, ${count(counts.read)} read, longest gap ${duration(longestMs)}, ${anomalies > 0 ? styled(found, 'red', process.stderr) : found}`
+    const anomalyText = plural(anomalies, 'anomaly', 'anomalies')
+    return `${count(rate)} records/s, ${count(counts.acknowledged)} acknowledged, ${count(counts.read)} read, longest gap ${duration(longestMs)}, ${anomalies > 0 ? styled(anomalyText, 'red', process.stderr) : anomalyText}`
   }
 }
 

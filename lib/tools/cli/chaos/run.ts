@@ -84,7 +84,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
   }
 }
 
-/** Raises Failure unless the cluster and the run's topic can survive the loss of any one disk. */
+/** Throws Failure unless the cluster and the run's topic can survive the loss of any one disk. */
 async function requireRedundancy({ dir, nodes }: ClusterState, { replicas }: RunOptions): Promise<void> {
   // With two replicas, the run's topic has min.insync.replicas=1, so one node alone may have an acknowledged record.
   if (replicas < 3) throw usageFailure(`wipe and rollback need 3 replicas, but the run would have ${replicas}.`)
@@ -96,8 +96,8 @@ async function requireRedundancy({ dir, nodes }: ClusterState, { replicas }: Run
 
 /** Checks a history again. */
 export async function chaosCheck(path: string, flags: { readonly json?: true }): Promise<number> {
-  const isOfApplication = (await firstLine(path)).startsWith('{"e":"application"')
-  if (isOfApplication) return (await import('./application.ts')).checkApplication(path, flags)
+  const isApplicationHistory = (await firstLine(path)).startsWith('{"e":"application"')
+  if (isApplicationHistory) return (await import('./application.ts')).checkApplication(path, flags)
   const checker = new HistoryChecker()
   let invalid = 0
   const onLine = (line: string, number: number): void => {
@@ -184,7 +184,7 @@ async function runWithProgress(
     return await run.run()
   } finally {
     clearInterval(timer)
-    // Its news must not replace the verdict.
+    // // A progress update in flight must not overwrite the verdict.
     await drawing
     screen?.close()
   }
@@ -216,7 +216,7 @@ function stopOnSignal(stop: AbortController, run: ChaosRun): () => void {
   }
 }
 
-/** Deletes the topics of a run that passed. Those of one that failed are kept for inspection. */
+/** Deletes the topics of a run that passed. The topics of a failed run are kept for inspection. */
 async function removeTopics(state: ClusterState, topics: readonly string[]): Promise<void> {
   await askNodes(state.nodes, 10_000, (cluster) => deleteTopics(cluster, topics, 10_000)).catch(() => undefined)
 }

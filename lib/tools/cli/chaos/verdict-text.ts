@@ -7,15 +7,14 @@ import { linesAround } from './history-file.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../output.ts'
 
-/** Where the history is, and how to repeat the run. */
+/** The location of the history, and the command that repeats the run. */
 export interface VerdictPlace {
-  /** Path of the history. */
   readonly history: string
   /** The command that repeats the run; undefined if it is unknown. */
   readonly repeat: string | undefined
 }
 
-/** Anomalies that are printed with their lines. */
+/** The maximum number of anomalies that are printed with their history lines. */
 const maxAnomalies = 10
 const maxLineLength = 220
 
@@ -64,12 +63,12 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
   const { faults, records, anomalies, anomalyCount, longestMs } = verdict
   if (faults.length > 0) {
     const time = (ms: number | undefined): string => (ms === undefined ? '-' : duration(ms))
-    const rows = byKind(faults).map((each) => [
-      each.kind,
-      each.count,
-      time(each.medianMs),
-      time(each.worstMs),
-      time(each.worstReadMs),
+    const rows = byKind(faults).map((report) => [
+      report.kind,
+      report.count,
+      time(report.medianMs),
+      time(report.worstMs),
+      time(report.worstReadMs),
     ])
     print(`\n${table(['FAULT', 'TIMES', 'NO WRITES, MEDIAN', 'NO WRITES, MAX', 'NO READS, MAX'], rows)}`)
     print(
@@ -105,7 +104,7 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
   if (repeat !== undefined) print(`Repeat:  ${repeat}`)
 }
 
-/** Reasons other than anomalies why a run did not pass. */
+/** Returns the reasons other than anomalies why a run did not pass. */
 function otherProblems({ begun, ended }: Verdict): readonly string[] {
   if (begun === undefined) return ['The history has no start.']
   if (ended === undefined)
@@ -131,8 +130,8 @@ function otherProblems({ begun, ended }: Verdict): readonly string[] {
 
 async function printAnomaly({ kind, what, lines }: Anomaly, history: string): Promise<void> {
   print(`${styled(kind, 'red')} (${anomalyKinds[kind]})\n  ${what}`)
-  const found = await linesAround(history, lines).catch(() => new Map<number, string>())
-  for (const [number, text] of [...found].sort(([a], [b]) => a - b)) {
+  const context = await linesAround(history, lines).catch(() => new Map<number, string>())
+  for (const [number, text] of [...context].sort(([a], [b]) => a - b)) {
     const mark = lines.includes(number) ? '>' : ' '
     print(`  ${mark} ${number}: ${text.length > maxLineLength ? `${text.slice(0, maxLineLength)}…` : text}`)
   }

@@ -1,6 +1,6 @@
-/** What makes an application safe, by the cause of what went wrong. */
+/** The advice that is printed for each cause of a wrong result. */
 
-/** A cause that the evidence proves. */
+/** A cause that the history proves. */
 export type Cause =
   | 'committed-before-work'
   | 'committed-before-stored'
@@ -14,7 +14,7 @@ export type Cause =
   | 'wrong-topic'
   | 'wrong-match'
 
-/** One sentence each, for any client. The manual has the lines of code. */
+/** One sentence for each cause, valid for any client library. docs/application-faults.md has code examples. */
 export const advice: Readonly<Record<Cause, string>> = {
   'committed-before-work': 'Commit an offset after the work on its record, not before.',
   'committed-before-stored': 'Commit an offset only after the result of its record is stored.',

@@ -1,38 +1,38 @@
 /**
- * The events of a run on the user's application, one per line of its history. Faults are written as in other runs.
- * Times are milliseconds since the start of the run.
+ * The events of a run against the user's application, one per line of its history. Fault events are the same as in
+ * other runs. Times are milliseconds since the start of the run.
  */
 import type { Millis, NodeId, Offset, Timestamp } from '../../../../common/ids.ts'
 import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from '../event-shape.ts'
 import { type FaultEvent, faultShapes, type HealedEvent, type TroubleEvent } from '../events.ts'
 
-/** What may happen to a record on its way through the application. */
+/** The delivery guarantees that an application can be tested for. */
 export const expectations = ['exactly-once', 'at-least-once', 'at-most-once'] as const
 
-/** One of `expectations`. */
+/** A delivery guarantee. */
 export type Expectation = (typeof expectations)[number]
 
-/** The start of a run, with what repeats it. */
+/** The start of a run, with the parameters that repeat it. */
 export interface ApplicationEvent {
   readonly e: 'application'
   readonly version: 1
   readonly seed: number
   readonly seconds: number
   readonly kinds: readonly string[]
-  /** For messages, such as `billing.js`. */
+  /** The application's name in messages, such as `billing.js`. */
   readonly name: string
   readonly processes: number
   readonly in: readonly string[]
   readonly out: readonly string[]
-  /** What the values are called that link results with records, such as `id`. */
+  /** The name of the value that links results to input records, such as `id`. */
   readonly match: string
   readonly expect: Expectation
   readonly wallClock: Timestamp
 }
 
-interface Placed {
+interface LinkedRecord {
   readonly t: Millis
-  /** The value that links a result with its record. */
+  /** The value that links a result to its input record. */
   readonly id: string
   readonly key: string | null
   readonly topic: string
@@ -40,21 +40,21 @@ interface Placed {
   readonly offset: Offset
 }
 
-/** A record for the application is stored. */
-export interface InputEvent extends Placed {
+/** An input record was stored. */
+export interface InputEvent extends LinkedRecord {
   readonly e: 'input'
 }
 
-/** A result is stored, and committed if it is part of a transaction. */
-export interface ResultEvent extends Placed {
+/** A result was stored, and committed if it is part of a transaction. */
+export interface ResultEvent extends LinkedRecord {
   readonly e: 'result'
-  /** When the application passed it to its producer: the record's timestamp. */
+  /** The record's timestamp, which is when the application passed it to its producer. */
   readonly sent: Millis
   readonly transactional: boolean
   readonly idempotent: boolean
 }
 
-/** What the command for results printed at the end, besides what it had printed before the start. */
+/** The values that the command of `--result` printed at the end of the run. */
 export interface PrintedEvent {
   readonly e: 'printed'
   readonly t: Millis
@@ -71,12 +71,12 @@ export interface CommitEvent {
   readonly offset: Offset
 }
 
-/** The members of a group with their partitions, such as `orders/3`, after each rebalance. */
+/** The members of a group after a rebalance, with their partitions, such as `orders/3`. */
 export interface MembersEvent {
   readonly e: 'members'
   readonly t: Millis
   readonly group: string
-  /** The node that coordinates the group; -1: not known. */
+  /** The group's coordinator, or -1 if it is unknown. */
   readonly coordinator: NodeId
   readonly members: readonly {
     readonly id: string
@@ -85,7 +85,7 @@ export interface MembersEvent {
   }[]
 }
 
-/** A member is gone, as its coordinator remembers: left, disconnected or expired. */
+/** A member has departed. Its coordinator reports how: it left, disconnected, or its session expired. */
 export interface GoneEvent {
   readonly e: 'gone'
   readonly t: Millis
@@ -95,7 +95,7 @@ export interface GoneEvent {
   readonly reason: string | null
 }
 
-/** What happened to a process of the application, numbered from 1. `ended`: by itself. */
+/** An event of an application process. Processes are numbered from 1, and `ended` means an unexpected exit. */
 export interface ProcessEvent {
   readonly e: 'process'
   readonly t: Millis
@@ -104,7 +104,7 @@ export interface ProcessEvent {
   readonly code?: number
 }
 
-/** Why nothing was waited for any longer. */
+/** The reason why the run stopped waiting for results. */
 export type Ending = 'idle' | 'stuck' | 'interrupted'
 
 /** The end of the run, after the last result was read. */
@@ -112,10 +112,10 @@ export interface JudgedEvent {
   readonly e: 'judged'
   readonly t: Millis
   readonly ending: Ending
-  /** Records in the topics of the results without a value that links them, and one of them. */
+  /** The number of output records that are missing the linking value, and the value of one of them. */
   readonly unlinked: number
   readonly example: string | null
-  /** Other topics that have got records. */
+  /** Other topics that have received records during the run. */
   readonly elsewhere: readonly string[]
   readonly missedFaults: number
   readonly crashes: number
@@ -137,8 +137,8 @@ export type ApplicationRunEvent =
   | JudgedEvent
 
 const isTextOrNull = (value: unknown): boolean => value === null || isText(value)
-const place: Shape = { topic: isText, partition: integerFrom(0, 100_000), offset: integerFrom(0, 2 ** 53) }
-const placed: Shape = { t: isNumber, id: isText, key: isTextOrNull, ...place }
+const position: Shape = { topic: isText, partition: integerFrom(0, 100_000), offset: integerFrom(0, 2 ** 53) }
+const linkedRecord: Shape = { t: isNumber, id: isText, key: isTextOrNull, ...position }
 const isMember = (value: unknown): boolean => {
   if (typeof value !== 'object' || value === null) return false
   const { id, sessionMs, partitions } = value as Readonly<Record<string, unknown>>
@@ -156,13 +156,13 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
     in: listOf(isText),
     out: listOf(isText),
     match: isText,
-    expect: (value) => expectations.some((each) => each === value),
+    expect: (value) => expectations.some((expectation) => expectation === value),
     wallClock: isNumber,
   },
-  input: placed,
-  result: { ...placed, sent: isNumber, transactional: isTruth, idempotent: isTruth },
+  input: linkedRecord,
+  result: { ...linkedRecord, sent: isNumber, transactional: isTruth, idempotent: isTruth },
   printed: { t: isNumber, ids: listOf(isText) },
-  commit: { t: isNumber, group: isText, ...place },
+  commit: { t: isNumber, group: isText, ...position },
   members: { t: isNumber, group: isText, coordinator: isNumber, members: listOf(isMember) },
   gone: { t: isNumber, group: isText, member: isText, how: isText, reason: isTextOrNull },
   process: { t: isNumber, instance: integerFrom(1, 1001), what: isText },
@@ -178,7 +178,7 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
   },
 }
 
-/** undefined if the line is not a valid event. */
+/** Parses a line of the history. Returns undefined if it is not a valid event. */
 export function parseApplicationEvent(line: string): ApplicationRunEvent | undefined {
   return parseShaped<ApplicationRunEvent>(line, shapes)
 }

@@ -1,34 +1,36 @@
-/** `--match`: where the value stands that links a result with its record. */
+/** Parses `--match`, which selects the value that links a result to its input record. */
 
-/** The key, a header, or a field of a JSON value. */
+/** The location of the linking value: the key, a header, or a field of a JSON value. */
 export type MatchPlace =
   | { readonly in: 'key' }
   | { readonly in: 'header'; readonly name: string }
   | { readonly in: 'field'; readonly path: readonly string[] }
 
-/** Of the records, and of their results. */
+/** The locations of the linking value in input records and in results. */
 export interface Match {
   readonly name: string
   readonly input: MatchPlace
   readonly output: MatchPlace
 }
 
-/** What a record has, as far as it matters here. */
+/** The parts of a record that can hold the linking value. */
 export interface MatchedRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
 }
 
-/** Parses `key`, `id`, `order.id`, `header:trace` or two of them, `id=order.id`; undefined for others. */
+/**
+ * Parses `key`, `id`, `order.id`, `header:trace`, or a pair such as `id=order.id`. Returns undefined if it is invalid.
+ */
 export function parseMatch(text: string): Match | undefined {
-  const [input, output = input, ...more] = text.split('=').map((part) => placeOf(part.trim()))
+  const [input, output = input, ...more] = text.split('=').map((part) => parseLocation(part.trim()))
   return input === undefined || output === undefined || more.length > 0
     ? undefined
-    : { name: nameOf(input), input, output }
+    : { name: shortName(input), input, output }
 }
 
-function placeOf(text: string): MatchPlace | undefined {
+function parseLocation(text: string): MatchPlace | undefined {
   if (text === 'key') return { in: 'key' }
   const header = /^header[:.](.+)$/.exec(text)?.[1]
   if (header !== undefined) return { in: 'header', name: header }
@@ -36,40 +38,40 @@ function placeOf(text: string): MatchPlace | undefined {
   return path.includes('') ? undefined : { in: 'field', path }
 }
 
-function nameOf(place: MatchPlace): string {
-  return place.in === 'key' ? 'key' : place.in === 'header' ? place.name : (place.path.at(-1) ?? '')
+function shortName(location: MatchPlace): string {
+  return location.in === 'key' ? 'key' : location.in === 'header' ? location.name : (location.path.at(-1) ?? '')
 }
 
-/** For messages. */
-export function describePlace(place: MatchPlace): string {
-  return place.in === 'key'
+/** Describes a location for error messages. */
+export function describePlace(location: MatchPlace): string {
+  return location.in === 'key'
     ? 'key'
-    : place.in === 'header'
-      ? `header "${place.name}"`
-      : `field "${place.path.join('.')}"`
+    : location.in === 'header'
+      ? `header "${location.name}"`
+      : `field "${location.path.join('.')}"`
 }
 
-/** The value in a record; undefined if it has none. */
-export function matchedValue(place: MatchPlace, { key, value, headers }: MatchedRecord): string | undefined {
-  switch (place.in) {
+/** Returns the linking value of a record, or undefined if the record has none. */
+export function matchedValue(location: MatchPlace, { key, value, headers }: MatchedRecord): string | undefined {
+  switch (location.in) {
     case 'key':
-      return textOf(key)
+      return decodeText(key)
     case 'header':
-      return textOf(headers.find((header) => header.key === place.name)?.value ?? null)
+      return decodeText(headers.find((header) => header.key === location.name)?.value ?? null)
     case 'field': {
-      const found = fieldOf(parsed(textOf(value)), place.path)
-      return typeof found === 'string' || typeof found === 'number' ? String(found) : undefined
+      const field = fieldOf(parseJson(decodeText(value)), location.path)
+      return typeof field === 'string' || typeof field === 'number' ? String(field) : undefined
     }
   }
 }
 
 const decoder = new TextDecoder()
 
-function textOf(bytes: Uint8Array | null): string | undefined {
+function decodeText(bytes: Uint8Array | null): string | undefined {
   return bytes === null ? undefined : decoder.decode(bytes)
 }
 
-function parsed(text: string | undefined): unknown {
+function parseJson(text: string | undefined): unknown {
   try {
     return text === undefined ? undefined : (JSON.parse(text) as unknown)
   } catch {
@@ -77,18 +79,18 @@ function parsed(text: string | undefined): unknown {
   }
 }
 
-/** What a field of a JSON document holds; undefined without that field. */
+/** Returns the value of a field in a JSON document, or undefined if the field is missing. */
 export function fieldOf(document: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>(
-    (found, name) =>
-      typeof found === 'object' && found !== null && Object.hasOwn(found, name)
-        ? (found as Readonly<Record<string, unknown>>)[name]
+    (parent, name) =>
+      typeof parent === 'object' && parent !== null && Object.hasOwn(parent, name)
+        ? (parent as Readonly<Record<string, unknown>>)[name]
         : undefined,
     document,
   )
 }
 
-/** A copy of a JSON document with another value in a field. */
+/** Returns a copy of a JSON document in which a field has another value. */
 export function withField(document: unknown, [name = '', ...rest]: readonly string[], value: unknown): unknown {
   const object =
     typeof document === 'object' && document !== null ? (document as Readonly<Record<string, unknown>>) : {}

@@ -1,4 +1,4 @@
-/** Everything that was seen of an application, ordered so that the story of one record can be looked up. */
+/** Indexes the events of a run against an application, so that the timeline of a record can be reconstructed. */
 import type { Millis, Offset } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type {
@@ -12,23 +12,23 @@ import type {
   ResultEvent,
 } from './events.ts'
 
-/** A committed offset: the next one to read. */
+/** An offset commit. The offset is the next one to read. */
 export interface Commit {
   readonly t: Millis
   readonly offset: Offset
 }
 
-/** A fault of nodes. */
+/** A fault that affected nodes. */
 export interface SeenFault {
   readonly id: number
   readonly t: Millis
   readonly kind: string
   readonly nodes: readonly number[]
-  /** Infinity while it is in force. */
+  /** The time at which the fault was healed; Infinity while it is active. */
   healedAt: Millis
 }
 
-/** `orders/3`, as members list their partitions. */
+/** Formats a partition as `orders/3`. */
 export function placeName({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
   return `${topic}/${partition}`
 }
@@ -39,18 +39,18 @@ export class Observation {
   judged: JudgedEvent | undefined
   readonly inputs = new Map<string, InputEvent>()
   readonly results = new Map<string, ResultEvent[]>()
-  /** undefined unless the results come from a command. */
+  /** The results that the command of `--result` printed; undefined if the results are in topics. */
   printed: readonly string[] | undefined
   readonly processes: ProcessEvent[] = []
   readonly faults: SeenFault[] = []
   readonly gone: GoneEvent[] = []
-  /** By group, then by partition, in the order of time. */
+  /** The commits in chronological order, keyed by group and then by partition. */
   readonly #commits = new Map<string, Map<string, Commit[]>>()
   readonly #members = new Map<string, MembersEvent[]>()
-  /** The groups that read a partition. */
+  /** The groups that read each partition. */
   readonly #groups = new Map<string, Set<string>>()
-  /** By partition of the input, in the order of offsets once `resultsOf` has sorted them. */
-  readonly #byPlace = new Map<string, { readonly offset: Offset; readonly sent: Millis }[]>()
+  /** The results, keyed by input partition and sorted by input offset. `resultsOf` builds this index. */
+  readonly #resultsByPartition = new Map<string, { readonly offset: Offset; readonly sent: Millis }[]>()
 
   add(event: ApplicationRunEvent): void {
     switch (event.e) {
@@ -67,15 +67,15 @@ export class Observation {
         this.printed = event.ids
         return
       case 'commit': {
-        const places = this.#commits.get(event.group) ?? new Map<string, Commit[]>()
-        this.#commits.set(event.group, places)
-        addTo(places, placeName(event), event)
-        this.#reads(event.group, placeName(event))
+        const commits = this.#commits.get(event.group) ?? new Map<string, Commit[]>()
+        this.#commits.set(event.group, commits)
+        addTo(commits, placeName(event), event)
+        this.#addReader(event.group, placeName(event))
         return
       }
       case 'members':
         addTo(this.#members, event.group, event)
-        for (const { partitions } of event.members) for (const each of partitions) this.#reads(event.group, each)
+        for (const { partitions } of event.members) for (const name of partitions) this.#addReader(event.group, name)
         return
       case 'gone':
         this.gone.push(event)
@@ -98,40 +98,44 @@ export class Observation {
     }
   }
 
-  /** The group that reads a partition; undefined for several, since any of them may have sent the results. */
-  groupOf(place: string): string | undefined {
-    const known = this.#groups.get(place)
-    return known?.size === 1 ? [...known][0] : undefined
+  /**
+   * Returns the group that reads a partition. With several groups it returns undefined, since any of them may have sent
+   * the results.
+   */
+  groupOf(partitionName: string): string | undefined {
+    const groups = this.#groups.get(partitionName)
+    return groups?.size === 1 ? [...groups][0] : undefined
   }
 
-  /** What was committed for a partition, oldest first; empty if that tells nothing. */
-  commitsOf(place: string): readonly Commit[] {
-    const group = this.groupOf(place)
-    return (group === undefined ? undefined : this.#commits.get(group)?.get(place)) ?? []
+  /** Returns the commits for a partition, oldest first; none unless exactly one group reads it. */
+  commitsOf(partitionName: string): readonly Commit[] {
+    const group = this.groupOf(partitionName)
+    return (group === undefined ? undefined : this.#commits.get(group)?.get(partitionName)) ?? []
   }
 
-  /** The members of the group that reads a partition, after each rebalance. */
-  rebalancesOf(place: string): readonly MembersEvent[] {
-    const group = this.groupOf(place)
+  /** Returns the members of the group that reads a partition, after each rebalance. */
+  rebalancesOf(partitionName: string): readonly MembersEvent[] {
+    const group = this.groupOf(partitionName)
     return (group === undefined ? undefined : this.#members.get(group)) ?? []
   }
 
-  /** When the results of a partition's records were sent, by the offsets of the records. */
-  resultsOf(place: string): readonly { readonly offset: Offset; readonly sent: Millis }[] {
-    if (this.#byPlace.size === 0) {
+  /** Returns when the results of a partition's records were sent, sorted by input offset. */
+  resultsOf(partitionName: string): readonly { readonly offset: Offset; readonly sent: Millis }[] {
+    if (this.#resultsByPartition.size === 0) {
       for (const [id, results] of this.results) {
         const input = this.inputs.get(id)
         if (input !== undefined)
-          for (const { sent } of results) addTo(this.#byPlace, placeName(input), { offset: input.offset, sent })
+          for (const { sent } of results)
+            addTo(this.#resultsByPartition, placeName(input), { offset: input.offset, sent })
       }
-      for (const list of this.#byPlace.values()) list.sort((a, b) => a.offset - b.offset)
+      for (const list of this.#resultsByPartition.values()) list.sort((a, b) => a.offset - b.offset)
     }
-    return this.#byPlace.get(place) ?? []
+    return this.#resultsByPartition.get(partitionName) ?? []
   }
 
-  #reads(group: string, place: string): void {
-    const known = this.#groups.get(place)
-    if (known === undefined) this.#groups.set(place, new Set([group]))
-    else known.add(group)
+  #addReader(group: string, partitionName: string): void {
+    const groups = this.#groups.get(partitionName)
+    if (groups === undefined) this.#groups.set(partitionName, new Set([group]))
+    else groups.add(group)
   }
 }

@@ -1,4 +1,4 @@
-/** The page that a run leaves behind: its faults, its processes and its results over time, and the findings. */
+/** Renders the HTML report of a run: a timeline of its faults, processes and results, and the findings. */
 import type { Millis } from '../../../../common/ids.ts'
 import type { Observation } from './observation.ts'
 
@@ -12,7 +12,7 @@ interface Bar {
 const width = 1000
 const laneHeight = 26
 
-/** A whole HTML document, without scripts. `lines` is the verdict as text. */
+/** Renders a complete HTML document without scripts. `lines` is the verdict as text. */
 export function runPage(seen: Observation, lines: readonly string[]): string {
   const end = seen.judged?.t ?? 0
   const lanes: readonly (readonly [name: string, bars: readonly Bar[]])[] = [
@@ -21,20 +21,20 @@ export function runPage(seen: Observation, lines: readonly string[]): string {
   ]
   const title = `${seen.begun?.name ?? 'application'}, seed ${seen.begun?.seed ?? '?'}`
   const x = (t: Millis): string => ((Math.max(0, t) / Math.max(1, end)) * width).toFixed(1)
-  const drawn = lanes.map(([name, bars], at) => {
-    const y = 140 + at * laneHeight
+  const drawn = lanes.map(([name, bars], index) => {
+    const y = 140 + index * laneHeight
     const rectangles = bars.map(
       ({ from, to, text, tone }) =>
-        `<rect x="${x(from)}" y="${y}" width="${Math.max(2, Number(x(to)) - Number(x(from)))}" height="18" class="${tone}"><title>${escaped(text)}</title></rect>`,
+        `<rect x="${x(from)}" y="${y}" width="${Math.max(2, Number(x(to)) - Number(x(from)))}" height="18" class="${tone}"><title>${escapeHtml(text)}</title></rect>`,
     )
-    return `${rectangles.join('')}<text x="${width + 8}" y="${y + 14}">${escaped(name)}</text>`
+    return `${rectangles.join('')}<text x="${width + 8}" y="${y + 14}">${escapeHtml(name)}</text>`
   })
-  const seconds = Array.from({ length: Math.floor(end / 10_000) + 1 }, (_, at) => at * 10)
+  const seconds = Array.from({ length: Math.floor(end / 10_000) + 1 }, (_, index) => index * 10)
   const height = 150 + lanes.length * laneHeight
-  const scale = seconds.map((each) => `<text x="${x(each * 1000)}" y="${height + 10}">${each} s</text>`)
-  return `<!doctype html><html lang="en"><meta charset="utf-8"><title>${escaped(title)}</title>
-<style>${styles}</style><h1>${escaped(title)}</h1><pre>${escaped(lines.join('\n'))}</pre>
-<svg viewBox="0 0 ${width + 140} ${height + 20}">${curve(seen, end)}${drawn.join('\n')}${scale.join('')}</svg></html>
+  const scale = seconds.map((second) => `<text x="${x(second * 1000)}" y="${height + 10}">${second} s</text>`)
+  return `<!doctype html><html lang="en"><meta charset="utf-8"><title>${escapeHtml(title)}</title>
+<style>${styles}</style><h1>${escapeHtml(title)}</h1><pre>${escapeHtml(lines.join('\n'))}</pre>
+<svg viewBox="0 0 ${width + 140} ${height + 20}">${renderCurve(seen, end)}${drawn.join('\n')}${scale.join('')}</svg></html>
 `
 }
 
@@ -45,43 +45,43 @@ svg { width: 100%; font-size: 12px } text { fill: currentColor }
 .up { fill: #8bc48b } .paused { fill: #e8c060 } .fault { fill: #d9705f } .results { fill: none; stroke: #3a6ea5; stroke-width: 1.5 }
 @media (prefers-color-scheme: dark) { body { color: #ddd; background: #1b1b1b } pre { background: #2a2a2a } }`
 
-/** Results per second. */
-function curve({ results }: Observation, end: Millis): string {
+/** Renders the curve of results per second. */
+function renderCurve({ results }: Observation, end: Millis): string {
   const seconds = [...results.values()].flat().map(({ t }) => Math.floor(t / 1000))
   const counts = Array.from({ length: Math.ceil(end / 1000) + 1 }, () => 0)
   for (const second of seconds) counts[second] = (counts[second] ?? 0) + 1
-  const most = Math.max(1, ...counts)
+  const peak = Math.max(1, ...counts)
   const points = counts.map(
     (count, second) =>
-      `${((second * 1000 * width) / Math.max(1, end)).toFixed(1)},${(120 - (count / most) * 100).toFixed(1)}`,
+      `${((second * 1000 * width) / Math.max(1, end)).toFixed(1)},${(120 - (count / peak) * 100).toFixed(1)}`,
   )
-  return `<polyline class="results" points="${points.join(' ')}"/><text x="${width + 8}" y="30">results a second, at most ${most}</text>`
+  return `<polyline class="results" points="${points.join(' ')}"/><text x="${width + 8}" y="30">results a second, at most ${peak}</text>`
 }
 
 function processLanes({ begun, processes }: Observation, end: Millis): (readonly [string, readonly Bar[]])[] {
-  return Array.from({ length: begun?.processes ?? 0 }, (_, at) => {
-    const events = processes.filter(({ instance }) => instance === at + 1)
-    const bars = events.flatMap(({ t, what }, place): readonly Bar[] => {
+  return Array.from({ length: begun?.processes ?? 0 }, (_, index) => {
+    const events = processes.filter(({ instance }) => instance === index + 1)
+    const bars = events.flatMap(({ t, what }, eventIndex): readonly Bar[] => {
       if (what !== 'started' && what !== 'resumed' && what !== 'paused') return []
-      const next = events[place + 1]
+      const next = events[eventIndex + 1]
       const tone = what === 'paused' ? 'paused' : 'up'
       return [{ from: t, to: next?.t ?? end, text: next === undefined ? what : `${what}, then ${next.what}`, tone }]
     })
-    return [`process ${at + 1}`, bars] as const
+    return [`process ${index + 1}`, bars] as const
   })
 }
 
 function nodeLanes({ faults }: Observation, end: Millis): (readonly [string, readonly Bar[]])[] {
   const nodes = [...new Set(faults.flatMap((fault) => fault.nodes))].sort((a, b) => a - b)
   return nodes.map((node) => {
-    const own = faults.filter((fault) => fault.nodes.includes(node))
+    const nodeFaults = faults.filter((fault) => fault.nodes.includes(node))
     return [
       `node ${node}`,
-      own.map(({ t, healedAt, kind }) => ({ from: t, to: Math.min(healedAt, end), text: kind, tone: 'fault' })),
+      nodeFaults.map(({ t, healedAt, kind }) => ({ from: t, to: Math.min(healedAt, end), text: kind, tone: 'fault' })),
     ] as const
   })
 }
 
-function escaped(text: string): string {
+function escapeHtml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
 }

@@ -1,13 +1,13 @@
-/** A verdict on an application as text, for terminals and for the messages of failed tests. */
+/** Formats the verdict on an application, for terminals and for the messages of failed tests. */
 import { count, duration, plural } from '../../../../common/quantities.ts'
 import { advice } from './advice.ts'
 import type { JudgedEvent } from './events.ts'
 import type { ApplicationVerdict, Finding } from './verdict.ts'
 
-/** Findings that are told. */
+/** The maximum number of findings that are printed. */
 const maxFindings = 3
 
-/** What went in and came out, in one line. */
+/** Formats the numbers of inputs, results and faults as one line. */
 export function totalsText({ begun, inputs, results, faults, longestPauseMs }: ApplicationVerdict): string {
   const out = begun === undefined || begun.out.length === 0 ? 'results' : begun.out.join(', ')
   const totals = `${begun?.in.join(', ') ?? 'records'} ${count(inputs)} → ${out} ${count(results)}`
@@ -15,7 +15,7 @@ export function totalsText({ begun, inputs, results, faults, longestPauseMs }: A
   return `${totals}      ${plural(faults, 'fault')} in ${begun?.seconds ?? '?'} s, longest pause ${duration(longestPauseMs)}`
 }
 
-/** The findings with their stories and advice. */
+/** Formats the findings, each with its timeline and advice. */
 export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | undefined): readonly string[] {
   return verdict.findings
     .slice(0, maxFindings)
@@ -35,8 +35,9 @@ function headline(verdict: ApplicationVerdict, { kind, id, record, results, othe
     case 'missing':
       return `${name} has no result.${also('has none either', 'have none either')}`
     case 'doubled': {
-      const places = results.length === 0 ? 'more than one result' : `${results.length} results: ${results.join(', ')}`
-      return `${name} has ${places}.${also('has several, too', 'have several, too')}`
+      const locations =
+        results.length === 0 ? 'more than one result' : `${results.length} results: ${results.join(', ')}`
+      return `${name} has ${locations}.${also('has several, too', 'have several, too')}`
     }
     case 'reordered':
       return `${name} came out after a later record with the same key: ${results.join(', ')}.${also('did, too', 'did, too')}`
@@ -47,8 +48,8 @@ function headline(verdict: ApplicationVerdict, { kind, id, record, results, othe
 
 function hints({ begun }: ApplicationVerdict, { cause }: Finding, judged: JudgedEvent | undefined): readonly string[] {
   if (cause === null) return []
-  const found = judged === undefined ? [] : evidence(cause, judged, begun?.match ?? 'it')
-  return [...found, `To make this safe: ${advice[cause]}`]
+  const details = judged === undefined ? [] : evidence(cause, judged, begun?.match ?? 'it')
+  return [...details, `To make this safe: ${advice[cause]}`]
 }
 
 function evidence(cause: string, { unlinked, example, elsewhere }: JudgedEvent, match: string): readonly string[] {

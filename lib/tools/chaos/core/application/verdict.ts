@@ -1,4 +1,4 @@
-/** Compares what the application was given with what came out, and gives a verdict. Needs nothing but the history. */
+/** Compares an application's inputs with its results, and returns a verdict. It depends only on the history. */
 import type { Millis } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type { Cause } from './advice.ts'
@@ -6,18 +6,18 @@ import type { ApplicationEvent, Ending, Expectation, InputEvent, ResultEvent } f
 import { type Observation, placeName } from './observation.ts'
 import { explainDoubled, explainMissing, explainUnfinished, type Explanation, type Moment } from './story.ts'
 
-/** What can be wrong with a record. */
+/** The ways in which the results of a record can be wrong. */
 export type FindingKind = 'missing' | 'doubled' | 'reordered' | 'unfinished'
 
-/** One record as an example, and the number of others of the same kind and cause. */
+/** An example record, and the number of other records with the same kind of problem and the same cause. */
 export interface Finding {
   readonly kind: FindingKind
   readonly id: string
-  /** Where the record is, such as `orders/3 @17`, and its results. */
+  /** The location of the input record, such as `orders/3 @17`. `results` has those of its results. */
   readonly record: string
   readonly results: readonly string[]
   readonly story: readonly Moment[]
-  /** null: not known. */
+  /** The cause, or null if it is unknown. */
   readonly cause: Cause | null
   readonly others: number
 }
@@ -31,35 +31,35 @@ export interface ApplicationVerdict {
   readonly inputs: number
   readonly results: number
   readonly faults: number
-  /** The longest time without a result while there was work. */
+  /** The longest time without a result while inputs were pending. */
   readonly longestPauseMs: Millis
 }
 
-/** More of one kind are counted, but not explained. */
+/** The maximum number of records of one kind that are explained. Further ones are only counted. */
 const maxExplained = 5000
 
-interface Wrong extends Explanation {
+interface Problem extends Explanation {
   readonly kind: FindingKind
   readonly input: InputEvent
   readonly results: readonly ResultEvent[]
 }
 
-/** Judges a run. Of an interrupted one, only doubled and reordered results are certain. */
+/** Judges a run. If the run was interrupted, only duplicate and reordered results are reported. */
 export function judge(seen: Observation): ApplicationVerdict {
   const { begun, judged } = seen
   const expect = begun?.expect ?? 'exactly-once'
-  const isWhole = judged !== undefined && judged.ending !== 'interrupted'
-  const wrong = [
-    ...(isWhole ? findMissing(seen, expect) : []),
+  const isComplete = judged !== undefined && judged.ending !== 'interrupted'
+  const problems = [
+    ...(isComplete ? findMissing(seen, expect) : []),
     ...(expect === 'at-least-once' ? [] : findDoubled(seen)),
     ...findReordered(seen),
   ]
   const counts = seen.printed?.length ?? [...seen.results.values()].reduce((sum, { length }) => sum + length, 0)
   return {
-    passed: wrong.length === 0 && judged !== undefined && judged.crashes + judged.missedFaults === 0,
+    passed: problems.length === 0 && judged !== undefined && judged.crashes + judged.missedFaults === 0,
     begun,
     ending: judged?.ending,
-    findings: summed(wrong),
+    findings: summarize(problems),
     inputs: seen.inputs.size,
     results: counts,
     faults: seen.faults.length,
@@ -67,40 +67,47 @@ export function judge(seen: Observation): ApplicationVerdict {
   }
 }
 
-function findMissing(seen: Observation, expect: Expectation): readonly Wrong[] {
+function findMissing(seen: Observation, expect: Expectation): readonly Problem[] {
   const { printed, results } = seen
-  const found = new Set(printed ?? results.keys())
-  const absent = [...seen.inputs.values()].filter(({ id }) => !found.has(id))
-  const wrong = absent.flatMap((input, at): readonly Wrong[] => {
-    const place = placeName(input)
-    const isUnread = seen.groupOf(place) !== undefined && (seen.commitsOf(place).at(-1)?.offset ?? 0) <= input.offset
+  const resultIds = new Set(printed ?? results.keys())
+  const absent = [...seen.inputs.values()].filter(({ id }) => !resultIds.has(id))
+  const problems = absent.flatMap((input, index): readonly Problem[] => {
+    const partitionName = placeName(input)
+    const isUnread =
+      seen.groupOf(partitionName) !== undefined && (seen.commitsOf(partitionName).at(-1)?.offset ?? 0) <= input.offset
     const kind = isUnread && seen.judged?.ending === 'stuck' ? 'unfinished' : 'missing'
     if (expect === 'at-most-once' && kind === 'missing') return []
-    if (found.size === 0 && kind === 'missing') return [{ kind, input, results: [], ...explainEmpty(seen) }]
-    const why = at < maxExplained ? explainMissing(seen, input) : unknown
-    // Without a commit, a group that begins at the end seems to have all before it.
-    if (kind === 'missing' || why.cause === 'began-at-end') return [{ kind: 'missing', input, results: [], ...why }]
+    if (resultIds.size === 0 && kind === 'missing') return [{ kind, input, results: [], ...explainEmpty(seen) }]
+    const explanation = index < maxExplained ? explainMissing(seen, input) : unknown
+    // A group that started at the end and has not committed yet looks like a group that is stuck.
+    if (kind === 'missing' || explanation.cause === 'began-at-end')
+      return [{ kind: 'missing', input, results: [], ...explanation }]
     return [{ kind, input, results: [], ...explainUnfinished(seen, input) }]
   })
-  return wrong.some(({ cause }) => cause === 'began-at-end') ? wrong.map((each) => alsoSkipped(seen, each)) : wrong
+  return problems.some(({ cause }) => cause === 'began-at-end')
+    ? problems.map((problem) => alsoSkipped(seen, problem))
+    : problems
 }
 
-/** After its last start, a group that begins at the end may have had no record that shows where it began. */
-function alsoSkipped(seen: Observation, wrong: Wrong): Wrong {
-  if (wrong.kind !== 'unfinished' || seen.commitsOf(placeName(wrong.input)).length > 0) return wrong
-  return { ...wrong, kind: 'missing', cause: 'began-at-end', story: [] }
+/**
+ * Attributes an unread record to `began-at-end` too: after the last restart, no result may show where the group
+ * started.
+ */
+function alsoSkipped(seen: Observation, problem: Problem): Problem {
+  if (problem.kind !== 'unfinished' || seen.commitsOf(placeName(problem.input)).length > 0) return problem
+  return { ...problem, kind: 'missing', cause: 'began-at-end', story: [] }
 }
 
 const unknown: Explanation = { cause: undefined, story: [] }
 
-/** Nothing came out at all. */
+/** Explains a run without any result. */
 function explainEmpty({ judged }: Observation): Explanation {
   if (judged === undefined) return unknown
   if (judged.unlinked > 0) return { cause: 'wrong-match', story: [] }
   return judged.elsewhere.length > 0 ? { cause: 'wrong-topic', story: [] } : unknown
 }
 
-function findDoubled(seen: Observation): readonly Wrong[] {
+function findDoubled(seen: Observation): readonly Problem[] {
   if (seen.printed !== undefined) {
     const once = new Set<string>()
     const doubled = new Set(seen.printed.filter((id) => once.size === once.add(id).size))
@@ -110,30 +117,30 @@ function findDoubled(seen: Observation): readonly Wrong[] {
     })
   }
   let explained = 0
-  return [...seen.results].flatMap(([id, results]): readonly Wrong[] => {
+  return [...seen.results].flatMap(([id, results]): readonly Problem[] => {
     const input = seen.inputs.get(id)
     if (results.length < 2 || input === undefined) return []
     const sorted = results.toSorted((a, b) => a.sent - b.sent)
     const [first, second] = sorted
     if (first === undefined || second === undefined) return []
-    const why = explained++ < maxExplained ? explainDoubled(seen, input, first, second) : unknown
-    return [{ kind: 'doubled', input, results: sorted, ...why }]
+    const explanation = explained++ < maxExplained ? explainDoubled(seen, input, first, second) : unknown
+    return [{ kind: 'doubled', input, results: sorted, ...explanation }]
   })
 }
 
 /**
- * Records of one key that came out in another order. That is a promise only where their results have that key too, and
- * so lie in one partition. Later results of a record do not count.
+ * Finds records of one key whose results are out of order. Order is guaranteed only if the results have the same key,
+ * and are therefore in one partition. Only the first result of each record is considered.
  */
-function findReordered(seen: Observation): readonly Wrong[] {
+function findReordered(seen: Observation): readonly Problem[] {
   const firsts = new Map<string, ResultEvent[]>()
   for (const [id, results] of seen.results) {
     const key = seen.inputs.get(id)?.key ?? null
     const first = results.reduce((a, b) => (b.offset < a.offset ? b : a))
-    if (key !== null && results.every((each) => each.key === key && placeName(each) === placeName(first)))
+    if (key !== null && results.every((result) => result.key === key && placeName(result) === placeName(first)))
       addTo(firsts, `${placeName(first)} ${key}`, first)
   }
-  return [...firsts.values()].flatMap((results): readonly Wrong[] => {
+  return [...firsts.values()].flatMap((results): readonly Problem[] => {
     let last: InputEvent | undefined
     for (const result of results.sort((a, b) => a.offset - b.offset)) {
       const input = seen.inputs.get(result.id)
@@ -148,19 +155,19 @@ function findReordered(seen: Observation): readonly Wrong[] {
   })
 }
 
-/** One finding for each kind and cause. Those with a story come first. */
-function summed(wrong: readonly Wrong[]): readonly Finding[] {
-  const groups = new Map<string, Wrong[]>()
-  for (const each of wrong) addTo(groups, `${each.kind} ${each.cause ?? ''}`, each)
+/** Merges the problems into one finding for each kind and cause. Findings with a known cause come first. */
+function summarize(problems: readonly Problem[]): readonly Finding[] {
+  const groups = new Map<string, Problem[]>()
+  for (const problem of problems) addTo(groups, `${problem.kind} ${problem.cause ?? ''}`, problem)
   return [...groups.values()]
     .sort(([a], [b]) => Number(a?.cause === undefined) - Number(b?.cause === undefined))
     .flatMap((same): readonly Finding[] => {
       const example = same.find(({ story }) => story.length > 0) ?? same[0]
       if (example === undefined) return []
       const { kind, input, results, story, cause = null } = example
-      const places = results.map((result) => `${placeName(result)} @${result.offset}`)
+      const locations = results.map((result) => `${placeName(result)} @${result.offset}`)
       const record = `${placeName(input)} @${input.offset}`
-      return [{ kind, id: input.id, record, results: places, story, cause, others: same.length - 1 }]
+      return [{ kind, id: input.id, record, results: locations, story, cause, others: same.length - 1 }]
     })
 }
 
