@@ -180,7 +180,7 @@ export interface LogFault {
 /** The partition logs of one node. */
 export interface LogStore {
   readonly state: StoreState
-  /** Whether a write, or a call of `flush`, has been in progress for several seconds. */
+  /** Whether a read, a write, or a call of `flush` has been in progress for several seconds. */
   readonly isStalled: boolean
   /** All logs of the node, open or not. */
   partitions(): readonly TopicPartition[]

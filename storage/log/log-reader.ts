@@ -7,6 +7,7 @@ import { type LogSlice, type ReadLimits, StorageError } from '../types.ts'
 import type { IndexPage } from './index-page.ts'
 import { type LogState, unknownEnd } from './log-state.ts'
 import type { PageStore } from './page-store.ts'
+import type { StallDetector } from './stall-detector.ts'
 import type { CachedTail } from './tail-cache.ts'
 
 /** The log that is read, as it is now. */
@@ -22,6 +23,7 @@ export interface ReadableLog {
 export interface LogFiles {
   readonly journal: Journal
   readonly pages: PageStore
+  readonly stalls: StallDetector
 }
 
 interface BatchLocation {
@@ -71,7 +73,8 @@ export class LogReader {
       const { state, isDeleted } = this.#log
       if (from < state.startOffset || isDeleted) return { batches: [], sizeBytes: 0, nextOffset: from }
       throwIfLost(state, from)
-      const slice = await this.#ifUnchanged(() => this.#readDisk(from, limits))
+      // Followers wait for such reads. If the node kept leading, it would remove them from the ISR as if they lagged.
+      const slice = await this.#files.stalls.watch(this.#ifUnchanged(() => this.#readDisk(from, limits)))
       if (slice !== undefined) return slice
     }
   }

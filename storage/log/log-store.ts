@@ -60,7 +60,7 @@ export class NodeLogStore implements LogStore, LogHost {
   readonly journal: Journal
   readonly live: LiveBytes
   readonly pages: PageStore
-  readonly #stalls: StallDetector
+  readonly stalls: StallDetector
   readonly #parts: LogStoreParts
   readonly #logs = new Map<string, StoredLog>()
   readonly #reclaimer: Reclaimer
@@ -92,8 +92,8 @@ export class NodeLogStore implements LogStore, LogHost {
     this.live = recovered.live
     this.pages = new PageStore(parts.index)
     this.cache = new TailCache(parts.tailCacheBytes)
-    this.#stalls = new StallDetector(parts.clock, parts.logger)
-    this.queue = new WriteQueue(parts.journal, this.#stalls, (error) => this.fail(error))
+    this.stalls = new StallDetector(parts.clock, parts.logger)
+    this.queue = new WriteQueue(parts.journal, this.stalls, (error) => this.fail(error))
     this.queue.afterWrite((entries) => this.#afterWrite(entries))
     parts.index.onFailure((error) => this.fail(error))
     parts.writer.onCommit((commit) => void this.queue.addMarker(0, entryKind.commit, commit))
@@ -147,7 +147,7 @@ export class NodeLogStore implements LogStore, LogHost {
   }
 
   get isStalled(): boolean {
-    return this.#stalls.isStalled
+    return this.stalls.isStalled
   }
 
   get full(): StorageError | undefined {
@@ -204,7 +204,7 @@ export class NodeLogStore implements LogStore, LogHost {
   }
 
   flush(): Promise<void> {
-    return this.#stalls.watch(this.sync())
+    return this.stalls.watch(this.sync())
   }
 
   /** Flushes for the store itself. No client waits for that, so a slow flush does not count as a stall. */

@@ -1,4 +1,4 @@
-/** Detects a disk that does not complete the writes and flushes for which clients wait. */
+/** Detects a disk that does not complete the reads, writes and flushes for which clients wait. */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Clock, Logger } from '../../lib/common/ports.ts'
 
@@ -23,7 +23,7 @@ export class StallDetector {
   }
 
   /** Returns `operation`, and reports a stall for as long as it is overdue. */
-  watch(operation: Promise<void>): Promise<void> {
+  watch<T>(operation: Promise<T>): Promise<T> {
     let isOverdue = false
     let timer = this.#clock.after(stallMs - confirmMs, () => {
       timer = this.#clock.after(confirmMs, () => {

@@ -1,13 +1,22 @@
-/** A store reports a stall while a write, or a flush for which clients wait, takes longer than five seconds. */
+/** A store reports a stall while a read, a write, or a flush for which clients wait, takes over five seconds. */
 import t, { type Test } from 'tap'
+import { changedFile, wrapFolder } from '../../storage/journal/folder.ts'
 import type { DiskFault } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
 
 async function slowStore(t: Test) {
   const clock = new SimulatedClock()
-  const disk = { fault: 'pass' as DiskFault }
-  const store = await openTestStore(undefined, { clock, faults: { write: () => disk.fault } })
+  const disk = { fault: 'pass' as DiskFault, readable: Promise.resolve() }
+  const store = await openTestStore(undefined, {
+    clock,
+    tailCacheBytes: 0,
+    faults: { write: () => disk.fault },
+    openJournal: (open) =>
+      wrapFolder(open(), (file) =>
+        changedFile(file, { read: (parts, offset) => disk.readable.then(() => file.read(parts, offset)) }),
+      ),
+  })
   t.teardown(() => store.close())
   const log = await store.logs.open(partition(1))
   /** Returns whether the store is stalled 4, 6 and 11 seconds from now. */
@@ -20,7 +29,7 @@ async function slowStore(t: Test) {
     }
     return found
   }
-  return { logs: store.logs, log, disk, stalls }
+  return { logs: store.logs, log, disk, clock, stalls }
 }
 
 t.test('a slow write is a stall until it completes', async (t) => {
@@ -40,4 +49,14 @@ t.test('a slow flush is a stall only if it was requested', async (t) => {
   disk.fault = { delayMs: 8000 }
   void logs.flush()
   t.strictSame(await stalls(), [false, true, false])
+})
+
+// Otherwise a leader that cannot read for its followers would remove them from the ISR, and then could not hand over.
+t.test('a slow read is a stall until it completes', async (t) => {
+  const { log, disk, clock, stalls } = await slowStore(t)
+  await appendOne(log)
+  disk.readable = new Promise((resolve) => clock.after(8000, resolve))
+  const reading = log.read(0, { maxBytes: 1 << 20, endOffset: log.logEndOffset, atLeastOne: true })
+  t.strictSame(await stalls(), [false, true, false])
+  t.equal((await reading).nextOffset, log.logEndOffset)
 })

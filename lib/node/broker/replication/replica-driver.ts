@@ -132,7 +132,8 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   /** Returns whether further ticks are needed. */
   tick(): boolean {
     if (this.#closed || this.role.kind !== 'leader') return false
-    if (this.#busy) return true
+    // Followers lag when this node's disk has stalled, and they must stay in sync so that one of them can take over.
+    if (this.#busy || this.#ports.logs.isStalled) return true
     this.#perform(() => this.#core.tick(this.#now()))
     return !this.#core.isSettled
   }

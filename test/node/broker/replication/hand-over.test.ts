@@ -77,3 +77,17 @@ t.test('a leader with a stalled disk sends producers away, unless it is the only
   await settled()
   t.equal(waitingAlone.result()?.error, 'NONE')
 })
+
+t.test('a leader with a stalled disk does not remove the followers that it has to hand over to', async (t) => {
+  const w = await world(3, { lagMs: 1000 })
+  const topic = await w.topic('a')
+  const disk = w.logs.get(1) as HeldLogs
+  for (const follower of [2, 3]) w.cut(1, follower)
+  await w.produce(1, topic, batchOf(1), 1)
+  disk.isStalled = true
+  await advance(w, 5000)
+  t.strictSame(w.partition(topic).isr, [1, 2, 3])
+  disk.isStalled = false
+  await advance(w, 5000)
+  t.strictSame(w.partition(topic).isr, [1], 'with a working disk, the same followers count as lagging')
+})
