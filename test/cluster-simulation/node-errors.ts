@@ -11,7 +11,7 @@ export function judgeNodes(restart: (node: SimulatedNode) => void, fail: (why: s
     },
     // A node survives a bug in a request, and only its log tells of it.
     loggedError(node, line, error) {
-      if (node.machine.disk.isStalled && error === undefined && line.includes('stalled')) return
+      if (node.process?.hasWaitedForDisk === true && error === undefined && line.includes('stalled')) return
       const isAboutDisk = error === undefined ? explainedKinds(node).length > 0 : isExplained(node, error)
       if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)
     },

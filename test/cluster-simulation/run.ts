@@ -197,6 +197,7 @@ function jobPorts(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) 
 /** Sets up the machines, and a cluster that has not started yet. */
 function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string) => void): Scene {
   const shape = shapes[plan.shape]
+  world.losesDirectories = earlier === undefined
   world.network.delayMs = plan.networkMs
   world.network.bufferBytes = plan.socketBytes
   const desk = world.machine('operator')

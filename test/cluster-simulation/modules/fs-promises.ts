@@ -2,6 +2,7 @@
 import type { FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { fileError } from '../world/disk.ts'
+import { currentWorld } from '../world/world.ts'
 import { accessSync, describe, close as closeFile, readFileSync, statSync } from './fs.ts'
 import { currentDisk, later, syncFile, takeSpace } from './later.ts'
 
@@ -13,7 +14,8 @@ export const readFile = (path: string, encoding?: string): Promise<string | Buff
 export function mkdir(path: string, { recursive = false } = {}): Promise<void> {
   return later(() => {
     for (let at = path; !currentDisk().directories.has(at); at = dirname(at)) {
-      currentDisk().createDirectory(at)
+      if (currentWorld().losesDirectories) currentDisk().createDirectory(at)
+      else currentDisk().directories.add(at)
       if (!recursive) return
     }
   })

@@ -1,7 +1,11 @@
 /** Calls that Node.js leaves to its threads. */
+import type { Millis } from '../../../lib/common/ids.ts'
 import type { GrowingFile } from '../../../storage/journal/folder.ts'
 import { type Disk, fileError } from '../world/disk.ts'
 import { currentWorld } from '../world/world.ts'
+
+/** An operation of a store makes several calls, so calls this slow can add up to a stall. */
+const slowMs: Millis = 500
 
 /** The disk of the machine that the current process runs on. */
 export const currentDisk = (): Disk => currentWorld().events.current.machine.disk
@@ -10,8 +14,10 @@ export const currentDisk = (): Disk => currentWorld().events.current.machine.dis
 export function later<T>(call: () => T, delayMs = currentDisk().delay()): Promise<T> {
   const { events } = currentWorld()
   const [owner, disk] = [events.current, currentDisk()]
+  owner.hasWaitedForDisk ||= delayMs > slowMs
   return new Promise((resolve) => {
     const finish = (): void => {
+      owner.hasWaitedForDisk ||= disk.isStalled
       if (disk.isStalled) disk.onResume(() => void events.after(0, finish, owner))
       // The promise takes what the call throws.
       else resolve(new Promise((answer) => answer(call())))

@@ -39,6 +39,8 @@ export class Process {
   clockBaseMs: Millis = 0
   /** Errors that its disk has returned to it. */
   readonly diskErrors = new Set<'ENOSPC' | 'EIO'>()
+  /** Whether it has waited for a stalled or very slow disk. */
+  hasWaitedForDisk = false
   /** Called when one of its events begins. */
   onEvent: (() => void) | undefined
   readonly #release: (event: Event) => void

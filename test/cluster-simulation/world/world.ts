@@ -17,6 +17,8 @@ export class World {
   readonly random: Seeded
   readonly events: Events
   readonly network: Network
+  /** Whether a power loss can take new directories. Earlier releases do not sync the ones that they create. */
+  losesDirectories = true
   readonly #release = (event: Event): void => this.events.release(event)
   readonly #processes: Process[] = []
   readonly #crashed: (owner: Process, error: unknown) => void
