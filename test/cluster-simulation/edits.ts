@@ -43,7 +43,7 @@ const ofClients: readonly Change[] = [
   ['fault-injector.ts', 'delay(this.#clock, 20)\n', 'delay(this.#clock, 2000)\n'],
   ['run.ts', 'await delay(clock, 20)\n', 'await delay(clock, 200)\n'],
   // The faults of a simulation do not wait until everything is in sync, and the run ends with them.
-  ['run.ts', 'if (!this.#signal.aborted && !whole)', 'if (this.#recorder.now() < durationMs && !whole)'],
+  ['run.ts', 'if (!this.#signal.aborted && !isHealthy)', 'if (this.#recorder.now() < durationMs && !isHealthy)'],
   ['run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
 ]
 
