@@ -228,9 +228,14 @@ async function runClients(seed: number, plan: Plan, scene: Scene, ports: JobPort
     if (line.includes('"recovery"')) recovery = line
     ports.trace(line)
   }
-  const scrutiny = { pollMs: 6000, followerReadBack: 20, rereadRate: 4, readers: [['reader', plan.reading] as const] }
+  const observation = {
+    pollMs: 6000,
+    followerReadBack: 20,
+    rereadRate: 4,
+    readers: [['reader', plan.reading] as const],
+  }
   const nodes = cluster.nodes.map(({ id }) => id)
-  const options = { ...runOptions, ...plan, scrutiny, durationMs, seed, replicas, nodes, brokers }
+  const options = { ...runOptions, ...plan, observation, durationMs, seed, replicas, nodes, brokers }
   const running = new ChaosRun(options, chaosPorts(cluster, append), new AbortController().signal).run()
   const finishes = await startJobs(plan.jobs, ports)
   const verdict = await running

@@ -19,7 +19,7 @@ import { SeededRandom } from './core/seeded-random.ts'
 import { type ChaosPorts, delay } from './ports.ts'
 import { addRuns, Reader, readingOptions } from './reader.ts'
 import { Recorder } from './recorder.ts'
-import { closeScrutiny, type Scrutiny } from './scrutiny.ts'
+import { defaultObservationRates, type ObservationRates } from './observation-rates.ts'
 import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
 import { Workload } from './workload.ts'
 
@@ -44,8 +44,8 @@ export interface RunOptions {
   readonly recoveryMs: Millis
   /** Whether the cluster runs another broker, such as Kafka. */
   readonly isPeer?: boolean
-  /** How intensively the cluster is polled and read. Defaults to `closeScrutiny`. */
-  readonly scrutiny?: Scrutiny
+  /** How intensively the cluster is polled and read. Defaults to `defaultObservationRates`. */
+  readonly observation?: ObservationRates
 }
 
 /** Returns the fault schedule, which depends only on the options. */
@@ -114,8 +114,8 @@ export class ChaosRun {
     this.#ports = ports
     this.#signal = signal
     this.#recorder = new Recorder(ports.client.clock, (line) => ports.append(line), new HistoryChecker())
-    const { scrutiny = closeScrutiny } = options
-    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, ports.client, scrutiny)
+    const { observation = defaultObservationRates } = options
+    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, ports.client, observation)
     const cluster = {
       nodes: options.nodes,
       brokers: options.brokers.map(({ id }) => id),
@@ -240,8 +240,8 @@ export class ChaosRun {
   }
 
   #readers(): readonly Reader[] {
-    const { topic, partitions, seed, scrutiny = closeScrutiny } = this.#options
-    const { readers, rereadRate } = scrutiny
+    const { topic, partitions, seed, observation = defaultObservationRates } = this.#options
+    const { readers, rereadRate } = observation
     const random = new SeededRandom(seed)
     const source = { below: (bound: number) => random.below(bound), uuid: () => this.#ports.client.random.uuid() }
     const endOf = (partition: number): Offset => this.#watcher.endOf(partition)

@@ -15,7 +15,7 @@ import { answerTimeoutMs } from './clients.ts'
 import { readFromFollower } from './follower-read.ts'
 import { delay } from './ports.ts'
 import type { Recorder } from './recorder.ts'
-import type { Scrutiny } from './scrutiny.ts'
+import type { ObservationRates } from './observation-rates.ts'
 
 /** A broker with its client address. */
 export interface WatchedBroker extends Address {
@@ -46,7 +46,7 @@ export class Watcher {
   readonly #topic: string
   readonly #recorder: Recorder
   readonly #deps: ClientPorts
-  readonly #monitoring: Scrutiny
+  readonly #monitoring: ObservationRates
   readonly #views = new Map<NodeId, BrokerView>()
   readonly #ends = new Map<number, Offset>()
   readonly #stopped = new AbortController()
@@ -56,7 +56,7 @@ export class Watcher {
     topic: string,
     recorder: Recorder,
     deps: ClientPorts,
-    monitoring: Scrutiny,
+    monitoring: ObservationRates,
   ) {
     this.#brokers = brokers
     this.#topic = topic

@@ -1,4 +1,4 @@
-/** The verdict on applications: right ones are green, and each usual mistake is red with its cause. */
+/** The verdict on applications: correct ones pass, and each common mistake fails with its cause. */
 import t from 'tap'
 import type { Cause } from '../../../lib/tools/chaos/core/application/advice.ts'
 import type { Expectation } from '../../../lib/tools/chaos/core/application/events.ts'
@@ -11,22 +11,22 @@ import { eventsOf, type Manner, verdictOn } from './model-application.ts'
 const seed = chooseSeed()
 const again = `SEED=${seed}`
 const tries = 30
-/** Histories for the rate at which a mistake is found. */
-const rated = 500
+/** The number of histories used to measure the detection rate. */
+const sampleSize = 500
 
-t.test('right applications are green', (t) => {
-  const right: readonly (readonly [Manner, Expectation])[] = [
+t.test('correct applications pass', (t) => {
+  const correct: readonly (readonly [Manner, Expectation])[] = [
     ['transaction', 'exactly-once'],
     ['send, commit', 'at-least-once'],
     ['commit, send', 'at-most-once'],
   ]
-  for (const [manner, expect] of right)
+  for (const [manner, expect] of correct)
     for (let one = seed; one < seed + tries; one++)
       t.strictSame(verdictOn(manner, expect, one).findings, [], `${manner}, ${expect}: ${again}`)
   t.end()
 })
 
-t.test('each mistake is red, with its cause and no other', (t) => {
+t.test('each mistake fails with exactly its cause', (t) => {
   const wrong: readonly (readonly [Manner, Expectation, Cause])[] = [
     ['send, commit', 'exactly-once', 'no-transaction'],
     ['commit, send', 'at-least-once', 'committed-before-work'],
@@ -38,17 +38,19 @@ t.test('each mistake is red, with its cause and no other', (t) => {
     for (let one = seed; one < seed + tries; one++) {
       const { passed, findings } = verdictOn(manner, expect, one)
       if (!passed) t.equal(findings[0]?.cause, cause, `${manner}, seed ${one}: ${again}`)
-      // Of some records nothing is known.
+      // The cause is unknown for some records.
       for (const each of findings.slice(1)) t.equal(each.cause, null, `${manner}, seed ${one}: ${again}`)
     }
-    // Always the same histories: in a few, no kill comes when the mistake matters, and 30 are too few for a rate.
-    const red = Array.from({ length: rated }, (_, one) => verdictOn(manner, expect, one)).filter((each) => !each.passed)
-    t.ok(red.length >= rated * 0.9, `${manner}: ${red.length} of ${rated} are red`)
+    // Fixed seeds: in a few histories no kill exposes the mistake, and 30 are too few to measure a rate.
+    const red = Array.from({ length: sampleSize }, (_, one) => verdictOn(manner, expect, one)).filter(
+      (each) => !each.passed,
+    )
+    t.ok(red.length >= sampleSize * 0.9, `${manner}: ${red.length} of ${sampleSize} are red`)
   }
   t.end()
 })
 
-t.test('the text tells the story, and the history holds all of it', (t) => {
+t.test('the report explains the finding, and the history survives encoding', (t) => {
   const events = eventsOf('commit, send', 'at-least-once', 3)
   t.strictSame(
     events.map((event) => parseApplicationEvent(JSON.stringify(event))),
@@ -58,8 +60,8 @@ t.test('the text tells the story, and the history holds all of it', (t) => {
   const verdict = verdictOn('commit, send', 'at-least-once', 3)
   assertMatch(t, totalsText(verdict), /^orders 400 → invoices \d+$/)
   const text = findingLines(verdict, undefined).join('\n')
-  assertMatch(t, text, /^RED {2}id \d+ \(orders\/0 @\d+\) has no result\..*\n/)
+  assertMatch(t, text, /^RED {2}Missing output for id \d+ \(orders\/0 @\d+\).*\.\n/)
   assertMatch(t, text, /was committed up to offset \d+, before its result was stored\n.* billing\.js was killed/)
-  assertMatch(t, text, /To make this safe: Commit an offset after the work/)
+  assertMatch(t, text, /Fix: Commit an offset after its record is processed/)
   t.end()
 })

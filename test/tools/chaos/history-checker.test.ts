@@ -126,7 +126,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a record that nobody sent': {
+  'a record that was never sent': {
     finds: 'foreign',
     spoil: (world) => {
       world.logs[1]?.push({ producer: 1, seq: 100_000 })
@@ -140,7 +140,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a record that was refused for good and is there': {
+  'a record that was permanently rejected but is stored': {
     finds: 'foreign',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)
@@ -158,7 +158,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a reader is not given what lies between': {
+  'a reader misses the records between two offsets': {
     finds: 'gap',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)

@@ -76,7 +76,7 @@ export function goodWorld(seed: number): World {
         ;(next[producer] as number[])[partition] = seq + count
         events.push({ e: 'sent', t: world.now, producer, partition, seq, count })
         if (random.chance(0.05)) {
-          // Its fate is unknown: now and then it is there all the same.
+          // The outcome is unknown, so the record is sometimes stored anyway.
           events.push({
             e: 'failed',
             t: world.now,
@@ -134,7 +134,7 @@ export function goodWorld(seed: number): World {
   return world
 }
 
-/** Ends the history: everything is read once more, as the logs are by now. */
+/** Ends the history: adds a final read of every log. */
 export function ended(world: World, change: Partial<EndedEvent> = {}): readonly ChaosEvent[] {
   const { events, logs, now } = world
   const ends = logs.map((log) => [0, log.length] as const)

@@ -80,7 +80,7 @@ async function measure(mutant: ProgramMutant): Promise<string> {
       const { passed, anomalies, recovered, crashes } = JSON.parse(ran.stdout) as VerdictShape
       const kinds = [...new Set(anomalies.map(({ kind }) => kind))]
       if (!passed)
-        return `seed ${seed}: ${[...kinds, ...(recovered ? [] : ['not recovered']), ...(crashes > 0 ? ['a node ended'] : [])].join(', ')}`
+        return `seed ${seed}: ${[...kinds, ...(recovered ? [] : ['not recovered']), ...(crashes > 0 ? ['a node crashed'] : [])].join(', ')}`
     }
     return `survives seeds ${seeds.join(', ')}`
   } finally {

@@ -1,10 +1,10 @@
-/** A model of an application that is killed now and then, with one of the usual mistakes, or none. */
+/** A model of an application that is killed at random, and makes one of the common mistakes or none. */
 import type { ApplicationRunEvent, Expectation } from '../../../lib/tools/chaos/core/application/events.ts'
 import { Observation } from '../../../lib/tools/chaos/core/application/observation.ts'
 import { type ApplicationVerdict, judge } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { SeededRandom } from '../../../lib/tools/chaos/core/seeded-random.ts'
 
-/** What the application does in which order. */
+/** The order in which the application sends and commits. */
 export type Manner =
   | 'transaction'
   | 'send, commit'
@@ -16,20 +16,20 @@ export type Manner =
 const records = 400
 const everyMs = 20
 const workMs = 16
-/** Until a result is stored. */
+/** The time until a result is stored. */
 const sendMs = 60
 const endMs = 30_000
 
 type TimedEvent = Exclude<ApplicationRunEvent, { readonly e: 'application' }>
 
-/** Runs the model, and judges what it did. */
+/** Runs the model, and returns the verdict. */
 export function verdictOn(manner: Manner, expect: Expectation, seed: number): ApplicationVerdict {
   const seen = new Observation()
   for (const event of eventsOf(manner, expect, seed)) seen.add(event)
   return judge(seen)
 }
 
-/** The history of a run of some seconds, on one partition. */
+/** Returns the history of a short run on one partition. */
 export function eventsOf(manner: Manner, expect: Expectation, seed: number): readonly ApplicationRunEvent[] {
   const random = new SeededRandom(seed)
   const events: TimedEvent[] = []
@@ -58,7 +58,7 @@ export function eventsOf(manner: Manner, expect: Expectation, seed: number): rea
     wallClock: 0,
   }
   const judged = { unlinked: 0, example: null, elsewhere: [], missedFaults: 0, crashes: 0 }
-  // Without a commit, nobody can know that it has read all.
+  // Without a commit, the checker cannot know that the application has read everything.
   const ending = manner === 'begin at the end, never commit' ? 'stuck' : 'idle'
   return [begun, ...events.sort((a, b) => a.t - b.t), { e: 'judged', t: endMs, ending, ...judged }]
 }
@@ -70,7 +70,7 @@ interface State {
   stored: number
 }
 
-/** One life of the process. */
+/** Simulates the process from a start until the next kill. */
 function live(events: TimedEvent[], state: State, manner: Manner, begun: number, killed: number): void {
   events.push({ e: 'process', t: begun, instance: 1, what: 'started' })
   events.push({ e: 'members', t: begun + 100, group: 'billing', coordinator: 1, members: [member(begun)] })

@@ -8,7 +8,7 @@ import type { Edit } from '../../support/mutation.ts'
 /** One mutant. */
 export interface ProgramMutant {
   readonly name: string
-  /** What is wrong. */
+  /** A description of the planted bug. */
   readonly about: string
   /** Path from the root. */
   readonly file: string
@@ -18,9 +18,9 @@ export interface ProgramMutant {
   readonly otherEdits?: readonly Edit[]
   /** Faults that reveal the bug. */
   readonly faults: string
-  /** `records` if not given. */
+  /** Defaults to `records`. */
   readonly workload?: WorkloadKind
-  /** Seconds between them; 0.5 if not given. */
+  /** Seconds between faults. Defaults to 0.5. */
   readonly pauseSeconds?: number
 }
 

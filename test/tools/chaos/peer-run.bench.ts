@@ -3,9 +3,9 @@
  * command injects. It shows that the client is sound elsewhere too.
  *
  *   node dist-test/tools/chaos/peer-run.bench.js --brokers 127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094 \
- *     --control 'kafka {deed} {node}' --seconds 60
+ *     --control 'kafka {action} {node}' --seconds 60
  *
- * The deeds are kill, pause, resume, stop and start; nodes count from 1. `stop` must return after the process has
+ * The actions are kill, pause, resume, stop and start; nodes count from 1. `stop` must return after the process has
  * ended; `start` may return before the node is ready.
  */
 import { execFile } from 'node:child_process'
@@ -23,7 +23,7 @@ import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
 const { values: options } = parseArgs({
   options: {
     brokers: { type: 'string', default: '127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094' },
-    control: { type: 'string', default: 'kafka {deed} {node}' },
+    control: { type: 'string', default: 'kafka {action} {node}' },
     faults: { type: 'string', default: 'kill,pause,stop' },
     seconds: { type: 'string', default: '60' },
     rate: { type: 'string', default: '1000' },
@@ -39,8 +39,8 @@ const brokers = addresses.map((address, at) => ({ id: at + 1, ...address }))
 const states = new Map<number, ProcessState>(brokers.map(({ id }) => [id, 'running']))
 
 const run = promisify(execFile)
-const act = (deed: string, state: ProcessState) => async (node: number) => {
-  const command = options.control.replace('{deed}', deed).replace('{node}', String(node))
+const act = (action: string, state: ProcessState) => async (node: number) => {
+  const command = options.control.replace('{action}', action).replace('{node}', String(node))
   states.set(node, state)
   await run('/bin/sh', ['-c', command])
 }

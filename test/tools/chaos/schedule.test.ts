@@ -64,7 +64,7 @@ t.test('even a short run has a fault if one fits', (t) => {
   t.end()
 })
 
-t.test('only requested kinds that are possible', (t) => {
+t.test('draws only kinds that are requested and possible', (t) => {
   const kinds = new Set(
     drawSchedule({ ...plan, durationMs: 600_000, kinds: ['kill', 'slow'] }).flatMap((fault) => [
       fault.kind,
@@ -82,7 +82,7 @@ t.test('only requested kinds that are possible', (t) => {
   t.end()
 })
 
-t.test('values identify their record and show damage', (t) => {
+t.test('values identify their record and reveal corruption', (t) => {
   for (let i = 0; i < 1000; i++) {
     const name = { producer: i % 3, partition: i % 7, seq: i * 37 }
     const value = encodeValue(name)

@@ -30,7 +30,7 @@ function copiesEvent(reader: string, partition: number, log: readonly Copy[], fr
   return { e: 'copies', t: 1, reader, stage: 1, partition, runs }
 }
 
-/** One processor copies three partitions; transactions that are not committed are made again. */
+/** One processor copies three partitions; transactions that are not committed are retried. */
 function goodStage(random: SeededRandom): Stage {
   const stage: Stage = { events: [], logs: partitions.map(() => []), outcomes: [] }
   const { events, logs, outcomes } = stage
@@ -44,7 +44,7 @@ function goodStage(random: SeededRandom): Stage {
     outcomes.push(outcome)
     if (outcome !== 'killed') events.push({ e: 'state', t: 1, id, state: 'committing' })
     if (outcome === 'committed' || outcome === 'aborted') events.push({ e: 'state', t: 1, id, state: outcome })
-    // Without an answer it may be committed or not.
+    // Without a response, the transaction may or may not be committed.
     if (outcome === 'committed' || (outcome === 'committing' && random.chance(0.5)))
       for (const [partition, first, count] of copies)
         for (let record = first; record < first + count; record++) logs[partition]?.push({ transaction: id, record })
@@ -100,7 +100,7 @@ const plants: Readonly<
     finds: 'lost',
     spoil: (stage, random) => void stage.logs[0]?.splice(middle(stage, random), 1),
   },
-  'a transaction that a reader was shown is gone, though nobody was promised it': {
+  'a transaction that a reader saw is missing, although its commit was never acknowledged': {
     finds: 'lost',
     spoil: ({ events, logs }) => {
       const first = logs[2]?.length ?? 0

@@ -28,7 +28,7 @@ const main = async () => {
 main()
 `
 
-t.test('an application that commits before its work', async (t) => {
+t.test('reports an application that commits before processing', async (t) => {
   const file = join(folder, 'billing.js')
   await writeFile(file, billing)
   const words = `chaos app --in orders --out invoices --match id=number --expect at-least-once --seed 3 --seconds 6`
@@ -43,11 +43,11 @@ t.test('an application that commits before its work', async (t) => {
   })
   assertMatch(t, await readFile(verdict.page, 'utf8'), /^<!doctype html>[^]*billing\.js was killed/)
   const again = await samsa(['chaos', 'check', verdict.history], { env })
-  assertMatch(t, again, { code: 1, stdout: /RED {2}id \d+ \(orders\/\d @\d+\) has no result/ })
+  assertMatch(t, again, { code: 1, stdout: /RED {2}Missing output for id \d+ \(orders\/\d @\d+\)/ })
   t.strictSame(await leftBehind(), [], 'its clusters are gone')
 })
 
-t.test('what cannot be judged is said', async (t) => {
+t.test('explains why an application cannot be checked', async (t) => {
   await writeFile(join(folder, 'orders.jsonl'), '{"order":1}\n')
   const app = (...words: readonly string[]) =>
     samsa(['chaos', 'app', '--in', 'orders', '--out', 'invoices', ...words], { env })
@@ -60,7 +60,7 @@ t.test('what cannot be judged is said', async (t) => {
   assertMatch(t, sample, { code: 2, stderr: /record 1 has no field "id"\.\n {2}Its fields are order/ })
   assertMatch(t, ended, {
     code: 1,
-    stderr: /sh ended with exit code 3, but must run until it is stopped\.\n {2}no config/,
+    stderr: /sh exited with code 3, but must run until it is stopped\.\n {2}no config/,
   })
   t.strictSame(await leftBehind(), [], 'nothing is left')
 })

@@ -105,14 +105,16 @@ ${firstProgram('docs/testing-your-app.md', '## Test a failure')}`,
     },
   },
   'docs/chaos.md': {
-    before: ['samsa up --nodes 1'],
+    before: ['samsa up'],
     instead: {
+      'samsa produce orders': 'samsa topic create orders && seq 9 | samsa produce orders',
       'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',
-      'samsa chaos check .samsa/chaos/FILE': 'samsa chaos check "$(ls -d .samsa/chaos/* | head -1)"',
+      'samsa chaos check .samsa/chaos/FILE': 'samsa chaos check "$(ls .samsa/chaos/*.jsonl | head -1)"',
     },
     omitted: {
       'samsa chaos run': aMinute,
       'samsa chaos run --faults kill,pause,split --json': aMinute,
+      'samsa chaos run --faults wipe,rollback,kill,kill-all': aMinute,
       'samsa chaos run --workload transactions': aMinute,
     },
   },

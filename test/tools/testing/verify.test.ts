@@ -31,7 +31,7 @@ t.test('a worker is stopped and started while nodes fail', async (t) => {
   const options = { in: 'orders', out: 'invoices', expect: 'at-least-once', seconds: 3, faults: ['app-stop'] } as const
   await cluster.verify(options, startWorker(false))
   await assertRejects(t, cluster.verify(options, startWorker(true)), {
-    message: /^orders \d+ → invoices \d+\nRED {2}id \d+ \(orders\/\d @\d+\) has no result[^]*This was without faults/,
+    message: /^orders \d+ → invoices \d+\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*without faults/,
   })
   await assertRejects(t, cluster.verify({ ...options, faults: ['storm'] }, startWorker(false)), {
     message: /"storm" is not/,

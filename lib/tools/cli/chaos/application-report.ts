@@ -35,7 +35,7 @@ export function endedFailure(
   { code }: ApplicationEndedError,
   { tail }: CommandProcesses,
 ): Failure {
-  const how = code === undefined ? 'ended' : `ended with exit code ${code}`
+  const how = code === undefined ? 'exited' : `exited with code ${code}`
   const output = lastLines(tail, 8)
   return new Failure(exit.failed, `${options.name} ${how}, but must run until it is stopped.`, {
     advice: output === '' ? 'It printed nothing.' : `${output}\n(from ${logPath})`,
@@ -46,11 +46,11 @@ export function endedFailure(
 export function unreadFailure({ options, flags, logPath }: Plan, { tail }: CommandProcesses): Failure {
   const output = lastLines(tail, 8)
   const advice = [
-    'It finds the address of the cluster in KAFKA_BROKERS and KAFKA_BOOTSTRAP_SERVERS; --env names another variable.',
+    'The bootstrap servers are in KAFKA_BROKERS and KAFKA_BOOTSTRAP_SERVERS; use --env to set another variable.',
     `If it takes longer to start, use --start ${flags.start * 6}.`,
     output === '' ? 'It printed nothing.' : `${output}\n(from ${logPath})`,
   ]
-  const message = `${options.name} runs, but has read nothing from ${options.in.join(', ')} in ${flags.start} s.`
+  const message = `${options.name} is running, but has read nothing from ${options.in.join(', ')} in ${flags.start} s.`
   return new Failure(exit.failed, message, { advice: advice.join('\n') })
 }
 
@@ -63,13 +63,13 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
   else {
     print(totalsText(verdict))
     for (const line of lines) print(line.replace(/^RED/, styled('RED', 'red')))
-    if (!hadFaults && !passed) print('This was without faults, which would prove nothing before it is mended.')
+    if (!hadFaults && !passed) print('This happened without faults, so none were injected. Fix it first.')
     const isStuck = verdict.findings.some(({ kind }) => kind === 'unfinished')
     if (isStuck && processes.tail !== '') print(`Its last output, from ${logPath}:\n${lastLines(processes.tail, 3)}`)
     if (!hadFaults) for (const note of notesOn(plan, processes)) print(note)
-    if (ending === 'interrupted') print('Interrupted: what is missing was not looked for.')
-    else if (passed) print(`${styled('GREEN', 'green')}  every record came out ${outcomeText(flags.expect)}.`)
-    print(`     Again: --seed ${seed}      Watch it: ${page}      History: ${history}`)
+    if (ending === 'interrupted') print('Interrupted: missing output was not checked.')
+    else if (passed) print(`${styled('GREEN', 'green')}  every record was processed ${outcomeText(flags.expect)}.`)
+    print(`     Repeat: --seed ${seed}      Timeline: ${page}      History: ${history}`)
   }
   return passed ? (ending === 'interrupted' ? exit.interrupted : exit.ok) : exit.failed
 }
@@ -77,7 +77,7 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
 /** Returns remarks on the application's behaviour that do not affect the verdict. */
 export function notesOn({ options, logPath }: Plan, { hung, printed }: CommandProcesses): readonly string[] {
   return [
-    ...(hung === 0 ? [] : [`${options.name} did not end within ${graceMs / 1000} s after SIGTERM, and was killed.`]),
+    ...(hung === 0 ? [] : [`${options.name} did not exit within ${graceMs / 1000} s after SIGTERM, and was killed.`]),
     ...(printed <= maxLogBytes
       ? []
       : [`${options.name} has printed ${bytes(printed)}: ${logPath} has the first ${bytes(maxLogBytes)}.`]),

@@ -70,13 +70,13 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
   const match = parseMatch(flags.match)
   if (match === undefined)
     throw usageFailure(
-      `--match ${flags.match} names no part of a record.`,
+      `--match ${flags.match} is not a key, field or header.`,
       'Use key, a field such as id or order.id, header:NAME, or two of them: id=order.id.',
     )
   if (flags.out === undefined && flags.result === undefined)
     throw usageFailure(
-      'there is nothing to compare with.',
-      'Name the topic of the results with --out, or a command that prints them with --result.',
+      '--out or --result is required.',
+      'Set --out to the output topic, or --result to a command that prints the results.',
     )
   await requireProgram(command[0] ?? '')
   const sample = flags.sample === undefined ? undefined : await readSampleFile(flags.sample, match)
@@ -224,7 +224,7 @@ async function printedResults(
       return printedResults(command, env, deadline)
     }
     const { stderr = '', message } = error as Error & { readonly stderr?: string }
-    throw new Failure(exit.failed, `the command of --result failed: ${command}`, {
+    throw new Failure(exit.failed, `the --result command failed: ${command}`, {
       advice: stderr.trim() === '' ? message : stderr.trim(),
       cause: error,
     })

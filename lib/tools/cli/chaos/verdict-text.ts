@@ -96,7 +96,7 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
   const { committed, aborted, unknown: unconfirmed } = verdict.transactions
   if (verdict.begun?.workload === 'transactions')
     print(
-      `${plural(committed + aborted + unconfirmed, 'transaction')}: ${count(committed)} committed, ${count(aborted)} aborted, ${count(unconfirmed)} without an answer.`,
+      `${plural(committed + aborted + unconfirmed, 'transaction')}: ${count(committed)} committed, ${count(aborted)} aborted, ${count(unconfirmed)} with unknown outcome.`,
     )
   if (verdict.ended?.reason === 'interrupted') print('Interrupted before the last fault.')
   for (const reason of otherProblems(verdict)) print(styled(reason, 'red'))

@@ -16,18 +16,18 @@ export type Cause =
 
 /** One sentence for each cause, valid for any client library. docs/application-faults.md has code examples. */
 export const advice: Readonly<Record<Cause, string>> = {
-  'committed-before-work': 'Commit an offset after the work on its record, not before.',
+  'committed-before-work': 'Commit an offset after its record is processed, not before.',
   'committed-before-stored': 'Commit an offset only after the result of its record is stored.',
   'not-awaited': 'Wait until each send is acknowledged (await, get, flush) before you commit its offset.',
   'began-at-end': 'Set auto.offset.reset=earliest (kafkajs: fromBeginning: true).',
   'slow-handler':
-    'Take fewer records at a time, send heartbeats while you work, or allow a longer session (max.poll.interval.ms, session.timeout.ms).',
+    'Poll fewer records at a time, send heartbeats while processing, or raise the timeouts (max.poll.interval.ms, session.timeout.ms).',
   'no-transaction':
     'Send the result and commit the offset in one transaction, or store results under the id of their record.',
   'offsets-outside': 'Commit the offset in the same transaction as the result (sendOffsetsToTransaction, sendOffsets).',
   'not-fenced':
-    'Give the transaction the metadata of the group (groupMetadata()), which stops a process that was away, or allow a longer session.',
+    'Pass the group metadata (groupMetadata()) to the transaction to fence zombie processes, or raise the session timeout.',
   'not-idempotent': 'Make the producer idempotent (enable.idempotence=true, kafkajs: idempotent: true).',
-  'wrong-topic': 'Name the topic of the results with --out, or write to the one that it names.',
-  'wrong-match': 'Name both fields where they differ: --match id=order.id.',
+  'wrong-topic': 'Set --out to the topic that the application writes to.',
+  'wrong-match': 'If the field differs between input and output, name both: --match id=order.id.',
 }

@@ -55,7 +55,7 @@ function renderCurve({ results }: Observation, end: Millis): string {
     (count, second) =>
       `${((second * 1000 * width) / Math.max(1, end)).toFixed(1)},${(120 - (count / peak) * 100).toFixed(1)}`,
   )
-  return `<polyline class="results" points="${points.join(' ')}"/><text x="${width + 8}" y="30">results a second, at most ${peak}</text>`
+  return `<polyline class="results" points="${points.join(' ')}"/><text x="${width + 8}" y="30">results per second, peak ${peak}</text>`
 }
 
 function processLanes({ begun, processes }: Observation, end: Millis): (readonly [string, readonly Bar[]])[] {

@@ -28,7 +28,7 @@ export function readSample(
 ): readonly Template[] | SampleProblem {
   const templates = rows === undefined ? lineTemplates(text) : rowTemplates(rows(text))
   if ('problem' in templates) return templates
-  if (templates.length === 0) return { problem: 'it is empty', advice: 'Each line is one record.' }
+  if (templates.length === 0) return { problem: 'the file is empty', advice: 'Each line is one record.' }
   const { input } = match
   if (input.in !== 'field') return templates
   const index = templates.findIndex(
@@ -40,7 +40,7 @@ export function readSample(
   if ('text' in invalid)
     return {
       problem: `record ${index + 1} is plain text, which has no field "${name}"`,
-      advice: 'Link records by their key (--match key), or a header (--match header:NAME).',
+      advice: 'Match records by key (--match key) or by header (--match header:NAME).',
     }
   const fields = Object.keys(invalid.document)
   return {
@@ -57,7 +57,7 @@ function lineTemplates(text: string): readonly Template[] | SampleProblem {
   for (const { line, number } of lines) {
     const document = parseObject(line)
     if (document === undefined)
-      return { problem: `line ${number} is no JSON object`, advice: 'Write one JSON object in each line.' }
+      return { problem: `line ${number} is not a JSON object`, advice: 'Write one JSON object per line.' }
     templates.push({ document })
   }
   return templates

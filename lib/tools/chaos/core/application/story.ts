@@ -39,8 +39,8 @@ export function explainDoubled(
   const partitionName = placeName(input)
   const late = explainLate(seen, partitionName, first, second) ?? explainExpired(seen, input, first, second)
   if (late !== undefined) return late
-  const sent = { t: first.sent, text: `its result was sent (${where(first)})` }
-  const again = { t: second.sent, text: `it was sent again (${where(second)})` }
+  const sent = { t: first.sent, text: `its output was sent (${where(first)})` }
+  const again = { t: second.sent, text: `its output was sent again (${where(second)})` }
   const resumed = lastBefore(
     [...seen.processes.filter(({ what }) => what === 'started'), ...seen.rebalancesOf(partitionName)].sort(byTime),
     second.sent,
@@ -56,7 +56,10 @@ export function explainDoubled(
     commit === undefined
       ? `no offset of ${partitionName} was committed`
       : `${partitionName} was committed only up to ${commit.offset}`
-  const reread = { t: second.sent, text: `${committed}, so it was read and sent again (${where(second)})` }
+  const reread = {
+    t: second.sent,
+    text: `${committed}, so the record was reprocessed and its output sent again (${where(second)})`,
+  }
   return { cause, story: [sent, ...interruption, reread] }
 }
 
@@ -80,11 +83,14 @@ function explainLate(
   const removal = removalsOf(seen, partitionName).find(({ t }) => t >= paused.t && t <= resumed.t)
   if (removal === undefined) return undefined
   const name = processName(seen, resumed.instance)
-  const longer = `${duration(resumed.t - paused.t)}, longer than its session of ${duration(removal.sessionMs)}`
+  const longer = `${duration(resumed.t - paused.t)}, longer than its session timeout of ${duration(removal.sessionMs)}`
   const story = [
     { t: paused.t, text: `${name} was paused for ${longer}` },
-    { t: first.sent, text: `another one got ${partitionName}, and sent the result (${where(first)})` },
-    { t: second.sent, text: `${name} went on with what it had read, and sent it too (${where(second)})` },
+    { t: first.sent, text: `another process was assigned ${partitionName} and sent the output (${where(first)})` },
+    {
+      t: second.sent,
+      text: `${name} resumed with the records it had fetched and sent the output too (${where(second)})`,
+    },
   ]
   return { cause: first.transactional && second.transactional ? 'not-fenced' : 'no-transaction', story }
 }
@@ -92,13 +98,13 @@ function explainLate(
 /** Explains a duplicate for which the record was not consumed again. The producer may have retried a request. */
 function explainRepeated(seen: Observation, first: ResultEvent, second: ResultEvent): Explanation {
   const stored = Math.max(first.t, second.t)
-  const sent = { t: first.sent, text: `its result was sent (${where(first)})` }
+  const sent = { t: first.sent, text: `its output was sent (${where(first)})` }
   const mayBeRetry = !first.idempotent && !second.idempotent && placeName(first) === placeName(second)
   if (!mayBeRetry || faultDuring(seen, first.sent, stored) === undefined) {
-    const again = { t: second.sent, text: `it was sent again (${where(second)})` }
+    const again = { t: second.sent, text: `its output was sent again (${where(second)})` }
     return { cause: undefined, story: withFault(seen, [sent, again]) }
   }
-  const text = `the client got no answer, sent it once more, and it was stored twice (${where(second)})`
+  const text = `the producer got no response and retried, so the output was stored twice (${where(second)})`
   return { cause: 'not-idempotent', story: withFault(seen, [sent, { t: stored, text }]) }
 }
 
@@ -145,13 +151,13 @@ function explainExpired(
   })
   if (removal === undefined) return undefined
   const { t, sessionMs } = removal
-  const session = `it had been at work for longer than its session of ${duration(sessionMs)}`
+  const session = `processing took longer than its session timeout of ${duration(sessionMs)}`
   const story = [
-    { t: first.sent, text: `its result was sent (${where(first)})` },
-    { t, text: `the group went on without this member: ${session}` },
+    { t: first.sent, text: `its output was sent (${where(first)})` },
+    { t, text: `the member was removed from the group: ${session}` },
     {
       t: second.sent,
-      text: `so another one read ${partitionName} from offset ${input.offset} or before, too (${where(second)})`,
+      text: `so another member also read ${partitionName} from offset ${input.offset} or earlier (${where(second)})`,
     },
   ]
   return { cause: 'slow-handler', story: withFault(seen, story.sort(byTime), t - sessionMs, t) }
@@ -183,11 +189,11 @@ export function explainMissing(seen: Observation, input: InputEvent): Explanatio
     .resultsOf(partitionName)
     .some(({ offset, sent }) => offset > input.offset && sent > passed.t && sent < (down?.t ?? Infinity))
   if (down === undefined || (hasContinued && faultDuring(seen, passed.t - 1000, down.t) !== undefined)) {
-    const text = 'the application went on with later records'
+    const text = 'the application continued with later records'
     const story = hasContinued ? [committed, { t: passed.t, text }] : [committed]
     return { cause: 'not-awaited', story: withFault(seen, story, passed.t) }
   }
-  const text = `${processText(seen, down)}, and went on behind it after its restart`
+  const text = `${processText(seen, down)}, and resumed after this record when it restarted`
   return { cause: inferCommitOrder(seen, partitionName), story: [committed, { t: down.t, text }].sort(byTime) }
 }
 
@@ -201,7 +207,7 @@ export function explainUnfinished(seen: Observation, input: InputEvent): Explana
   const isUnassigned =
     rebalance !== undefined && !rebalance.members.some(({ partitions }) => partitions.includes(partitionName))
   const left = `its group has had no member for ${partitionName} since then, though ${processName(seen, 1)} was running`
-  const times = ended.length === 1 ? '' : `, for the ${ended.length}th time`
+  const times = ended.length === 1 ? '' : ` (${ended.length} times in all)`
   const story = [
     ...(commit === undefined || commit.t < 0
       ? []
@@ -241,10 +247,10 @@ function explainSkipped(seen: Observation, input: InputEvent, until: Millis): Ex
   // A process that started at the beginning would have processed this record before later ones.
   if (started === undefined || first === undefined || first.offset <= input.offset) return undefined
   const story = [
-    { t: input.t, text: `it was stored in ${partitionName} at offset ${input.offset}` },
+    { t: input.t, text: `the record was stored in ${partitionName} at offset ${input.offset}` },
     {
       t: started.t,
-      text: `${processName(seen, started.instance)} started, found no committed offset for ${partitionName}, and began at its end`,
+      text: `${processName(seen, started.instance)} started, found no committed offset for ${partitionName}, and started at the end of the partition`,
     },
   ]
   return { cause: 'began-at-end', story: story.sort(byTime) }
@@ -284,10 +290,10 @@ const faultTexts: Readonly<Record<string, string>> = {
   'kill-all': 'killed',
   stop: 'stopped',
   pause: 'paused',
-  isolate: 'cut off from the others',
-  'one-way': 'cut off from the others in one direction',
-  split: 'cut off from the others',
-  slow: 'slow to reach for the others',
+  isolate: 'isolated from the other nodes',
+  'one-way': 'isolated from the other nodes in one direction',
+  split: 'isolated from the other nodes',
+  slow: 'on a slow network',
   'disk-full': 'out of disk space',
   'disk-slow': 'slowed down by its disk',
 }
@@ -303,9 +309,7 @@ function processName({ begun }: Observation, instance: number): string {
 function processText(seen: Observation, { instance, what, code }: ProcessEvent): string {
   const name = processName(seen, instance)
   if (what === 'stopping') return `${name} was asked to stop (SIGTERM)`
-  return what === 'ended'
-    ? `${name} ended by itself${code === undefined ? '' : ` with exit code ${code}`}`
-    : `${name} was killed`
+  return what === 'ended' ? `${name} exited${code === undefined ? '' : ` with code ${code}`}` : `${name} was killed`
 }
 
 const where = (result: ResultEvent): string => `${placeName(result)} @${result.offset}`

@@ -29,31 +29,28 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
 function headline(verdict: ApplicationVerdict, { kind, id, record, results, others }: Finding): string {
   const { begun } = verdict
   const name = `${begun?.match ?? 'record'} ${id} (${record})`
-  const also = (one: string, many: string): string =>
-    others === 0 ? '' : ` ${plural(others, 'other')} ${others === 1 ? one : many}.`
+  const records = others === 0 ? name : `${name} and ${plural(others, 'other record')}`
+  const where = results.length === 0 ? '' : ` Output of ${begun?.match ?? 'record'} ${id}: ${results.join(', ')}.`
   switch (kind) {
     case 'missing':
-      return `${name} has no result.${also('has none either', 'have none either')}`
-    case 'doubled': {
-      const locations =
-        results.length === 0 ? 'more than one result' : `${results.length} results: ${results.join(', ')}`
-      return `${name} has ${locations}.${also('has several, too', 'have several, too')}`
-    }
+      return `Missing output for ${records}.`
+    case 'doubled':
+      return `Duplicate output for ${records}.${where}`
     case 'reordered':
-      return `${name} came out after a later record with the same key: ${results.join(', ')}.${also('did, too', 'did, too')}`
+      return `Output out of key order for ${records}.${where}`
     case 'unfinished':
-      return `${begun?.name ?? 'the application'} never came to ${name}, nor to ${plural(others, 'other')}.`
+      return `${begun?.name ?? 'the application'} is stuck and never processed ${records}.`
   }
 }
 
 function hints({ begun }: ApplicationVerdict, { cause }: Finding, judged: JudgedEvent | undefined): readonly string[] {
   if (cause === null) return []
   const details = judged === undefined ? [] : evidence(cause, judged, begun?.match ?? 'it')
-  return [...details, `To make this safe: ${advice[cause]}`]
+  return [...details, `Fix: ${advice[cause]}`]
 }
 
 function evidence(cause: string, { unlinked, example, elsewhere }: JudgedEvent, match: string): readonly string[] {
-  if (cause === 'wrong-topic') return [`But there are new records in ${elsewhere.join(', ')}.`]
+  if (cause === 'wrong-topic') return [`There are new records in other topics: ${elsewhere.join(', ')}.`]
   if (cause === 'wrong-match')
     return [`There are ${plural(unlinked, 'result')} without "${match}", such as ${example ?? ''}`]
   return []
