@@ -1,9 +1,9 @@
-/** The channels on which clients publish events; api/metrics.ts has their messages. */
+/** The diagnostics channels on which clients publish events. The event types are defined in api/metrics.ts. */
 import { channel } from 'node:diagnostics_channel'
 
-/** Messages: RequestEvent. */
+/** Publishes a RequestEvent for each request. */
 export const requests = channel('samsa:request')
-/** Messages: ProduceEvent. */
+/** Publishes a ProduceEvent for each batch. */
 export const produced = channel('samsa:produce')
-/** Messages: FetchEvent. */
+/** Publishes a FetchEvent for each fetched partition. */
 export const fetched = channel('samsa:fetch')

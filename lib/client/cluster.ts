@@ -12,15 +12,15 @@ import type { ResponseOf } from '../protocol/schema.ts'
 import { metadata as metadataApi } from '../protocol/schemas/03-metadata.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import { AnswerError, ClientError, connectReason, isTransient, shouldRetry } from './errors.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './hedged-request.ts'
 import type { ClientPorts } from './ports.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
 
-/** See `defaultClusterOptions`. */
+/** Connection, retry and metadata settings. See `defaultClusterOptions` for the defaults. */
 export interface ClusterOptions extends ConnectionOptions {
-  /** One reachable broker is enough. */
+  /** Bootstrap addresses, of which at least one must be reachable. */
   readonly bootstrap: readonly Address[]
-  /** Delay before the first retry; doubles with each further one, up to `retryBackoffMaxMs`. */
+  /** Backoff before the first retry. It doubles with each retry, up to `retryBackoffMaxMs`. */
   readonly retryBackoffMs: Millis
   readonly retryBackoffMaxMs: Millis
   /** Topic metadata is refreshed at this age. */
@@ -41,10 +41,10 @@ export const defaultClusterOptions = {
   allowAutoTopicCreation: false,
 } as const satisfies Omit<ClusterOptions, 'bootstrap'>
 
-/** If a broker takes longer to answer, another one is asked too. */
+/** If a broker has not responded after this time, the request is also sent to another broker. */
 const hungAfterMs: Millis = 500
 
-/** How long a topic that a broker does not know may be a new one. */
+/** How long to retry an unknown topic, in case it was just created and its metadata is still propagating. */
 const newTopicMs: Millis = 2000
 
 /** A broker with its advertised address. */
@@ -57,7 +57,7 @@ export interface BrokerInfo extends Address {
 export interface PartitionInfo {
   readonly partition: number
   readonly error: ErrorName
-  /** -1: none. */
+  /** The id of the leader, or -1 if there is none. */
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch
   readonly replicas: readonly NodeId[]
@@ -65,10 +65,10 @@ export interface PartitionInfo {
   readonly offline: readonly NodeId[]
 }
 
-/** Metadata of a topic, partitions in order. */
+/** Metadata of a topic, with its partitions sorted by number. */
 export interface TopicInfo {
   readonly name: string
-  /** The zero uuid from brokers before 2.8. */
+  /** The topic id. Brokers older than Kafka 2.8 return the zero UUID. */
   readonly id: TopicId
   readonly error: ErrorName
   readonly internal: boolean
@@ -81,37 +81,37 @@ export interface MetadataView {
   readonly controllerId: NodeId
   readonly brokers: readonly BrokerInfo[]
   readonly topics: readonly TopicInfo[]
-  /** Address of the broker that answered. */
+  /** Address of the broker that responded. */
   readonly answeredBy: string
 }
 
 /**
- * Connections are shared only by requests of the same purpose, since brokers answer in order: a long poll, or a
- * JoinGroup request that waits for other members, would delay everything behind it. `spare` is for requests that any
- * broker can answer, while `main` waits: Produce can take seconds, until a dead follower has left the ISR.
+ * Only requests with the same purpose share a connection. Brokers respond in order, so a long poll or a JoinGroup
+ * request that waits for other members would delay all later requests. `spare` is used for requests that any broker can
+ * handle while `main` is blocked, for example by a Produce request that waits for a dead follower to leave the ISR.
  */
 export type Purpose = 'main' | 'spare' | 'fetch' | `member ${string}`
 
 /** Cached metadata of a topic. */
-interface KnownTopic {
+interface CachedTopic {
   readonly info: TopicInfo
-  /** -Infinity: marked as stale. */
+  /** When the metadata was fetched, or -Infinity if it was marked as stale. */
   readonly readAt: Millis
   readonly answeredBy: string
 }
 
-/** Must be closed. */
+/** A client's metadata cache and connection pool. The caller must close it. */
 export class Cluster {
   readonly options: ClusterOptions
   readonly ports: ClientPorts
-  /** By purpose and address; also pending and closed ones. */
+  /** Connections keyed by purpose and address, including pending and closed ones. */
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #open = new Map<string, Connection>()
   readonly #ended = new AbortController()
-  readonly #topics = new Map<string, KnownTopic>()
+  readonly #topics = new Map<string, CachedTopic>()
   readonly #refreshing = new Map<string, Promise<TopicInfo>>()
   #brokers = new Map<NodeId, BrokerInfo>()
-  /** All addresses that brokers have had. The bootstrap list may have others. */
+  /** Every address that a broker has advertised. Bootstrap addresses are not necessarily among them. */
   readonly #advertised = new Set<string>()
   #firstResponder: string | undefined
   #closed = false
@@ -119,13 +119,13 @@ export class Cluster {
   constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, ports: ClientPorts) {
     this.options = { ...defaultClusterOptions, ...options }
     this.ports = ports
-    // Each connection listens.
+    // Every connection adds a listener to this signal.
     setMaxListeners(0, this.#ended.signal)
   }
 
   /**
-   * Requests metadata of the named topics, or of all if `names` is null. Errors of a topic are in its entry. Throws
-   * ClientError.
+   * Requests metadata for the given topics, or for all topics if `names` is null. Topic-level errors are returned in
+   * the topic's entry. Throws ClientError.
    */
   metadata(names: readonly string[] | null, allowAutoTopicCreation = false): Promise<MetadataView> {
     return this.#metadata(names, allowAutoTopicCreation, undefined)
@@ -138,9 +138,9 @@ export class Cluster {
   ): Promise<MetadataView> {
     const topics = names === null ? null : names.map((name) => ({ name, topicId: zeroUuid }))
     const view = await this.#tryInOrder(async (connection) => {
-      const answer = await connection.request(metadataApi, { topics, allowAutoTopicCreation })
-      if (answer.errorCode !== 0) throw new AnswerError(errorName(answer.errorCode), connection.address)
-      return viewOf(answer, connection.address)
+      const response = await connection.request(metadataApi, { topics, allowAutoTopicCreation })
+      if (response.errorCode !== 0) throw new AnswerError(errorName(response.errorCode), connection.address)
+      return viewOf(response, connection.address)
     }, lastChoice)
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]))
     for (const broker of view.brokers) this.#advertised.add(formatAddress(broker))
@@ -156,10 +156,13 @@ export class Cluster {
     return view
   }
 
-  /** Cached, or requested if stale. Throws AnswerError, for example if the topic does not exist, and ClientError. */
+  /**
+   * Returns a topic's metadata, and refreshes it first if it is stale. Throws AnswerError, for example if the topic
+   * does not exist, and ClientError.
+   */
   async topic(name: string): Promise<TopicInfo> {
-    const known = this.freshTopic(name)
-    if (known !== undefined) return known
+    const cached = this.freshTopic(name)
+    if (cached !== undefined) return cached
     let refreshing = this.#refreshing.get(name)
     if (refreshing === undefined) {
       refreshing = this.#refresh(name).finally(() => this.#refreshing.delete(name))
@@ -168,32 +171,32 @@ export class Cluster {
     return refreshing
   }
 
-  /** Cached metadata of any age: good enough for the number of partitions, but not for their leaders. */
+  /** Returns cached metadata even if it is stale. It is good enough for the partition count, but not for leaders. */
   knownTopic(name: string): TopicInfo | undefined {
     return this.#topics.get(name)?.info
   }
 
-  /** Cached metadata, unless it is stale. */
+  /** Returns cached metadata, or undefined if it is missing or stale. */
   freshTopic(name: string): TopicInfo | undefined {
-    const known = this.#topics.get(name)
-    return known !== undefined && this.ports.clock.monotonic() - known.readAt < this.options.metadataMaxAgeMs
-      ? known.info
+    const cached = this.#topics.get(name)
+    return cached !== undefined && this.ports.clock.monotonic() - cached.readAt < this.options.metadataMaxAgeMs
+      ? cached.info
       : undefined
   }
 
-  /** The next use of the topic requests its metadata again. */
+  /** Forces a metadata refresh the next time the topic is used. */
   markStale(name: string): void {
-    const known = this.#topics.get(name)
-    if (known !== undefined) this.#topics.set(name, { ...known, readAt: -Infinity })
+    const cached = this.#topics.get(name)
+    if (cached !== undefined) this.#topics.set(name, { ...cached, readAt: -Infinity })
   }
 
   async #refresh(name: string): Promise<TopicInfo> {
-    const known = this.#topics.get(name)
+    const cached = this.#topics.get(name)
     // Prefer another broker: one that is partitioned from the cluster keeps returning stale metadata.
     const view = await this.#metadata(
       [name],
       this.options.allowAutoTopicCreation,
-      known?.readAt === -Infinity ? known.answeredBy : undefined,
+      cached?.readAt === -Infinity ? cached.answeredBy : undefined,
     )
     const info = view.topics.find((topic) => topic.name === name)
     if (info === undefined) throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', view.answeredBy, null, { topic: name })
@@ -201,24 +204,26 @@ export class Cluster {
     return this.#topics.get(name)?.info ?? info
   }
 
-  /** Throws AnswerError if the partition does not exist or has no leader. */
+  /** Returns the id of a partition's leader. Throws AnswerError if the partition does not exist or has no leader. */
   async leaderOf(topic: string, partition: number): Promise<NodeId> {
     return this.ledPartition(await this.topic(topic), partition).leader
   }
 
-  /** The partition with its leader. Throws AnswerError if it does not exist or has none. */
+  /** Returns a partition's metadata. Throws AnswerError if the partition does not exist or has no leader. */
   ledPartition(info: TopicInfo, partition: number): PartitionInfo {
-    const found = info.partitions[partition]
+    const metadata = info.partitions[partition]
     const broker = this.#firstResponder ?? ''
     const about = { topic: info.name, partition }
-    if (found === undefined) throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', broker, null, about)
-    if (found.leader >= 0 && (found.error === 'NONE' || found.error === 'REPLICA_NOT_AVAILABLE')) return found
+    if (metadata === undefined) throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', broker, null, about)
+    if (metadata.leader >= 0 && (metadata.error === 'NONE' || metadata.error === 'REPLICA_NOT_AVAILABLE'))
+      return metadata
     this.markStale(info.name)
     throw new AnswerError('LEADER_NOT_AVAILABLE', broker, null, about)
   }
 
   /**
-   * Throws ClientError; `unreachable` if the broker does not answer at its advertised address, though another one does.
+   * Returns a connection to a broker. Throws ClientError, with kind `unreachable` if this broker cannot be reached at
+   * its advertised address although another broker can.
    */
   async broker(id: NodeId, purpose: Purpose = 'main'): Promise<Connection> {
     if (!this.#brokers.has(id)) await this.metadata([])
@@ -240,8 +245,8 @@ export class Cluster {
   }
 
   /**
-   * A broker that hangs accepts connections, but never answers. Gives up as soon as the others no longer list it, since
-   * what it did is then done by one of them.
+   * Waits for a connection to open. A hung broker accepts connections but never responds, so this gives up as soon as
+   * the broker disappears from the cluster metadata, which means that others have taken over its work.
    */
   async #whileListed(info: BrokerInfo, opening: Promise<Connection>): Promise<Connection> {
     let giveUp = (): void => undefined
@@ -250,18 +255,18 @@ export class Cluster {
     return withWatch(this.ports.clock, leaderCheckMs, Promise.race([opening, gone]), isGone, giveUp)
   }
 
-  /** Settles like `answer`, but also closes the connection to a broker that hangs once the others no longer list it. */
-  answerWhileListed<T>(connection: Connection, answer: Promise<T>): Promise<T> {
+  /** Waits for a response, and closes the connection if the broker hangs and disappears from the cluster metadata. */
+  awaitWhileListed<T>(connection: Connection, response: Promise<T>): Promise<T> {
     const { address } = connection
     const isGone = async (): Promise<boolean> => (await this.#isGone(address)) && this.#advertised.has(address)
-    const abandon = (): void => connection.abandon('and others no longer list it')
-    return withWatch(this.ports.clock, leaderCheckMs, answer, isGone, abandon)
+    const abandon = (): void => connection.abandon('and is no longer in the cluster metadata')
+    return withWatch(this.ports.clock, leaderCheckMs, response, isGone, abandon)
   }
 
-  /** False if no broker answers. */
+  /** Returns whether the cluster metadata no longer lists this address. Returns false if no broker responds. */
   async #isGone(address: string): Promise<boolean> {
     const view = await this.metadata([]).catch(() => undefined)
-    return view?.brokers.every((each) => formatAddress(each) !== address) === true
+    return view?.brokers.every((broker) => formatAddress(broker) !== address) === true
   }
 
   #notListed(id: NodeId): ClientError {
@@ -269,7 +274,10 @@ export class Cluster {
     return new ClientError('connect', `Broker ${id} is not in the cluster. Its brokers are ${others}.`)
   }
 
-  /** Prefers open connections, then known brokers, then the bootstrap list. Throws ClientError. */
+  /**
+   * Returns a connection to any broker. Prefers open connections, then known brokers, then the bootstrap list. Throws
+   * ClientError.
+   */
   anyBroker(): Promise<Connection> {
     return this.#tryInOrder(async (connection) => connection)
   }
@@ -284,13 +292,13 @@ export class Cluster {
 
   async #tryInOrder<T>(send: (connection: Connection) => Promise<T>, lastChoice?: string): Promise<T> {
     const addresses = new Map(
-      [...this.#shuffled([...this.#brokers.values()]), ...this.options.bootstrap].map((each) => [
-        formatAddress(each),
-        each,
+      [...this.#shuffled([...this.#brokers.values()]), ...this.options.bootstrap].map((candidate) => [
+        formatAddress(candidate),
+        candidate,
       ]),
     )
-    const inUse = [...addresses].filter(([name]) => this.#isAnswering(name))
-    const order = [...new Map([...inUse, ...addresses]).entries()].sort(
+    const responsive = [...addresses].filter(([name]) => this.#isResponsive(name))
+    const order = [...new Map([...responsive, ...addresses]).entries()].sort(
       ([a], [b]) => Number(a === lastChoice) - Number(b === lastChoice),
     )
     const attempts = Array.from(
@@ -300,7 +308,7 @@ export class Cluster {
           send(await this.#connect(address, this.#isWaiting(name) ? 'spare' : 'main')),
     )
     try {
-      return await firstAnswer(attempts, this.ports.clock, hungAfterMs)
+      return await firstResponse(attempts, this.ports.clock, hungAfterMs)
     } catch (error) {
       if (!(error instanceof AggregateError)) throw error
       throw unreachable(error.errors)
@@ -331,8 +339,8 @@ export class Cluster {
   }
 
   /**
-   * As `retry`, but an unknown topic is looked for again: it may be new. Not for long, because it may also be a typo,
-   * unless the request creates topics.
+   * Like `retry`, but also retries an unknown topic, which may have just been created. Unless topics are created
+   * automatically, those retries stop after a short time, because the name may be a typo.
    */
   retryTopic<T>(timeoutMs: Millis, attempt: () => Promise<T>): Promise<T> {
     const { clock } = this.ports
@@ -344,7 +352,7 @@ export class Cluster {
     )
   }
 
-  /** Varies the delay by up to 20 %, so that many clients do not retry at the same moment. */
+  /** Sleeps with up to 20% jitter, so that many clients do not retry at the same moment. */
   delay(delayMs: Millis): Promise<void> {
     const jittered = delayMs * (0.8 + this.ports.random.below(400) / 1000)
     return new Promise((resolve) => void this.ports.clock.after(jittered, resolve))
@@ -358,7 +366,7 @@ export class Cluster {
     this.#open.clear()
   }
 
-  #isAnswering(address: string): boolean {
+  #isResponsive(address: string): boolean {
     return this.#open.get(`main ${address}`)?.isOpen === true && !this.#isWaiting(address)
   }
 
@@ -375,16 +383,16 @@ export class Cluster {
   }
 
   #isBootstrap(address: Address): boolean {
-    return this.options.bootstrap.some((each) => each.host === address.host && each.port === address.port)
+    return this.options.bootstrap.some((server) => server.host === address.host && server.port === address.port)
   }
 
   async #connect(address: Address, purpose: Purpose): Promise<Connection> {
     const key = `${purpose} ${formatAddress(address)}`
-    const known = this.#connections.get(key)
-    if (known !== undefined) {
-      const connection = await known
+    const existing = this.#connections.get(key)
+    if (existing !== undefined) {
+      const connection = await existing
       if (connection.isOpen) return connection
-      if (this.#connections.get(key) === known) this.#removeConnection(key)
+      if (this.#connections.get(key) === existing) this.#removeConnection(key)
       return this.#connect(address, purpose)
     }
     if (this.#closed) throw new ClientError('stopped', 'The client is closed.')
@@ -408,22 +416,22 @@ export class Cluster {
   }
 
   #explainUnreachable(info: BrokerInfo, error: ClientError): string {
-    const reason = error.cause === undefined ? 'no answer' : connectReason(error.cause)
+    const reason = error.cause === undefined ? 'no response' : connectReason(error.cause)
     return (
       `Broker ${info.id} is advertised as ${formatAddress(info)}, which this machine cannot reach: ${reason}.\n` +
-      `  ${this.#firstResponder ?? ''} does answer, so either broker ${info.id} is down, or its advertised.listeners has an address that works only on other machines.`
+      `  ${this.#firstResponder ?? ''} is reachable, so either broker ${info.id} is down, or its advertised.listeners address is reachable only from other machines.`
     )
   }
 }
 
 /**
- * Responses may arrive out of order. A partition's leader epoch only increases, so the entry with the higher one is
- * newer.
+ * Merges two metadata responses, which may have arrived out of order. For each partition, the entry with the higher
+ * leader epoch wins.
  */
-function newerOf(known: TopicInfo | undefined, info: TopicInfo): TopicInfo {
-  if (known === undefined || known.id !== info.id) return info
-  const partitions = info.partitions.map((partition, at) => {
-    const before = known.partitions[at]
+function newerOf(cached: TopicInfo | undefined, info: TopicInfo): TopicInfo {
+  if (cached === undefined || cached.id !== info.id) return info
+  const partitions = info.partitions.map((partition, index) => {
+    const before = cached.partitions[index]
     return before !== undefined && before.leaderEpoch > partition.leaderEpoch && partition.leaderEpoch >= 0
       ? before
       : partition
@@ -431,25 +439,25 @@ function newerOf(known: TopicInfo | undefined, info: TopicInfo): TopicInfo {
   return { ...info, partitions }
 }
 
-/** Combines connection failures into one error; any other error is returned as it is. */
+/** Combines connection failures into one error. Any other kind of error is returned unchanged. */
 function unreachable(failures: readonly unknown[]): unknown {
   const [first] = failures
   const plain = failures.find(
-    (each) => !(each instanceof ClientError) || each.kind === 'stopped' || each.kind === 'handshake',
+    (failure) => !(failure instanceof ClientError) || failure.kind === 'stopped' || failure.kind === 'handshake',
   )
   if (plain !== undefined || failures.length === 1) return plain ?? first
-  const reasons = failures.map((each) => `  ${messageOf(each)}`)
+  const reasons = failures.map((failure) => `  ${messageOf(failure)}`)
   return new ClientError('connect', `None of ${failures.length} brokers can be reached:\n${reasons.join('\n')}`, first)
 }
 
-function viewOf(answer: ResponseOf<typeof metadataApi>, answeredBy: string): MetadataView {
+function viewOf(response: ResponseOf<typeof metadataApi>, answeredBy: string): MetadataView {
   return {
-    clusterId: answer.clusterId,
-    controllerId: answer.controllerId,
-    brokers: answer.brokers
+    clusterId: response.clusterId,
+    controllerId: response.controllerId,
+    brokers: response.brokers
       .map(({ nodeId, host, port, rack }) => ({ id: nodeId, host, port, rack }))
       .sort((a, b) => a.id - b.id),
-    topics: answer.topics.map((topic) => ({
+    topics: response.topics.map((topic) => ({
       name: topic.name ?? '',
       id: topic.topicId,
       error: errorName(topic.errorCode),

@@ -21,17 +21,18 @@ export interface ConnectionOptions {
   readonly clientId: string
   readonly clientVersion: string
   readonly connectTimeoutMs: Millis
-  /** Default for the response to a request. */
+  /** How long to wait for a response, unless the request sets its own timeout. */
   readonly requestTimeoutMs: Millis
 }
 
 /** Options of one request. */
 export interface RequestSettings {
   readonly timeoutMs?: Millis
-  /** For callers that do not support newer versions, for example because those need topic ids. */
+  /** Caps the API version, for callers that cannot use newer versions (for example, ones that require topic ids). */
   readonly maxVersion?: number
   /**
-   * For Samsa's own APIs, which ApiVersions does not list: uses the newest version. Other brokers close the connection.
+   * Skips version negotiation and uses the newest version. This is for Samsa's extension APIs, which ApiVersions does
+   * not list. Other brokers respond by closing the connection.
    */
   readonly unadvertised?: true
 }
@@ -46,39 +47,39 @@ interface Pending {
   readonly sentAt: Millis
 }
 
-/** Larger than any response to this client's requests. */
+/** An upper bound on the size of any valid response to this client. */
 const maxResponseBytes = 512 * 1024 * 1024
 
-/** The longest pause that a quota can ask for. */
-const maxPauseMs = 600_000
+/** The longest throttle time that the client honors. */
+const maxThrottleMs = 600_000
 
-/** The first bytes of a TLS record by which a server ends the handshake. */
+/** The first two bytes of a TLS alert record, which a TLS listener sends in reply to plaintext. */
 const tlsAlert = 0x15
 const tlsMajorVersion = 3
 
-/** Created with `open`; it does not reconnect. */
+/** A connection to one broker. Create it with `open`. It does not reconnect after a failure. */
 export class Connection {
   readonly address: string
-  readonly #ports: ClientPorts
+  readonly #deps: ClientPorts
   readonly #options: ConnectionOptions
   readonly #channel: Channel
   readonly #splitter = new FrameSplitter(maxResponseBytes)
   readonly #pending: Pending[] = []
-  /** Rejects requests without a response (acks=0) that are not sent yet. */
+  /** Reject callbacks of the acks=0 requests that have not been written to the socket yet. */
   readonly #unsentRejects = new Set<(error: Error) => void>()
   #versions = new Map<number, VersionRange>()
   #features = new Map<string, number>()
   #nextCorrelationId = 1
   #lastDataAt: Millis = 0
-  /** Until then the broker reads no requests, since this client has used up its quota (KIP-219). */
-  #pausedUntil: Millis = 0
+  /** The broker reads no requests until this time, because the client has exceeded its quota (KIP-219). */
+  #throttledUntil: Millis = 0
   #failure: ClientError | undefined
   #removeAbortListener: (() => void) | undefined
   #connected: ((error: ClientError | undefined) => void) | undefined
-  /** Pending while this client logs in; other requests wait. */
-  #loggingIn: Promise<void> | undefined
-  #loginDueAt: Millis = Infinity
-  /** Whether the broker has answered a request that needs a login, if any does. */
+  /** Pending during SASL authentication. Other requests wait for it. */
+  #authenticating: Promise<void> | undefined
+  #reauthenticateAt: Millis = Infinity
+  /** Whether the broker has responded to a request other than ApiVersions, which needs no authentication. */
   #isServed = false
 
   private constructor(
@@ -88,7 +89,7 @@ export class Connection {
     connected: (error: ClientError | undefined) => void,
   ) {
     this.address = formatAddress(address)
-    this.#ports = ports
+    this.#deps = ports
     this.#options = options
     this.#connected = connected
     this.#channel = ports.connect(address, {
@@ -98,7 +99,10 @@ export class Connection {
     })
   }
 
-  /** Connects, negotiates versions and logs in; `ended` closes the connection at any time. Throws ClientError. */
+  /**
+   * Connects, negotiates API versions and authenticates. Aborting `ended` closes the connection at any time. Throws
+   * ClientError.
+   */
   static async open(
     address: Address,
     ports: ClientPorts,
@@ -116,14 +120,14 @@ export class Connection {
         opened.#fail(
           new ClientError(
             'connect',
-            `Cannot reach ${opened.address}: no answer within ${options.connectTimeoutMs} ms.`,
+            `Cannot reach ${opened.address}: no response within ${options.connectTimeoutMs} ms.`,
           ),
         )
       })
     })
     try {
       await connection.#negotiate()
-      if (ports.login !== undefined) await connection.#logIn(ports.login)
+      if (ports.login !== undefined) await connection.#startAuthentication(ports.login)
       return connection
     } catch (error) {
       connection.close()
@@ -136,7 +140,7 @@ export class Connection {
     return this.#failure === undefined
   }
 
-  /** Requests without a response yet. */
+  /** Number of requests that are waiting for a response. */
   get inFlight(): number {
     return this.#pending.length
   }
@@ -144,7 +148,7 @@ export class Connection {
   /** Whether a response is pending and no data has arrived for `ms`. */
   isSilentFor(ms: Millis): boolean {
     const oldest = this.#pending[0]
-    return oldest !== undefined && this.#ports.clock.monotonic() - Math.max(oldest.sentAt, this.#lastDataAt) >= ms
+    return oldest !== undefined && this.#deps.clock.monotonic() - Math.max(oldest.sentAt, this.#lastDataAt) >= ms
   }
 
   /** Whether client and broker have a common version of the API. */
@@ -155,12 +159,12 @@ export class Connection {
     )
   }
 
-  /** The finalized level of a feature of the cluster; 0 if it is off or unknown. */
+  /** Returns the finalized level of a cluster feature, or 0 if it is disabled or unknown. */
   finalizedLevel(feature: string): number {
     return this.#features.get(feature) ?? 0
   }
 
-  /** The newest common version. Throws ClientError `unsupported` if there is none. */
+  /** Returns the newest version that both sides support. Throws ClientError `unsupported` if there is none. */
   versionOf(api: ApiSchema, maxVersion: number = api.versions.max): number {
     const range = this.#versions.get(api.key)
     const version = Math.min(range?.max ?? -1, api.versions.max, maxVersion)
@@ -172,13 +176,13 @@ export class Connection {
     )
   }
 
-  /** Throws ClientError, and AnswerError if the login has ended and the broker refuses another one. */
+  /** Sends a request and returns the response. Throws ClientError, or AnswerError if re-authentication fails. */
   async request<A extends ApiSchema>(
     api: A,
     input: RequestInput<A>,
     settings: RequestSettings = {},
   ): Promise<ResponseOf<A>> {
-    const login = this.#pendingLogin()
+    const login = this.#pendingAuthentication()
     if (login !== undefined) await login
     return this.#request(api, input, settings)
   }
@@ -190,28 +194,29 @@ export class Connection {
   ): Promise<ResponseOf<A>> {
     const version = settings.unadvertised === true ? api.versions.max : this.versionOf(api, settings.maxVersion)
     const frame = await this.#exchange(api, version, input, settings.timeoutMs ?? this.#options.requestTimeoutMs)
-    const answer = this.#decode(api, version, frame)
-    const { throttleTimeMs = 0 } = answer as { readonly throttleTimeMs?: Millis }
-    if (throttleTimeMs > 0) this.#pausedUntil = this.#ports.clock.monotonic() + Math.min(throttleTimeMs, maxPauseMs)
-    return answer
+    const response = this.#decode(api, version, frame)
+    const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: Millis }
+    if (throttleTimeMs > 0)
+      this.#throttledUntil = this.#deps.clock.monotonic() + Math.min(throttleTimeMs, maxThrottleMs)
+    return response
   }
 
   /**
-   * For requests without a response (Produce with acks=0); resolves once the operating system has accepted the bytes.
-   * Throws what `request` throws.
+   * Sends a request that has no response (Produce with acks=0), and resolves once the operating system has accepted the
+   * bytes. Throws the same errors as `request`.
    */
   async sendOnly<A extends ApiSchema>(
     api: A,
     input: RequestInput<A>,
     settings: RequestSettings = {},
   ): Promise<undefined> {
-    const login = this.#pendingLogin()
+    const login = this.#pendingAuthentication()
     if (login !== undefined) await login
     if (this.#failure !== undefined) throw this.#failure
     const version = this.versionOf(api, settings.maxVersion)
     const pieces = encodeRequest(api, version, this.#takeCorrelationId(), this.#options.clientId, input)
     const timeoutMs = settings.timeoutMs ?? this.#options.requestTimeoutMs
-    const timer = this.#ports.clock.after(timeoutMs, () => {
+    const timer = this.#deps.clock.after(timeoutMs, () => {
       this.#fail(
         new ClientError('timeout', `Broker ${this.address} did not accept ${api.name} within ${timeoutMs} ms.`),
       )
@@ -229,14 +234,14 @@ export class Connection {
     }
   }
 
-  /** Pending requests fail with `stopped`. */
+  /** Closes the connection. Pending requests fail with kind `stopped`. */
   close(): void {
     this.#fail(new ClientError('stopped', `The connection to ${this.address} was closed by this client.`))
   }
 
   /** Closes the connection to a hung broker; pending requests fail with `closed` and this reason. */
   abandon(reason: string): void {
-    this.#fail(new ClientError('closed', `Broker ${this.address} does not answer, ${reason}.`))
+    this.#fail(new ClientError('closed', `Broker ${this.address} is not responding, ${reason}.`))
   }
 
   #closeOn(ended: AbortSignal | undefined): void {
@@ -256,13 +261,13 @@ export class Connection {
     const correlationId = this.#takeCorrelationId()
     const pieces = encodeRequest(api, version, correlationId, this.#options.clientId, input)
     return new Promise((resolve, reject) => {
-      const { clock } = this.#ports
+      const { clock } = this.#deps
       const expire = (): void => {
-        const leftMs = this.#pausedUntil + timeoutMs - clock.monotonic()
+        const leftMs = this.#throttledUntil + timeoutMs - clock.monotonic()
         if (leftMs > 0) pending.timer = clock.after(leftMs, expire)
         else
           this.#fail(
-            new ClientError('timeout', `Broker ${this.address} did not answer ${api.name} within ${timeoutMs} ms.`),
+            new ClientError('timeout', `Broker ${this.address} did not respond to ${api.name} within ${timeoutMs} ms.`),
           )
       }
       const timer = clock.after(timeoutMs, expire)
@@ -291,76 +296,83 @@ export class Connection {
     const input = { clientSoftwareName: this.#options.clientId, clientSoftwareVersion: this.#options.clientVersion }
     for (;;) {
       const frame = await this.#exchange(apiVersions, version, input, this.#options.requestTimeoutMs)
-      const refused = frame.length >= 6 && frame.readInt16BE(4) === errorCode('UNSUPPORTED_VERSION')
-      const answer = this.#decode(apiVersions, refused ? 0 : version, frame)
-      if (!refused && answer.errorCode === 0) {
+      const isUnsupported = frame.length >= 6 && frame.readInt16BE(4) === errorCode('UNSUPPORTED_VERSION')
+      const response = this.#decode(apiVersions, isUnsupported ? 0 : version, frame)
+      if (!isUnsupported && response.errorCode === 0) {
         this.#versions = new Map(
-          answer.apiKeys.map((key) => [key.apiKey, { min: key.minVersion, max: key.maxVersion }]),
+          response.apiKeys.map((key) => [key.apiKey, { min: key.minVersion, max: key.maxVersion }]),
         )
-        this.#features = new Map(answer.finalizedFeatures.map((feature) => [feature.name, feature.maxVersionLevel]))
+        this.#features = new Map(response.finalizedFeatures.map((feature) => [feature.name, feature.maxVersionLevel]))
         return
       }
       if (version === 0)
         throw new ClientError(
           'unsupported',
-          `Broker ${this.address} refuses ApiVersions with error ${answer.errorCode}.`,
+          `Broker ${this.address} rejected ApiVersions with error ${response.errorCode}.`,
         )
-      const offered = answer.apiKeys.find((key) => key.apiKey === apiVersions.key)?.maxVersion ?? 0
+      const offered = response.apiKeys.find((key) => key.apiKey === apiVersions.key)?.maxVersion ?? 0
       version = Math.max(0, Math.min(offered, version - 1))
     }
   }
 
-  /** Requests that are sent while this is pending would be refused. Begins another login if the last one ends soon. */
-  #pendingLogin(): Promise<void> | undefined {
-    const { login } = this.#ports
-    if (login !== undefined && this.#loggingIn === undefined && this.#ports.clock.monotonic() >= this.#loginDueAt)
-      void this.#logIn(login)
-    return this.#loggingIn
+  /**
+   * Starts re-authentication if the session is about to expire, and returns the authentication in progress, if any. The
+   * broker would reject other requests until it completes.
+   */
+  #pendingAuthentication(): Promise<void> | undefined {
+    const { login } = this.#deps
+    if (
+      login !== undefined &&
+      this.#authenticating === undefined &&
+      this.#deps.clock.monotonic() >= this.#reauthenticateAt
+    )
+      void this.#startAuthentication(login)
+    return this.#authenticating
   }
 
-  #logIn(login: Login): Promise<void> {
+  #startAuthentication(login: Login): Promise<void> {
     const loggingIn = this.#authenticate(login)
-    this.#loggingIn = loggingIn
-    // The first reaction to the promise, so that no later request overtakes those that wait.
+    this.#authenticating = loggingIn
+    // Register this callback first, so that a later request cannot overtake the requests that are waiting.
     const end = (): void => {
-      this.#loggingIn = undefined
+      this.#authenticating = undefined
     }
     loggingIn.then(end, end)
     return loggingIn
   }
 
   async #authenticate(login: Login): Promise<void> {
-    const startedAt = this.#ports.clock.monotonic()
+    const startedAt = this.#deps.clock.monotonic()
     try {
       const lifetimeMs = await logIn(login, (api, input) => this.#request(api, input), this.address)
-      // As Kafka's clients: early enough, and not all at the same time.
-      const share = 0.85 + this.#ports.random.below(100) / 1000
-      this.#loginDueAt = lifetimeMs > 0 ? startedAt + lifetimeMs * share : Infinity
+      // Like Kafka's clients, re-authenticate after 85-95% of the session lifetime. The jitter spreads the load.
+      const share = 0.85 + this.#deps.random.below(100) / 1000
+      this.#reauthenticateAt = lifetimeMs > 0 ? startedAt + lifetimeMs * share : Infinity
     } catch (error) {
-      this.#fail(new ClientError('closed', `The login at ${this.address} failed.`, error))
+      this.#fail(new ClientError('closed', `Authentication with ${this.address} failed.`, error))
       throw error
     }
   }
 
   #receive(chunk: Buffer): void {
-    this.#lastDataAt = this.#ports.clock.monotonic()
+    this.#lastDataAt = this.#deps.clock.monotonic()
     if (this.#versions.size === 0 && chunk[0] === tlsAlert && chunk[1] === tlsMajorVersion) {
-      this.#fail(new ClientError('handshake', `${this.address} expects TLS, which is off for this client.`))
+      this.#fail(new ClientError('handshake', `${this.address} expects TLS, but TLS is not enabled in this client.`))
       return
     }
     try {
-      for (const frame of this.#splitter.push(chunk)) this.#answer(frame)
+      for (const frame of this.#splitter.push(chunk)) this.#handleResponse(frame)
     } catch (error) {
       this.#fail(new ClientError('corrupt', `The server at ${this.address} does not use Kafka's protocol.`, error))
     }
   }
 
-  #answer(frame: Buffer): void {
+  #handleResponse(frame: Buffer): void {
     const pending = this.#pending.shift()
     const correlationId = correlationIdOf(frame)
     if (pending?.correlationId !== correlationId) {
       if (pending !== undefined) this.#pending.unshift(pending)
-      this.#fail(new ClientError('corrupt', `Broker ${this.address} answered out of order.`))
+      this.#fail(new ClientError('corrupt', `Broker ${this.address} responded out of order.`))
       return
     }
     pending.timer.cancel()
@@ -370,7 +382,7 @@ export class Connection {
   }
 
   #publish({ api, sentAt }: Pending, error: Error | undefined): void {
-    const durationMs = this.#ports.clock.monotonic() - sentAt
+    const durationMs = this.#deps.clock.monotonic() - sentAt
     const event: RequestEvent = {
       clientId: this.#options.clientId,
       broker: this.address,
@@ -392,8 +404,8 @@ export class Connection {
       return
     }
     const pending = this.#pending[0]
-    const during = pending === undefined ? '' : ` before it answered ${pending.api.name} v${pending.version}`
-    const expected = pending?.api === apiVersions ? 'TLS' : 'a login'
+    const during = pending === undefined ? '' : ` before it responded to ${pending.api.name} v${pending.version}`
+    const expected = pending?.api === apiVersions ? 'TLS' : 'SASL authentication'
     const hint = this.#isServed || pending === undefined ? '' : `; it may expect ${expected}`
     this.#fail(new ClientError('closed', `Broker ${this.address} closed the connection${during}${hint}.`, error))
   }

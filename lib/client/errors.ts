@@ -1,20 +1,20 @@
 /**
- * Errors of the client: without a response (ClientError), or with an error response (AnswerError). Messages are for
- * people.
+ * The client's error classes. ClientError means that there was no valid response, and AnswerError means that a broker
+ * responded with an error code.
  */
 import type { AclOperation } from '../common/acls.ts'
 import { errorCode, errorName, type ErrorName, isRetriable, messageOf } from '../common/errors.ts'
-import { errorText } from './error-texts.ts'
+import { errorText } from './error-messages.ts'
 import { type Refusal, refusalOf } from './refusals.ts'
 import type { TopicPartition } from './api/records.ts'
 import type { Subject } from './subject.ts'
 
-/** Any error of the cluster, or of the connection to it. */
+/** The base class of all errors that come from the cluster or from the connection to it. */
 export class KafkaError extends Error {
   override readonly name = 'KafkaError'
-  /** Kafka's name of the error, such as `TOPIC_ALREADY_EXISTS`. */
+  /** Kafka's name for the error, such as `TOPIC_ALREADY_EXISTS`. */
   readonly code: ErrorName | 'CLIENT_CLOSED'
-  /** Whether the same call may succeed later. Clients have retried it already, for as long as their options allow. */
+  /** Whether the same call may succeed later. The client has already retried it for as long as its options allow. */
   readonly retriable: boolean
 
   constructor(code: ErrorName | 'CLIENT_CLOSED', retriable: boolean, message: string, cause?: unknown) {
@@ -23,17 +23,22 @@ export class KafkaError extends Error {
     this.retriable = retriable
   }
 
-  /** Kafka's number of the error, such as 36; -1 if it has none. */
+  /** Kafka's numeric error code, such as 36, or -1 if there is none. */
   get errorCode(): number {
     return this.code === 'CLIENT_CLOSED' ? -1 : errorCode(this.code)
   }
 }
 
 /**
- * `connect`: no connection could be made. `closed`: it was closed before the response. `timeout`: no response in time.
- * `unsupported`: the broker does not support the request. `corrupt`: invalid response or record batch. `unreachable`:
- * the broker does not answer at its advertised address. `handshake`: client and broker do not agree on TLS, or do not
- * trust each other. `stopped`: this client was closed.
+ * The reason why a request failed without a valid response:
+ * - `connect`: the connection could not be established.
+ * - `closed`: the connection was closed before the response arrived.
+ * - `timeout`: the response did not arrive in time.
+ * - `unsupported`: the broker does not support the request.
+ * - `corrupt`: the response or a record batch is invalid.
+ * - `unreachable`: the broker cannot be reached at its advertised address.
+ * - `handshake`: only one side uses TLS, or a certificate was rejected.
+ * - `stopped`: this client was closed.
  */
 export type ClientErrorKind =
   'connect' | 'closed' | 'timeout' | 'unsupported' | 'corrupt' | 'unreachable' | 'handshake' | 'stopped'
@@ -49,14 +54,14 @@ const codes: Readonly<Record<ClientErrorKind, KafkaError['code']>> = {
   stopped: 'CLIENT_CLOSED',
 }
 
-const lasting: ReadonlySet<ClientErrorKind> = new Set(['unsupported', 'corrupt', 'handshake', 'stopped'])
+const permanentKinds: ReadonlySet<ClientErrorKind> = new Set(['unsupported', 'corrupt', 'handshake', 'stopped'])
 
 /** A request failed without a response. */
 export class ClientError extends KafkaError {
   readonly kind: ClientErrorKind
 
   constructor(kind: ClientErrorKind, message: string, cause?: unknown) {
-    super(codes[kind], !lasting.has(kind), message, cause)
+    super(codes[kind], !permanentKinds.has(kind), message, cause)
     this.kind = kind
   }
 }
@@ -84,49 +89,52 @@ function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
-/** The same error with the names that the broker left out; any other error as it is. */
+/** Adds the topic or group name to a broker error that has neither. Other errors are returned unchanged. */
 export function named(error: unknown, about: Subject): unknown {
   if (!(error instanceof AnswerError) || error.about.topic !== undefined || error.about.group !== undefined)
     return error
   return new AnswerError(error.error, error.broker, error.detail, { ...about, ...error.about })
 }
 
-/** A refusal with what the request was for; any other error as it is. */
+/** Adds the attempted ACL operation to an authorization error. Other errors are returned unchanged. */
 export function refusedTo(operation: AclOperation, error: unknown): unknown {
-  const isOpen =
+  const needsOperation =
     error instanceof AnswerError && error.error.endsWith('_AUTHORIZATION_FAILED') && error.about.operation === undefined
-  return isOpen ? new AnswerError(error.error, error.broker, error.detail, { ...error.about, operation }) : error
+  return needsOperation
+    ? new AnswerError(error.error, error.broker, error.detail, { ...error.about, operation })
+    : error
 }
 
-/** For a producer, which can create a missing topic. */
+/** Creates a producer's error for an unknown topic, with advice on how to create the topic. */
 export function missingTopic(topic: string, broker: string, createsTopics: boolean): AnswerError {
   const remedy = createsTopics
-    ? 'create it, since the brokers do not create topics by themselves'
+    ? 'create it, because automatic topic creation is disabled on the brokers'
     : 'create it, or set allowAutoTopicCreation'
   return new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', broker, `Topic "${topic}" does not exist: ${remedy}.`)
 }
 
-/** Why a member was away for too long. */
+/** Details of a consumer that exceeded `maxPollIntervalMs`. */
 export interface Overdue {
   readonly maxPollIntervalMs: number
-  /** The first record that is not processed; undefined if the application does not read at the moment. */
-  readonly inWork: { readonly topic: string; readonly partition: number; readonly position: number } | undefined
+  /** The first unprocessed record, or undefined if the application is not currently reading. */
+  readonly inFlight: { readonly topic: string; readonly partition: number; readonly position: number } | undefined
 }
 
-/** A member of a group has lost its partitions, by default because its session was over. */
+/** Creates the error for a member that lost its partitions. Without `overdue`, the cause is an expired session. */
 export function lostPartitions(groupId: string, overdue?: Overdue): AnswerError {
-  const others = 'Others read from the last commit on, so what is still in work here cannot be committed.'
+  const others =
+    'Other members resume from the last committed offsets, so records that are still in flight cannot be committed.'
   if (overdue === undefined)
     return new AnswerError('UNKNOWN_MEMBER_ID', '', `This member of group "${groupId}" lost its partitions. ${others}`)
-  const { maxPollIntervalMs, inWork } = overdue
+  const { maxPollIntervalMs, inFlight } = overdue
   const work =
-    inWork === undefined
-      ? 'it has not asked for records'
-      : `it has worked on partition ${inWork.partition} of "${inWork.topic}", from offset ${inWork.position}, without asking for more`
+    inFlight === undefined
+      ? 'it did not request records'
+      : `it was processing partition ${inFlight.partition} of "${inFlight.topic}" at offset ${inFlight.position} and did not request more records`
   return new AnswerError(
     'UNKNOWN_MEMBER_ID',
     '',
-    `This consumer has left group "${groupId}": ${work} for ${maxPollIntervalMs} ms, the limit that maxPollIntervalMs sets. ${others} It joins again when it asks for records.`,
+    `This consumer has left group "${groupId}": ${work} for ${maxPollIntervalMs} ms (maxPollIntervalMs). ${others} The consumer rejoins when the application requests the next record.`,
   )
 }
 
@@ -137,22 +145,25 @@ const guardedByAcls: Readonly<Partial<Record<ErrorName, string>>> = {
   CLUSTER_AUTHORIZATION_FAILED: 'the cluster',
 }
 
-/** What ACLs refused; undefined for other errors, and if only the broker knows it. */
+/** Describes an ACL denial. Returns undefined for other errors, and if the broker's own message is more specific. */
 export function aclRefusal({ error, detail, about }: AnswerError, topic?: string): Partial<Refusal> | undefined {
-  const known = refusalOf(error, topic === undefined ? about : { topic, ...about })
-  if (known !== undefined) return known
+  const denial = refusalOf(error, topic === undefined ? about : { topic, ...about })
+  if (denial !== undefined) return denial
   const what = guardedByAcls[error]
   return what !== undefined && /^$|authorization failed\.?$/i.test(detail ?? '')
-    ? { text: `This user is not allowed to do that with ${what}.` }
+    ? { text: `This user is not authorized to perform this operation on ${what}.` }
     : undefined
 }
 
-/** What is left to do after an error in a transaction. */
+/** How to recover from an error in a transaction. */
 export type TransactionRemedy = 'abort' | 'close'
 
-/** A transaction cannot continue. */
+/** Thrown when a transaction cannot continue. */
 export class TransactionError extends KafkaError {
-  /** `abort` it and begin another one; or `close` the producer, because it cannot have transactions any more. */
+  /**
+   * `abort` means that you should abort the transaction and begin a new one. `close` means that you must close the
+   * producer, because it can no longer run transactions.
+   */
   readonly remedy: TransactionRemedy
 
   constructor(cause: KafkaError, remedy: TransactionRemedy) {
@@ -162,8 +173,8 @@ export class TransactionError extends KafkaError {
 }
 
 /**
- * A key, value or header could not be decoded; `cause` says why. `onInvalid` puts such records aside; without it,
- * `seek` behind the record to continue.
+ * Thrown when a key, value or header cannot be decoded; `cause` is the codec's error. To continue, handle such records
+ * with `onInvalid`, or `seek` past the record.
  */
 export class InvalidRecordError extends KafkaError implements TopicPartition {
   readonly topic: string
@@ -179,15 +190,15 @@ export class InvalidRecordError extends KafkaError implements TopicPartition {
   }
 }
 
-/** Throws AnswerError unless the code is 0. `refused` is what ACLs may have refused. */
-export function checkCode(code: number, broker: string, detail: string | null = null, refused: Subject = {}): void {
-  if (code !== 0) throw answerError(code, broker, detail, refused)
+/** Throws AnswerError unless the code is 0. `resource` is attached to authorization errors. */
+export function checkCode(code: number, broker: string, detail: string | null = null, resource: Subject = {}): void {
+  if (code !== 0) throw responseError(code, broker, detail, resource)
 }
 
-/** The error of a code other than 0. `refused` is what ACLs may have refused. */
-export function answerError(code: number, broker: string, detail: string | null, refused: Subject): AnswerError {
+/** Creates the error for a non-zero code. `resource` is attached to authorization errors. */
+export function responseError(code: number, broker: string, detail: string | null, resource: Subject): AnswerError {
   const error = errorName(code)
-  return new AnswerError(error, broker, detail, error.endsWith('_AUTHORIZATION_FAILED') ? refused : {})
+  return new AnswerError(error, broker, detail, error.endsWith('_AUTHORIZATION_FAILED') ? resource : {})
 }
 
 /** Whether the same request may succeed later. */
@@ -196,8 +207,8 @@ export function isTransient(error: unknown): boolean {
 }
 
 /**
- * As `isTransient`, but false for an unknown topic, which is probably a typo. Not for topics that were just created:
- * some brokers may not know them yet.
+ * Like `isTransient`, but returns false for an unknown topic, which is probably a typo. Do not use it for a topic that
+ * was just created, because some brokers may not know that topic yet.
  */
 export function shouldRetry(error: unknown): boolean {
   return (
@@ -218,19 +229,19 @@ export function connectReason(error: unknown): string {
   return code ?? (error instanceof Error && error.message !== '' ? error.message : 'the connection was closed')
 }
 
-/** Why a TLS handshake would fail again; undefined for other errors. */
+/** Describes a TLS handshake failure that a retry would not fix. Returns undefined for other errors. */
 export function handshakeProblem(error: unknown): string | undefined {
   const code = errnoOf(error)
   if (code === undefined) return undefined
   if (Object.hasOwn(certificateProblems, code)) return certificateProblems[code]
   if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(code)) return 'it does not use TLS'
-  if (/^ERR_SSL_.*(CERTIFICATE|UNKNOWN_CA)/.test(code)) return 'it wants a certificate of this client that it trusts'
+  if (/^ERR_SSL_.*(CERTIFICATE|UNKNOWN_CA)/.test(code)) return 'it requires a trusted client certificate'
   return code.startsWith('ERR_SSL_') ? (error as Error).message : undefined
 }
 
-const unknownAuthority = 'its certificate is from an authority that this client does not trust'
+const unknownAuthority = 'its certificate is signed by a CA that this client does not trust'
 
-/** By the codes of OpenSSL. */
+/** Descriptions of certificate errors, keyed by OpenSSL error code. */
 const certificateProblems: Readonly<Record<string, string>> = {
   DEPTH_ZERO_SELF_SIGNED_CERT: unknownAuthority,
   SELF_SIGNED_CERT_IN_CHAIN: unknownAuthority,
@@ -239,15 +250,15 @@ const certificateProblems: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownAuthority,
   CERT_SIGNATURE_FAILURE: unknownAuthority,
   CERT_HAS_EXPIRED: 'its certificate has expired',
-  CERT_NOT_YET_VALID: 'its certificate is not valid yet; is the clock right?',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for other host names',
+  CERT_NOT_YET_VALID: 'its certificate is not valid yet; check the system clock',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate does not match the host name',
 }
 
 const reasons: Record<string, string> = {
-  ECONNREFUSED: 'connection refused: nothing listens there',
+  ECONNREFUSED: 'connection refused: nothing is listening on that port',
   ENOTFOUND: 'no such host name',
   EAI_AGAIN: 'the host name cannot be resolved at the moment',
-  ETIMEDOUT: 'no answer',
+  ETIMEDOUT: 'no response',
   EHOSTUNREACH: 'no route to that host',
   ENETUNREACH: 'no route to that network',
   ECONNRESET: 'the connection was reset',

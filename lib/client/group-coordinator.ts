@@ -1,6 +1,6 @@
 /**
- * Sends requests to the coordinator of a group or a transactional id: the leader of its partition of __consumer_offsets
- * or __transaction_state, found again whenever it moves.
+ * Sends requests to the coordinator of a group or a transactional id. The coordinator is the leader of the
+ * corresponding partition of __consumer_offsets or __transaction_state, and is rediscovered whenever it moves.
  */
 import { errorName, type ErrorName } from '../common/errors.ts'
 import type { Millis, NodeId } from '../common/ids.ts'
@@ -15,26 +15,26 @@ import { leaderCheckMs, withWatch } from './time-limit.ts'
 /** Key types in FindCoordinator. */
 const keyTypes = { group: 0, transaction: 1 } as const
 
-/** What has a coordinator. */
+/** The kind of entity that a coordinator manages. */
 export type Coordinated = keyof typeof keyTypes
 
-/** A request with the options that a coordinator needs. */
+/** A request to a coordinator, and how to interpret its response. */
 export interface CoordinatorRequest<A extends ApiSchema> {
   readonly api: A
   readonly input: RequestInput<A>
   readonly maxVersion?: number
-  /** How long the coordinator may hold the request, as it does JoinGroup. */
+  /** How long the coordinator may delay its response, as it does for JoinGroup. */
   readonly maxWaitMs?: Millis
-  /** Extracts the error that concerns the whole response. */
-  readonly errorOf: (answer: ResponseOf<A>) => {
+  /** Extracts the top-level error from the response. */
+  readonly errorOf: (response: ResponseOf<A>) => {
     readonly code: number
     readonly message?: string | null
-    /** What ACLs may have refused, if not the group or the transactional id itself. */
+    /** The resource to report in an authorization error. Defaults to the group or the transactional id. */
     readonly refused?: Subject
   }
 }
 
-/** Caches the last known coordinator of one group, or of one transactional id, which then is the `groupId`. */
+/** Caches the coordinator of one group. For a transaction coordinator, `groupId` holds the transactional id. */
 export class GroupCoordinator {
   readonly groupId: string
   readonly #cluster: Cluster
@@ -50,12 +50,12 @@ export class GroupCoordinator {
     this.#purpose = purpose
   }
 
-  /** Throws AnswerError and ClientError. */
+  /** Returns the coordinator's id, and looks it up if necessary. Throws AnswerError and ClientError. */
   async nodeId(): Promise<NodeId> {
     return (this.#nodeId ??= await findCoordinator(this.#cluster, this.groupId, this.#kind))
   }
 
-  /** Throws AnswerError and ClientError; the next call then looks for the coordinator again. */
+  /** Connects to the coordinator. Throws AnswerError and ClientError, after which the next call repeats the lookup. */
   async connection(): Promise<Connection> {
     const nodeId = await this.nodeId()
     try {
@@ -67,9 +67,9 @@ export class GroupCoordinator {
   }
 
   /**
-   * Sends the request once. Throws AnswerError for an error of the whole response, and ClientError. If the coordinator
-   * has moved or cannot be reached, the next call looks for it again. A hung coordinator is abandoned as soon as other
-   * brokers name another one.
+   * Sends the request once. Throws AnswerError for a top-level error, and ClientError. If the coordinator has moved or
+   * is unreachable, the next call repeats the lookup. A hung coordinator is abandoned as soon as other brokers report a
+   * new one.
    */
   async request<A extends ApiSchema>(request: CoordinatorRequest<A>): Promise<ResponseOf<A>> {
     const { api, input, maxVersion, maxWaitMs = 0, errorOf } = request
@@ -82,7 +82,7 @@ export class GroupCoordinator {
       })
       const hasMoved = async (): Promise<boolean> =>
         (await findCoordinator(this.#cluster, this.groupId, this.#kind).catch(() => nodeId)) !== nodeId
-      const abandon = (): void => connection.abandon('and other brokers name another coordinator')
+      const abandon = (): void => connection.abandon('and other brokers report a new coordinator')
       const response = await withWatch(this.#cluster.ports.clock, leaderCheckMs, sent, hasMoved, abandon)
       const { code, message = null, refused = {} } = errorOf(response)
       checkCode(code, connection.address, message, { ...subjectOf(this.#kind, this.groupId), ...refused })
@@ -98,7 +98,7 @@ export class GroupCoordinator {
     return this.#cluster.retry(timeoutMs, () => this.request(request))
   }
 
-  /** The next request looks for the coordinator again. */
+  /** Clears the cached coordinator, so that the next request looks it up again. */
   forget(): void {
     this.#nodeId = undefined
   }
@@ -118,8 +118,8 @@ function isMovedError(error: ErrorName): boolean {
 }
 
 /**
- * Some responses have errors only per partition. Returns the first one that concerns the whole group, since the
- * coordinator has moved or is loading, or 0.
+ * Finds a group-level error in a response that has only per-partition error codes. Returns the first code that means
+ * that the coordinator has moved or is loading, or 0.
  */
 export function groupErrorOf(codes: Iterable<number>): number {
   for (const code of codes) {
@@ -132,19 +132,21 @@ export function groupErrorOf(codes: Iterable<number>): number {
 /** Throws AnswerError, such as COORDINATOR_NOT_AVAILABLE, and ClientError. */
 async function findCoordinator(cluster: Cluster, groupId: string, kind: Coordinated): Promise<NodeId> {
   return cluster.tryBrokers(async (connection) => {
-    const answer = await connection.request(findCoordinatorApi, {
+    const response = await connection.request(findCoordinatorApi, {
       key: groupId,
       keyType: keyTypes[kind],
       coordinatorKeys: [groupId],
     })
-    const found =
-      connection.versionOf(findCoordinatorApi) >= 4 ? answer.coordinators.find(({ key }) => key === groupId) : answer
-    if (found === undefined)
+    const coordinator =
+      connection.versionOf(findCoordinatorApi) >= 4
+        ? response.coordinators.find(({ key }) => key === groupId)
+        : response
+    if (coordinator === undefined)
       throw new ClientError(
         'corrupt',
         `Broker ${connection.address} did not return the coordinator of ${kind} "${groupId}".`,
       )
-    checkCode(found.errorCode, connection.address, found.errorMessage, subjectOf(kind, groupId))
-    return found.nodeId
+    checkCode(coordinator.errorCode, connection.address, coordinator.errorMessage, subjectOf(kind, groupId))
+    return coordinator.nodeId
   })
 }

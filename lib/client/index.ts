@@ -1,4 +1,4 @@
-/** `samsa`: a client for Kafka clusters. */
+/** Entry point of the `samsa` package: a Kafka client for Node.js. */
 export {
   Admin,
   type ClusterDescription,

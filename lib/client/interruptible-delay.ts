@@ -2,7 +2,7 @@
 import type { Millis } from '../common/ids.ts'
 import type { Clock, Timer } from '../common/ports.ts'
 
-/** For one waiter at a time. */
+/** An interruptible sleep that supports one waiter at a time. */
 export class InterruptibleDelay {
   readonly #clock: Clock
   #timer: Timer | undefined

@@ -1,14 +1,14 @@
 /**
- * Detects hung leaders. The connection to a leader that hangs or is partitioned stays open, so a request would wait
- * until it times out, though its partitions have long had a new leader. While a response is late, other brokers are
- * therefore asked who leads.
+ * Detects hung leaders. The connection to a hung or partitioned leader stays open, so a request would wait for its full
+ * timeout even though a new leader has been elected. While a response is overdue, the client therefore polls other
+ * brokers for the current leaders.
  */
 import type { Millis, NodeId } from '../common/ids.ts'
 import type { Cluster } from './cluster.ts'
 import { withWatch } from './time-limit.ts'
 import type { NamedPartition } from './topic-partition.ts'
 
-/** Settles like `response`. Calls `onMoved` once if one of the partitions gets another leader in the meantime. */
+/** Waits for `response`, and calls `onMoved` once if the leader of one of the partitions changes in the meantime. */
 export function withLeaderWatch<T>(
   cluster: Cluster,
   leader: NodeId,
@@ -20,11 +20,11 @@ export function withLeaderWatch<T>(
   return withWatch(cluster.ports.clock, firstCheckMs, response, () => hasMoved(cluster, leader, partitions), onMoved)
 }
 
-/** False if no broker answers. */
+/** Returns whether any of the partitions has a different leader. Returns false if no broker responds. */
 async function hasMoved(cluster: Cluster, leader: NodeId, partitions: readonly NamedPartition[]): Promise<boolean> {
   try {
     const { topics } = await cluster.metadata([...new Set(partitions.map(({ topic }) => topic))])
-    const leaders = new Map(topics.map(({ name, partitions: known }) => [name, known.map((each) => each.leader)]))
+    const leaders = new Map(topics.map(({ name, partitions: infos }) => [name, infos.map((info) => info.leader)]))
     return partitions.some(({ topic, partition }) => {
       const current = leaders.get(topic)?.[partition] ?? -1
       return current >= 0 && current !== leader

@@ -1,4 +1,4 @@
-/** Logins with SASL (KIP-43, KIP-152), and their lifetime (KIP-368). */
+/** SASL authentication (KIP-43, KIP-152) and session lifetimes (KIP-368). */
 import type { Millis } from '../common/ids.ts'
 import type { Random } from '../common/ports.ts'
 import { errorName } from '../common/errors.ts'
@@ -16,43 +16,53 @@ import {
 import type { SaslOptions } from './api/client-options.ts'
 import { AnswerError } from './errors.ts'
 
-/** Sends a message of the mechanism, and resolves with the broker's answer to it. */
+/** Sends one SASL message and resolves with the broker's reply. */
 type Exchange = (message: string) => Promise<string>
 
-/** A way to log in, shared by all connections of a client. */
+/** A SASL mechanism and its credentials, shared by all connections of a client. */
 export interface Login {
   readonly mechanism: string
-  /** undefined if only the token says it. */
+  /** The user name, or undefined if it is known only from a token. */
   readonly user?: string
-  /** Throws AnswerError if the broker does not prove that it knows the password. */
+  /** Runs the SASL exchange. Throws AnswerError if the broker fails to prove that it knows the password. */
   authenticate(exchange: Exchange, broker: string): Promise<void>
 }
 
-/** Sends a request at once, also before the login. */
+/** Sends a request immediately, without waiting for authentication. */
 type Send = <A extends ApiSchema>(api: A, input: RequestInput<A>) => Promise<ResponseOf<A>>
 
-/** Resolves with the lifetime of the login, 0 for no limit. Throws AnswerError if the broker refuses it. */
+/**
+ * Authenticates a connection and returns the session lifetime, or 0 if it is unlimited. Throws AnswerError if
+ * authentication fails.
+ */
 export async function logIn(login: Login, send: Send, broker: string): Promise<Millis> {
   const { mechanism } = login
   const { errorCode, mechanisms } = await send(saslHandshake, { mechanism })
   if (errorCode !== 0) {
-    const why = mechanisms.length === 0 ? 'has no logins here' : `accepts ${mechanisms.join(', ')}, not ${mechanism}`
-    throw new AnswerError(errorName(errorCode), broker, `Broker ${broker} ${why}.`)
+    const reason =
+      mechanisms.length === 0
+        ? 'does not use SASL authentication on this listener'
+        : `accepts ${mechanisms.join(', ')}, not ${mechanism}`
+    throw new AnswerError(errorName(errorCode), broker, `Broker ${broker} ${reason}.`)
   }
   let lifetimeMs: Millis = 0
   await login.authenticate(async (message) => {
-    const answer = await send(saslAuthenticate, { authBytes: Buffer.from(message) })
-    if (answer.errorCode !== 0) {
-      const why = answer.errorMessage ?? errorName(answer.errorCode)
-      throw new AnswerError(errorName(answer.errorCode), broker, `Broker ${broker} refuses the login: ${why}`)
+    const response = await send(saslAuthenticate, { authBytes: Buffer.from(message) })
+    if (response.errorCode !== 0) {
+      const reason = response.errorMessage ?? errorName(response.errorCode)
+      throw new AnswerError(
+        errorName(response.errorCode),
+        broker,
+        `Broker ${broker} rejected the credentials: ${reason}`,
+      )
     }
-    lifetimeMs = Number(answer.sessionLifetimeMs)
-    return answer.authBytes.toString()
+    lifetimeMs = Number(response.sessionLifetimeMs)
+    return response.authBytes.toString()
   }, broker)
   return lifetimeMs
 }
 
-/** The login that the options of a client ask for. */
+/** Creates the authenticator for a client's SASL options. */
 export function loginOf(sasl: SaslOptions, random: Random): Login {
   switch (sasl.mechanism) {
     case 'OAUTHBEARER':
@@ -71,7 +81,10 @@ export function loginOf(sasl: SaslOptions, random: Random): Login {
   }
 }
 
-/** RFC 7628: after a refusal the broker says why, and refuses formally once the client has answered. */
+/**
+ * In OAUTHBEARER, a broker that rejects a token first sends the reason, and fails the exchange only after the client
+ * has acknowledged it (RFC 7628).
+ */
 function bearerLogin(token: () => string | Promise<string>): Login {
   return {
     mechanism: 'OAUTHBEARER',
@@ -82,29 +95,34 @@ function bearerLogin(token: () => string | Promise<string>): Login {
   }
 }
 
-/** Fewer iterations than Kafka allows would weaken the password, and a great many would block this process. */
+/**
+ * Accepted SCRAM iteration counts. Fewer than Kafka's minimum would weaken the hash, and too many would block the event
+ * loop.
+ */
 const iterations = { min: 4096, max: 1_000_000 } as const
 
 function scramLogin(mechanism: ScramMechanism, username: string, password: string, random: Random): Login {
-  let known: { readonly key: string; readonly salted: Buffer } | undefined
+  let cached: { readonly key: string; readonly salted: Buffer } | undefined
   return {
     mechanism,
     user: username,
     async authenticate(exchange, broker) {
-      const untrusted = (why: string): AnswerError =>
-        new AnswerError('SASL_AUTHENTICATION_FAILED', broker, `Broker ${broker} ${why}.`)
+      const untrusted = (reason: string): AnswerError =>
+        new AnswerError('SASL_AUTHENTICATION_FAILED', broker, `Broker ${broker} ${reason}.`)
       const nonce = random.uuid()
       const first = clientFirstMessage(username, nonce)
-      const answer = await exchange(first)
-      const asked = parseServerFirst(answer, nonce)
-      if (asked === undefined) throw untrusted('sent an invalid answer to the login')
-      if (asked.iterations < iterations.min || asked.iterations > iterations.max)
-        throw untrusted(`asks for ${asked.iterations} iterations of the password`)
-      // Salting is slow on purpose, and the same for most connections.
-      const key = `${asked.iterations} ${asked.salt.toString('base64')}`
-      if (known?.key !== key) known = { key, salted: saltPassword(mechanism, password, asked.salt, asked.iterations) }
-      const { message, expected } = clientFinalMessage(mechanism, known.salted, first, answer)
-      if (!isSameMessage(await exchange(message), expected)) throw untrusted('does not know the password itself')
+      const response = await exchange(first)
+      const challenge = parseServerFirst(response, nonce)
+      if (challenge === undefined) throw untrusted('sent an invalid SCRAM challenge')
+      if (challenge.iterations < iterations.min || challenge.iterations > iterations.max)
+        throw untrusted(`requested an unacceptable number of SCRAM iterations (${challenge.iterations})`)
+      // Cache the salted password: PBKDF2 is deliberately slow, and most connections use the same salt.
+      const key = `${challenge.iterations} ${challenge.salt.toString('base64')}`
+      if (cached?.key !== key)
+        cached = { key, salted: saltPassword(mechanism, password, challenge.salt, challenge.iterations) }
+      const { message, expected } = clientFinalMessage(mechanism, cached.salted, first, response)
+      if (!isSameMessage(await exchange(message), expected))
+        throw untrusted('failed to prove that it knows the password')
     },
   }
 }

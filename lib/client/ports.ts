@@ -1,9 +1,9 @@
-/** What a client needs from its environment; tests pass a fake network and a virtual clock. */
+/** The injected dependencies of a client. Tests pass a fake network and a virtual clock. */
 import type { Address } from '../common/address.ts'
 import type { Clock, Random } from '../common/ports.ts'
 import type { Login } from './login.ts'
 
-/** Events of a channel. `onClose` is called once, as the last one. */
+/** Receives the events of a channel. `onClose` is called exactly once, and no event follows it. */
 export interface ChannelListener {
   onConnect(): void
   onData(chunk: Buffer): void
@@ -19,18 +19,18 @@ export interface Channel {
   write(pieces: readonly Buffer[], sent?: () => void): void
   /** Closes immediately; `onClose` follows. */
   close(): void
-  /** Lets the process end while it is open. */
+  /** Allows the process to exit while the channel is open. */
   unref?(): void
 }
 
-/** Returns before any event. */
+/** Opens a channel. The listener is never called before this function returns. */
 export type Connect = (address: Address, listener: ChannelListener) => Channel
 
-/** `tcp.ts` has the real connections. */
+/** Dependencies of a client. The production implementation of `connect` is in `tcp.ts`. */
 export interface ClientPorts {
   readonly connect: Connect
   readonly clock: Clock
   readonly random: Random
-  /** Undefined for clusters without logins. */
+  /** The SASL authenticator, or undefined if the client does not authenticate. */
   readonly login?: Login | undefined
 }

@@ -1,25 +1,25 @@
-/** Refusals of ACLs in words: who may not do what, and the command that allows it. */
+/** Describes ACL denials: which operation was denied on which resource, and the command that grants it. */
 import type { AclOperation } from '../common/acls.ts'
 import type { ErrorName } from '../common/errors.ts'
 import type { Subject } from './subject.ts'
 
-/** A refusal whose resource is known. */
+/** The description of an ACL denial on a known resource. */
 export interface Refusal {
-  /** `this user may not write to topic "orders".` Callers that know the user put in the name. */
+  /** For example, `this user may not write to topic "orders".` Use `withUser` to insert the user's name. */
   readonly text: string
-  /** `samsa acl allow USER to write orders` */
+  /** The command that grants the permission, such as `samsa acl allow USER to write orders`. */
   readonly command: string
 }
 
-interface Refused {
+interface DeniedAccess {
   readonly operation: AclOperation
   readonly resource: string
-  /** As `samsa acl` takes it. */
+  /** The resource in the argument syntax of `samsa acl`. */
   readonly words: string
 }
 
-/** What most requests need that fail with this error. */
-const refused: Readonly<Partial<Record<ErrorName, (about: Subject) => Refused | undefined>>> = {
+/** Maps each authorization error to its resource. The default operation is the one that most requests need. */
+const deniedAccessByError: Readonly<Partial<Record<ErrorName, (about: Subject) => DeniedAccess | undefined>>> = {
   TOPIC_AUTHORIZATION_FAILED: ({ topic, operation = 'describe' }) =>
     topic === undefined ? undefined : { operation, resource: `topic "${topic}"`, words: quoted(topic) },
   GROUP_AUTHORIZATION_FAILED: ({ group, operation = 'read' }) =>
@@ -30,17 +30,17 @@ const refused: Readonly<Partial<Record<ErrorName, (about: Subject) => Refused | 
       : {
           operation,
           resource: `transactional id "${transactionalId}"`,
-          words: `transactional-id ${quoted(withoutRandom(transactionalId))}`,
+          words: `transactional-id ${quoted(wildcardRandomSuffix(transactionalId))}`,
         },
   CLUSTER_AUTHORIZATION_FAILED: ({ operation }) =>
     operation === undefined ? undefined : { operation, resource: 'the cluster', words: 'cluster' },
 }
 
-/** undefined for other errors, and if the refused resource is unknown. */
+/** Describes an authorization error. Returns undefined for other errors, and if the resource is unknown. */
 export function refusalOf(error: ErrorName, about: Subject): Refusal | undefined {
-  const found = refused[error]?.(about)
-  if (found === undefined) return undefined
-  const { operation, resource, words } = found
+  const denied = deniedAccessByError[error]?.(about)
+  if (denied === undefined) return undefined
+  const { operation, resource, words } = denied
   const verb = operation === 'write' ? 'write to' : wordOf(operation).replace('-', ' ')
   const what = /Configs$/.test(operation) ? `the configs of ${resource}` : resource
   return {
@@ -49,24 +49,24 @@ export function refusalOf(error: ErrorName, about: Subject): Refusal | undefined
   }
 }
 
-/** Puts the name of the user into what `refusalOf` has said. */
+/** Inserts the user's name into a message or command from `refusalOf`. */
 export function withUser(text: string, user: string): string {
   return text
     .replace(/\bthis user may not\b/i, `user "${user}" may not`)
     .replace(/\ballow USER to\b/g, `allow ${quoted(user)} to`)
 }
 
-/** `describeConfigs` is written `describe-configs`. */
+/** Converts an operation to its command-line form: `describeConfigs` becomes `describe-configs`. */
 export function wordOf(operation: AclOperation): string {
   return operation.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
 }
 
-/** A program that makes a new id each time needs a rule for all of them. */
-function withoutRandom(id: string): string {
+/** Replaces a random suffix with `*`, because an application that generates ids needs one ACL for all of them. */
+function wildcardRandomSuffix(id: string): string {
   return id.replace(/-([\w-]{22}|[0-9a-f]{8}-[0-9a-f-]{27})$/, '-*')
 }
 
-/** For a shell. */
+/** Quotes a word for the shell if necessary. */
 function quoted(word: string): string {
   return /^[\w.:@%+,/-]+$/.test(word) ? word : `"${word}"`
 }

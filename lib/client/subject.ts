@@ -1,14 +1,14 @@
-/** What an error of the cluster is about. */
+/** Context for broker errors. */
 import type { AclOperation } from '../common/acls.ts'
 
-/** The names that responses leave out. */
+/** The resource and operation that an error refers to. Kafka's responses often omit them. */
 export interface Subject {
   readonly topic?: string | undefined
   readonly partition?: number
   readonly group?: string
   readonly transactionalId?: string
-  /** What the request needs the right to do. */
+  /** The ACL operation that the request requires. */
   readonly operation?: AclOperation
-  /** Of the batch that was refused. */
+  /** Size of the rejected batch. */
   readonly bytes?: number
 }

@@ -7,21 +7,21 @@ import type { TlsOptions } from './api/client-options.ts'
 import type { Channel, ChannelListener, Connect } from './ports.ts'
 
 /**
- * How long each address of a host name may take if there are more. The default of Node.js, 250 ms, is too short for a
- * busy machine.
+ * Connect timeout for each address of a host that has several. The Node.js default of 250 ms is too short on a busy
+ * machine.
  */
 const attemptTimeoutMs: Millis = 2000
 
 const options = { noDelay: true, autoSelectFamilyAttemptTimeout: attemptTimeoutMs }
 
-/** With TCP_NODELAY. */
+/** Opens a plaintext connection with TCP_NODELAY. */
 export const connectTcp: Connect = (address, listener) =>
   channelOver(connectSocket({ ...address, ...options }), 'connect', listener)
 
-/** Connects with TLS. Throws an error of Node.js for invalid keys or certificates. */
+/** Returns a function that opens TLS connections. Throws a Node.js error if a key or certificate is invalid. */
 export function connectorWithTls(tls: TlsOptions): Connect {
   const { servername, rejectUnauthorized = true, checkServerIdentity, ...files } = tls
-  // Made once: reading certificates takes longer than the handshake.
+  // Create the context only once, because parsing certificates takes longer than a handshake.
   const secureContext = createSecureContext(files as Parameters<typeof createSecureContext>[0])
   const checks = {
     rejectUnauthorized,
@@ -49,8 +49,8 @@ function channelOver(socket: Socket, connected: 'connect' | 'secureConnect', lis
       if (socket.destroyed) return
       socket.cork()
       const last = pieces.length - 1
-      pieces.forEach((piece, at) => {
-        if (at === last && sent !== undefined)
+      pieces.forEach((piece, index) => {
+        if (index === last && sent !== undefined)
           socket.write(piece, (error) => (error === null || error === undefined ? sent() : undefined))
         else socket.write(piece)
       })

@@ -1,12 +1,15 @@
-/** Limits that hold whatever a request is waiting for: brokers that hang, connections, retries. */
+/** Timeouts that apply regardless of whether a request is waiting for a hung broker, a connection or a retry. */
 import type { Millis } from '../common/ids.ts'
 import type { Clock, Timer } from '../common/ports.ts'
 import { ClientError } from './errors.ts'
 
-/** Delay before the first check, on top of the request's own maximum wait, and between checks. */
+/**
+ * Interval between checks for a new leader while a response is overdue. The first check also allows for the request's
+ * own maximum wait.
+ */
 export const leaderCheckMs: Millis = 1500
 
-/** Settles like `work`, but rejects with ClientError `timeout` and this message after `limitMs`. The work goes on. */
+/** Waits for `work`, or rejects with a ClientError of kind `timeout` after `limitMs`. The work is not cancelled. */
 export async function withTimeLimit<T>(clock: Clock, limitMs: Millis, message: string, work: Promise<T>): Promise<T> {
   if (limitMs === Infinity) return work
   let fail = (_: Error): void => undefined
@@ -19,7 +22,7 @@ export async function withTimeLimit<T>(clock: Clock, limitMs: Millis, message: s
   }
 }
 
-/** Settles like `response`. Calls `onMoved` once if `check` resolves with true in the meantime. */
+/** Waits for `response` while polling `check`, and calls `onMoved` once if a check returns true. */
 export async function withWatch<T>(
   clock: Clock,
   firstCheckMs: Millis,

@@ -1,22 +1,22 @@
-/** Partitions by the name of their topic, as clients know them. */
+/** Partitions identified by topic name rather than topic id. */
 import { addTo } from '../common/lists.ts'
 
-/** One partition. */
+/** A topic name and a partition number. */
 export interface NamedPartition {
   readonly topic: string
   readonly partition: number
 }
 
-/** Key for maps and sets. */
+/** Returns a string that identifies a partition in maps and sets. */
 export function partitionKey({ topic, partition }: NamedPartition): string {
   return `${topic}-${partition}`
 }
 
-/** Requests list partitions, and other parts of topics, by topic. */
+/** Groups items by topic, which is how most requests list their partitions. */
 export function groupByTopic<T extends Pick<NamedPartition, 'topic'>>(
   parts: Iterable<T>,
 ): ReadonlyMap<string, readonly T[]> {
   const topics = new Map<string, T[]>()
-  for (const each of parts) addTo(topics, each.topic, each)
+  for (const part of parts) addTo(topics, part.topic, part)
   return topics
 }

@@ -1,6 +1,6 @@
 /** ACLs: their types, the protocol's codes, and the filters that list and delete them. */
 
-/** Kafka's codes of resource types. */
+/** Protocol codes of resource types. */
 export const resourceTypeCodes = {
   topic: 2,
   group: 3,
@@ -10,7 +10,7 @@ export const resourceTypeCodes = {
   user: 7,
 } as const
 
-/** Kafka's codes of operations; also their bits in authorized-operations fields. */
+/** Protocol codes of operations, which are also their bit positions in authorized-operations fields. */
 export const operationCodes = {
   all: 2,
   read: 3,
@@ -28,13 +28,13 @@ export const operationCodes = {
   twoPhaseCommit: 15,
 } as const
 
-/** Kafka's codes of pattern types. */
+/** Protocol codes of pattern types. */
 export const patternTypeCodes = { literal: 3, prefixed: 4 } as const
 
-/** Kafka's codes of permissions. */
+/** Protocol codes of permission types. */
 export const permissionCodes = { deny: 2, allow: 3 } as const
 
-/** The name with this code; undefined if there is none. */
+/** Returns the name that has this code, or undefined if there is none. */
 export function nameOfCode<K extends string>(codes: Readonly<Record<K, number>>, code: number): K | undefined {
   return (Object.keys(codes) as K[]).find((name) => codes[name] === code)
 }
@@ -43,26 +43,26 @@ export function nameOfCode<K extends string>(codes: Readonly<Record<K, number>>,
 export type AclResourceType = keyof typeof resourceTypeCodes
 /** An operation in an ACL; `all` stands for every operation. */
 export type AclOperation = keyof typeof operationCodes
-/** Whether an ACL is for the resource of this name, or for all whose names begin with it. */
+/** Whether an ACL applies to an exact resource name or to a name prefix. */
 export type AclPatternType = keyof typeof patternTypeCodes
-/** What an ACL says. */
+/** Whether an ACL allows or denies an operation. */
 export type AclPermission = keyof typeof permissionCodes
 
-/** The name of all resources in a literal pattern, and of all hosts. */
+/** The wildcard that matches every resource name in a literal pattern, and every host. */
 export const anyName = '*'
-/** The principal of ACLs for all users. */
+/** The wildcard principal, which matches every user. */
 export const anyUser = 'User:*'
-/** In the message of a node without an authorizer, if there are ACLs. `samsa status` looks for it. */
+/** Part of the message that a node without an authorizer returns if ACLs exist. `samsa status` searches for it. */
 export const aclsIgnored = 'ACLs have no effect on this node'
 /** The name of the only cluster resource. */
 export const clusterName = 'kafka-cluster'
 
-/** One ACL. */
+/** An ACL binding: a resource pattern and an access control entry. */
 export interface Acl {
   readonly resourceType: AclResourceType
   readonly patternType: AclPatternType
   readonly resourceName: string
-  /** Type and name, such as `User:alice`. */
+  /** The principal's type and name, such as `User:alice`. */
   readonly principal: string
   /** An IP address, or `*`. */
   readonly host: string
@@ -70,10 +70,10 @@ export interface Acl {
   readonly permission: AclPermission
 }
 
-/** Selects ACLs. Undefined fields match all. */
+/** A filter for ACLs. An undefined field matches any value. */
 export interface AclFilter {
   readonly resourceType: AclResourceType | undefined
-  /** `match`: every pattern that applies to the resource of that name. */
+  /** `match` selects every pattern that applies to the named resource, including prefixes and wildcards. */
   readonly patternType: AclPatternType | 'match' | undefined
   readonly resourceName: string | undefined
   readonly principal: string | undefined
@@ -82,7 +82,7 @@ export interface AclFilter {
   readonly permission: AclPermission | undefined
 }
 
-/** Identifies an ACL: no two are the same. */
+/** Returns a string that uniquely identifies an ACL. */
 export function aclKey(acl: Acl): string {
   const { resourceType, patternType, resourceName, principal, host, operation, permission } = acl
   return JSON.stringify([resourceType, patternType, resourceName, principal, host, operation, permission])
@@ -102,9 +102,9 @@ export function matchesFilter(filter: AclFilter, acl: Acl): boolean {
   )
 }
 
-function matchesPattern({ patternType, resourceName: wanted }: AclFilter, acl: Acl): boolean {
+function matchesPattern({ patternType, resourceName: filterName }: AclFilter, acl: Acl): boolean {
   if (patternType !== undefined && patternType !== 'match' && patternType !== acl.patternType) return false
-  if (wanted === undefined || wanted === acl.resourceName) return true
+  if (filterName === undefined || filterName === acl.resourceName) return true
   if (patternType !== 'match') return false
-  return acl.patternType === 'prefixed' ? wanted.startsWith(acl.resourceName) : acl.resourceName === anyName
+  return acl.patternType === 'prefixed' ? filterName.startsWith(acl.resourceName) : acl.resourceName === anyName
 }

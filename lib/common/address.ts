@@ -1,15 +1,15 @@
 /** Addresses as host:port, with brackets around IPv6: `localhost:9092`, `[::1]:9092`. */
 
-/** Where a node listens; an IPv6 host is without its brackets. */
+/** A network address. An IPv6 host is stored without brackets. */
 export interface Address {
   readonly host: string
   readonly port: number
 }
 
-/** Longer than any name in DNS. */
+/** An upper bound on the length of a DNS name. */
 const maxHostLength = 255
 
-/** The address that `text` gives, or undefined if no node can be reached under it. */
+/** Parses `host:port`. Returns undefined if the host or port is invalid. */
 export function parseAddress(text: string): Address | undefined {
   const match = /^(?:\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*(?:%[\w.-]+)?)\]|([^\s:[\]/@,]+)):(\d{1,5})$/.exec(text)
   const host = match?.[1] ?? match?.[2]
@@ -17,7 +17,7 @@ export function parseAddress(text: string): Address | undefined {
   return host === undefined || host.length > maxHostLength || port < 1 || port > 65_535 ? undefined : { host, port }
 }
 
-/** The text of an address. */
+/** Formats an address as `host:port`. */
 export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }

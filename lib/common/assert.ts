@@ -1,4 +1,4 @@
-/** An internal bug. It stops the node. */
+/** Signals an internal bug, which stops the node. */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError'
 }
@@ -8,7 +8,7 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }
 
-/** For code that the type checker proves unreachable, such as the default of an exhaustive switch. */
+/** Marks code that the type checker proves unreachable, such as the default case of an exhaustive switch. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${JSON.stringify(value)}`)
 }

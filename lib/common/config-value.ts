@@ -1,10 +1,10 @@
-/** Values of configs as people write them, `7d` and `1GiB`, as the numbers that Kafka takes. */
+/** Converts human-readable config values such as `7d` and `1GiB` to the plain numbers that Kafka expects. */
 import { longDurationMs } from './time-text.ts'
 
-/** Milliseconds in the unit at the end of a config's name. */
+/** Milliseconds per unit, keyed by the suffix of a config's name. */
 const unitsMs = { ms: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 } as const
 
-/** The value as Kafka takes it. Whoever checks values finds what is neither a duration nor a size unchanged. */
+/** Converts a duration or size to a number in the config's unit. Any other value is returned unchanged. */
 export function plainConfigValue(name: string, text: string): string {
   const unit = name.slice(name.lastIndexOf('.') + 1)
   const trimmed = text.trim()
@@ -14,11 +14,11 @@ export function plainConfigValue(name: string, text: string): string {
     : unit === 'bytes'
       ? (byteNumber(trimmed) ?? NaN)
       : NaN
-  // A part of an hour has no number that Kafka takes.
+  // Leave fractions, such as 30m in a config measured in hours, unchanged so that validation rejects them.
   return Number.isSafeInteger(number) ? String(number) : text
 }
 
-/** The same for all values. null stands for the default, and stays. */
+/** Applies `plainConfigValue` to every config. Null values, which mean the default, are kept. */
 export function plainConfigs<T extends string | null>(
   configs: Readonly<Record<string, T>>,
 ): Record<string, T | string> {
@@ -28,7 +28,10 @@ export function plainConfigs<T extends string | null>(
   )
 }
 
-/** Parses `500`, `500k`, `1.5M`, `2GB` in powers of ten, `64KiB`, `1 GiB` in powers of two, or returns undefined. */
+/**
+ * Parses a size in decimal units (`500`, `500k`, `1.5M`, `2GB`) or binary units (`64KiB`, `1 GiB`). Returns undefined
+ * if it is invalid.
+ */
 export function byteNumber(text: string): number | undefined {
   const match = /^(\d+(?:\.\d+)?) ?(?:([kmgt])(i?))?b?$/i.exec(text.trim())
   const factor = (match?.[3] ?? '') === '' ? 1000 : 1024

@@ -29,25 +29,25 @@ export function crc32cPortable(data: Uint8Array, seed = 0): number {
   let crc = ~seed
   const end = data.length
   const t = table
-  let at = 0
-  for (; at + 8 <= end; at += 8) {
+  let position = 0
+  for (; position + 8 <= end; position += 8) {
     const low =
       crc ^
-      ((data[at] as number) |
-        ((data[at + 1] as number) << 8) |
-        ((data[at + 2] as number) << 16) |
-        ((data[at + 3] as number) << 24))
+      ((data[position] as number) |
+        ((data[position + 1] as number) << 8) |
+        ((data[position + 2] as number) << 16) |
+        ((data[position + 3] as number) << 24))
     crc =
       (t[1792 + (low & 0xff)] as number) ^
       (t[1536 + ((low >>> 8) & 0xff)] as number) ^
       (t[1280 + ((low >>> 16) & 0xff)] as number) ^
       (t[1024 + (low >>> 24)] as number) ^
-      (t[768 + (data[at + 4] as number)] as number) ^
-      (t[512 + (data[at + 5] as number)] as number) ^
-      (t[256 + (data[at + 6] as number)] as number) ^
-      (t[data[at + 7] as number] as number)
+      (t[768 + (data[position + 4] as number)] as number) ^
+      (t[512 + (data[position + 5] as number)] as number) ^
+      (t[256 + (data[position + 6] as number)] as number) ^
+      (t[data[position + 7] as number] as number)
   }
-  for (; at < end; at++) crc = (crc >>> 8) ^ (t[(crc ^ (data[at] as number)) & 0xff] as number)
+  for (; position < end; position++) crc = (crc >>> 8) ^ (t[(crc ^ (data[position] as number)) & 0xff] as number)
   return ~crc >>> 0
 }
 

@@ -1,6 +1,6 @@
 /**
- * Error codes of Kafka, for responses, controller decisions and the client. `retriable` errors are those that Kafka
- * clients retry automatically.
+ * Kafka's error codes, shared by the broker, the controller and the client. Kafka clients automatically retry the
+ * errors marked `retriable`.
  */
 
 interface ErrorEntry {
@@ -175,7 +175,7 @@ export function errorTable(): readonly {
   return Object.entries(table).map(([name, entry]) => ({ name: name as ErrorName, ...entry }))
 }
 
-/** An error response: the client gets its code and message. */
+/** An error that is returned to the client as an error code and message. */
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly error: ErrorName
@@ -191,12 +191,12 @@ export class ApiError extends Error {
   }
 }
 
-/** The message of whatever was thrown. */
+/** Returns the message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
 
-/** The message of a socket's error. Node.js leaves it empty if a host name has several addresses, and all failed. */
+/** Returns the message of a socket error. Node.js leaves it empty if all addresses of a host name failed. */
 export function socketErrorMessage(error: Error): string {
   return error instanceof AggregateError && error.message === ''
     ? error.errors.map(messageOf).join('; ')

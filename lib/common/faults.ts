@@ -1,18 +1,18 @@
-/** Faults that can be injected into a node, for tests of whole clusters, and their limits. */
+/** The faults that can be injected into a node for cluster tests, and their limits. */
 import { unreachable } from './assert.ts'
 import type { Millis, NodeId } from './ids.ts'
 
-/** Affected frames on connections to other nodes: received, sent, or both. */
+/** Which frames on inter-node connections are affected: inbound, outbound, or both. */
 export type FaultDirection = 'in' | 'out' | 'both'
 
 /** Affected peers; `all` includes nodes that connect later. */
 export type FaultPeers = readonly NodeId[] | 'all'
 
-/** A fault. It replaces an earlier one of the same kind; for links, of the same peers and direction. */
+/** An injected fault. It replaces an earlier fault of the same kind (for links, with the same peers and direction). */
 export type Fault =
   /** Drops all frames. */
   | { readonly kind: 'cut'; readonly peers: FaultPeers; readonly direction: FaultDirection }
-  /** Delays frames, in order, and drops a share of them (0 to 1). */
+  /** Delays frames without reordering them, and drops a fraction of them (0 to 1). */
   | {
       readonly kind: 'slow'
       readonly peers: FaultPeers
@@ -20,7 +20,7 @@ export type Fault =
       readonly delayMs: Millis
       readonly lossRate: number
     }
-  /** Writes of the store fail as on a full disk, until the fault is removed. */
+  /** Makes writes to the store fail as if the disk were full. */
   | { readonly kind: 'diskFull' }
   /** Delays each write and sync of the store. */
   | { readonly kind: 'diskSlow'; readonly delayMs: Millis }
@@ -36,7 +36,7 @@ export const maxFaults = 100
 /** Maximum number of peers in a fault. */
 export const maxFaultPeers = 1000
 
-/** Describes what is wrong with a fault, or returns undefined. */
+/** Validates a fault. Returns an error message, or undefined if the fault is valid. */
 export function faultProblem(fault: Fault): string | undefined {
   switch (fault.kind) {
     case 'cut':

@@ -1,12 +1,12 @@
 /**
- * Splits a stream into frames: an int32 length, then as many bytes. Clients and nodes both send their messages so.
- * After a BadFrameError, the rest of the stream cannot be read.
+ * Splits a byte stream into frames, each prefixed with an int32 length. Both client and inter-node connections use this
+ * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
 
 /** A frame whose length or content is invalid. */
 export class BadFrameError extends Error {
   override readonly name = 'BadFrameError'
-  /** What the frame begins with, if that is the reason. */
+  /** The frame's length prefix, if that is what was invalid. */
   readonly length: number | undefined
 
   constructor(message: string, length?: number) {
@@ -16,13 +16,13 @@ export class BadFrameError extends Error {
 }
 
 /**
- * Buffers of larger frames grow with the bytes received, eightfold, because the length may be wrong. From
- * `trustedBytes` on the whole frame is allocated: to copy more at once would hold up other connections.
+ * The length prefix is untrusted, so the buffer of a frame larger than this grows eightfold as data arrives. After
+ * `trustedBytes` have arrived, the whole frame is allocated, because larger copies would block other connections.
  */
 const preallocatedBytes = 1 << 20
 const trustedBytes = 8 << 20
 
-/** One per connection. */
+/** Reassembles the frames of one connection. */
 export class FrameSplitter {
   #maxBytes: number
   readonly #copies: boolean
@@ -34,8 +34,8 @@ export class FrameSplitter {
   #filled = 0
 
   /**
-   * `maxBytes`: the largest frame accepted, without its length. A frame within one chunk is a view of it, unless
-   * `chunks` are reused; others are copied once.
+   * `maxBytes` is the largest accepted frame, excluding its length prefix. A frame that fits in one chunk is returned
+   * as a view, unless `chunks` is `reused`. Other frames are copied.
    */
   constructor(maxBytes: number, chunks: 'kept' | 'reused' = 'kept') {
     this.#maxBytes = maxBytes
@@ -57,29 +57,29 @@ export class FrameSplitter {
     return this.#size
   }
 
-  /** The frames that `chunk` completes, without their lengths. Raises BadFrameError for invalid lengths. */
+  /** Returns the frames that `chunk` completes, without length prefixes. Throws BadFrameError for an invalid length. */
   push(chunk: Buffer): Buffer[] {
     const frames: Buffer[] = []
     this.split(chunk, (frame) => frames.push(frame))
     return frames
   }
 
-  /** As `push`, but passes on each frame before it looks at the next one. */
+  /** Like `push`, but passes each frame to `take` before parsing the next one. */
   split(chunk: Buffer, take: (frame: Buffer) => void): void {
-    let at = 0
-    while (at < chunk.length) {
+    let position = 0
+    while (position < chunk.length) {
       if (this.#size === 0) {
-        at = this.#takeLength(chunk, at)
+        position = this.#takeLength(chunk, position)
         if (this.#size === 0) break
       }
-      if (this.#partial === undefined && !this.#copies && chunk.length - at >= this.#size) {
-        const frame = chunk.subarray(at, at + this.#size)
-        at += this.#size
+      if (this.#partial === undefined && !this.#copies && chunk.length - position >= this.#size) {
+        const frame = chunk.subarray(position, position + this.#size)
+        position += this.#size
         this.#size = 0
         take(frame)
         continue
       }
-      at += this.#collect(chunk, at)
+      position += this.#collect(chunk, position)
       if (this.#partial === undefined || this.#filled < this.#size) continue
       const frame = this.#partial
       this.#partial = undefined
@@ -90,17 +90,18 @@ export class FrameSplitter {
   }
 
   #takeLength(chunk: Buffer, from: number): number {
-    let at = from
-    if (this.#lengthBytes === 0 && chunk.length - at >= 4) {
-      this.#size = this.#checked(chunk.readInt32BE(at))
-      return at + 4
+    let position = from
+    if (this.#lengthBytes === 0 && chunk.length - position >= 4) {
+      this.#size = this.#checked(chunk.readInt32BE(position))
+      return position + 4
     }
-    while (this.#lengthBytes < 4 && at < chunk.length) this.#length[this.#lengthBytes++] = chunk[at++] as number
+    while (this.#lengthBytes < 4 && position < chunk.length)
+      this.#length[this.#lengthBytes++] = chunk[position++] as number
     if (this.#lengthBytes === 4) {
       this.#size = this.#checked(this.#length.readInt32BE(0))
       this.#lengthBytes = 0
     }
-    return at
+    return position
   }
 
   #checked(size: number): number {
@@ -110,8 +111,8 @@ export class FrameSplitter {
     return size
   }
 
-  #collect(chunk: Buffer, at: number): number {
-    const count = Math.min(this.#size - this.#filled, chunk.length - at)
+  #collect(chunk: Buffer, position: number): number {
+    const count = Math.min(this.#size - this.#filled, chunk.length - position)
     const needed = this.#filled + count
     if (this.#partial === undefined || this.#partial.length < needed) {
       const grown = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
@@ -119,7 +120,7 @@ export class FrameSplitter {
       this.#partial?.copy(larger, 0, 0, this.#filled)
       this.#partial = larger
     }
-    chunk.copy(this.#partial, this.#filled, at, at + count)
+    chunk.copy(this.#partial, this.#filled, position, position + count)
     this.#filled = needed
     return count
   }

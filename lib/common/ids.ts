@@ -1,6 +1,6 @@
 /**
- * Types of ids and units that the type checker does not mix up. Plain numbers and strings are assignable to all of
- * them, to keep arithmetic readable, but an epoch is not assignable to an offset.
+ * Branded types for ids and units. Plain numbers and strings are assignable to all of them, which keeps arithmetic
+ * readable, but an epoch is not assignable to an offset.
  */
 
 declare const unit: unique symbol
@@ -39,28 +39,28 @@ export type Ticks = Unit<number, 'Ticks'>
 /** A 128-bit id in the format of Kafka: 22 characters of URL-safe base64. */
 export type Uuid = Unit<string, 'Uuid'>
 
-/** Id of a topic. A topic that is deleted and created again gets a new one. */
+/** Id of a topic. A topic that is deleted and recreated gets a new id. */
 export type TopicId = Uuid
 
-/** Id of a data directory. A wiped one gets a new id. */
+/** Id of a data directory. A directory that is wiped gets a new id. */
 export type DirectoryId = Uuid
 
 /** The zero UUID, which means "none" in the protocol. */
 export const zeroUuid: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 
-/** A partition, identified by topic id, so that a topic that is created again has new partitions. */
+/** A partition, identified by topic id so that the partitions of a recreated topic are distinct. */
 export interface TopicPartition {
   readonly topicId: TopicId
   readonly partition: number
 }
 
-/** Partitions of one topic, by its name. */
+/** Some partitions of one topic, identified by topic name. */
 export interface NamedPartitions {
   readonly topic: string
   readonly partitions: readonly number[]
 }
 
-/** Key of a partition in maps. */
+/** Returns a string that identifies a partition in maps. */
 export function partitionKey({ topicId, partition }: TopicPartition): string {
   return `${topicId}/${partition}`
 }

@@ -1,10 +1,10 @@
-/** Lists, and maps of them. */
+/** Helpers for arrays and maps of arrays. */
 
-/** Adds a value to the list of a key. */
+/** Appends a value to the list for a key, and creates the list if necessary. */
 export function addTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-  const known = lists.get(key)
-  if (known === undefined) lists.set(key, [value])
-  else known.push(value)
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [value])
+  else list.push(value)
 }
 
 /** The values that occur more than once. */
@@ -17,10 +17,10 @@ export function repeatedIn<V>(values: Iterable<V>): ReadonlySet<V> {
 
 /** Whether two lists have the same values in the same order. */
 export function isSameList<V>(a: readonly V[], b: readonly V[]): boolean {
-  return a.length === b.length && a.every((value, at) => value === b[at])
+  return a.length === b.length && a.every((value, index) => value === b[index])
 }
 
-/** Orders texts as JavaScript and Java do by default, whatever the locale. */
+/** Compares strings by UTF-16 code unit, like the default sort of JavaScript and Java, regardless of locale. */
 export function byCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }

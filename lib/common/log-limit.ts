@@ -21,8 +21,8 @@ export class LogLimit {
   }
 
   /**
-   * The fields to log with `message`, or undefined if it must be left out now. The first line of the next period has
-   * the number of lines left out in its field `suppressed`.
+   * Returns the fields to log with `message`, or undefined if the line must be suppressed. The first line of the next
+   * period reports the number of suppressed lines in its `suppressed` field.
    */
   admit(fields: object, message: string, nowMs: Millis): object | undefined {
     const period = this.#periods.get(message)

@@ -1,6 +1,6 @@
 /**
- * Protobuf messages as tables: the name, number and type of each field. The TypeScript types follow from the tables,
- * and lib/node/rpc/message-codec.ts encodes and decodes them. Numbers of fields are never reused.
+ * Declares Protobuf messages as tables of field names, numbers and types. The TypeScript types are inferred from the
+ * tables, and lib/node/rpc/message-codec.ts encodes and decodes them. Never reuse a field number.
  */
 
 /** How a value is encoded. */
@@ -24,14 +24,17 @@ type Scalar = 'string' | 'bool' | 'uint32' | 'sint32' | 'uint64' | 'sint64' | 'd
 /** The type of a field. `T` is the type of its values. */
 export interface Type<out T = unknown> {
   readonly shape: Shape
-  /** The value of an omitted field; without it, that is protobuf's default, and an error for messages and words. */
+  /**
+   * The value of an omitted optional field. An omitted required field gets the Protobuf default, or is an error if it
+   * is a message or an enum string.
+   */
   readonly absent?: undefined | null
   readonly isOptional: boolean
-  /** Only for the type checker. */
+  /** A phantom field that exists only for type inference. */
   readonly value?: T
 }
 
-/** A field with its number, or alternatives that have numbers of their own. */
+/** A numbered field, or a `oneOf` whose alternatives have their own numbers. */
 export type Field = readonly [number: number, type: Type] | Type
 
 /** The fields of a message by name. */
@@ -40,7 +43,7 @@ export type Fields = Readonly<Record<string, Field>>
 /** The alternatives of `oneOf` by name. */
 export type Members = Readonly<Record<string, readonly [number: number, type: Type<object>]>>
 
-/** The values of a type. */
+/** The TypeScript type of a field type's values. */
 export type ValueOf<T> = T extends Type<infer Value> ? Value : never
 
 type FieldValue<F> = F extends readonly [number, Type<infer Value>] ? Value : ValueOf<F>
@@ -53,42 +56,42 @@ export type OneOfValue<Tag extends string, M extends Members> = {
 
 const required = <T>(shape: Shape): Type<T> => ({ shape, isOptional: false })
 
-/** UTF-8. */
+/** A UTF-8 string. */
 export const text: Type<string> = required({ kind: 'string' })
 /** A boolean. */
 export const bool: Type<boolean> = required({ kind: 'bool' })
-/** An integer of 32 bits, from 0. */
+/** An unsigned 32-bit integer. */
 export const uint32: Type<number> = required({ kind: 'uint32' })
-/** An integer of 32 bits. */
+/** A signed 32-bit integer. */
 export const sint32: Type<number> = required({ kind: 'sint32' })
 /** An integer from 0 to 2⁵³ - 1. */
 export const uint64: Type<number> = required({ kind: 'uint64' })
-/** An integer of at most 53 bits. */
+/** A signed integer of at most 53 bits. */
 export const sint64: Type<number> = required({ kind: 'sint64' })
 /** A floating-point number. */
 export const double: Type<number> = required({ kind: 'double' })
 
-/** One of a few strings. Others are refused. */
+/** A closed string enum. Unknown values are rejected. */
 export function wordOf<const Word extends string>(...words: readonly Word[]): Type<Word> {
   return required({ kind: 'words', words, otherwise: undefined })
 }
 
-/** One of many strings. Others, from later releases, are read as `otherwise`. */
+/** An open string enum. Unknown values, such as ones that a later release added, are decoded as `otherwise`. */
 export function knownWord<const Word extends string>(words: readonly Word[], otherwise: Word): Type<Word> {
   return required({ kind: 'words', words, otherwise })
 }
 
-/** One of a few names, encoded as a number from 1. Unknown numbers are refused; an optional field ignores them. */
+/** An enum that is encoded as a positive number. Unknown numbers are rejected, or ignored if the field is optional. */
 export function codeOf<const Name extends string>(codes: Readonly<Record<Name, number>>): Type<Name> {
   return required({ kind: 'codes', codes })
 }
 
-/** A list. An omitted one is empty. */
+/** A repeated field. It is decoded as an empty list if it is omitted. */
 export function list<T>(of: Type<T>): Type<readonly T[]> {
   return required({ kind: 'list', of })
 }
 
-/** A list in a message of its own, so that it can be optional. */
+/** A list that is wrapped in a message, so that an omitted list can be distinguished from an empty one. */
 export function boxedList<T>(of: Type<T>): Type<readonly T[]> {
   return mapped(
     message({ items: [1, list(of)] }),
@@ -107,12 +110,12 @@ export function nullable<T>(type: Type<T>): Type<T | null> {
   return { ...type, isOptional: true, absent: null }
 }
 
-/** A message. */
+/** A nested message with the given fields. */
 export function message<const F extends Fields>(fields: F): Type<MessageValue<F>> {
   return required({ kind: 'message', fields })
 }
 
-/** One of several messages. `tag` is the property with its name. */
+/** A tagged union of messages. The property `tag` holds the name of the alternative. */
 export function oneOf<const Tag extends string, const M extends Members>(
   tag: Tag,
   members: M,
@@ -120,25 +123,25 @@ export function oneOf<const Tag extends string, const M extends Members>(
   return required({ kind: 'oneOf', tag, members })
 }
 
-/** A type whose values differ from what is encoded. */
+/** A type whose values are converted to and from a different wire type. */
 export function mapped<T, Wire>(of: Type<Wire>, toWire: (value: T) => Wire, fromWire: (value: Wire) => T): Type<T> {
   return required({ kind: 'mapped', of, toWire, fromWire })
 }
 
-/** Values that are also checked when they are read. `problem` says what is wrong with one. */
+/** A type whose values are validated when they are decoded. `problem` returns an error message for an invalid value. */
 export function checked<T>(of: Type<T>, problem: (value: T) => string | undefined): Type<T> {
   return required({ kind: 'checked', of, problem })
 }
 
 /** A request and its response. */
 export interface Call<Request extends Fields = Fields, Response extends Fields = Fields> {
-  /** Field number in the message around it. */
+  /** The call's field number in the enclosing message. */
   readonly number: number
   readonly request: Type<MessageValue<Request>>
   readonly response: Type<MessageValue<Response>>
 }
 
-/** A request and its response under one number. */
+/** Declares an RPC: a request and a response that share one field number. */
 export function call<const Request extends Fields, const Response extends Fields>(
   number: number,
   request: Request,
@@ -149,7 +152,7 @@ export function call<const Request extends Fields, const Response extends Fields
 
 type Calls = Readonly<Record<string, Call>>
 
-/** Any request of a table of calls, with its name as `kind`. */
+/** The union of all requests in a table of calls, discriminated by `kind`. */
 export type CallRequest<C extends Calls> = {
   [Kind in keyof C]: { readonly kind: Kind } & ValueOf<C[Kind]['request']>
 }[keyof C]

@@ -1,15 +1,15 @@
 /** Suggestions for misspelled names. */
 
-/** The name most similar to `wanted`, or undefined if none is within `limit` typing errors. */
+/** Returns the name that is most similar to `input`, or undefined if none is within an edit distance of `limit`. */
 export function nearest(
-  wanted: string,
+  input: string,
   names: Iterable<string>,
-  limit = Math.max(2, Math.floor(wanted.length / 3)),
+  limit = Math.max(2, Math.floor(input.length / 3)),
 ): string | undefined {
   let best: string | undefined
   let bestDistance = limit + 1
   for (const name of names) {
-    const distance = editDistance(wanted.toLowerCase(), name, bestDistance)
+    const distance = editDistance(input.toLowerCase(), name, bestDistance)
     if (distance < bestDistance) {
       best = name
       bestDistance = distance
@@ -18,7 +18,7 @@ export function nearest(
   return best
 }
 
-/** Number of insertions, deletions, replacements and swaps of neighbors between two words, up to `limit`. */
+/** Returns the number of insertions, deletions, substitutions and transpositions between two words, at most `limit`. */
 function editDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) >= limit) return limit
   let before: number[] = []

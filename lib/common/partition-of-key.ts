@@ -1,6 +1,6 @@
 /**
- * The partition of a group or transactional id, chosen as in Kafka, on which tools and mirrored topics depend: the
- * absolute value of Java's `String.hashCode`, modulo the number of partitions.
+ * Returns the coordinator partition of a group or transactional id: the absolute value of Java's `String.hashCode`,
+ * modulo the partition count. Tools and mirrored topics rely on this matching Kafka.
  */
 export function partitionOfKey(key: string, partitionCount: number): number {
   let hash = 0

@@ -1,5 +1,6 @@
 /**
- * Clock, randomness and logger are passed in, not global: lib/node/start provides the real ones, simulators their own.
+ * Interfaces for the clock, randomness and logging, which are injected rather than global. lib/node/start provides the
+ * real implementations, and the simulators provide deterministic ones.
  */
 import type { Millis, Timestamp, Uuid } from './ids.ts'
 
@@ -8,7 +9,7 @@ export interface Timer {
   cancel(): void
 }
 
-/** `now` is the wall clock and may jump. `monotonic` never goes back, for durations. */
+/** A source of time. `now` is the wall clock and may jump. `monotonic` never decreases; use it for durations. */
 export interface Clock {
   now(): Timestamp
   monotonic(): Millis
@@ -16,9 +17,9 @@ export interface Clock {
   after(delayMs: Millis, callback: () => void): Timer
 }
 
-/** The clock by which stored data grows old. Tests can let time pass for it alone. */
+/** The clock that determines the age of stored data. Tests can advance it independently of the real clock. */
 export interface AgingClock extends Clock {
-  /** The timestamp of records that are `ageMs` old. */
+  /** Returns the timestamp of a record that is `ageMs` old. */
   past(ageMs: Millis): Timestamp
 }
 
@@ -30,7 +31,7 @@ export interface Random {
   uuid(): Uuid
 }
 
-/** Structured logger: values as fields, a short message. */
+/** A structured logger. Pass variable data as fields, and keep the message short. */
 export interface Logger {
   debug(fields: object, message: string): void
   info(fields: object, message: string): void

@@ -1,16 +1,16 @@
-/** Quantities and times as text for people. */
+/** Formats quantities and times for display. */
 
-/** `1,234,567`. */
+/** Formats a number with thousands separators: `1,234,567`. */
 export function count(value: number): string {
   return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ',')
 }
 
-/** `3 records`, `1 record`. */
+/** Formats a count with its noun: `3 records`, `1 record`. */
 export function plural(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`
 }
 
-/** `12.3 MB`, in powers of ten. */
+/** Formats a size in decimal units: `12.3 MB`. */
 export function bytes(value: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB']
   let unit = 0
@@ -22,7 +22,7 @@ export function bytes(value: number): string {
   return `${unit === 0 || scaled >= 100 ? Math.round(scaled) : scaled.toFixed(1)} ${units[unit]}`
 }
 
-/** `450 ms`, `3.2 s`, `5 min`, `2 h 5 min`, `3 d 4 h`. */
+/** Formats a duration: `450 ms`, `3.2 s`, `5 min`, `2 h 5 min`, `3 d 4 h`. */
 export function duration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`
   const seconds = ms / 1000
@@ -33,7 +33,7 @@ export function duration(ms: number): string {
   return hours < 24 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`
 }
 
-/** `0-3,5` */
+/** Formats numbers as ranges: `0-3,5`. */
 export function ranges(numbers: readonly number[]): string {
   const parts: [from: number, to: number][] = []
   for (const number of [...numbers].sort((a, b) => a - b)) {
@@ -44,17 +44,17 @@ export function ranges(numbers: readonly number[]): string {
   return parts.map(([from, to]) => (from === to ? String(from) : `${from}-${to}`)).join(',')
 }
 
-/** Local time of day, `12:34:56.789`. */
+/** Formats the local time of day: `12:34:56.789`. */
 export function clockTime(timestamp: number): string {
   return localTime(timestamp).slice(11, -1)
 }
 
-/** Local date, `2026-01-31`. */
+/** Formats the local date: `2026-01-31`. */
 export function localDay(timestamp: number): string {
   return localTime(timestamp).slice(0, 10)
 }
 
-/** In ISO 8601, as if it were UTC. */
+/** Formats the local time in ISO 8601, by shifting the timestamp and printing it as UTC. */
 function localTime(timestamp: number): string {
   return new Date(timestamp - new Date(timestamp).getTimezoneOffset() * 60_000).toISOString()
 }

@@ -1,6 +1,6 @@
 /**
- * The header of a record batch (magic 2, 61 bytes), for brokers and stores that do not decode records. lib/protocol
- * decodes them.
+ * Accessors for the header of a record batch (magic 2, 61 bytes), for code that does not need to decode the records.
+ * lib/protocol/records decodes them.
  */
 import { crc32c } from './crc32c.ts'
 import type { LeaderEpoch, Offset, ProducerId, Timestamp } from './ids.ts'
@@ -14,14 +14,14 @@ export const currentMagic = 2
 
 const attributesAt = 21
 
-/** Size of the batch at `at`, as stated in its header. The caller checks it. */
-export function batchSizeBytes(bytes: Buffer, at = 0): number {
-  return bytes.readInt32BE(at + 8) + batchOverheadBytes
+/** Returns the size of the batch at `position`, according to its header. The caller must validate it. */
+export function batchSizeBytes(bytes: Buffer, position = 0): number {
+  return bytes.readInt32BE(position + 8) + batchOverheadBytes
 }
 
-/** Base offset of the batch. After compaction its first record may have a larger one. */
-export function baseOffset(batch: Buffer, at = 0): Offset {
-  return batch.readInt32BE(at) * 4294967296 + batch.readUInt32BE(at + 4)
+/** Base offset of the batch. After compaction, its first record may have a higher offset. */
+export function baseOffset(batch: Buffer, position = 0): Offset {
+  return batch.readInt32BE(position) * 4294967296 + batch.readUInt32BE(position + 4)
 }
 
 /** Sets the base offset; the CRC does not cover it. */
@@ -31,8 +31,8 @@ export function setBaseOffset(batch: Buffer, offset: Offset): void {
 }
 
 /** Leader epoch in which the batch was appended. */
-export function partitionLeaderEpoch(batch: Buffer, at = 0): LeaderEpoch {
-  return batch.readInt32BE(at + 12)
+export function partitionLeaderEpoch(batch: Buffer, position = 0): LeaderEpoch {
+  return batch.readInt32BE(position + 12)
 }
 
 /** Sets the leader epoch; the CRC does not cover it. */
@@ -41,16 +41,16 @@ export function setPartitionLeaderEpoch(batch: Buffer, epoch: LeaderEpoch): void
 }
 
 /** Format version. */
-export function magic(batch: Buffer, at = 0): number {
-  return batch.readInt8(at + 16)
+export function magic(batch: Buffer, position = 0): number {
+  return batch.readInt8(position + 16)
 }
 
-/** The stored CRC-32C, of the bytes from the attributes on. */
+/** The stored CRC-32C, which covers the attributes and everything after them. */
 export function storedCrc(batch: Buffer): number {
   return batch.readUInt32BE(17)
 }
 
-/** The actual CRC-32C of those bytes. */
+/** Computes the CRC-32C that the batch should have. */
 export function computedCrc(batch: Buffer): number {
   return crc32c(batch.subarray(attributesAt))
 }
@@ -60,7 +60,7 @@ export function rewriteCrc(batch: Buffer): void {
   batch.writeUInt32BE(computedCrc(batch), 17)
 }
 
-/** Bits: 0–2 codec, 3 log append time, 4 transactional, 5 control, 6 base timestamp is the delete horizon. */
+/** The attribute bits: 0–2 codec, 3 log append time, 4 transactional, 5 control, 6 delete horizon. */
 export function attributes(batch: Buffer): number {
   return batch.readInt16BE(attributesAt)
 }
@@ -100,7 +100,7 @@ export function lastOffset(batch: Buffer): Offset {
   return baseOffset(batch) + lastOffsetDelta(batch)
 }
 
-/** End of the batch (exclusive), where the next one may begin. */
+/** The offset after the last record of the batch. */
 export function nextOffset(batch: Buffer): Offset {
   return lastOffset(batch) + 1
 }
@@ -161,11 +161,13 @@ export function recordCount(batch: Buffer): number {
   return batch.readInt32BE(57)
 }
 
-/** A copy of a batch's header as compaction leaves it: offsets, producer and sequence numbers, but no records. */
+/**
+ * Returns a copy of the header with its offsets, producer and sequence numbers but no records, as compaction leaves it.
+ */
 export function withoutRecords(batch: Buffer): Buffer {
   const header = Buffer.from(batch.subarray(0, batchHeaderBytes))
   header.writeInt32BE(batchHeaderBytes - batchOverheadBytes, 8)
-  // Neither a codec nor a delete horizon, which would be in the base timestamp.
+  // Clear the codec and the delete horizon flag, whose value is stored in the base timestamp.
   header.writeInt16BE(attributes(batch) & ~(7 | 64), attributesAt)
   header.writeBigInt64BE(-1n, 27)
   header.writeInt32BE(0, 57)

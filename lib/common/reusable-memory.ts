@@ -1,28 +1,28 @@
 /**
- * Memory for large reads, used again as soon as what was read has been sent. Otherwise every read makes garbage of its
- * own size, for which the system finds new pages and the collector runs.
+ * A buffer pool for large reads. A buffer is reused as soon as its contents have been sent. Without the pool, every
+ * read would allocate new pages and increase garbage collection.
  */
-/** Sizes that are worth the effort. */
+/** Only buffers within this size range are pooled. */
 const smallestBytes = 64 << 10
 const largestBytes = 8 << 20
 
 interface Loan {
   readonly owner: ReusableMemory
   readonly memory: Buffer
-  /** Where in the buffer the part begins that was not sent yet, and its end. */
+  /** The range of the buffer that has not been sent yet. */
   from: number
   readonly to: number
 }
 
-/** What was taken and not given back, by its buffer. What is never sent is garbage as any other buffer. */
+/** Buffers that are in use, keyed by their ArrayBuffer. A buffer that is never sent is simply garbage collected. */
 const loans = new WeakMap<ArrayBufferLike, Loan>()
 
-/** One per store. */
+/** The buffer pool of one store. */
 export class ReusableMemory {
-  /** Memory to use again, by size. The garbage collector may take it, since a quiet node needs none. */
+  /** Free buffers, keyed by size. They are held weakly so that an idle node releases them. */
   readonly #free = new Map<number, WeakRef<Buffer>[]>()
 
-  /** Memory with any content. It is used again once all of it was passed to `sent`. */
+  /** Returns an uninitialized buffer, which is reused once all of it has been passed to `sent`. */
   take(bytes: number): Buffer {
     if (bytes < smallestBytes || bytes > largestBytes) return Buffer.allocUnsafeSlow(bytes)
     const size = 2 ** Math.ceil(Math.log2(bytes))
@@ -47,12 +47,14 @@ export class ReusableMemory {
   }
 }
 
-/** Whether `bytes` lie in memory that is used again after `sent`. */
+/** Returns whether `bytes` is part of a pooled buffer, which is overwritten after `sent`. */
 export function isReusable(bytes: Buffer): boolean {
   return loans.has(bytes.buffer)
 }
 
-/** These bytes were sent, and nothing reads them any more. Memory that is not sent once and in order is left alone. */
+/**
+ * Marks bytes as sent and no longer in use. A buffer is reused only if its parts are sent exactly once and in order.
+ */
 export function sent(bytes: Buffer): void {
   const loan = loans.get(bytes.buffer)
   if (loan === undefined) return

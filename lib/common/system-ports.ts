@@ -1,9 +1,9 @@
-/** The system's clock and randomness. Most folders may not use them directly, but get them as arguments. */
+/** The system clock and random source. Most modules must not import them, and receive them as dependencies instead. */
 import { randomBytes, randomInt } from 'node:crypto'
 import { zeroUuid } from './ids.ts'
 import type { Clock, Random } from './ports.ts'
 
-/** Its timers do not keep the process alive. */
+/** The real clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
@@ -15,34 +15,34 @@ export const systemClock: Clock = {
   },
 }
 
-/** Prints a warning on stderr, unless the application listens for warnings of the process or has turned them off. */
+/** Emits a process warning, which Node.js prints to stderr by default. */
 export function warn(message: string): void {
   process.emitWarning(message, 'SamsaWarning')
 }
 
-/** For a client that waits with nothing but timers. Call the result to let the process end again. */
+/** Keeps the process alive while a client is waiting only on timers. Call the returned function to allow it to exit. */
 export function keepProcessAlive(): () => void {
   const timer = setInterval(() => undefined, 0x7fffffff)
   return () => clearInterval(timer)
 }
 
-const lastDeeds = new Set<() => void>()
+const exitCallbacks = new Set<() => void>()
 
-function runLastDeeds(): void {
-  for (const each of lastDeeds) each()
+function runExitCallbacks(): void {
+  for (const callback of exitCallbacks) callback()
 }
 
 /**
- * Calls back when the process has nothing left to do, but not when it is ended by a signal or `process.exit`. What is
- * done then keeps it alive as usual. Call the result to cancel it.
+ * Registers a callback that runs when the event loop becomes empty, but not on a signal or `process.exit`. Work that it
+ * starts keeps the process alive as usual. Call the returned function to unregister it.
  */
 export function beforeProcessEnds(callback: () => void): () => void {
-  // One listener, since Node.js warns of more than ten.
-  if (lastDeeds.size === 0) process.on('beforeExit', runLastDeeds)
-  lastDeeds.add(callback)
+  // Share one listener, because Node.js warns about more than ten.
+  if (exitCallbacks.size === 0) process.on('beforeExit', runExitCallbacks)
+  exitCallbacks.add(callback)
   return () => {
-    lastDeeds.delete(callback)
-    if (lastDeeds.size === 0) process.off('beforeExit', runLastDeeds)
+    exitCallbacks.delete(callback)
+    if (exitCallbacks.size === 0) process.off('beforeExit', runExitCallbacks)
   }
 }
 
@@ -50,7 +50,7 @@ const uuidBytes = 16
 /** Fetching random bytes in bulk is much cheaper than per uuid. */
 let spare = Buffer.alloc(0)
 
-/** Cryptographically secure. */
+/** A cryptographically secure random source. */
 export const systemRandom: Random = {
   below: (bound) => randomInt(bound),
   uuid() {

@@ -1,27 +1,27 @@
-/** Parses times as users type and save them. */
+/** Parses times and durations from user input and record data. */
 
 /**
- * Parses a time into milliseconds since 1970: ISO 8601 (without a zone: UTC), a number (see `epochMs`), or how long ago
- * it was. Returns undefined if the text is none of these.
+ * Parses a time into milliseconds since the Unix epoch. Accepts ISO 8601 (UTC by default), a number (see `epochMs`), or
+ * a duration before now. Returns undefined for anything else.
  */
 export function parseTime(text: string, nowMs: number): number | undefined {
   const trimmed = text.trim()
   const age = shortDurationMs(trimmed.replace(/ ago$/, ''))
   if (age !== undefined) return nowMs - age
   if (/^@?\d+(\.\d*)?(e\+?\d+)?$/i.test(trimmed)) return epochMs(Number(trimmed.replace('@', '')))
-  // As in mails and HTTP headers: Fri, 18 Dec 2026 15:07:49 GMT.
+  // The format of email and HTTP headers: Fri, 18 Dec 2026 15:07:49 GMT.
   const isNamed = /^[a-z]{3}, \d\d? [a-z]{3} \d{4} [\d:]+ (GMT|UTC|[+-]\d{4})$/i.test(trimmed)
   return isNamed ? Date.parse(trimmed) : isoMs(trimmed)
 }
 
 /**
- * A number as milliseconds since 1970. Its unit, from seconds to nanoseconds, is the one that gives a year from 1973 to
- * 5138. Returns undefined for smaller numbers.
+ * Converts a Unix time to milliseconds, inferring its unit (seconds to nanoseconds) so that the year is between 1973
+ * and 5138. Returns undefined if no unit fits.
  */
 export function epochMs(value: number): number | undefined {
   if (!(value >= 1e8 && value < 1e20)) return undefined
   const ms = value < 1e11 ? value * 1000 : value < 1e14 ? value : value < 1e17 ? value / 1000 : value / 1e6
-  // Drops fractions of a millisecond, but not what the multiplication has lost.
+  // Truncate to milliseconds, allowing for floating-point error in the multiplication.
   return Math.floor(ms + 0.001)
 }
 
@@ -48,7 +48,7 @@ export function shortDurationMs(text: string): number | undefined {
   return match === null ? undefined : Number(match[1]) * (unitsMs[match[2] ?? ''] ?? 0)
 }
 
-/** The same, or an ISO duration such as `PT10M` or `P1DT2H`. */
+/** Like `shortDurationMs`, but also accepts an ISO 8601 duration such as `PT10M` or `P1DT2H`. */
 export function longDurationMs(text: string): number | undefined {
   const short = shortDurationMs(text)
   if (short !== undefined) return short

@@ -1,17 +1,17 @@
-/** Local times of a time zone, by the rules that Node.js has. */
+/** Converts between UTC and local time, using the time zone database of Node.js. */
 
-/** Where offsets may change: they are whole quarters of an hour, and so is the time of each change. */
+/** The cache granularity. UTC offsets, and the times at which they change, are multiples of 15 minutes. */
 const quarterMs = 15 * 60_000
 const dayMs = 86_400_000
-const mostQuarters = 10_000
+const maxCachedOffsets = 10_000
 
-/** Times are in ms since 1970. A local time is given as if it were that of UTC. */
+/** A time zone. Times are in milliseconds since the Unix epoch, and a local time is represented as if it were UTC. */
 export class TimeZone {
   readonly #format: Intl.DateTimeFormat
-  /** What local time is ahead of UTC, by quarter of an hour. */
+  /** Cached UTC offsets, keyed by 15-minute interval. */
   readonly #offsets = new Map<number, number>()
 
-  /** Throws RangeError for a name that is unknown, such as `Europe/Kopenhagen`. */
+  /** Throws RangeError for an unknown time zone name. */
   constructor(name: string) {
     this.#format = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' })
   }
@@ -20,7 +20,7 @@ export class TimeZone {
     return time + this.#offsetAt(time)
   }
 
-  /** The first time at which clocks show `local`, or jump over it. */
+  /** Returns the first instant at which the local time is `local`, or the equivalent instant if DST skips that time. */
   fromLocal(local: number): number {
     const before = local - this.#offsetAt(local - dayMs)
     const after = local - this.#offsetAt(local + dayMs)
@@ -30,13 +30,13 @@ export class TimeZone {
 
   #offsetAt(time: number): number {
     const quarter = Math.floor(time / quarterMs)
-    const known = this.#offsets.get(quarter)
-    if (known !== undefined) return known
+    const cached = this.#offsets.get(quarter)
+    if (cached !== undefined) return cached
     const [, sign, hours = '0', minutes = '0', seconds = '0'] =
       /GMT([+-])?(\d+)?(?::(\d+))?(?::(\d+))?$/.exec(this.#format.format(quarter * quarterMs)) ?? []
     const size = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000
     const offset = sign === '-' ? -size : size
-    if (this.#offsets.size >= mostQuarters) this.#offsets.clear()
+    if (this.#offsets.size >= maxCachedOffsets) this.#offsets.clear()
     this.#offsets.set(quarter, offset)
     return offset
   }

@@ -1,9 +1,9 @@
 /** Validation of topic names, with Kafka's rules and messages. */
-/** Kafka's limit: the name of a partition's directory must fit a file system. */
-/** The longest valid topic name, as in Kafka. */
+
+/** The longest valid topic name. Kafka's limit keeps the name of a partition's directory within file system limits. */
 export const maxTopicNameLength = 249
 
-/** The error in a topic name, or undefined. */
+/** Validates a topic name. Returns an error message, or undefined if the name is valid. */
 export function topicNameProblem(name: string): string | undefined {
   if (name === '') return 'Topic name is invalid: the empty string is not allowed'
   if (name === '.' || name === '..') return `Topic name is invalid: '${name}' is not allowed`
@@ -15,10 +15,10 @@ export function topicNameProblem(name: string): string | undefined {
   return undefined
 }
 
-/** Metrics replace dots by underscores, so names that differ only there would collide. */
+/** Metric names replace dots with underscores, so topic names that differ only in those characters collide. */
 const flattened = (name: string): string => name.replaceAll('.', '_')
 
-/** Existing names: a map by name, or a set. */
+/** The existing topic names, as a set or as the keys of a map. */
 interface TakenNames {
   readonly size: number
   has(name: string): boolean

@@ -1,6 +1,6 @@
 /**
- * Transaction markers: control batches with one record, which end the transaction of a producer in a partition. The
- * record's key has a version and the outcome, its value a version and the coordinator epoch.
+ * Transaction markers are control batches with one record that end a producer's transaction in a partition. The
+ * record's key contains a version and the outcome, and its value contains a version and the coordinator epoch.
  */
 import type { ProducerId, Timestamp } from './ids.ts'
 import * as recordBatch from './record-batch.ts'
@@ -21,33 +21,33 @@ const outcomes: readonly TransactionOutcome[] = ['abort', 'commit']
 /** Size of a new marker: the header, and a record of 17 bytes. */
 const markerBytes = recordBatch.batchHeaderBytes + 17
 
-/** Builds the batch of a marker. Whoever appends it sets the offset and the leader epoch. */
+/** Builds a marker batch. The caller sets its offset and leader epoch when appending it. */
 export function buildMarker(marker: TransactionMarker, timestamp: Timestamp): Buffer {
   const batch = Buffer.alloc(markerBytes)
   recordBatch.setPartitionLeaderEpoch(batch, -1)
   batch.writeInt32BE(markerBytes - recordBatch.batchOverheadBytes, 8)
   batch.writeInt8(recordBatch.currentMagic, 16)
-  // Transactional, and control.
+  // Set the transactional and control attributes.
   batch.writeInt16BE(16 | 32, 21)
   batch.writeBigInt64BE(BigInt(timestamp), 27)
   batch.writeBigInt64BE(BigInt(timestamp), 35)
   recordBatch.setProducer(batch, marker.producerId, marker.producerEpoch, -1)
   batch.writeInt32BE(1, 57)
-  const at = recordBatch.batchHeaderBytes
-  // Varints are zigzag: lengths are doubled. Attributes, deltas, versions and the number of headers are 0.
-  batch[at] = 2 * 16
-  batch[at + 4] = 2 * 4
-  batch.writeInt16BE(outcomes.indexOf(marker.outcome), at + 7)
-  batch[at + 9] = 2 * 6
-  batch.writeInt32BE(marker.coordinatorEpoch, at + 12)
+  const recordStart = recordBatch.batchHeaderBytes
+  // Lengths are doubled because varints are zigzag-encoded. Attributes, deltas, versions and the header count are 0.
+  batch[recordStart] = 2 * 16
+  batch[recordStart + 4] = 2 * 4
+  batch.writeInt16BE(outcomes.indexOf(marker.outcome), recordStart + 7)
+  batch[recordStart + 9] = 2 * 6
+  batch.writeInt32BE(marker.coordinatorEpoch, recordStart + 12)
   recordBatch.rewriteCrc(batch)
   return batch
 }
 
-/** Reads a marker; undefined for other batches, and for markers without their record after compaction. */
+/** Decodes a marker. Returns undefined for other batches, and for markers whose record was removed by compaction. */
 export function readMarker(batch: Buffer): TransactionMarker | undefined {
   if (!recordBatch.isControl(batch) || recordBatch.recordCount(batch) !== 1) return undefined
-  // Length, attributes, timestamp delta, offset delta.
+  // Skip the record's length, attributes, timestamp delta and offset delta.
   const keyLengthAt = skipVarint(batch, skipVarint(batch, skipVarint(batch, recordBatch.batchHeaderBytes) + 1))
   const keyAt = keyLengthAt + 1
   const valueAt = skipVarint(batch, keyAt + (batch[keyLengthAt] ?? 0) / 2)
@@ -62,9 +62,9 @@ export function readMarker(batch: Buffer): TransactionMarker | undefined {
   }
 }
 
-/** Where the bytes after a varint begin. */
+/** Returns the position after the varint at `from`. */
 function skipVarint(bytes: Buffer, from: number): number {
-  let at = from
-  while ((bytes[at] ?? 0) > 0x7f) at++
-  return at + 1
+  let position = from
+  while ((bytes[position] ?? 0) > 0x7f) position++
+  return position + 1
 }

@@ -1,7 +1,7 @@
-/** Fields that the APIs of ACLs share. Types, operations and permissions are Kafka's codes: lib/common/acls.ts. */
+/** Fields shared by the ACL APIs. The codes of types, operations and permissions are in lib/common/acls.ts. */
 import { int8, string } from './schema.ts'
 
-/** A filter; null matches all. */
+/** The fields of an ACL filter. A null field matches any value. */
 export const aclFilterFields = {
   resourceTypeFilter: int8('0+'),
   resourceNameFilter: string('0+', { nullable: '0+' }),
@@ -12,7 +12,7 @@ export const aclFilterFields = {
   permissionType: int8('0+'),
 } as const
 
-/** Whom an ACL is for, and what it says. */
+/** The fields of an access control entry. */
 export const aclEntryFields = {
   principal: string('0+'),
   host: string('0+'),

@@ -7,9 +7,9 @@ import type { Writer } from './writer.ts'
 
 /** Decodes and encodes one version of a message. */
 export interface Codec<F extends Fields = Fields> {
-  /** Raises DecodeError. Bytes and records are views of the reader's frame. */
+  /** Decodes a message. Bytes and records are views into the reader's frame. Throws DecodeError. */
   decode(reader: Reader): Decoded<F>
-  /** Raises AssertionError for values that do not fit their type. */
+  /** Encodes a message. Throws AssertionError if a value is out of range for its type. */
   encode(writer: Writer, value: Encodable<F>): void
 }
 
@@ -19,9 +19,9 @@ const cache = new WeakMap<MessageSchema, Codec[]>()
 export function codec<F extends Fields>(schema: MessageSchema<F>, version: number): Codec<F> {
   let versions = cache.get(schema)
   if (versions === undefined) cache.set(schema, (versions = []))
-  const found = (versions[version] ??= generate(schema, version))
+  const generated = (versions[version] ??= generate(schema, version))
   // The cache's type cannot relate each codec to its schema.
-  return found as unknown as Codec<F>
+  return generated as unknown as Codec<F>
 }
 
 const empty = Buffer.alloc(0)

@@ -4,7 +4,7 @@ import { type Fault, type FaultDirection, faultProblem } from '../common/faults.
 import type { RequestOf } from './schema.ts'
 import type { injectFaults } from './schemas/10001-inject-faults.ts'
 
-/** A fault in a message. */
+/** The wire representation of a fault. */
 export type FaultFields = RequestOf<typeof injectFaults>['faults'][number]
 
 const unused: Omit<FaultFields, 'kind'> = { peers: null, direction: 'both', delayMs: 0, lossRate: 0, skewMs: 0 }

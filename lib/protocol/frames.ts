@@ -1,7 +1,7 @@
 /**
- * Frames of the client protocol: an int32 length, a header and a body. Flexible requests have header version 2, with
- * tagged fields, others 1; flexible responses have 1, others 0. ApiVersions responses always have 0, so that clients
- * can read the response to an unsupported version.
+ * Frames of the client protocol, which consist of an int32 length, a header and a body. Requests use header version 2
+ * (with tagged fields) if they are flexible, and 1 otherwise. Responses use version 1 and 0 respectively. ApiVersions
+ * responses always use version 0, so that clients can read the response to an unsupported version.
  */
 import { apiByKey } from './apis.ts'
 import { codec } from './codec.ts'
@@ -18,26 +18,26 @@ import { apiVersions } from './schemas/18-api-versions.ts'
 import { Writer } from './writer.ts'
 
 /**
- * Array elements in all arrays of a request. The largest frame could have tens of millions of empty ones, which take a
- * hundred times their size in memory. No client needs so many.
+ * Maximum number of array elements in one request. The largest frame could contain tens of millions of empty elements,
+ * each of which takes a hundred times its encoded size in memory. No real client needs that many.
  */
 const maxRequestElements = 500_000
 
-/** The header of a request, and its body to be decoded. */
+/** A decoded request header, and a reader for the body. */
 export interface RequestHeader {
   readonly apiKey: number
   readonly apiVersion: number
   readonly correlationId: number
   readonly clientId: string | null
-  /** Undefined for an unknown key; then `clientId` is null and `body` cannot be decoded. */
+  /** The API's schema. For an unknown key it is undefined, `clientId` is null, and `body` cannot be decoded. */
   readonly api: ApiSchema | undefined
   /** Positioned at the first byte of the body. */
   readonly body: Reader
 }
 
 /**
- * Decodes the header of a request frame (without its length). The caller checks the version; newer ones than the
- * schema's have flexible headers, as in Kafka. Raises DecodeError.
+ * Decodes the header of a request frame (without its length prefix). The caller must check the version. As in Kafka,
+ * versions newer than the schema are assumed to have flexible headers. Throws DecodeError.
  */
 export function readRequestHeader(frame: Buffer): RequestHeader {
   const body = new Reader(frame, maxRequestElements)
@@ -51,12 +51,12 @@ export function readRequestHeader(frame: Buffer): RequestHeader {
   return { apiKey, apiVersion, correlationId, clientId, api, body }
 }
 
-/** Decodes the body of a request. Ignores trailing bytes, as Kafka does. Raises DecodeError. */
+/** Decodes the body of a request. Ignores trailing bytes, as Kafka does. Throws DecodeError. */
 export function decodeRequest<A extends ApiSchema>(api: A, version: number, body: Reader): RequestOf<A> {
   return codec(api.request, version).decode(body) as RequestOf<A>
 }
 
-/** Encodes a request frame, in pieces. */
+/** Encodes a request frame as a list of buffers. */
 export function encodeRequest<A extends ApiSchema>(
   api: A,
   version: number,
@@ -76,7 +76,7 @@ export function encodeRequest<A extends ApiSchema>(
   return withLength(writer)
 }
 
-/** Encodes a response frame, in pieces. Large buffers are not copied. */
+/** Encodes a response frame as a list of buffers. Large buffers are not copied. */
 export function encodeResponse<A extends ApiSchema>(
   api: A,
   version: number,
@@ -98,12 +98,12 @@ function withLength(writer: Writer): Buffer[] {
   return pieces
 }
 
-/** The correlation id of a response frame (without its length). Raises DecodeError. */
+/** The correlation id of a response frame (without its length). Throws DecodeError. */
 export function correlationIdOf(frame: Buffer): number {
   return new Reader(frame).int32()
 }
 
-/** Decodes a response frame (without its length). Raises DecodeError. */
+/** Decodes a response frame (without its length). Throws DecodeError. */
 export function decodeResponse<A extends ApiSchema>(api: A, version: number, frame: Buffer): ResponseOf<A> {
   const reader = new Reader(frame)
   reader.int32()

@@ -6,7 +6,10 @@
 import { unreachable } from '../common/assert.ts'
 import { type Field, type Fields, type FieldType, inRange } from './schema.ts'
 
-/** Messages quote names from requests. In old versions a string holds 32,767 bytes, so they are cut, in characters. */
+/**
+ * Error messages can quote request data, and old versions limit strings to 32,767 bytes, so messages are truncated to
+ * this many characters.
+ */
 const maxMessageLength = 10_000
 
 /** The body of a function with the parameter `empty`, an empty buffer, that returns {decode, encode}. */
@@ -74,9 +77,9 @@ class Generator {
   if (r.position !== end) throw r.badTag(tag)
 }`)
     }
-    const known = new Set([...plain, ...tagged].map(({ name }) => name))
+    const decoded = new Set([...plain, ...tagged].map(({ name }) => name))
     const literal = all.map(({ name, field }) =>
-      known.has(name) ? `${name}: v_${name}` : `${name}: ${this.#fallback(field)}`,
+      decoded.has(name) ? `${name}: v_${name}` : `${name}: ${this.#fallback(field)}`,
     )
     return `function d${id}(r) {\n${lines.join('\n')}\nreturn { ${literal.join(', ')} }\n}`
   }
@@ -107,13 +110,15 @@ class Generator {
     return `function e${id}(w, v) {\n${lines.join('\n')}\n}`
   }
 
-  /** An expression that tells whether a value differs from its default, so that the tagged field must be written. */
+  /**
+   * Returns an expression that is true if a value differs from its default, in which case the tagged field is written.
+   */
   #differs(field: Field, value: string): string {
     const { type, fallback } = field
     if (Array.isArray(fallback)) return `(${value} === null || ${value}.length > 0)`
     if (type.kind === 'struct' && fallback === undefined) {
-      const inner = Object.entries(type.fields).filter(([, each]) => inRange(each.versions, this.#version))
-      return `(${inner.map(([name, each]) => `(${value}.${name} !== undefined && ${this.#differs(each, `${value}.${name}`)})`).join(' || ')})`
+      const inner = Object.entries(type.fields).filter(([, member]) => inRange(member.versions, this.#version))
+      return `(${inner.map(([name, member]) => `(${value}.${name} !== undefined && ${this.#differs(member, `${value}.${name}`)})`).join(' || ')})`
     }
     if (fallback instanceof Buffer) return `(${value} === null || ${value}.length > 0)`
     return `${value} !== ${this.#fallback(field)}`
@@ -126,7 +131,7 @@ class Generator {
     if (fallback instanceof Buffer) return 'empty'
     if (type.kind === 'struct' && fallback === undefined) {
       return `{ ${Object.entries(type.fields)
-        .map(([name, each]) => `${name}: ${this.#fallback(each)}`)
+        .map(([name, member]) => `${name}: ${this.#fallback(member)}`)
         .join(', ')} }`
     }
     return typeof fallback === 'bigint' ? `${fallback}n` : JSON.stringify(fallback)

@@ -1,4 +1,4 @@
-/** Murmur2 as in Kafka's clients, which must all send a key to the same partition. */
+/** The Murmur2 hash that Kafka's clients use, so that all clients send a key to the same partition. */
 
 const seed = 0x9747b28c
 const multiplier = 0x5bd1e995
@@ -7,21 +7,21 @@ const multiplier = 0x5bd1e995
 export function murmur2(data: Uint8Array): number {
   const length = data.length
   let hash = seed ^ length
-  let at = 0
-  for (; at + 4 <= length; at += 4) {
+  let position = 0
+  for (; position + 4 <= length; position += 4) {
     let word =
-      (data[at] as number) |
-      ((data[at + 1] as number) << 8) |
-      ((data[at + 2] as number) << 16) |
-      ((data[at + 3] as number) << 24)
+      (data[position] as number) |
+      ((data[position + 1] as number) << 8) |
+      ((data[position + 2] as number) << 16) |
+      ((data[position + 3] as number) << 24)
     word = Math.imul(word, multiplier)
     word ^= word >>> 24
     hash = Math.imul(hash, multiplier) ^ Math.imul(word, multiplier)
   }
-  const left = length - at
-  if (left > 2) hash ^= (data[at + 2] as number) << 16
-  if (left > 1) hash ^= (data[at + 1] as number) << 8
-  if (left > 0) hash = Math.imul(hash ^ (data[at] as number), multiplier)
+  const left = length - position
+  if (left > 2) hash ^= (data[position + 2] as number) << 16
+  if (left > 1) hash ^= (data[position + 1] as number) << 8
+  if (left > 0) hash = Math.imul(hash ^ (data[position] as number), multiplier)
   hash ^= hash >>> 13
   hash = Math.imul(hash, multiplier)
   return (hash ^ (hash >>> 15)) | 0

@@ -1,10 +1,10 @@
-/** Keys and values of the records of coordinators: an int16 and a message. */
+/** Encodes and decodes the keys and values of coordinator records, which consist of an int16 and a message. */
 import { codec } from './codec.ts'
 import { DecodeError, Reader } from './reader.ts'
 import type { Decoded, Encodable, Fields, MessageSchema } from './schema.ts'
 import { Writer } from './writer.ts'
 
-/** An int16 (type of a key, version of a value), followed by the structure. */
+/** Encodes an int16 prefix (the type of a key, or the version of a value) followed by a message. */
 export function encodePrefixed<F extends Fields>(
   prefix: number,
   schema: MessageSchema<F>,
@@ -19,7 +19,10 @@ export function encodePrefixed<F extends Fields>(
   return pieces.length === 1 && only ? only : Buffer.concat(pieces)
 }
 
-/** null for a tombstone. A newer version is an error: no broker of this cluster writes it. */
+/**
+ * Decodes a versioned value, or returns null for a tombstone. Throws DecodeError for an unknown version, which no
+ * broker of this cluster can have written.
+ */
 export function readVersioned<F extends Fields, T>(
   schema: MessageSchema<F>,
   value: Buffer | null,

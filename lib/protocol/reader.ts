@@ -1,7 +1,7 @@
 /** Reads the protocol's primitive types from a frame, never beyond its end. */
 import { uuidText } from './uuid-text.ts'
 
-/** Bytes that do not match the schema, such as an invalid length or an endless varint. */
+/** Thrown if the input does not match the schema, for example because of an invalid length or an overlong varint. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError'
 }
@@ -11,7 +11,7 @@ export class Reader {
   readonly bytes: Buffer
   position: number
   readonly end: number
-  /** Array elements that may still be decoded. They take far more memory than their one or two bytes in the frame. */
+  /** The remaining budget of array elements, which take far more memory than their one or two bytes in the frame. */
   #elements: number
 
   constructor(bytes: Buffer, maxElements: number = Infinity) {
@@ -21,16 +21,16 @@ export class Reader {
     this.#elements = maxElements
   }
 
-  /** Bytes until the end of the frame. */
+  /** Number of bytes left in the frame. */
   get remaining(): number {
     return this.end - this.position
   }
 
   #take(count: number): number {
-    const at = this.position
-    if (count > this.end - at || count < 0) throw this.#short(count)
-    this.position = at + count
-    return at
+    const position = this.position
+    if (count > this.end - position || count < 0) throw this.#short(count)
+    this.position = position + count
+    return position
   }
 
   #short(count: number): DecodeError {
@@ -50,19 +50,19 @@ export class Reader {
   }
 
   uint16(): number {
-    const at = this.#take(2)
+    const position = this.#take(2)
     const { bytes } = this
-    return ((bytes[at] as number) << 8) | (bytes[at + 1] as number)
+    return ((bytes[position] as number) << 8) | (bytes[position + 1] as number)
   }
 
   int32(): number {
-    const at = this.#take(4)
+    const position = this.#take(4)
     const { bytes } = this
     return (
-      ((bytes[at] as number) << 24) |
-      ((bytes[at + 1] as number) << 16) |
-      ((bytes[at + 2] as number) << 8) |
-      (bytes[at + 3] as number)
+      ((bytes[position] as number) << 24) |
+      ((bytes[position + 1] as number) << 16) |
+      ((bytes[position + 2] as number) << 8) |
+      (bytes[position + 3] as number)
     )
   }
 
@@ -70,13 +70,13 @@ export class Reader {
     return this.int32() >>> 0
   }
 
-  /** Exact up to 2^53, the nearest number beyond. */
+  /** Reads an int64 as a number. Values beyond 2^53 are rounded. */
   int64(): number {
     const high = this.int32()
     return high * 4294967296 + (this.int32() >>> 0)
   }
 
-  /** Signed, all 64 bits. */
+  /** Reads an int64 as a bigint, without loss of precision. */
   bits64(): bigint {
     return this.bytes.readBigInt64BE(this.#take(8))
   }
@@ -89,7 +89,7 @@ export class Reader {
     return uuidText(this.bytes, this.#take(16))
   }
 
-  /** Unsigned, 32 bits, at most 5 bytes. */
+  /** Reads an unsigned 32-bit varint of at most 5 bytes. */
   uvarint(): number {
     const first = this.bytes[this.position]
     if (first !== undefined && first < 0x80) {
@@ -114,14 +114,14 @@ export class Reader {
     throw new DecodeError(`varint exceeds 32 bits at ${this.position}`)
   }
 
-  /** Length of a string, bytes or array. Any negative one means null, as in Kafka. */
+  /** Reads the length of a string, byte array or array. As in Kafka, any negative length means null. */
   length(flexible: boolean, short: boolean): number {
     if (flexible) return this.uvarint() - 1
     const length = short ? this.int16() : this.int32()
     return length < 0 ? -1 : length
   }
 
-  /** Length of an array, -1 for null. Checked against the remaining bytes: elements take at least `elementBytes`. */
+  /** Reads an array length, or -1 for null, and checks that the frame can hold that many elements of `elementBytes`. */
   count(flexible: boolean, elementBytes: number): number {
     const count = this.length(flexible, false)
     if (count > 0) {
@@ -133,10 +133,10 @@ export class Reader {
     return count
   }
 
-  /** Invalid UTF-8 becomes U+FFFD, as in Kafka. */
+  /** Reads a string. As in Kafka, invalid UTF-8 becomes U+FFFD. */
   text(length: number): string {
-    const at = this.#take(length)
-    return this.bytes.toString('utf8', at, at + length)
+    const position = this.#take(length)
+    return this.bytes.toString('utf8', position, position + length)
   }
 
   string(flexible: boolean): string {
@@ -150,13 +150,13 @@ export class Reader {
     return length < 0 ? null : this.text(length)
   }
 
-  /** A view, not a copy. */
+  /** Returns the next bytes as a view into the frame, without copying them. */
   view(length: number): Buffer {
-    const at = this.#take(length)
-    return this.bytes.subarray(at, at + length)
+    const position = this.#take(length)
+    return this.bytes.subarray(position, position + length)
   }
 
-  /** Bytes with their length before them, as a view. */
+  /** Reads length-prefixed bytes as a view into the frame. */
   sized(flexible: boolean): Buffer {
     const length = this.length(flexible, false)
     if (length < 0) throw this.unexpectedNull()

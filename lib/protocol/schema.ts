@@ -1,6 +1,6 @@
 /**
- * Schemas of messages: one for all versions of an API, like Kafka's JSON files. Each field names the versions that have
- * it. The TypeScript types of messages follow from the schema.
+ * The schema language for protocol messages. As in Kafka's JSON definitions, one schema covers all versions of an API,
+ * and each field lists the versions that include it. The TypeScript types of messages are inferred from the schema.
  */
 
 /** Versions as a range: '3', '3-5' or '3+'. */
@@ -36,17 +36,17 @@ export type FieldType =
 interface Options<T> {
   /** Versions in which null is allowed. */
   readonly nullable?: Versions
-  /** Value in versions without the field. By default 0, false, '', an empty array or the zero uuid. */
+  /** The value in versions that do not have the field. Defaults to 0, false, '', an empty array or the zero UUID. */
   readonly default?: T | null
   /** Tag of a tagged field. */
   readonly tag?: number
-  /** Versions in which the field is tagged; by default all that have it. */
+  /** Versions in which the field is tagged. Defaults to all versions that have the field. */
   readonly tagged?: Versions
-  /** Keeps the old encoding in flexible versions. Only for the client id in the request header. */
+  /** Keeps the non-compact encoding in flexible versions. Only the client id in the request header needs this. */
   readonly inflexible?: true
 }
 
-/** One field. `Read` is what a decoded message holds; `Required` says whether an encoder must be given it. */
+/** A field of a message. `Read` is its decoded type, and `Required` is whether it must be passed to the encoder. */
 export interface Field<out Read = unknown, out Required extends boolean = boolean> {
   readonly type: FieldType
   readonly versions: VersionRange
@@ -55,7 +55,7 @@ export interface Field<out Read = unknown, out Required extends boolean = boolea
   readonly tag: number | undefined
   readonly tagged: VersionRange | undefined
   readonly inflexible: boolean
-  /** Only for the type checker. */
+  /** Phantom fields that exist only for type inference. */
   readonly read?: Read
   readonly required?: Required
 }
@@ -66,21 +66,21 @@ export type Fields = { readonly [name: string]: Field }
 type ReadOf<F> = F extends Field<infer Read> ? Read : never
 type RequiredOf<F> = F extends Field<unknown, infer Required> ? Required : never
 
-/** A decoded struct: every field is there, with its default where the version lacks it. */
+/** A decoded struct. It has every field; fields that the version does not include have their default values. */
 export type Decoded<F extends Fields> = { [K in keyof F]: ReadOf<F[K]> }
 
-/** Loosens what an encoder takes: records may come in pieces, fields with a default may be left out. */
+/** Widens a type for encoding, so that a buffer can also be passed as a list of buffers. */
 type Loose<T> = T extends Buffer ? T | readonly Buffer[] : T extends readonly (infer E)[] ? readonly Loose<E>[] : T
 type WriteOf<F> = F extends { readonly write?: infer Write } ? Write : Loose<ReadOf<F>>
 
-/** What an encoder takes: fields that every version has and that have no default must be given. */
+/** The input of an encoder. A field is required if every version includes it and it has no default. */
 export type Encodable<F extends Fields> = {
   [K in keyof F as RequiredOf<F[K]> extends true ? K : never]: WriteOf<F[K]>
 } & {
   [K in keyof F as RequiredOf<F[K]> extends true ? never : K]?: WriteOf<F[K]> | undefined
 }
 
-/** One direction of an API: its fields and the versions from which on the compact encodings hold. */
+/** The schema of a request or response: its versions, flexible versions and fields. */
 export interface MessageSchema<F extends Fields = Fields> {
   readonly name: string
   readonly versions: VersionRange
@@ -88,7 +88,7 @@ export interface MessageSchema<F extends Fields = Fields> {
   readonly fields: F
 }
 
-/** One API: key, versions that are advertised and served, and both its messages. */
+/** The schema of an API: its key, supported versions, request and response. */
 export interface ApiSchema<Request extends Fields = Fields, Response extends Fields = Fields> {
   readonly key: number
   readonly name: string
@@ -101,12 +101,12 @@ export interface ApiSchema<Request extends Fields = Fields, Response extends Fie
 export type RequestOf<A> = A extends ApiSchema<infer Request, Fields> ? Decoded<Request> : never
 /** A decoded response of an API. */
 export type ResponseOf<A> = A extends ApiSchema<Fields, infer Response> ? Decoded<Response> : never
-/** What a client gives to have a request encoded. */
+/** The input for encoding a request of an API. */
 export type RequestInput<A> = A extends ApiSchema<infer Request, Fields> ? Encodable<Request> : never
-/** What a server gives to have a response encoded. */
+/** The input for encoding a response of an API. */
 export type ResponseInput<A> = A extends ApiSchema<Fields, infer Response> ? Encodable<Response> : never
 
-/** Reads '3', '3-5', '3+' or 'none'. */
+/** Parses '3', '3-5', '3+' or 'none'. 'none' yields an empty range. */
 export function versionRange(text: Versions): VersionRange {
   if (text === 'none') return { min: 0, max: -1 }
   const match = /^(\d+)(?:(\+)|-(\d+))?$/.exec(text)
@@ -116,7 +116,7 @@ export function versionRange(text: Versions): VersionRange {
   return { min, max: match[3] === undefined ? min : Number(match[3]) }
 }
 
-/** Whether a range holds a version. */
+/** Returns whether a range includes a version. */
 export function inRange(range: VersionRange | undefined, version: number): boolean {
   return range !== undefined && version >= range.min && version <= range.max
 }
@@ -151,31 +151,31 @@ function scalar<T>(kind: Exclude<FieldType['kind'], 'array' | 'struct'>, fallbac
     make({ kind }, versions, fallback, options)
 }
 
-/** One byte, 0 or 1. */
+/** A boolean, encoded as one byte. */
 export const bool = scalar<boolean>('bool', false)
-/** Signed, one byte. */
+/** A signed 8-bit integer. */
 export const int8 = scalar<number>('int8', 0)
-/** Signed, two bytes. */
+/** A signed 16-bit integer. */
 export const int16 = scalar<number>('int16', 0)
-/** Unsigned, two bytes. */
+/** An unsigned 16-bit integer. */
 export const uint16 = scalar<number>('uint16', 0)
-/** Signed, four bytes. */
+/** A signed 32-bit integer. */
 export const int32 = scalar<number>('int32', 0)
-/** Unsigned, four bytes. */
+/** An unsigned 32-bit integer. */
 export const uint32 = scalar<number>('uint32', 0)
-/** Signed, eight bytes, as a number: beyond 2⁵³ it is read as the nearest one. */
+/** A signed 64-bit integer, decoded as a number. Values beyond 2⁵³ are rounded. */
 export const int64 = scalar<number>('int64', 0)
-/** Signed, eight bytes, as a bigint: where every bit counts, as in a hash. */
+/** A signed 64-bit integer, decoded as a bigint, for values such as hashes that must not be rounded. */
 export const bits64 = scalar<bigint>('bits64', 0n)
-/** Double. */
+/** A double-precision floating-point number. */
 export const float64 = scalar<number>('float64', 0)
-/** 16 bytes, read as 22 characters of URL-safe base64. */
+/** A 16-byte UUID, decoded as 22 characters of URL-safe base64. */
 export const uuid = scalar<string>('uuid', 'AAAAAAAAAAAAAAAAAAAAAA')
-/** UTF-8. */
+/** A UTF-8 string. */
 export const string = scalar<string>('string', '')
-/** Bytes; a decoded one is a view of the frame. */
+/** A byte array, decoded as a view into the frame. */
 export const bytes = scalar<Buffer>('bytes', Buffer.alloc(0))
-/** Record batches; a decoded one is a view of the frame, and an encoder takes them in pieces and does not copy them. */
+/** Record batches, decoded as a view into the frame. The encoder accepts a list of buffers and does not copy them. */
 export const records = scalar<Buffer>('records', Buffer.alloc(0))
 
 /** A list of structs. */
@@ -196,7 +196,7 @@ export function listOf<const V extends Versions, T, const O extends Options<read
   return make({ kind: 'array', element: element('0+').type }, versions, [], options)
 }
 
-/** A struct. */
+/** A nested struct. */
 export function struct<const V extends Versions, F extends Fields, const O extends Options<null> = object>(
   versions: V,
   fields: F,
@@ -205,7 +205,7 @@ export function struct<const V extends Versions, F extends Fields, const O exten
   return make({ kind: 'struct', fields }, versions, undefined, options)
 }
 
-/** A message outside of any API: a header, a record of an internal topic. */
+/** Declares a message that is not part of an API, such as a header or a record of an internal topic. */
 export function message<F extends Fields>(
   name: string,
   versions: Versions,
@@ -215,7 +215,10 @@ export function message<F extends Fields>(
   return { name, versions: versionRange(versions), flexible: versionRange(flexible), fields }
 }
 
-/** An API. `versions` are advertised and served; `flexible` are those with compact encodings and tag sections. */
+/**
+ * Declares an API. `versions` are the supported versions, and `flexible` are the ones with compact encodings and tagged
+ * fields.
+ */
 export function api<Request extends Fields, Response extends Fields>(
   key: number,
   name: string,

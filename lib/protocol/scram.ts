@@ -1,17 +1,17 @@
 /**
- * SCRAM (RFC 5802): the messages by which client and server prove to each other that they know a password, without
- * sending it. Both halves are here; nonces are passed in. As in Kafka, names and passwords are not normalized, and
- * there is no channel binding.
+ * SCRAM (RFC 5802), with which a client and a server prove to each other that they know a password without sending it.
+ * This module implements both sides; the caller supplies the nonces. As in Kafka, names and passwords are not
+ * normalized, and there is no channel binding.
  */
 import { createHash, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto'
 
 /** Hash of each mechanism. */
 const hashes = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const
 
-/** A mechanism of SCRAM. */
+/** A supported SCRAM mechanism. */
 export type ScramMechanism = keyof typeof hashes
 
-/** What a server stores instead of the password. */
+/** The keys that a server stores instead of the password. */
 export interface ScramKeys {
   readonly storedKey: Buffer
   readonly serverKey: Buffer
@@ -23,11 +23,11 @@ const hmac = (mechanism: ScramMechanism, key: Uint8Array, text: string): Buffer 
 const hash = (mechanism: ScramMechanism, data: Uint8Array): Buffer =>
   createHash(hashes[mechanism]).update(data).digest()
 
-const xor = (a: Uint8Array, b: Uint8Array): Buffer => Buffer.from(a.map((byte, at) => byte ^ (b[at] ?? 0)))
+const xor = (a: Uint8Array, b: Uint8Array): Buffer => Buffer.from(a.map((byte, index) => byte ^ (b[index] ?? 0)))
 
 const isEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && timingSafeEqual(a, b)
 
-/** Slow on purpose: some milliseconds. */
+/** Derives the salted password with PBKDF2, which deliberately takes several milliseconds. */
 export function saltPassword(
   mechanism: ScramMechanism,
   password: string,
@@ -53,13 +53,13 @@ export function clientFirstMessage(user: string, nonce: string): string {
 
 /** The server's first message. */
 export interface ServerFirst {
-  /** The client's nonce, continued by the server's. */
+  /** The client's nonce followed by the server's nonce. */
   readonly nonce: string
   readonly salt: Buffer
   readonly iterations: number
 }
 
-/** Undefined if it is invalid, or does not answer the client's nonce. */
+/** Parses the server's first message. Returns undefined if it is invalid or does not extend the client's nonce. */
 export function parseServerFirst(message: string, clientNonce: string): ServerFirst | undefined {
   const [, nonce = '', salt = '', iterations] = /^r=([^,]+),s=([A-Za-z0-9+/=]+),i=(\d{1,9})(?:,|$)/.exec(message) ?? []
   return nonce.length > clientNonce.length && nonce.startsWith(clientNonce) && Number(iterations) > 0
@@ -67,7 +67,7 @@ export function parseServerFirst(message: string, clientNonce: string): ServerFi
     : undefined
 }
 
-/** The client's last message, and what a server that knows the password answers to it. */
+/** Returns the client's final message, and the reply that a server that knows the password must send. */
 export function clientFinalMessage(
   mechanism: ScramMechanism,
   saltedPassword: Uint8Array,
@@ -84,31 +84,33 @@ export function clientFinalMessage(
   }
 }
 
-/** The client's first message, as the server reads it. */
+/** The parsed form of the client's first message. */
 export interface ClientFirst {
   readonly user: string
   readonly nonce: string
-  /** The user to act as, if the client names one. */
+  /** The user to act as, if the client specifies one. */
   readonly authorizationId: string | undefined
-  /** Such as `tokenauth=true`, by which Kafka's clients log in with a delegation token. */
+  /** SCRAM extensions, such as `tokenauth=true`, with which Kafka's clients authenticate using a delegation token. */
   readonly extensions: readonly string[]
 }
 
-/** Undefined if it is invalid. */
+/** Parses the client's first message, or returns undefined if it is invalid. */
 export function parseClientFirst(message: string): ClientFirst | undefined {
   const match = /^[ny],(?:a=([^,]+))?,n=([^,]+),r=([\x21-\x2b\x2d-\x7e]+)(?:,(.*))?$/s.exec(message)
-  const [user, authorizationId] = [match?.[2], match?.[1]].map((name) => (name === undefined ? undefined : plain(name)))
+  const [user, authorizationId] = [match?.[2], match?.[1]].map((name) =>
+    name === undefined ? undefined : unescapeName(name),
+  )
   if (match?.[3] === undefined || user === undefined || (match[1] !== undefined && authorizationId === undefined))
     return undefined
   return { user, nonce: match[3], authorizationId, extensions: match[4]?.split(',') ?? [] }
 }
 
-/** Asks for the proof. `nonce` is the client's, continued by random characters. */
+/** Builds the server's challenge. `nonce` is the client's nonce followed by random characters. */
 export function serverFirstMessage({ nonce, salt, iterations }: ServerFirst): string {
   return `r=${nonce},s=${salt.toString('base64')},i=${iterations}`
 }
 
-/** The server's last message if the client knows the password, else undefined. */
+/** Verifies the client's proof. Returns the server's final message, or undefined if the proof is invalid. */
 export function serverFinalMessage(
   mechanism: ScramMechanism,
   { storedKey, serverKey }: ScramKeys,
@@ -118,7 +120,7 @@ export function serverFinalMessage(
 ): string | undefined {
   const [, withoutProof = '', proof = ''] = /^(c=[^,]+,r=[^,]+(?:,.*)?),p=([A-Za-z0-9+/=]+)$/s.exec(clientFinal) ?? []
   const [binding, nonce = ''] = withoutProof.split(',', 2)
-  // Before 2.6.1, librdkafka puts its own nonce in front of this one once more; Kafka accepts that too.
+  // librdkafka before 2.6.1 prepends its own nonce a second time. Kafka accepts that, so only check the suffix.
   const hasNonce = nonce.endsWith(serverFirst.slice('r='.length, serverFirst.indexOf(',')))
   if (binding !== `c=${base64(gs2Header(clientFirst))}` || !hasNonce) return undefined
   const signed = signedText(clientFirst, serverFirst, withoutProof)
@@ -135,13 +137,13 @@ export function isSameMessage(a: string, b: string): boolean {
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 
-/** The part of the client's first message before its name: flags for channel binding. */
+/** Returns the GS2 header of the client's first message, which holds the channel binding flags. */
 const gs2Header = (clientFirst: string): string => /^[^,]*,[^,]*,/.exec(clientFirst)?.[0] ?? ''
 
 const signedText = (clientFirst: string, serverFirst: string, withoutProof: string): string =>
   `${clientFirst.slice(gs2Header(clientFirst).length)},${serverFirst},${withoutProof}`
 
-/** Undefined for an equals sign that escapes nothing. */
-function plain(name: string): string | undefined {
+/** Unescapes a user name. Returns undefined if it contains an invalid escape sequence. */
+function unescapeName(name: string): string | undefined {
   return /=(?!2C|3D)/.test(name) ? undefined : name.replaceAll('=2C', ',').replaceAll('=3D', '=')
 }

@@ -1,4 +1,4 @@
-/** Writes the protocol's primitive types. Large buffers are not copied: a frame is a list of pieces. */
+/** Writes the protocol's primitive types. A frame is a list of buffers, so that large buffers need not be copied. */
 import { assert, AssertionError } from '../common/assert.ts'
 
 /** Buffers of at least this size are referenced instead of copied. */
@@ -8,7 +8,7 @@ function outOfRange(what: string, value: number): AssertionError {
   return new AssertionError(`invalid ${what}: ${value}`)
 }
 
-/** Joins pieces that follow each other in memory, such as batches from one read: each piece costs time. */
+/** Merges buffers that are adjacent in memory, such as batches from one read, because each buffer adds overhead. */
 function joinNeighbors(pieces: readonly Buffer[]): readonly Buffer[] {
   const joined: Buffer[] = []
   for (let i = 0; i < pieces.length;) {
@@ -43,11 +43,11 @@ export class Writer {
     return this.#pieceBytes + this.#position - this.#start
   }
 
-  #room(count: number): number {
-    const at = this.#position
-    if (at + count > this.#buffer.length) return this.#grow(count)
-    this.#position = at + count
-    return at
+  #reserve(count: number): number {
+    const position = this.#position
+    if (position + count > this.#buffer.length) return this.#grow(count)
+    this.#position = position + count
+    return position
   }
 
   #grow(count: number): number {
@@ -70,8 +70,8 @@ export class Writer {
   }
 
   #put8(value: number): void {
-    const at = this.#room(1) // First, because it may replace the buffer.
-    this.#buffer[at] = value
+    const position = this.#reserve(1) // Call this first, because it may replace the buffer.
+    this.#buffer[position] = value
   }
 
   int16(value: number): void {
@@ -85,10 +85,10 @@ export class Writer {
   }
 
   #put16(value: number): void {
-    const at = this.#room(2)
+    const position = this.#reserve(2)
     const buffer = this.#buffer
-    buffer[at] = value >>> 8
-    buffer[at + 1] = value
+    buffer[position] = value >>> 8
+    buffer[position + 1] = value
   }
 
   int32(value: number): void {
@@ -102,15 +102,15 @@ export class Writer {
   }
 
   #put32(value: number): void {
-    const at = this.#room(4)
+    const position = this.#reserve(4)
     const buffer = this.#buffer
-    buffer[at] = value >>> 24
-    buffer[at + 1] = value >>> 16
-    buffer[at + 2] = value >>> 8
-    buffer[at + 3] = value
+    buffer[position] = value >>> 24
+    buffer[position + 1] = value >>> 16
+    buffer[position + 2] = value >>> 8
+    buffer[position + 3] = value
   }
 
-  /** Exact up to 2^53. Numbers beyond 64 bits become the largest or smallest value. */
+  /** Writes a number as an int64. It is exact up to 2^53, and values outside the int64 range are clamped. */
   int64(value: number): void {
     if (!Number.isInteger(value)) throw outOfRange('int64', value)
     const high = Math.floor(value / 4294967296)
@@ -124,20 +124,20 @@ export class Writer {
     this.#put32(low)
   }
 
-  /** Raises RangeError beyond 64 bits. */
+  /** Writes a bigint as an int64. Throws RangeError if it is out of range. */
   bits64(value: bigint): void {
-    const at = this.#room(8)
-    this.#buffer.writeBigInt64BE(value, at)
+    const position = this.#reserve(8)
+    this.#buffer.writeBigInt64BE(value, position)
   }
 
   float64(value: number): void {
-    const at = this.#room(8)
-    this.#buffer.writeDoubleBE(value, at)
+    const position = this.#reserve(8)
+    this.#buffer.writeDoubleBE(value, position)
   }
 
   uuid(value: string): void {
-    const at = this.#room(16)
-    assert(this.#buffer.write(value, at, 16, 'base64url') === 16, `not a uuid: ${value}`)
+    const position = this.#reserve(16)
+    assert(this.#buffer.write(value, position, 16, 'base64url') === 16, `not a uuid: ${value}`)
   }
 
   uvarint(value: number): void {
@@ -149,7 +149,7 @@ export class Writer {
     this.#put8(rest)
   }
 
-  /** Length of a string, bytes or array; -1 for null. */
+  /** Writes the length of a string, byte array or array. -1 means null. */
   length(length: number, flexible: boolean, short: boolean): void {
     if (flexible) this.uvarint(length + 1)
     else if (short) this.int16(length)
@@ -160,11 +160,11 @@ export class Writer {
     const size = Buffer.byteLength(value)
     if (!flexible && size > 0x7fff) throw outOfRange('length of a string', size)
     this.length(size, flexible, true)
-    const at = this.#room(size)
-    this.#buffer.write(value, at, size, 'utf8')
+    const position = this.#reserve(size)
+    this.#buffer.write(value, position, size, 'utf8')
   }
 
-  /** Bytes with their length before them; several pieces form one value. */
+  /** Writes length-prefixed bytes. A list of buffers is written as one value. */
   sized(value: Buffer | readonly Buffer[], flexible: boolean): void {
     if (value instanceof Uint8Array) {
       this.length(value.length, flexible, false)
@@ -193,11 +193,11 @@ export class Writer {
     return new AssertionError('unexpected null')
   }
 
-  /** Bytes without their length. Large buffers are referenced, so they must not change until the frame is sent. */
+  /** Writes bytes without a length. Large buffers are referenced, so they must not change until the frame is sent. */
   raw(bytes: Buffer): void {
     if (bytes.length < referenceFromBytes) {
-      const at = this.#room(bytes.length)
-      bytes.copy(this.#buffer, at)
+      const position = this.#reserve(bytes.length)
+      bytes.copy(this.#buffer, position)
       return
     }
     this.#cut()
@@ -212,7 +212,7 @@ export class Writer {
     this.#start = this.#position
   }
 
-  /** The pieces of the frame. The writer must not be used afterwards. */
+  /** Returns the buffers of the frame. The writer must not be used afterwards. */
   finish(): Buffer[] {
     this.#cut()
     return this.#pieces

@@ -1,4 +1,4 @@
-/** Functions of many rows. Their states can be merged, since sessions grow together. */
+/** Aggregate functions. Their states are mergeable, because session windows can merge. */
 import { keyOf, numberOf, order, type Value } from './values.ts'
 
 /** The state of one aggregate in one group. */
@@ -62,7 +62,7 @@ class Average extends Sum {
   }
 }
 
-/** Keeps one value: the one for which `isBetter` than the one before. */
+/** Keeps a single value, and replaces it whenever `isBetter` prefers a new one. */
 class Best implements Aggregate {
   #best: { readonly value: Value; readonly time: number } | undefined
   readonly #isBetter: (value: Value, time: number, best: { readonly value: Value; readonly time: number }) => boolean
@@ -81,10 +81,10 @@ class Best implements Aggregate {
 }
 
 class Percentile implements Aggregate {
-  readonly #share: number
+  readonly #fraction: number
   readonly #numbers: number[] = []
-  constructor(share: number) {
-    this.#share = share
+  constructor(fraction: number) {
+    this.#fraction = fraction
   }
   add(value: Value): void {
     const number = numberOf(value)
@@ -95,31 +95,31 @@ class Percentile implements Aggregate {
   }
   get result(): number | null {
     const sorted = Float64Array.from(this.#numbers).sort()
-    const place = this.#share * (sorted.length - 1)
-    const [low, high] = [sorted[Math.floor(place)], sorted[Math.ceil(place)]]
-    return low === undefined || high === undefined ? null : low + (high - low) * (place - Math.floor(place))
+    const rank = this.#fraction * (sorted.length - 1)
+    const [low, high] = [sorted[Math.floor(rank)], sorted[Math.ceil(rank)]]
+    return low === undefined || high === undefined ? null : low + (high - low) * (rank - Math.floor(rank))
   }
 }
 
-/** Their second argument is a share from 0 to 1. */
+/** The aggregates whose second argument is a fraction from 0 to 1. */
 export const percentiles: ReadonlySet<string> = new Set(['percentile', 'percentile_cont'])
 
-/** By name. As in SQL, null does not count; `count(*)` counts rows. */
-export const aggregates: Readonly<Record<string, (share: number) => Aggregate>> = {
+/** Aggregate factories, keyed by name. As in SQL, nulls are ignored, and `count(*)` counts rows. */
+export const aggregates: Readonly<Record<string, (fraction: number) => Aggregate>> = {
   count: () => new Count(),
   sum: () => new Sum(),
   avg: () => new Average(),
   min: () => new Best((value, _, best) => order(value, best.value) < 0),
   max: () => new Best((value, _, best) => order(value, best.value) > 0),
-  percentile: (share) => new Percentile(share),
-  percentile_cont: (share) => new Percentile(share),
+  percentile: (fraction) => new Percentile(fraction),
+  percentile_cont: (fraction) => new Percentile(fraction),
   median: () => new Percentile(0.5),
-  /** By the records' times. */
+  /** `first` and `last` order records by timestamp. */
   first: () => new Best((_, time, best) => time < best.time),
   last: () => new Best((_, time, best) => time >= best.time),
 }
 
-/** `count(distinct …)` */
+/** Wraps an aggregate so that it sees each value only once, as in `count(distinct …)`. */
 export function distinct(of: Aggregate): Aggregate {
   return new Distinct(of)
 }

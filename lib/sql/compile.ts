@@ -1,4 +1,4 @@
-/** Turns expressions into functions of a row. */
+/** Compiles expressions into functions of a row. */
 import { nearest } from '../common/nearest.ts'
 import { aggregates } from './aggregates.ts'
 import { functions, synonyms } from './functions.ts'
@@ -16,41 +16,44 @@ export interface SqlRecord {
   readonly headers: { readonly [name: string]: Value }
 }
 
-/** What an expression is computed from. */
+/** The input of a compiled expression. */
 export interface Row {
-  /** One, or two for a join; null: no match. */
+  /** One record, or two for a join. The second is null if a left join found no match. */
   readonly records: readonly (SqlRecord | null)[]
-  /** Of arrays, where the query has `unnest`. */
+  /** The current array elements, if the query uses `unnest`. */
   readonly elements?: readonly Value[]
-  /** Values of the expressions of `group by`, and of aggregates, in grouped queries. */
+  /** In a grouped query, the values of the `group by` expressions followed by the aggregates. */
   readonly computed?: readonly Value[]
 }
 
-/** Computes a value. */
+/** A compiled expression. */
 export type Compute = (row: Row) => Value
 
-/** Whether a field was read, and ever had a value: a name with a typing error never has one. */
+/** Tracks whether a field was read and whether it ever had a value, in order to detect misspelled names. */
 export interface FieldUse {
   isRead: boolean
   hasValue: boolean
 }
 
-/** The names in scope, and what else a place allows. */
+/** The names and constructs that are available to an expression. */
 export interface Scope {
-  /** Names of the topics. */
+  /** The names or aliases of the source topics. */
   readonly sources: readonly string[]
   readonly nowMs: number
-  /** The fields that the query reads, by their names. */
+  /** The fields that the query reads, keyed by name. */
   readonly fields: Map<string, FieldUse>
-  /** Names of the elements that a row has first. */
+  /** The aliases of the `unnest` clauses in `from`, in the order of `Row.elements`. */
   readonly elements?: readonly string[]
-  /** The index in `Row.elements` for `unnest` in the list of columns; undefined where it must not stand. */
+  /**
+   * Returns the index in `Row.elements` of an `unnest` call in the select list. Undefined where `unnest` is not
+   * allowed.
+   */
   readonly elementAt?: ((call: Expression) => number | undefined) | undefined
-  /** The index in `Row.computed` for an expression that is not computed from records; undefined for others. */
+  /** Returns the index in `Row.computed` of a grouping key or aggregate, or undefined for any other expression. */
   readonly computedAt?: ((expression: Expression) => number | undefined) | undefined
 }
 
-/** What a record has beside its value. No plain object, which would also have a `constructor`, as values may. */
+/** The built-in columns. This is a Map because a plain object would also match a field named `constructor`. */
 export const ownFields = new Map<string, (record: SqlRecord) => Value>([
   ['_key', ({ key }) => key],
   ['_value', ({ value }) => value],
@@ -61,10 +64,10 @@ export const ownFields = new Map<string, (record: SqlRecord) => Value>([
   ['_topic', ({ topic }) => topic],
 ])
 
-/** Throws SqlError. */
+/** Compiles an expression. Throws SqlError if it is invalid in this scope. */
 export function compile(expression: Expression, scope: Scope): Compute {
-  const at = scope.computedAt?.(expression)
-  if (at !== undefined) return ({ computed }) => computed?.[at] ?? null
+  const computedIndex = scope.computedAt?.(expression)
+  if (computedIndex !== undefined) return ({ computed }) => computed?.[computedIndex] ?? null
   const inner = (of: Expression): Compute => compile(of, scope)
   switch (expression.kind) {
     case 'value': {
@@ -103,8 +106,8 @@ export function compile(expression: Expression, scope: Scope): Compute {
       return (row) => {
         const value = of(row)
         if (value === null) return null
-        const values = list.map((each) => each(row))
-        if (values.some((each) => compare(value, each, scope.nowMs) === 0)) return !expression.isNot
+        const values = list.map((item) => item(row))
+        if (values.some((candidate) => compare(value, candidate, scope.nowMs) === 0)) return !expression.isNot
         return values.includes(null) ? null : expression.isNot
       }
     }
@@ -127,15 +130,15 @@ export function compile(expression: Expression, scope: Scope): Compute {
   }
 }
 
-/** Beside a time, a text must be one: `_time > '05:10'` would find nothing, without a word. */
+/** Rejects a string that is compared with a time but is not one. `_time > '05:10'` would silently match nothing. */
 function checkTimes(compared: readonly Expression[], { nowMs }: Scope): void {
   if (!compared.some(isTime)) return
-  for (const each of compared) {
-    if (each.kind !== 'value' || typeof each.value !== 'string' || timeOf(each.value, nowMs) !== null) continue
+  for (const operand of compared) {
+    if (operand.kind !== 'value' || typeof operand.value !== 'string' || timeOf(operand.value, nowMs) !== null) continue
     const today = new Date(nowMs).toISOString().slice(0, 10)
     throw new SqlError(
-      `"${each.value}" is not a time: write '${today} 05:10', in UTC, or '10m' for 10 minutes ago.`,
-      each,
+      `"${operand.value}" is not a time: write '${today} 05:10', in UTC, or '10m' for 10 minutes ago.`,
+      operand,
     )
   }
 }
@@ -146,7 +149,7 @@ function isTime(expression: Expression): boolean {
   return expression.kind === 'path' && String(expression.parts.at(-1)).toLowerCase() === '_time'
 }
 
-/** SQL's three values: true, false and null for unknown. */
+/** Converts an expression to SQL's three-valued logic: true, false, or null for unknown. */
 export function truth(of: Compute): (row: Row) => boolean | null {
   return (row) => {
     const value = of(row)
@@ -159,7 +162,7 @@ function path(parts: readonly (string | number)[], { sources, fields, elements =
   const [first = ''] = parts
   const element = elements.indexOf(String(first))
   const named = element < 0 && parts.length > 1 ? sources.indexOf(String(first)) : -1
-  // A topic's name comes before a field's, but only where something follows it.
+  // A topic name takes precedence over a field name, but only if it qualifies a field.
   const from = element >= 0 || named >= 0 ? parts.slice(1) : parts
   const own = element >= 0 ? undefined : ownFields.get(String(from[0]).toLowerCase())
   const rest = own === undefined ? from : from.slice(1)
@@ -187,13 +190,13 @@ function path(parts: readonly (string | number)[], { sources, fields, elements =
 }
 
 function field(value: Value, parts: readonly (string | number)[]): Value {
-  let found: Value | undefined = value
+  let current: Value | undefined = value
   for (const part of parts) {
-    if (found === null || typeof found !== 'object' || found instanceof Date) return null
-    found = Object.hasOwn(found, part) ? (found as { readonly [name: string]: Value })[part] : undefined
-    if (found === undefined) return null
+    if (current === null || typeof current !== 'object' || current instanceof Date) return null
+    current = Object.hasOwn(current, part) ? (current as { readonly [name: string]: Value })[part] : undefined
+    if (current === undefined) return null
   }
-  return found
+  return current
 }
 
 function binary(operator: BinaryOperator, left: Compute, right: Compute, nowMs: number): Compute {
@@ -210,7 +213,7 @@ function binary(operator: BinaryOperator, left: Compute, right: Compute, nowMs: 
       if (a === null || b === null) return null
       const result = calculate(a, b)
       if (!Number.isFinite(result)) return null
-      // A time and a duration give a time.
+      // Adding a duration to a time, or subtracting it, yields a time.
       const isTime = first instanceof Date !== second instanceof Date && (operator === '+' || operator === '-')
       return isTime ? dateOf(result) : result
     }
@@ -262,14 +265,14 @@ function binary(operator: BinaryOperator, left: Compute, right: Compute, nowMs: 
 type Like = Expression & { readonly kind: 'like' }
 
 function like({ isNot, ignoresCase }: Like, of: Compute, pattern: Compute): Compute {
-  let known = ''
+  let cachedPattern = ''
   let expression = /^$/
   return (row) => {
-    const [value, wanted] = [of(row), pattern(row)]
-    if (value === null || wanted === null) return null
-    const text = textOf(wanted)
-    if (text !== known) {
-      known = text
+    const [value, patternValue] = [of(row), pattern(row)]
+    if (value === null || patternValue === null) return null
+    const text = textOf(patternValue)
+    if (text !== cachedPattern) {
+      cachedPattern = text
       const source = text
         .replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
         .replaceAll('%', '[^]*')
@@ -313,41 +316,45 @@ function cast(type: (Expression & { readonly kind: 'cast' })['type'], of: Comput
   }
 }
 
-/** Names of all functions, for suggestions. */
+/** The names of the window functions. */
 export const windowNames = ['tumble', 'hop', 'session']
 
 function call(expression: Expression & { readonly kind: 'call' }, scope: Scope): Compute {
   const { name, args } = expression
   if (name === 'unnest') {
-    const at = scope.elementAt?.(expression)
-    if (at !== undefined) return ({ elements }) => elements?.[at] ?? null
-    throw new SqlError('"unnest" cannot be used here: write "from TOPIC, unnest(items) as item", and item.', expression)
+    const elementIndex = scope.elementAt?.(expression)
+    if (elementIndex !== undefined) return ({ elements }) => elements?.[elementIndex] ?? null
+    throw new SqlError(
+      '"unnest" cannot be used here: write "from TOPIC, unnest(items) as item", and refer to item.',
+      expression,
+    )
   }
-  const known = functions[synonyms[name] ?? name]
-  if (known === undefined) {
+  const definition = functions[synonyms[name] ?? name]
+  if (definition === undefined) {
     if (windowNames.includes(name))
-      throw new SqlError(`"${name}" makes windows: put it into "group by" too.`, expression)
-    if (name in aggregates) throw new SqlError(`"${name}" needs many rows, and cannot be used here.`, expression)
+      throw new SqlError(`"${name}" is a window function: it must also appear in "group by".`, expression)
+    if (name in aggregates)
+      throw new SqlError(`"${name}" is an aggregate function and cannot be used here.`, expression)
     const names = [...Object.keys(functions), ...Object.keys(aggregates), ...windowNames, 'unnest']
     const similar = nearest(name, names)
-    const hint = similar === undefined ? `There are ${names.join(', ')}.` : `Did you mean "${similar}"?`
+    const hint =
+      similar === undefined ? `The available functions are ${names.join(', ')}.` : `Did you mean "${similar}"?`
     throw new SqlError(`There is no function "${name}". ${hint}`, expression)
   }
-  const [least, most] = known.args
-  if (args.length < least || args.length > most)
-    throw new SqlError(`"${name}" takes ${countText(least, most)}.`, expression)
-  const fault = known.fault?.(args.map((each) => (each.kind === 'value' ? each.value : undefined)))
+  const [min, max] = definition.args
+  if (args.length < min || args.length > max) throw new SqlError(`"${name}" takes ${countText(min, max)}.`, expression)
+  const fault = definition.fault?.(args.map((arg) => (arg.kind === 'value' ? arg.value : undefined)))
   if (fault !== undefined) throw new SqlError(fault, expression)
-  const values = args.map((each) => compile(each, scope))
+  const values = args.map((arg) => compile(arg, scope))
   return (row) =>
-    known.of(
-      values.map((each) => each(row)),
+    definition.of(
+      values.map((compute) => compute(row)),
       scope.nowMs,
     )
 }
 
-function countText(least: number, most: number): string {
-  if (most === 0) return 'no values'
-  const range = least === most ? String(least) : most === Infinity ? `at least ${least}` : `${least} to ${most}`
-  return `${range} value${range === '1' ? '' : 's'}`
+function countText(min: number, max: number): string {
+  if (max === 0) return 'no arguments'
+  const range = min === max ? String(min) : max === Infinity ? `at least ${min}` : `${min} to ${max}`
+  return `${range} argument${range === '1' ? '' : 's'}`
 }

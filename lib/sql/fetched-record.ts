@@ -1,9 +1,9 @@
-/** Records as queries see them. */
+/** Adapts fetched records for SQL queries. */
 import type { ConsumedRecord, RecordChunk } from '../client/consumer/fetched-batches.ts'
 import type { SqlRecord } from './compile.ts'
 import { parseJson, type Value } from './values.ts'
 
-/** Decodes what expressions ask for. */
+/** A record whose key, value and headers are decoded only when an expression reads them. */
 export class FetchedRecord implements SqlRecord {
   readonly topic: string
   readonly partition: number
@@ -33,7 +33,7 @@ export class FetchedRecord implements SqlRecord {
   }
 }
 
-/** JSON, or the text itself. */
+/** Parses a value as JSON, or returns the string unchanged if it is not valid JSON. */
 function decoded(text: string): Value {
   if (!/^\s*[[{"\d\-tfn]/.test(text)) return text
   try {

@@ -1,12 +1,12 @@
-/** Functions of one row. */
+/** Scalar functions. */
 import { TimeZone } from '../common/time-zone.ts'
 import { compare, numberOf, textOf, timeOf, type Value } from './values.ts'
 
-/** A function, with the least and greatest number of its arguments. */
+/** A scalar function. `args` is its minimum and maximum number of arguments. */
 export interface RowFunction {
   readonly args: readonly [number, number]
   readonly of: (args: readonly Value[], nowMs: number) => Value
-  /** What is wrong with arguments that are known before any row, for people; the others are undefined. */
+  /** Validates the constant arguments at compile time, and returns an error message. Other arguments are undefined. */
   readonly fault?: (args: readonly (Value | undefined)[]) => string | undefined
 }
 
@@ -31,7 +31,10 @@ function number(change: (value: number) => number): RowFunction {
 
 const whole = (value: Value | undefined, otherwise: number): number => Math.trunc(numberOf(value ?? null) ?? otherwise)
 
-/** By the decimal digits: 2.675 × 100 is less than 267.5, since no number is exactly 2.675. */
+/**
+ * Rounds by shifting the decimal exponent. Multiplying would be wrong, because 2.675 × 100 is below 267.5 in floating
+ * point.
+ */
 function rounded(value: number, digits: number): number {
   const shifted = (number: number, by: number): number => {
     const [mantissa, exponent = '0'] = String(number).split('e')
@@ -43,13 +46,13 @@ function rounded(value: number, digits: number): number {
 const unitsMs: Readonly<Record<string, number>> = { millisecond: 1, second: 1000, minute: 60_000, hour: 3_600_000 }
 const unitNames = [...Object.keys(unitsMs), 'day', 'week', 'month', 'quarter', 'year']
 
-/** `Days` is the same as `day`. */
+/** Normalizes a unit name, ignoring case and a plural `s`. */
 function unitOf(text: string): string | undefined {
   const name = text.toLowerCase().replace(/s$/, '')
   return unitNames.includes(name) ? name : undefined
 }
 
-/** The start of a day or a longer unit, by the calendar. */
+/** Returns the start of the calendar day, week, month, quarter or year. */
 function startOf(unit: string, time: Date): number {
   const [year, month, day] = [time.getUTCFullYear(), time.getUTCMonth(), time.getUTCDate()]
   switch (unit) {
@@ -60,7 +63,7 @@ function startOf(unit: string, time: Date): number {
     case 'month':
       return Date.UTC(year, month)
     case 'week':
-      // On Monday.
+      // Weeks start on Monday.
       return Date.UTC(year, month, day - ((time.getUTCDay() + 6) % 7))
     default:
       return Date.UTC(year, month, day)
@@ -70,7 +73,7 @@ function startOf(unit: string, time: Date): number {
 function truncated(unit: string, time: number, zone: TimeZone): number {
   const local = zone.toLocal(time)
   const size = unitsMs[unit]
-  // The hour that comes twice when clocks are set back remains two hours.
+  // Truncate short units in UTC, so that the hour that repeats at the end of DST remains two distinct hours.
   return size === undefined ? zone.fromLocal(startOf(unit, new Date(local))) : time - (((local % size) + size) % size)
 }
 
@@ -82,14 +85,14 @@ function zoneOf(name: string): TimeZone | undefined {
     try {
       zone = new TimeZone(name)
     } catch {
-      // There is none of this name.
+      // The time zone does not exist.
     }
     zones.set(name, zone)
   }
   return zones.get(name)
 }
 
-/** By name. */
+/** The scalar functions, keyed by name. */
 export const functions: Readonly<Record<string, RowFunction>> = {
   lower: text((value) => value.toLowerCase()),
   upper: text((value) => value.toUpperCase()),
@@ -100,17 +103,20 @@ export const functions: Readonly<Record<string, RowFunction>> = {
   },
   substr: text(
     (value, from, size) => {
-      // As in PostgreSQL, places before the first character count.
+      // As in PostgreSQL, positions before the first character count toward the length.
       const first = whole(from, 1) - 1
       const start = Math.max(0, first)
       const end = size === undefined ? undefined : Math.max(start, first + whole(size, 0))
-      // Some characters are two units of JavaScript.
+      // Count code points, since some characters take two UTF-16 code units.
       return /[\uD800-\uDFFF]/.test(value) ? [...value].slice(start, end).join('') : value.slice(start, end)
     },
     [2, 3],
   ),
   replace: text((value, from, to) => value.replaceAll(textOf(from ?? null), () => textOf(to ?? null)), [3, 3]),
-  split_part: text((value, separator, at) => value.split(textOf(separator ?? null))[whole(at, 1) - 1] ?? '', [3, 3]),
+  split_part: text(
+    (value, separator, position) => value.split(textOf(separator ?? null))[whole(position, 1) - 1] ?? '',
+    [3, 3],
+  ),
   starts_with: text((value, start) => value.startsWith(textOf(start ?? null)), [2, 2]),
   contains: text((value, part) => value.includes(textOf(part ?? null)), [2, 2]),
   concat: { args: [1, many], of: (args) => args.map(textOf).join('') },
@@ -141,15 +147,15 @@ export const functions: Readonly<Record<string, RowFunction>> = {
     },
     fault: ([unit, , zone]) => {
       if (typeof unit === 'string' && unitOf(unit) === undefined)
-        return `There is no unit "${unit}": date_trunc knows ${unitNames.join(', ')}.`
+        return `There is no unit "${unit}": date_trunc supports ${unitNames.join(', ')}.`
       if (typeof zone === 'string' && zoneOf(zone) === undefined)
-        return `There is no time zone "${zone}": write one such as Europe/Copenhagen.`
+        return `There is no time zone "${zone}": use a name such as Europe/Copenhagen.`
       return undefined
     },
   },
 }
 
-/** Other names that people know. */
+/** Aliases from other SQL dialects. */
 export const synonyms: Readonly<Record<string, string>> = {
   substring: 'substr',
   char_length: 'length',

@@ -1,8 +1,8 @@
-/** Splits a query into words, texts, numbers and signs. */
+/** Splits a query into tokens: words, quoted identifiers, strings, numbers, durations and operators. */
 import { shortDurationMs } from '../common/time-text.ts'
 import { type Span, SqlError } from './syntax.ts'
 
-/** `name` was in double quotes, so it is no keyword. */
+/** A token. A `name` is a quoted identifier, so it is never a keyword. */
 export interface Token extends Span {
   readonly kind: 'word' | 'name' | 'text' | 'number' | 'duration' | 'sign' | 'end'
   /** The text without its quotes. */
@@ -19,21 +19,21 @@ const patterns: readonly (readonly [Token['kind'] | 'space', RegExp])[] = [
   ['sign', /<>|!=|<=|>=|\|\||::|[-+*/%=<>(),.[\];]/y],
 ]
 
-/** The last token is `end`. Throws SqlError. */
+/** Tokenizes a query. The last token is always `end`. Throws SqlError. */
 export function tokensOf(query: string): readonly Token[] {
   const tokens: Token[] = []
-  let at = 0
-  while (at < query.length) {
-    const start = at
+  let position = 0
+  while (position < query.length) {
+    const start = position
     for (const [kind, pattern] of patterns) {
-      pattern.lastIndex = at
-      const found = pattern.exec(query)?.[0]
-      if (found === undefined) continue
-      at += found.length
-      if (kind !== 'space') tokens.push({ kind, text: unquoted(kind, found), at: start, end: at })
+      pattern.lastIndex = position
+      const match = pattern.exec(query)?.[0]
+      if (match === undefined) continue
+      position += match.length
+      if (kind !== 'space') tokens.push({ kind, text: unquoted(kind, match), at: start, end: position })
       break
     }
-    if (at === start) throw new SqlError(problemAt(query, at), { at, end: at + 1 })
+    if (position === start) throw new SqlError(problemAt(query, position), { at: position, end: position + 1 })
   }
   tokens.push({ kind: 'end', text: '', at: query.length, end: query.length + 1 })
   return tokens
@@ -44,17 +44,17 @@ function unquoted(kind: Token['kind'], text: string): string {
   return kind === 'name' ? text.slice(1, -1).replaceAll('""', '"') : text
 }
 
-function problemAt(query: string, at: number): string {
-  const sign = query[at] ?? ''
-  if (sign === "'") return 'This text has no end; texts are in single quotes.'
-  if (sign === '"') return 'This name has no end; names may be in double quotes.'
+function problemAt(query: string, position: number): string {
+  const sign = query[position] ?? ''
+  if (sign === "'") return 'Unterminated string: the closing single quote is missing.'
+  if (sign === '"') return 'Unterminated identifier: the closing double quote is missing.'
   if ('‘’“”'.includes(sign)) return `Use straight quotes: 'text', "name".`
-  const name = /^[@#$][\p{L}_][\p{L}\p{N}_]*/u.exec(query.slice(at))?.[0]
+  const name = /^[@#$][\p{L}_][\p{L}\p{N}_]*/u.exec(query.slice(position))?.[0]
   if (name !== undefined) return `Write this name in double quotes: "${name}".`
-  return `"${sign}" is not understood here.`
+  return `Unexpected character "${sign}".`
 }
 
-/** Milliseconds of a token such as `10m`. */
+/** Returns the value of a duration token such as `10m` in milliseconds. */
 export function durationOf(token: Token): number {
   return shortDurationMs(token.text) ?? 0
 }

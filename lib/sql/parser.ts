@@ -13,7 +13,7 @@ import {
   type Unnest,
 } from './syntax.ts'
 
-/** Words that end an expression or a name without `as`. */
+/** Keywords that end an expression, and cannot be an alias unless they follow `as`. */
 const reserved = new Set(
   'select distinct from since left inner join table on within where group having order limit emit and or not as in is like between case when then else end asc desc'.split(
     ' ',
@@ -49,17 +49,17 @@ const castTypes: Readonly<Record<string, CastType>> = {
   date: 'time',
 }
 
-/** Throws SqlError. */
+/** Parses a query. Throws SqlError. */
 export function parseQuery(text: string): Query {
   return new Parser(text).query()
 }
 
-/** Parses what may stand behind `where`. Throws SqlError. */
+/** Parses the condition of a `where` clause. Throws SqlError. */
 export function parseCondition(text: string): Expression {
   return new Parser(text).condition()
 }
 
-/** `a.id` and `b.id` keep their whole names beside each other, since a row has each name once. */
+/** Gives columns such as `a.id` and `b.id` their qualified names, because column names in a row must be unique. */
 function withOwnNames(items: readonly Item[]): readonly Item[] {
   return items.map((item) => {
     const { of, name } = item
@@ -71,7 +71,7 @@ function withOwnNames(items: readonly Item[]): readonly Item[] {
 class Parser {
   readonly #text: string
   readonly #tokens: readonly Token[]
-  #at = 0
+  #index = 0
 
   constructor(text: string) {
     this.#text = text
@@ -89,7 +89,7 @@ class Parser {
     const join = this.#join()
     unnests.push(...this.#unnests())
     const where = this.#take('where') ? this.#expression() : undefined
-    // Where people add it to a query that has a condition already.
+    // Also accept `since` here, where users tend to append it to an existing query.
     since ??= this.#take('since') ? this.#since() : undefined
     const groupBy = this.#take('group') ? (this.#expect('by'), this.#list(() => this.#expression())) : []
     const having = this.#take('having') ? this.#expression() : undefined
@@ -114,11 +114,11 @@ class Parser {
   }
 
   get #next(): Token {
-    return this.#tokens[this.#at] as Token
+    return this.#tokens[this.#index] as Token
   }
 
   get #last(): Token {
-    return this.#tokens[Math.max(0, this.#at - 1)] as Token
+    return this.#tokens[Math.max(0, this.#index - 1)] as Token
   }
 
   #is(word: string): boolean {
@@ -127,14 +127,14 @@ class Parser {
 
   #isFollowedBy(...words: readonly string[]): boolean {
     return words.every((word, index) => {
-      const token = this.#tokens[this.#at + index]
+      const token = this.#tokens[this.#index + index]
       return (token?.kind === 'word' || token?.kind === 'sign') && token.text.toLowerCase() === word
     })
   }
 
   #take(word: string): boolean {
     if (!this.#is(word)) return false
-    this.#at++
+    this.#index++
     return true
   }
 
@@ -142,20 +142,20 @@ class Parser {
     if (!this.#take(word)) throw this.#unexpected(`"${word}"`)
   }
 
-  #unexpected(wanted: string): SqlError {
+  #unexpected(expected: string): SqlError {
     const { kind, text } = this.#next
-    return new SqlError(`Expected ${wanted}${kind === 'end' ? '' : `, not "${text}"`}.`, this.#next)
+    return new SqlError(`Expected ${expected}${kind === 'end' ? '' : `, not "${text}"`}.`, this.#next)
   }
 
-  /** The next word would be a name if it were in quotes. */
+  /** Creates the error for a field name that must be quoted. */
   #needsQuotes(name: string): SqlError {
     return new SqlError(`Write a field with this name in double quotes: "${name}".`, this.#next)
   }
 
   #list<T>(read: () => T): T[] {
-    const found = [read()]
-    while (this.#take(',')) found.push(read())
-    return found
+    const items = [read()]
+    while (this.#take(',')) items.push(read())
+    return items
   }
 
   #item(): Item {
@@ -170,7 +170,7 @@ class Parser {
     const { kind, text } = this.#next
     if (!isNamed && this.#isFollowedBy('cross', 'join')) return undefined
     if (kind === 'name' || (kind === 'word' && (isNamed || !reserved.has(text.toLowerCase())))) {
-      this.#at++
+      this.#index++
       return text
     }
     if (isNamed) throw this.#unexpected('a name')
@@ -180,12 +180,12 @@ class Parser {
   #source(): Source {
     const first = this.#next
     if (!['word', 'name', 'number', 'duration'].includes(first.kind)) throw this.#unexpected('a topic')
-    this.#at++
-    // Names such as page-views or web.logs need no quotes: their parts touch each other.
+    this.#index++
+    // Join adjacent tokens, so that topic names such as page-views or web.logs need no quotes.
     let topic = first.text
     while (first.kind !== 'name' && this.#next.at === this.#last.end && /^[\w.-]+$/.test(this.#next.text)) {
       topic += this.#next.text
-      this.#at++
+      this.#index++
     }
     const { end } = this.#last
     return { topic, name: this.#alias() ?? topic, at: first.at, end }
@@ -194,42 +194,42 @@ class Parser {
   #since(): Span & { readonly text: string } {
     const first = this.#next
     if (first.kind === 'text' || first.kind === 'duration') {
-      this.#at++
+      this.#index++
       return first
     }
-    // A time without quotes, such as 2026-12-18T10:00: it ends at the next space.
+    // An unquoted time, such as 2026-12-18T10:00, extends to the next space.
     const text = /^[\d:.TZ+-]+/i.exec(this.#text.slice(first.at))?.[0]
     if (text === undefined) throw this.#unexpected(`a duration or time, such as 1d or '2026-12-18 10:00'`)
     const end = first.at + text.length
-    while (this.#next.at < end) this.#at++
+    while (this.#next.at < end) this.#index++
     return { text, at: first.at, end }
   }
 
   #unnests(): Unnest[] {
-    const found: Unnest[] = []
+    const unnests: Unnest[] = []
     for (;;) {
       const isLeft = this.#isFollowedBy('left', 'join', 'unnest', '(')
       const isInner = ['inner', 'cross'].some((kind) => this.#isFollowedBy(kind, 'join', 'unnest', '('))
       const hasCondition = !this.#isFollowedBy(',') && !this.#is('cross')
-      if (isLeft || isInner) this.#at += 2
-      else if (this.#isFollowedBy('join', 'unnest', '(') || this.#is(',')) this.#at++
-      else return found
+      if (isLeft || isInner) this.#index += 2
+      else if (this.#isFollowedBy('join', 'unnest', '(') || this.#is(',')) this.#index++
+      else return unnests
       this.#expect('unnest')
       this.#expect('(')
       const of = this.#expression()
       this.#expect(')')
-      found.push({ of, name: this.#elementName(), isLeft })
+      unnests.push({ of, name: this.#elementName(), isLeft })
       if (hasCondition) for (const word of ['on', 'true']) this.#expect(word)
     }
   }
 
-  /** `item`, or as PostgreSQL also writes it, `t(item)`. */
+  /** Parses the alias of an `unnest`: either `item`, or PostgreSQL's `t(item)`. */
   #elementName(): string {
     const name = this.#alias() ?? 'unnest'
     if (!this.#take('(')) return name
     const { kind, text } = this.#next
     if (kind !== 'word' && kind !== 'name') throw this.#unexpected('a name')
-    this.#at++
+    this.#index++
     this.#expect(')')
     return text
   }
@@ -246,14 +246,14 @@ class Parser {
     this.#expect('on')
     const condition = this.#expression()
     if (condition.kind !== 'binary' || condition.operator !== '=')
-      throw new SqlError('A join needs one equation, such as orders.customer = customers.id.', condition)
+      throw new SqlError('A join needs a single equality condition, such as orders.customer = customers.id.', condition)
     const withinMs = this.#take('within') ? this.#duration() : undefined
     return { source, isTable, isLeft, left: condition.left, right: condition.right, withinMs }
   }
 
   #duration(): number {
     if (this.#next.kind !== 'duration') throw this.#unexpected('a duration, such as 10m')
-    this.#at++
+    this.#index++
     return durationOf(this.#last)
   }
 
@@ -266,7 +266,7 @@ class Parser {
 
   #limit(): number {
     if (!/^\d+$/.test(this.#next.text)) throw this.#unexpected('a number')
-    this.#at++
+    this.#index++
     return Number(this.#last.text)
   }
 
@@ -277,7 +277,7 @@ class Parser {
     let left = this.#expression(level + 1)
     for (;;) {
       if (level === comparisons) left = this.#tests(left)
-      const operator = operators.find((each) => this.#take(each) || (each === '<>' && this.#take('!=')))
+      const operator = operators.find((candidate) => this.#take(candidate) || (candidate === '<>' && this.#take('!=')))
       if (operator === undefined) return left
       const right = this.#expression(level + 1)
       left = { kind: 'binary', operator, left, right, at: left.at, end: right.end }
@@ -286,12 +286,12 @@ class Parser {
 
   #not(): Expression {
     const { at } = this.#next
-    this.#at++
+    this.#index++
     const of = this.#expression(comparisons)
     return { kind: 'not', of, at, end: of.end }
   }
 
-  /** What may follow a value: is null, like, in, between. */
+  /** Parses an optional predicate after a value: `is null`, `like`, `in` or `between`. */
   #tests(of: Expression): Expression {
     const { at } = of
     if (this.#take('is')) {
@@ -302,7 +302,7 @@ class Parser {
     const isNot = this.#take('not')
     const ignoresCase = this.#isLike('ilike')
     if (ignoresCase || this.#is('like')) {
-      this.#at++
+      this.#index++
       const pattern = this.#expression(comparisons + 1)
       return { kind: 'like', of, pattern, isNot, ignoresCase, at, end: pattern.end }
     }
@@ -322,9 +322,9 @@ class Parser {
     return of
   }
 
-  /** A word that is not reserved, since fields may have its name: it is an operator if a text follows. */
+  /** Returns whether the next word is used as an operator. It is not reserved, so it could also be a field name. */
   #isLike(word: string): boolean {
-    const after = this.#tokens[this.#at + 1]?.kind
+    const after = this.#tokens[this.#index + 1]?.kind
     return this.#is(word) && (after === 'text' || after === 'word' || after === 'name')
   }
 
@@ -342,7 +342,7 @@ class Parser {
   #castType(): CastType {
     const type = castTypes[this.#next.text.toLowerCase()]
     if (type === undefined) throw this.#unexpected('a type: text, number, int, boolean or time')
-    this.#at++
+    this.#index++
     return type
   }
 
@@ -353,11 +353,11 @@ class Parser {
     if (kind === 'sign' && text === '(') return this.#inParentheses()
     if (kind === 'sign' || kind === 'end') throw this.#unexpected('a value')
     if (reserved.has(word) && word !== 'case' && word !== 'left') throw this.#needsQuotes(text)
-    this.#at++
+    this.#index++
     if (kind === 'number' && this.#next.kind === 'word' && this.#next.at === end)
       throw this.#needsQuotes(text + this.#next.text)
     if (kind === 'text') return { kind: 'value', value: text, at, end }
-    // Longer numbers would be rounded, so they are compared as text.
+    // Longer integers would lose precision, so they are treated as strings.
     if (kind === 'number') return { kind: 'value', value: /^\d{16,}$/.test(text) ? text : Number(text), at, end }
     if (kind === 'duration') return { kind: 'duration', ms: durationOf(token), at, end }
     if (word === 'null') return { kind: 'value', value: null, at, end }
@@ -369,13 +369,13 @@ class Parser {
 
   #inParentheses(): Expression {
     const { at } = this.#next
-    this.#at++
+    this.#index++
     const of = this.#expression()
     this.#expect(')')
     return { ...of, at, end: this.#last.end }
   }
 
-  #case(at: number): Expression {
+  #case(start: number): Expression {
     const of = this.#is('when') ? undefined : this.#expression()
     const branches: { when: Expression; then: Expression }[] = []
     while (this.#take('when')) {
@@ -386,10 +386,10 @@ class Parser {
     if (branches.length === 0) throw this.#unexpected('"when"')
     const otherwise = this.#take('else') ? this.#expression() : undefined
     this.#expect('end')
-    return { kind: 'case', of, branches, otherwise, at, end: this.#last.end }
+    return { kind: 'case', of, branches, otherwise, at: start, end: this.#last.end }
   }
 
-  #call(name: string, at: number): Expression {
+  #call(name: string, start: number): Expression {
     this.#expect('(')
     const isDistinct = this.#take('distinct')
     if (name === 'cast') {
@@ -397,7 +397,7 @@ class Parser {
       this.#expect('as')
       const type = this.#castType()
       this.#expect(')')
-      return { kind: 'cast', of, type, at, end: this.#last.end }
+      return { kind: 'cast', of, type, at: start, end: this.#last.end }
     }
     const args = this.#take('*') || this.#is(')') ? [] : this.#list(() => this.#expression())
     this.#expect(')')
@@ -406,31 +406,32 @@ class Parser {
       args.unshift(this.#expression())
       this.#expect(')')
     }
-    return { kind: 'call', name, args, isDistinct, at, end: this.#last.end }
+    return { kind: 'call', name, args, isDistinct, at: start, end: this.#last.end }
   }
 
   #restOfHeader(): string {
     const { end: start } = this.#last
-    while (this.#next.at === this.#last.end && (this.#is('-') || /^[\p{L}\p{N}_]+$/u.test(this.#next.text))) this.#at++
+    while (this.#next.at === this.#last.end && (this.#is('-') || /^[\p{L}\p{N}_]+$/u.test(this.#next.text)))
+      this.#index++
     return this.#text.slice(start, this.#last.end)
   }
 
-  #path(first: string, at: number): Expression {
+  #path(first: string, start: number): Expression {
     const parts: (string | number)[] = [first]
     for (;;) {
       if (this.#take('.')) {
         const { kind, text } = this.#next
         if (kind !== 'word' && kind !== 'name') throw this.#unexpected('the name of a field')
-        this.#at++
-        // Headers such as trace-id are texts, so this is no difference.
+        this.#index++
+        // A header name such as trace-id is not a subtraction, because header values are strings.
         parts.push(first.toLowerCase() === '_headers' && kind === 'word' ? text + this.#restOfHeader() : text)
       } else if (this.#take('[')) {
         const { kind, text } = this.#next
         if (kind !== 'number' && kind !== 'text') throw this.#unexpected('an index or a name')
-        this.#at++
+        this.#index++
         parts.push(kind === 'number' ? Number(text) : text)
         this.#expect(']')
-      } else return { kind: 'path', parts, at, end: this.#last.end }
+      } else return { kind: 'path', parts, at: start, end: this.#last.end }
     }
   }
 }

@@ -1,12 +1,12 @@
-/** The tree of a query, and the error that points at a word of it. */
+/** The syntax tree of a query, and the error type that refers to a position in it. */
 
-/** A part of the query's text, half-open. */
+/** The range [at, end) of the query's text. */
 export interface Span {
   readonly at: number
   readonly end: number
 }
 
-/** What is wrong with a query, and where. */
+/** An error in a query, with the range of text that caused it. */
 export class SqlError extends Error implements Span {
   override readonly name = 'SqlError'
   readonly at: number
@@ -19,13 +19,13 @@ export class SqlError extends Error implements Span {
   }
 }
 
-/** Operators with two sides. */
+/** A binary operator. */
 export type BinaryOperator = 'or' | 'and' | '=' | '<>' | '<' | '<=' | '>' | '>=' | '+' | '-' | '*' | '/' | '%' | '||'
 
 /** Types that `::` and `cast` convert to. */
 export type CastType = 'text' | 'number' | 'int' | 'boolean' | 'time'
 
-/** A value to compute. */
+/** An expression and its position in the query. */
 export type Expression = Span &
   (
     | { readonly kind: 'value'; readonly value: string | number | boolean | null }
@@ -63,9 +63,9 @@ export type Expression = Span &
     | { readonly kind: 'cast'; readonly of: Expression; readonly type: CastType }
     | {
         readonly kind: 'call'
-        /** In lower case. */
+        /** The function name in lower case. */
         readonly name: string
-        /** `count(*)` has none. */
+        /** The arguments, which are empty for `count(*)`. */
         readonly args: readonly Expression[]
         readonly isDistinct: boolean
       }
@@ -73,35 +73,35 @@ export type Expression = Span &
 
 /** A column of the result. */
 export interface Item {
-  /** undefined: all fields. */
+  /** The column's expression, or undefined for `*`. */
   readonly of: Expression | undefined
   readonly name: string
 }
 
-/** A topic that is read. */
+/** A topic that the query reads. */
 export interface Source extends Span {
   readonly topic: string
-  /** By which expressions name it. */
+  /** The alias, or else the topic name. */
   readonly name: string
 }
 
-/** A second topic. */
+/** A join with a second topic. */
 export interface Join {
   readonly source: Source
-  /** Only the last value of each key counts. */
+  /** Whether only the latest value of each key is joined. */
   readonly isTable: boolean
   /** Rows without a match are kept. */
   readonly isLeft: boolean
   readonly left: Expression
   readonly right: Expression
-  /** Largest difference of the records' times. */
+  /** Maximum difference between the timestamps of joined records. */
   readonly withinMs: number | undefined
 }
 
 /** `from orders, unnest(items) as item`: a row for each element of an array. */
 export interface Unnest {
   readonly of: Expression
-  /** The element's. */
+  /** The alias of the element. */
   readonly name: string
   /** Rows without elements are kept. */
   readonly isLeft: boolean
@@ -112,7 +112,7 @@ export interface Query {
   readonly isDistinct: boolean
   readonly items: readonly Item[]
   readonly source: Source
-  /** Where to start, as typed: a duration or a time. */
+  /** The start position as written in the query: a duration or a time. */
   readonly since: (Span & { readonly text: string }) | undefined
   readonly join: Join | undefined
   readonly unnests: readonly Unnest[]
@@ -121,8 +121,8 @@ export interface Query {
   readonly having: Expression | undefined
   readonly orderBy: readonly { readonly of: Expression; readonly isDescending: boolean }[]
   readonly limit: number | undefined
-  /** Rows to leave out first. */
+  /** Number of rows to skip. */
   readonly offset: number
-  /** `emit changes` */
+  /** Whether the query has `emit changes`. */
   readonly follows: boolean
 }

@@ -1,10 +1,10 @@
-/** Values of expressions, and how they compare. */
+/** SQL values, and their conversion and comparison. */
 import { parseTime } from '../common/time-text.ts'
 
-/** JSON, and times. undefined is never used: a missing field is null. */
+/** A JSON value or a time. A missing field is null, never undefined. */
 export type Value = null | boolean | number | string | Date | readonly Value[] | { readonly [name: string]: Value }
 
-/** Parses JSON. Integers that a number would round become text. */
+/** Parses JSON. Integers that would lose precision as numbers become strings. */
 export function parseJson(text: string): Value {
   const exact = /\d{16}/.test(text)
     ? text.replace(/"(?:[^"\\]|\\.)*"|(?<![\d.])-?\d{16,}(?![\d.eE])/g, (part) =>
@@ -14,21 +14,21 @@ export function parseJson(text: string): Value {
   return JSON.parse(exact) as Value
 }
 
-/** Text for a table. */
+/** Converts a value to a string. Null becomes the empty string. */
 export function textOf(value: Value): string {
   if (value === null) return ''
   if (value instanceof Date) return value.toISOString()
   return typeof value === 'object' ? JSON.stringify(value) : String(value)
 }
 
-/** Equal for equal values only, so that groups can be found by it. */
+/** Returns a string that is the same for two values only if they are equal, for use as a grouping key. */
 export function keyOf(value: Value): string {
-  // With its length, text needs no quotes, which take time.
+  // A length prefix makes strings unambiguous, and is faster than quoting them.
   if (typeof value === 'string') return `${value.length}:${value}`
   return value instanceof Date ? `@${value.getTime()}` : JSON.stringify(value)
 }
 
-/** A number, also one written as text; null for anything else. */
+/** Converts a value, including a numeric string, to a number. Returns null if that is not possible. */
 export function numberOf(value: Value): number | null {
   if (typeof value === 'number') return value
   if (typeof value === 'boolean') return Number(value)
@@ -38,7 +38,7 @@ export function numberOf(value: Value): number | null {
   return Number.isNaN(number) ? null : number
 }
 
-/** A time, also one written as text or as a number; null for anything else. */
+/** Converts a time, string or number to a time. Returns null if that is not possible. */
 export function timeOf(value: Value, nowMs: number): Date | null {
   if (value instanceof Date) return value
   if (typeof value !== 'string' && typeof value !== 'number') return null
@@ -46,20 +46,20 @@ export function timeOf(value: Value, nowMs: number): Date | null {
   return ms === undefined ? null : dateOf(ms)
 }
 
-/** null for times that no Date can have, such as a timestamp in nanoseconds. */
+/** Converts milliseconds to a Date, or returns null if they are out of range, like a timestamp in nanoseconds. */
 export function dateOf(ms: number): Date | null {
   const date = new Date(ms)
   return Number.isNaN(date.getTime()) ? null : date
 }
 
-/** `parseJson` makes text of long integers; this is their value. Others are returned as they are. */
+/** Converts a long integer that `parseJson` turned into a string to a bigint. Other values are returned unchanged. */
 function exact(value: Value): Value | bigint {
   return typeof value === 'string' && value.length > 15 && /^-?\d+$/.test(value) ? BigInt(value) : value
 }
 
 /**
- * Negative, 0 or positive; null if one side is null or they cannot be compared. Text is read as a number or time if the
- * other side is one, since JSON has `"7"` as often as `7`.
+ * Compares two values. Returns null if either is null or they are not comparable. A string is converted if the other
+ * value is a number or time, because JSON data contains `"7"` as often as `7`.
  */
 export function compare(left: Value, right: Value, nowMs: number): number | null {
   if (left === null || right === null) return null
@@ -77,7 +77,7 @@ export function compare(left: Value, right: Value, nowMs: number): number | null
   return a === null || b === null ? null : a - b
 }
 
-/** For `order by`: everything has a place; numbers before texts, null last. */
+/** The total order for `order by`: numbers, times, strings, objects and arrays, and finally null. */
 export function order(first: Value, second: Value): number {
   const [left, right] = [exact(first), exact(second)]
   const rank = (value: Value | bigint): number =>

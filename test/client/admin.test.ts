@@ -26,8 +26,8 @@ import { FakeCluster } from './fake-cluster.ts'
 const directoryId = 'directoryAAAAAAAAAAAAA'
 const bootstrap = [1, 2, 3].map((id) => ({ host: 'fake', port: 9000 + id }))
 
-/** A topic of the metadata, by name, id and number of partitions. */
-function topicAnswer(name: string, topicId: string, partitions: number) {
+/** Builds a topic entry for a Metadata response. */
+function topicMetadata(name: string, topicId: string, partitions: number) {
   const partition = (partitionIndex: number) => ({
     errorCode: 0,
     partitionIndex,
@@ -35,15 +35,15 @@ function topicAnswer(name: string, topicId: string, partitions: number) {
     replicaNodes: [1, 2],
     isrNodes: [1],
   })
-  return { errorCode: 0, name, topicId, partitions: Array.from({ length: partitions }, (_, at) => partition(at)) }
+  return { errorCode: 0, name, topicId, partitions: Array.from({ length: partitions }, (_, index) => partition(index)) }
 }
 
-t.test('items fail independently; after NOT_CONTROLLER the controller is asked', async (t) => {
+t.test('topics fail independently, and a request is sent to the controller after NOT_CONTROLLER', async (t) => {
   const fake = new FakeCluster(2)
-  const asked: number[] = []
+  const requested: number[] = []
   fake.intercept(createTopicsApi, ({ topics }, broker) => {
-    asked.push(broker)
-    const error: ErrorName = asked.length === 1 ? 'NOT_CONTROLLER' : 'NONE'
+    requested.push(broker)
+    const error: ErrorName = requested.length === 1 ? 'NOT_CONTROLLER' : 'NONE'
     return {
       topics: topics.map(({ name }) => ({
         name,
@@ -53,9 +53,9 @@ t.test('items fail independently; after NOT_CONTROLLER the controller is asked',
       })),
     }
   })
-  const wanted = ['good', 'bad'].map((name) => ({ name, partitions: 1, replicationFactor: 1, configs: { a: 'b' } }))
-  const outcomes = await createTopics(fake.client({ bootstrap: bootstrap.slice(1, 2) }), wanted, 5000)
-  t.strictSame(asked, [2, 1], 'any broker first, then the controller')
+  const newTopics = ['good', 'bad'].map((name) => ({ name, partitions: 1, replicationFactor: 1, configs: { a: 'b' } }))
+  const outcomes = await createTopics(fake.client({ bootstrap: bootstrap.slice(1, 2) }), newTopics, 5000)
+  t.strictSame(requested, [2, 1], 'any broker first, then the controller')
   assertMatch(t, outcomes, [
     { name: 'good', result: { name: 'good' } },
     { name: 'bad', error: { error: 'INVALID_CONFIG', detail: 'no such config' } },
@@ -81,10 +81,10 @@ t.test(
       }
     })
     fake.intercept(metadata, ({ topics }) => ({
-      brokers: bootstrap.map((address, at) => ({ nodeId: at + 1, ...address, rack: null })),
+      brokers: bootstrap.map((address, index) => ({ nodeId: index + 1, ...address, rack: null })),
       clusterId: 'c',
       controllerId: 1,
-      topics: (topics ?? []).map(({ name }) => topicAnswer(name ?? '', `id-of-${name ?? ''}`.padEnd(22, 'A'), 4)),
+      topics: (topics ?? []).map(({ name }) => topicMetadata(name ?? '', `id-of-${name ?? ''}`.padEnd(22, 'A'), 4)),
     }))
     const outcomes = await createTopics(
       cluster,
@@ -103,7 +103,7 @@ t.test(
         t,
         outcome,
         { error: { error: 'TOPIC_ALREADY_EXISTS' } },
-        "without an attempt before, it is somebody else's",
+        'without an earlier attempt, the topic belongs to another client',
       ),
     )
     calls = 0
@@ -142,20 +142,20 @@ t.test('topics are deleted by id, so that a retry cannot delete a new topic of t
   const cluster = fake.client({ bootstrap })
   let id = 'firstAAAAAAAAAAAAAAAAA'
   fake.intercept(metadata, ({ topics }) => ({
-    brokers: bootstrap.map((address, at) => ({ nodeId: at + 1, ...address, rack: null })),
+    brokers: bootstrap.map((address, index) => ({ nodeId: index + 1, ...address, rack: null })),
     clusterId: 'c',
     controllerId: 1,
     topics: (topics ?? []).map(({ name }) =>
       name === 'never'
-        ? { ...topicAnswer(name, zeroUuid, 0), errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') }
-        : topicAnswer(name ?? '', id, 1),
+        ? { ...topicMetadata(name, zeroUuid, 0), errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') }
+        : topicMetadata(name ?? '', id, 1),
     ),
   }))
-  const asked: unknown[] = []
+  const requested: unknown[] = []
   fake.intercept(deleteTopicsApi, ({ topics }) => {
-    asked.push(...topics.map(({ name, topicId }) => name ?? topicId))
+    requested.push(...topics.map(({ name, topicId }) => name ?? topicId))
     id = 'secondAAAAAAAAAAAAAAAA'
-    if (asked.length <= 2) return 'closeAfter'
+    if (requested.length <= 2) return 'closeAfter'
     return {
       responses: topics.map(({ name, topicId }) => ({
         name,
@@ -169,7 +169,7 @@ t.test('topics are deleted by id, so that a retry cannot delete a new topic of t
     { name: 't', result: null },
     { name: 'never', result: null },
   ])
-  t.strictSame(asked, ['firstAAAAAAAAAAAAAAAAA', 'never', 'firstAAAAAAAAAAAAAAAAA', 'never'])
+  t.strictSame(requested, ['firstAAAAAAAAAAAAAAAAA', 'never', 'firstAAAAAAAAAAAAAAAAA', 'never'])
   assertMatch(t, await deleteTopics(cluster, ['never'], 5000), [
     { name: 'never', error: { error: 'UNKNOWN_TOPIC_OR_PARTITION' } },
   ])
@@ -187,11 +187,11 @@ t.test('a deletion by name without a response is not retried', async (t) => {
       [20, 5],
     ].map(([apiKey = 0, maxVersion = 0]) => ({ apiKey, minVersion: 1, maxVersion })),
   }))
-  await assertRejects(t, deleteTopics(fake.client(), ['t'], 5000), { message: /may or may not be deleted/ })
+  await assertRejects(t, deleteTopics(fake.client(), ['t'], 5000), { message: /may or may not have been deleted/ })
   t.equal(deletions, 1)
 })
 
-t.test('a broker that hangs is waited for only while the others list it', async (t) => {
+t.test('the client waits for a hung broker only while the cluster metadata lists it', async (t) => {
   const fake = new FakeCluster(3)
   fake.intercept(listGroupsApi, (_, broker) => {
     return { errorCode: 0, groups: [{ groupId: `of ${broker}`, protocolType: 'consumer' }] }
@@ -208,7 +208,7 @@ t.test('a broker that hangs is waited for only while the others list it', async 
   t.ok(took < 6000, `${took} ms`)
 })
 
-t.test('a change is asked of another broker when the first one hangs and is no longer listed', async (t) => {
+t.test('a change is retried on another broker when the first one hangs and leaves the metadata', async (t) => {
   const fake = new FakeCluster(3)
   fake.intercept(createTopicsApi, ({ topics }) => ({
     topics: topics.map(({ name }) => ({ name, errorCode: 0, errorMessage: null, configs: null })),
@@ -218,13 +218,13 @@ t.test('a change is asked of another broker when the first one hangs and is no l
   fake.stop(1)
   fake.clock.after(4000, () => fake.advertised.delete(1))
   const began = fake.clock.monotonic()
-  const wanted = [{ name: 'new', partitions: 1, replicationFactor: 1, configs: {} }]
-  assertMatch(t, await createTopics(cluster, wanted, 60_000), [{ name: 'new', result: Object }])
+  const newTopics = [{ name: 'new', partitions: 1, replicationFactor: 1, configs: {} }]
+  assertMatch(t, await createTopics(cluster, newTopics, 60_000), [{ name: 'new', result: Object }])
   t.ok(fake.clock.monotonic() - began < 6000, `${fake.clock.monotonic() - began} ms`)
   cluster.close()
 })
 
-t.test('a broker that accepts connections but never answers is skipped', async (t) => {
+t.test('a broker that accepts connections but never responds is skipped', async (t) => {
   const fake = new FakeCluster(3)
   fake.network.servers.set('fake:9001', () => undefined)
   fake.network.servers.set('fake:9002', 'silent')
@@ -242,7 +242,7 @@ t.test('a broker that accepts connections but never answers is skipped', async (
   })
 })
 
-t.test('a leader that hangs delays the offsets of the others no longer than it may', async (t) => {
+t.test('a hung leader delays the offsets from other leaders by at most the timeout', async (t) => {
   const fake = new FakeCluster(2)
   fake.addTopic('orders', 2)
   fake.stop(2)
@@ -267,7 +267,7 @@ t.test('close aborts pending connections', async (t) => {
   t.ok(fake.clock.monotonic() - began < 100)
 })
 
-t.test('the quorum: describe, change voters, transfer leadership', async (t) => {
+t.test('the client describes the quorum, changes voters and transfers leadership', async (t) => {
   const fake = new FakeCluster(3)
   const cluster = fake.client({ bootstrap })
   const replica = (replicaId: number) => ({
@@ -304,17 +304,17 @@ t.test('the quorum: describe, change voters, transfer leadership', async (t) => 
     ],
     observers: [{ id: 5, address: null }],
   })
-  const asked: unknown[] = []
+  const requested: unknown[] = []
   const plain = (error: ErrorName) => ({ throttleTimeMs: 0, errorCode: errorCode(error), errorMessage: 'words' })
   fake.intercept(
     addRaftVoterApi,
     ({ voterId, listeners }) => (
-      asked.push([voterId, ...listeners]),
-      asked.length === 1 ? 'closeAfter' : plain('DUPLICATE_VOTER')
+      requested.push([voterId, ...listeners]),
+      requested.length === 1 ? 'closeAfter' : plain('DUPLICATE_VOTER')
     ),
   )
   await addRaftVoter(cluster, { id: 7, directoryId, address: { host: 'h', port: 20 } }, 5000)
-  t.strictSame(asked, [
+  t.strictSame(requested, [
     [7, { name: 'PEERS', host: 'h', port: 20 }],
     [7, { name: 'PEERS', host: 'h', port: 20 }],
   ])
@@ -330,7 +330,7 @@ t.test('the quorum: describe, change voters, transfer leadership', async (t) => 
   await assertRejects(t, unregisterBroker(cluster, 3, 5000), { error: 'BROKER_ID_NOT_REGISTERED', message: 'words' })
 })
 
-t.test('elections and features', async (t) => {
+t.test('the client elects leaders and updates features', async (t) => {
   const fake = new FakeCluster(1)
   const cluster = fake.client()
   fake.intercept(electLeadersApi, ({ electionType, topicPartitions }) => ({

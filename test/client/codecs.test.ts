@@ -3,7 +3,7 @@ import t from 'tap'
 import { bytes, json, type StandardSchema, text } from '../../lib/client/api/codecs.ts'
 import { assertThrows } from '../support/assertions.ts'
 
-/** Takes an ISO date in `at` and returns a Date, as a validator with a transformation does. */
+/** A validator with a transformation: it accepts an ISO date in `at` and returns a Date. */
 const visit: StandardSchema<{ readonly at: string }, { readonly at: Date }> = {
   '~standard': {
     version: 1,
@@ -17,7 +17,7 @@ const visit: StandardSchema<{ readonly at: string }, { readonly at: Date }> = {
   },
 }
 
-t.test('what is encoded can be decoded', (t) => {
+t.test('each codec decodes what it has encoded', (t) => {
   const binary = Buffer.from([0, 255])
   t.equal(text.decode(Buffer.from(text.encode('größer'))), 'größer')
   t.equal(bytes.encode(binary), binary)
@@ -28,11 +28,11 @@ t.test('what is encoded can be decoded', (t) => {
   t.end()
 })
 
-t.test('a validator checks both directions', (t) => {
+t.test('a schema validates values both when they are encoded and when they are decoded', (t) => {
   const codec = json(visit)
   const at = '2026-01-02T03:04:05.000Z'
   const encoded = Buffer.from(codec.encode({ at }))
-  t.equal(encoded.toString(), JSON.stringify({ at }), 'the input is sent, not what the validator made of it')
+  t.equal(encoded.toString(), JSON.stringify({ at }), 'the input is sent, not the transformed value')
   t.strictSame(codec.decode(encoded), { at: new Date(at) })
   assertThrows(t, () => codec.encode({ at: 5 as unknown as string }), {
     message: 'The value is invalid: at: expected a date',

@@ -32,7 +32,7 @@ const everything = {
   ],
 }
 
-/** Answers ApiVersions; `rest` gets the other requests. */
+/** Handles ApiVersions, and passes all other requests to `rest`. */
 function negotiating(rest: Server): Server {
   return (frame, side) => {
     const { apiKey, apiVersion, correlationId } = readRequestHeader(frame)
@@ -41,7 +41,7 @@ function negotiating(rest: Server): Server {
   }
 }
 
-t.test('bootstrap lists', async (t) => {
+t.test('bootstrap lists are parsed, and invalid ones are rejected', async (t) => {
   t.strictSame(parseBootstrap('a:1, b ,[::1]:3'), [
     { host: 'a', port: 1 },
     { host: 'b', port: 9092 },
@@ -49,14 +49,14 @@ t.test('bootstrap lists', async (t) => {
   ])
   t.strictSame(parseBootstrap('PLAINTEXT://kafka:9093'), [{ host: 'kafka', port: 9093 }])
   for (const bad of ['', ' , ', 'a b', 'a:0', 'a:70000', 'a:x', ':9092'])
-    t.type(parseBootstrap(bad), 'string', `"${bad}" is refused with a message`)
+    t.type(parseBootstrap(bad), 'string', `"${bad}" is rejected with a message`)
 })
 
 t.test("ApiVersions falls back to the broker's version", async (t) => {
-  const asked: number[] = []
+  const versions: number[] = []
   const { open } = setup((frame, side) => {
     const { apiVersion, correlationId } = readRequestHeader(frame)
-    asked.push(apiVersion)
+    versions.push(apiVersion)
     const refusal = {
       errorCode: errorCode('UNSUPPORTED_VERSION'),
       apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 2 }],
@@ -68,7 +68,7 @@ t.test("ApiVersions falls back to the broker's version", async (t) => {
     side.send(Buffer.concat(answer))
   })
   const connection = await open()
-  t.strictSame(asked, [4, 2])
+  t.strictSame(versions, [4, 2])
   t.equal(connection.versionOf(metadata), 13)
   t.equal(connection.versionOf(metadata, 9), 9)
   assertThrows(t, () => connection.versionOf(describeCluster), {
@@ -77,22 +77,22 @@ t.test("ApiVersions falls back to the broker's version", async (t) => {
   })
 })
 
-t.test('errors contain the address and the pending request', async (t) => {
+t.test('connection errors include the address and the pending request', async (t) => {
   await assertRejects(t, setup().open(), {
     kind: 'connect',
-    message: 'Cannot reach h:1: connection refused: nothing listens there.',
+    message: 'Cannot reach h:1: connection refused: nothing is listening on that port.',
   })
   await assertRejects(t, setup('silent').open(), {
     kind: 'connect',
-    message: 'Cannot reach h:1: no answer within 1000 ms.',
+    message: 'Cannot reach h:1: no response within 1000 ms.',
   })
   await assertRejects(t, setup(() => undefined).open(), {
     kind: 'timeout',
-    message: 'Broker h:1 did not answer ApiVersions within 2000 ms.',
+    message: 'Broker h:1 did not respond to ApiVersions within 2000 ms.',
   })
   await assertRejects(t, setup((_, side) => side.close()).open(), {
     kind: 'closed',
-    message: /Broker h:1 closed the connection before it answered ApiVersions v4/,
+    message: /Broker h:1 closed the connection before it responded to ApiVersions v4/,
   })
   const http = setup((_, side) => side.send(Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')))
   await assertRejects(t, http.open(), { kind: 'corrupt', message: "The server at h:1 does not use Kafka's protocol." })
@@ -132,7 +132,7 @@ t.test('requests are pipelined, and all pending ones fail with the connection', 
   )
   const failed = await Promise.allSettled([request(), request()])
   t.strictSame(
-    failed.map((each) => each.status),
+    failed.map((result) => result.status),
     ['rejected', 'rejected'],
   )
   t.notOk(connection.isOpen)
@@ -162,7 +162,7 @@ t.test('one reachable bootstrap address is enough; the error lists all of them',
   t.equal(fake.clock.monotonic() > 55_000, true, 'the first connection is retried until the timeout')
 })
 
-t.test('a client may have connections to many brokers', async (t) => {
+t.test('connecting to many brokers causes no listener leak warning', async (t) => {
   const warnings: Error[] = []
   const note = (warning: Error): void => void warnings.push(warning)
   process.on('warning', note)
@@ -187,7 +187,7 @@ t.test('unreachable advertised and bootstrap addresses have different errors', a
   assertMatch(t, failure, {
     kind: 'unreachable',
     message:
-      /Broker 1 is advertised as kafka.internal:9092, which this machine cannot reach: connection refused[^]*fake:9001 does answer[^]*advertised.listeners/,
+      /Broker 1 is advertised as kafka.internal:9092, which this machine cannot reach: connection refused[^]*fake:9001 is reachable[^]*advertised.listeners/,
   })
 })
 
@@ -217,7 +217,7 @@ t.test('requests follow new leaders', async (t) => {
   t.strictSame(
     (await request()).map(({ offset }) => offset),
     [0, 0, 0],
-    'also after a time without a leader',
+    'even after a period without a leader',
   )
 })
 
@@ -231,7 +231,7 @@ t.test('unknown topics, partitions and brokers are errors', async (t) => {
     message: /./,
   })
   await assertRejects(t, cluster.leaderOf('t', 4), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
-  const error = await cluster.topic('nope').catch((each: unknown) => each)
+  const error = await cluster.topic('nope').catch((reason: unknown) => reason)
   t.ok(error instanceof AnswerError)
   await assertRejects(t, cluster.broker(9), {
     kind: 'connect',

@@ -1,4 +1,7 @@
-/** The consumer on a fake cluster: every record once and in order, no damaged records, bounded memory. */
+/**
+ * Tests the consumer on a fake cluster: it delivers every record once and in order, detects corruption, and bounds its
+ * memory.
+ */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
@@ -26,15 +29,18 @@ function setup(brokers: number, partitions: number, options: Partial<ConsumerOpt
 function fill(
   log: FakePartition | undefined,
   batches: number,
-  each: number,
+  recordsPerBatch: number,
   options: Parameters<typeof buildBatch>[1] = {},
 ): void {
   if (log === undefined) throw new Error('no such partition')
-  for (let at = 0; at < batches; at++) {
+  for (let batch = 0; batch < batches; batch++) {
     const baseOffset = nextOf(log)
     log.batches.push(
       buildBatch(
-        Array.from({ length: each }, (_, index) => ({ value: Buffer.from(String(baseOffset + index)), timestamp: 1 })),
+        Array.from({ length: recordsPerBatch }, (_, index) => ({
+          value: Buffer.from(String(baseOffset + index)),
+          timestamp: 1,
+        })),
         { baseOffset, ...options },
       ),
     )
@@ -46,24 +52,24 @@ function nextOf(log: FakePartition): number {
   return last === undefined ? log.startOffset : Number(last.readBigInt64BE(0)) + last.readInt32BE(23) + 1
 }
 
-/** Takes chunks until `count` records are there; values by partition. */
+/** Reads chunks until it has `count` records, and returns their values by partition. */
 async function take(consumer: Consumer, count: number): Promise<Map<number, number[]>> {
-  const found = new Map<number, number[]>()
+  const byPartition = new Map<number, number[]>()
   for (let left = count; left > 0;) {
     const chunk = await consumer.next()
     if (chunk === undefined) throw new Error('closed')
-    const values = found.get(chunk.partition) ?? []
+    const values = byPartition.get(chunk.partition) ?? []
     for (const { value, offset } of chunk.records) {
       if (Number(value) !== offset) throw new Error(`offset ${offset} holds ${String(value)}`)
       values.push(offset)
       left--
     }
-    found.set(chunk.partition, values)
+    byPartition.set(chunk.partition, values)
   }
-  return found
+  return byPartition
 }
 
-const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, at) => from + at)
+const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index)
 
 t.test('partitions of several leaders are read from the given offsets', async (t) => {
   const { logs, consumer } = setup(2, 3)
@@ -73,10 +79,10 @@ t.test('partitions of several leaders are read from the given offsets', async (t
     { topic: 't', partition: 1, offset: 33 },
     { topic: 't', partition: 2, offset: 70 },
   ])
-  const found = await take(consumer, 70 + 37)
-  t.strictSame(found.get(0), range(0, 70))
-  t.strictSame(found.get(1), range(33, 70), 'starting in the middle of a batch')
-  t.equal(found.get(2), undefined)
+  const received = await take(consumer, 70 + 37)
+  t.strictSame(received.get(0), range(0, 70))
+  t.strictSame(received.get(1), range(33, 70), 'starting in the middle of a batch')
+  t.equal(received.get(2), undefined)
   fill(logs[2], 1, 5)
   t.strictSame([...(await take(consumer, 5))], [[2, range(70, 75)]], 'new records')
   consumer.assign([{ topic: 't', partition: 0, offset: 65 }])
@@ -166,8 +172,8 @@ t.test('an offset out of range is an error with partition and offset', async (t)
 })
 
 t.test('no record is lost or repeated when leaders move and connections break', async (t) => {
-  const troubles: string[] = []
-  const { fake, logs, consumer } = setup(3, 2, { onRetry: ({ message }) => void troubles.push(message) })
+  const retries: string[] = []
+  const { fake, logs, consumer } = setup(3, 2, { onRetry: ({ message }) => void retries.push(message) })
   for (const log of logs) fill(log, 30, 5)
   let fetches = 0
   fake.intercept(fetch, () => {
@@ -176,10 +182,10 @@ t.test('no record is lost or repeated when leaders move and connections break', 
     return fetches % 5 === 2 ? 'close' : undefined
   })
   consumer.assign([0, 1].map((partition) => ({ topic: 't', partition, offset: 0 })))
-  const found = await take(consumer, 300)
-  t.strictSame(found.get(0), range(0, 150))
-  t.strictSame(found.get(1), range(0, 150))
-  t.ok(troubles.length > 3, `after ${troubles.length} retries`)
+  const received = await take(consumer, 300)
+  t.strictSame(received.get(0), range(0, 150))
+  t.strictSame(received.get(1), range(0, 150))
+  t.ok(retries.length > 3, `after ${retries.length} retries`)
   consumer.close()
 })
 
@@ -194,18 +200,18 @@ t.test('a hung leader is abandoned once there is a new one', async (t) => {
   consumer.close()
 })
 
-t.test('a lasting error is thrown in the end', async (t) => {
+t.test('a persistent error is thrown after the retry timeout', async (t) => {
   const { fake, consumer } = setup(1, 1, { retryTimeoutMs: 3000 })
   fake.intercept(fetch, () => 'close')
   consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
   await assertRejects(t, consumer.next(), {
     kind: 'closed',
-    message: /fake:9001 closed the connection before it answered Fetch/,
+    message: /fake:9001 closed the connection before it responded to Fetch/,
   })
   t.ok(fake.clock.monotonic() < 6000)
 })
 
-t.test('no fetches while the buffer is full', async (t) => {
+t.test('the consumer stops fetching while its buffer is full', async (t) => {
   const { fake, logs, consumer } = setup(1, 1, { maxBufferedBytes: 2000 })
   fill(logs[0], 200, 10)
   consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
@@ -216,7 +222,7 @@ t.test('no fetches while the buffer is full', async (t) => {
   consumer.close()
 })
 
-t.test('a consumer that is behind keeps no batches that were taken', async (t) => {
+t.test('a lagging consumer does not retain batches that it has delivered', async (t) => {
   const { fake, logs, consumer } = setup(1, 1)
   fill(logs[0], 10, 1)
   consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
@@ -230,7 +236,7 @@ t.test('a consumer that is behind keeps no batches that were taken', async (t) =
   consumer.close()
 })
 
-t.test('no records of a partition after unassign', async (t) => {
+t.test('no records are delivered from a partition after it is unassigned', async (t) => {
   const { logs, consumer } = setup(1, 2)
   for (const log of logs) fill(log, 10, 5)
   consumer.assign([0, 1].map((partition) => ({ topic: 't', partition, offset: 0 })))
@@ -332,7 +338,7 @@ t.test(
     cluster.markStale('t')
     t.equal(await cluster.leaderOf('t', 0), 2)
     cluster.markStale('t')
-    t.equal(await cluster.leaderOf('t', 0), 2, 'although broker 1 answered')
+    t.equal(await cluster.leaderOf('t', 0), 2, 'although the response came from broker 1')
     t.strictSame(
       fake.requests.filter(({ api }) => api === 'Metadata').map(({ broker }) => broker),
       [1, 2, 1],

@@ -28,7 +28,7 @@ const cluster = await createCluster({
     'log.roll.ms': 300,
     'log.cleaner.backoff.ms': 200,
     'log.cleaner.min.cleanable.ratio': 0.01,
-    // Time is skipped by 25 hours at once. A broker that forgot a producer meanwhile would store its retries twice.
+    // Time advances by 25 hours at a time. If the producer state expired, retries would be written twice.
     'producer.id.expiration.ms': 2 ** 31 - 1,
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
   },
@@ -40,14 +40,14 @@ t.teardown(async () => {
   await cluster.stop()
 })
 
-/** Sends numbers until the signal is aborted, and returns how many. */
+/** Sends consecutive numbers until the signal is aborted, and returns their count. */
 async function write(ended: AbortSignal): Promise<number> {
   await using producer = new Producer({ bootstrapServers, deliveryTimeoutMs: 170_000 })
   let written = 0
   for (; !ended.aborted; written += 10 * partitions.length) {
-    const records = Array.from({ length: 10 * partitions.length }, (_, at) => {
-      const number = String(written + at)
-      return { key: number, value: number, partition: at % partitions.length }
+    const records = Array.from({ length: 10 * partitions.length }, (_, index) => {
+      const number = String(written + index)
+      return { key: number, value: number, partition: index % partitions.length }
     })
     await producer.send('in', records)
     await sleep(100)
@@ -55,7 +55,7 @@ async function write(ended: AbortSignal): Promise<number> {
   return written
 }
 
-/** Copies records in transactions. After an error, and sometimes without one, it starts anew. */
+/** Copies records in transactions. It restarts after every error, and sometimes at random. */
 async function copy(id: number, ended: AbortSignal): Promise<void> {
   const own = seeded(random.seed + id)
   const left: Producer[] = []
@@ -85,39 +85,39 @@ async function copy(id: number, ended: AbortSignal): Promise<void> {
     } catch {
       // The next instance continues from the offsets that are committed.
     }
-    if (own.below(2) === 0) left.push(producer) // as if it were killed: the next instance aborts its transaction
+    if (own.below(2) === 0) left.push(producer) // simulates a crash: the next instance aborts the open transaction
     await Promise.allSettled([consumer.close(), left.includes(producer) ? undefined : producer.close()])
   }
   await Promise.allSettled(left.map((producer) => producer.close()))
 }
 
-/** Does one thing to the cluster, and undoes it. */
-async function harm(): Promise<void> {
-  const deed = random.pick(['kill', 'stop', 'pause', 'isolate', 'disk-full', 'advance', 'move', 'move'] as const)
+/** Injects one random fault, and then heals the cluster. */
+async function injectFault(): Promise<void> {
+  const action = random.pick(['kill', 'stop', 'pause', 'isolate', 'disk-full', 'advance', 'move', 'move'] as const)
   const id = 1 + random.below(3)
-  if (deed === 'advance') await cluster.advance('25h')
-  else if (deed === 'move') {
+  if (action === 'advance') await cluster.advance('25h')
+  else if (action === 'move') {
     const topic = random.pick(['in', 'out', '__consumer_offsets', '__transaction_state'])
     const replicas = [id, 1 + (id % 3), 1 + ((id + 1) % 3)].slice(0, 2 + random.below(2))
     // The topic may not exist yet.
     await admin.reassignPartition({ topic, partition: random.below(2) }, replicas).catch(() => undefined)
   } else {
-    await cluster.chaos(deed, String(id))
+    await cluster.chaos(action, String(id))
     await sleep(random.below(1000))
   }
   for (const undo of ['resume', 'heal', 'start'] as const) await cluster.chaos(undo)
   await sleep(random.below(500))
 }
 
-t.test('each record is copied once, and in order', async (t) => {
-  const [harmed, copied] = [new AbortController(), new AbortController()]
-  const writing = write(harmed.signal)
+t.test('each record is copied exactly once and in order while nodes and workers fail', async (t) => {
+  const [faultsEnded, copied] = [new AbortController(), new AbortController()]
+  const writing = write(faultsEnded.signal)
   const copying = [0, 1].map((id) => copy(id, copied.signal))
-  for (const end = Date.now() + seconds * 1000; Date.now() < end;) await harm()
-  harmed.abort()
+  for (const end = Date.now() + seconds * 1000; Date.now() < end;) await injectFault()
+  faultsEnded.abort()
   const written = await writing
 
-  const found = partitions.map((): string[] => [])
+  const copies = partitions.map((): string[] => [])
   const reader = new Consumer({
     bootstrapServers,
     value: text,
@@ -127,17 +127,20 @@ t.test('each record is copied once, and in order', async (t) => {
   })
   const reading = (async () => {
     for await (const { partition, records } of reader.batches())
-      found[partition]?.push(...records.map(({ value }) => value ?? ''))
+      copies[partition]?.push(...records.map(({ value }) => value ?? ''))
   })()
-  await until('all are copied', () => found.flat().length >= written, 120_000).catch((error: unknown) =>
-    t.fail(`${String(error)}: ${found.map(({ length }) => length).join(', ')} of ${written}`),
+  await until('all are copied', () => copies.flat().length >= written, 120_000).catch((error: unknown) =>
+    t.fail(`${String(error)}: ${copies.map(({ length }) => length).join(', ')} of ${written}`),
   )
   copied.abort()
   await Promise.all(copying)
   await reader.close()
   await reading
   for (const partition of partitions) {
-    const expected = Array.from({ length: written / partitions.length }, (_, at) => partition + at * partitions.length)
-    t.strictSame(found[partition], expected.map(String), `partition ${partition}`)
+    const expected = Array.from(
+      { length: written / partitions.length },
+      (_, index) => partition + index * partitions.length,
+    )
+    t.strictSame(copies[partition], expected.map(String), `partition ${partition}`)
   }
 })

@@ -1,4 +1,4 @@
-/** What the rules of `samsa explain group` say to evidence that real clients left on Samsa and on Apache Kafka. */
+/** Tests the rules of `samsa explain group` with evidence modelled on real clients on Samsa and Apache Kafka. */
 import t from 'tap'
 import type { GroupMember } from '../../lib/client/admin/groups.ts'
 import type { ConsumedRecord } from '../../lib/client/consumer/fetched-batches.ts'
@@ -10,9 +10,9 @@ import type { GroupLog, MemberLife } from '../../lib/client/explain/group-log.ts
 import { unusualRecord } from '../../lib/client/explain/unusual-record.ts'
 import { assertMatch } from '../support/assertions.ts'
 
-/** Now; times below are seconds before it. */
-const at = Date.UTC(2026, 11, 24, 12)
-const ago = (seconds: number): number => at - seconds * 1000
+/** The current time. Other times in this file are given in seconds before it. */
+const now = Date.UTC(2026, 11, 24, 12)
+const ago = (seconds: number): number => now - seconds * 1000
 
 function record(offset: number, value: string | null = `{"id":${offset}}`, seconds = 600): ConsumedRecord {
   const bytes = value === null ? null : Buffer.from(value)
@@ -54,7 +54,7 @@ function partition(changes: Partial<PartitionEvidence> = {}): PartitionEvidence 
   }
 }
 
-/** A partition with records that the group has left alone for a while. */
+/** Builds a partition whose unconsumed records have been waiting for a while. */
 const stuck = (changes: Partial<PartitionEvidence> = {}): PartitionEvidence =>
   partition({ committed: 100, before: records(50, 100), unread: records(100, 150), ...changes })
 
@@ -99,7 +99,7 @@ function findings({
     rebalances: rebalances.map(ago),
   }
   const evidence: GroupEvidence = {
-    at,
+    at: now,
     group: {
       groupId: 'billing',
       type: 'classic',
@@ -132,7 +132,7 @@ function causeOf(seen: Seen): string | undefined {
 const worker = member('worker')
 const poisoned = [...records(100, 103), record(103, '')]
 
-t.test('groups that are well', (t) => {
+t.test('healthy groups produce no findings', (t) => {
   t.equal(causeOf({ members: [worker] }), 'none', 'all is read')
   const arriving = partition({ committed: 190, unread: [record(190, 'x', 3)] })
   t.equal(causeOf({ members: [worker], partitions: [arriving] }), 'none', 'records of the last seconds')
@@ -147,15 +147,15 @@ t.test('groups that are well', (t) => {
       ],
     }),
     'none',
-    'old records, but commits go on',
+    'old records, but the group is committing',
   )
-  t.equal(causeOf({ state: 'Empty' }), 'none', 'nobody is there, and nothing is left')
+  t.equal(causeOf({ state: 'Empty' }), 'none', 'no members and no lag')
   const deployed = [life('worker', 900, 300), life('worker', 290, null)]
   t.equal(causeOf({ members: [worker], lives: deployed, commits: [[200, 100]] }), 'none', 'a deployment')
   t.end()
 })
 
-t.test('a record ends its members', (t) => {
+t.test('a record that repeatedly crashes consumers is reported with its offset', (t) => {
   const partitions = [stuck({ unread: poisoned, member: worker })]
   const commits = [
     [60, 100],
@@ -166,29 +166,29 @@ t.test('a record ends its members', (t) => {
   assertMatch(t, finding, {
     cause: 'a record ends its members',
     sentences: [
-      /billing stands still in orders\/0 since .*from offset 100/,
-      'That happened 3 times, last to worker (10.0.0.7), each time after about 20.0 s.',
-      'The record at offset 103 differs from those before it: its value is empty.',
+      /billing has been stuck on orders\/0 since .*at offset 100/,
+      'This has happened 3 times, most recently to worker (10.0.0.7), each time after about 20.0 s.',
+      'The record at offset 103 differs from the preceding records: its value is empty.',
     ],
   })
-  assertMatch(t, finding?.sentences[1], /3 times, last to worker \(10\.0\.0\.7\)/)
-  assertMatch(t, finding?.sentences[2], /offset 103 differs from those before it: its value is empty/)
+  assertMatch(t, finding?.sentences[1], /3 times, most recently to worker \(10\.0\.0\.7\)/)
+  assertMatch(t, finding?.sentences[2], /offset 103 differs from the preceding records: its value is empty/)
   assertMatch(t, finding?.remedies[1]?.command, /--topic orders:0 --to-offset 104 --execute/)
   t.equal(
     causeOf({ members: [worker], partitions, commits, lives: lives.slice(2) }),
     'member does not commit',
-    'once is no habit',
+    'one exit is not a pattern',
   )
   const restarted = [life('worker', 900, 500), life('worker', 490, 100), ...lives.slice(3)]
   t.equal(
     causeOf({ members: [worker], partitions, commits, lives: restarted }),
     'member does not commit',
-    'ends before the stop do not count',
+    'exits before the stall are ignored',
   )
   t.end()
 })
 
-t.test('a handler that is too slow', (t) => {
+t.test('a handler that exceeds the poll interval is reported', (t) => {
   const partitions = [stuck()]
   const left = life('worker', 330, 25)
   t.equal(
@@ -212,7 +212,7 @@ t.test('a handler that is too slow', (t) => {
     ] as const,
     lives: [left],
   }
-  t.equal(causeOf(early), 'no members', 'stopped by hand while it worked')
+  t.equal(causeOf(early), 'no members', 'the member was stopped while it was making progress')
   const ended: EndedMember = {
     memberId: left.memberId,
     clientId: 'worker',
@@ -222,23 +222,23 @@ t.test('a handler that is too slow', (t) => {
     how: 'left',
     reason: 'consumer poll timeout has expired.',
   }
-  t.equal(causeOf({ ...early, clients: { ended: [ended] } }), 'handler too slow', 'the client has said so')
+  t.equal(causeOf({ ...early, clients: { ended: [ended] } }), 'handler too slow', 'the client reported a poll timeout')
   t.end()
 })
 
-t.test('members that hang, die, or disturb', (t) => {
+t.test('hung, dead, flapping and idle members are reported', (t) => {
   const partitions = [stuck({ member: worker })]
   const commits = [
     [60, 100],
     [100, 90],
   ] as const
   const unknown = findings({ members: [worker], partitions, commits })[0]
-  assertMatch(t, unknown?.sentences[1], /hangs or is slow, or it has died/, 'both, where the evidence fits both')
+  assertMatch(t, unknown?.sentences[1], /is hung or slow, or it has died/, 'ambiguous evidence lists both causes')
   const fetches = [{ clientId: 'worker', clientHost: '/10.0.0.7', at: ago(40), positions: [] }]
   assertMatch(
     t,
     findings({ members: [worker], partitions, commits, clients: { fetches } })[0]?.sentences[1],
-    /last asked for records 40\.0 s ago/,
+    /last fetch was 40\.0 s ago/,
   )
   const ended = [{ ...worker, at: ago(9), livedMs: 1000, how: 'disconnected', reason: null }]
   t.equal(causeOf({ members: [worker], partitions, commits, clients: { ended } }), 'dead member')
@@ -248,17 +248,21 @@ t.test('members that hang, die, or disturb', (t) => {
   assertMatch(t, findings({ members: [worker], rebalances, lives })[0], {
     cause: 'rebalances',
     sentences: [
-      'billing is rebalanced again and again, 6 times in 50.0 s, because cron (10.0.0.7) keeps joining and leaving.',
-      'It has joined 3 times. Each time the others stop and share the partitions anew.',
-      'Let it run on, or give it a group of its own.',
+      'billing is rebalancing repeatedly, 6 times in 50.0 s, because cron (10.0.0.7) keeps joining and leaving.',
+      'It has joined 3 times. Each time, the other members pause while the partitions are reassigned.',
+      'Keep that client running, or move it to a separate group.',
     ],
   })
-  t.equal(causeOf({ members: [worker], rebalances, lives: lives.slice(1) }), 'none', 'it disturbs nobody')
+  t.equal(
+    causeOf({ members: [worker], rebalances, lives: lives.slice(1) }),
+    'none',
+    'a single client disrupts no other',
+  )
   t.equal(causeOf({ members: [worker, member('idle', [])] }), 'more members than partitions')
   t.end()
 })
 
-t.test('transactions, leaders, rights, topics', (t) => {
+t.test('open transactions, missing leaders, ACL denials and missing topics are reported', (t) => {
   const transaction = {
     transactionalId: 'invoices',
     state: 'Ongoing',
@@ -305,18 +309,18 @@ t.test('transactions, leaders, rights, topics', (t) => {
   t.end()
 })
 
-t.test('records that a group never gets', (t) => {
+t.test('records that a group missed because of retention or auto.offset.reset are reported', (t) => {
   const removed = partition({ committed: 100, start: 150, unread: records(150, 160) })
   assertMatch(
     t,
     findings({ members: [worker], partitions: [removed] })[0]?.sentences[0],
-    /removed 50 records that it had not read/,
+    /deleted 50 records before the group consumed them/,
   )
   const partitions = [partition({ member: worker })]
   const lives = [life('worker', 60, null)]
   const first = (offset: number) => ({
     fetches: [
-      { clientId: 'worker', clientHost: '/10.0.0.7', at, positions: [{ topic: 'orders', partition: 0, offset }] },
+      { clientId: 'worker', clientHost: '/10.0.0.7', at: now, positions: [{ topic: 'orders', partition: 0, offset }] },
     ],
   })
   const seen = { members: [worker], partitions, lives, commits: [[200, 50]] as const }
@@ -325,7 +329,7 @@ t.test('records that a group never gets', (t) => {
   assertMatch(
     t,
     findings(seen)[0],
-    { cause: 'none', sentences: [/is well/, /If it has missed the 200 records/] },
+    { cause: 'none', sentences: [/is healthy/, /If it did not receive the 200 records/] },
     'on Apache Kafka',
   )
   t.equal(
@@ -338,12 +342,12 @@ t.test('records that a group never gets', (t) => {
       clients: first(200),
     }),
     'none',
-    'an old group that goes on',
+    'an existing group that resumed',
   )
   t.end()
 })
 
-t.test('groups that are too slow', (t) => {
+t.test('growing lag, a backlog and quota throttling are reported', (t) => {
   const commits = [
     [10, 60],
     [60, 30],
@@ -355,12 +359,12 @@ t.test('groups that are too slow', (t) => {
   assertMatch(
     t,
     findings({ members: [worker], partitions: behind(1000), commits })[0]?.sentences[0],
-    /falls back further/,
+    /the lag is growing/,
   )
   assertMatch(
     t,
     findings({ members: [worker], partitions: behind(10), commits })[0]?.sentences[0],
-    /level in about \d+ min/,
+    /catch up in about \d+ min/,
   )
   const big = [stuck({ end: 2000, member: worker, unread: [record(100, 'x'.repeat(100_000))] })]
   const quotas = [
@@ -373,19 +377,24 @@ t.test('groups that are too slow', (t) => {
   t.end()
 })
 
-t.test('what is unusual about a record', (t) => {
-  const said = (value: string | null, before = records(0, 20)) => unusualRecord(before, [record(20, value)])?.difference
-  t.equal(said('{"id":7}'), undefined)
-  t.equal(said(null), 'it has no value (a tombstone)')
-  t.equal(said('{"id":7'), 'its value is no valid JSON')
-  t.equal(said('{"id":"7"}'), 'its field "id" is a string, and otherwise a number')
-  t.equal(said('{"name":"x"}'), 'it has no field "id"')
-  assertMatch(t, said(`{"id":${'1'.repeat(5000)}}`), /has 5007 bytes/)
+t.test('the difference between an unusual record and its predecessors is described', (t) => {
+  const differenceOf = (value: string | null, before = records(0, 20)) =>
+    unusualRecord(before, [record(20, value)])?.difference
+  t.equal(differenceOf('{"id":7}'), undefined)
+  t.equal(differenceOf(null), 'it has no value (a tombstone)')
+  t.equal(differenceOf('{"id":7'), 'its value is not valid JSON')
+  t.equal(differenceOf('{"id":"7"}'), 'its field "id" is a string instead of a number')
+  t.equal(differenceOf('{"name":"x"}'), 'it has no field "id"')
+  assertMatch(t, differenceOf(`{"id":${'1'.repeat(5000)}}`), /has 5007 bytes/)
   t.equal(
     unusualRecord([], [record(0, ''), ...records(1, 9)])?.difference,
     'its value is empty',
     'the first of a partition',
   )
-  t.equal(said('x', [record(0, 'a'), record(1, '{"a":1}'), record(2, null)]), undefined, 'nothing is usual there')
+  t.equal(
+    differenceOf('x', [record(0, 'a'), record(1, '{"a":1}'), record(2, null)]),
+    undefined,
+    'mixed formats give no baseline',
+  )
   t.end()
 })

@@ -40,8 +40,8 @@ export interface FakePartition {
 }
 
 /**
- * Replaces the response of an API: another response, 'close' or 'silence', both also after the request was processed,
- * or a function that responds later. undefined: the usual response.
+ * Overrides the response of an API. It returns a response; 'close' or 'silence' ('closeAfter' and 'silenceAfter'
+ * process the request first); a function that responds later; or undefined for the normal response.
  */
 export type Intercept = (request: never, broker: number, apiVersion: number) => unknown
 
@@ -50,16 +50,16 @@ export class FakeCluster {
   readonly network = new VirtualNetwork(this.clock)
   readonly random: Random
   readonly topics = new Map<string, FakePartition[]>()
-  /** The zero uuid for topics without an entry. */
+  /** Topic ids by name. Topics without an entry have the zero UUID. */
   readonly topicIds = new Map<string, string>()
   readonly intercepts = new Map<number, Intercept>()
   /** Addresses in metadata responses. */
   readonly advertised = new Map<number, { host: string; port: number }>()
-  /** In order of arrival. */
+  /** All received requests, in order of arrival. */
   readonly requests: { readonly api: string; readonly broker: number }[] = []
   /** How long a fetch without records waits. */
   emptyFetchMs = 0
-  /** How long a quota pauses a connection after each Produce. */
+  /** The throttle time to apply after each Produce request. */
   throttleMs = 0
   readonly #stopped = new Set<number>()
   /** Requests waiting at stopped brokers or behind a late response, by connection. */
@@ -83,24 +83,24 @@ export class FakeCluster {
 
   /** Leaders are assigned round-robin. */
   addTopic(name: string, partitions: number): FakePartition[] {
-    const made = Array.from({ length: partitions }, (_, at) => ({
-      leader: 1 + (at % this.advertised.size),
+    const created = Array.from({ length: partitions }, (_, index) => ({
+      leader: 1 + (index % this.advertised.size),
       batches: [],
       startOffset: 0,
       producers: new Map(),
     }))
-    this.topics.set(name, made)
-    return made
+    this.topics.set(name, created)
+    return created
   }
 
   intercept<A extends ApiSchema>(
     api: A,
-    answer: (
+    response: (
       request: RequestOf<A>,
       broker: number,
     ) => ResponseInput<A> | 'close' | 'closeAfter' | 'silence' | 'silenceAfter' | undefined,
   ): void {
-    this.intercepts.set(api.key, answer)
+    this.intercepts.set(api.key, response)
   }
 
   /** All records of a partition. */
@@ -113,9 +113,7 @@ export class FakeCluster {
     this.#stopped.add(broker)
   }
 
-  /**
-   * Like SIGCONT: processes waiting requests in order, also of closed connections, after `lagMs` for each connection.
-   */
+  /** Like SIGCONT: processes the waiting requests of each connection in order after `lagMs`, even if it was closed. */
   resume(broker: number, lagMs: () => number = () => 0): void {
     this.#stopped.delete(broker)
     for (const [side, held] of this.#held)
@@ -146,32 +144,32 @@ export class FakeCluster {
     if (intercepted === 'close') return side.close()
     if (intercepted === 'silence') return
     if (typeof intercepted === 'function') {
-      // Responses have the order of the requests, so later ones on this connection wait.
+      // Responses must be sent in request order, so hold later requests on this connection.
       this.#held.set(side, { broker, frames: [] })
-      ;(intercepted as (send: (answer: unknown) => void) => void)((later) => {
+      ;(intercepted as (send: (response: unknown) => void) => void)((later) => {
         side.send(Buffer.concat(encodeResponse(api, header.apiVersion, header.correlationId, later as never)))
         this.#catchUp(side)
       })
       return
     }
-    const isAnswer = intercepted !== undefined && intercepted !== 'closeAfter' && intercepted !== 'silenceAfter'
-    const answer = isAnswer ? intercepted : this.#answer(api, request, broker)
+    const isResponse = intercepted !== undefined && intercepted !== 'closeAfter' && intercepted !== 'silenceAfter'
+    const reply = isResponse ? intercepted : this.#respond(api, request, broker)
     if (intercepted === 'closeAfter') return side.close()
     if (intercepted === 'silenceAfter') return
-    if (answer === undefined) return
-    const send = (said: unknown): void =>
-      side.send(Buffer.concat(encodeResponse(api, header.apiVersion, header.correlationId, said as never)))
-    if (api.key === fetch.key && this.emptyFetchMs > 0 && isEmpty(answer as ResponseInput<typeof fetch>)) {
+    if (reply === undefined) return
+    const send = (body: unknown): void =>
+      side.send(Buffer.concat(encodeResponse(api, header.apiVersion, header.correlationId, body as never)))
+    if (api.key === fetch.key && this.emptyFetchMs > 0 && isEmpty(reply as ResponseInput<typeof fetch>)) {
       // Includes records that arrived in the meantime.
-      this.clock.after(this.emptyFetchMs, () => send(this.#answer(api, request, broker)))
+      this.clock.after(this.emptyFetchMs, () => send(this.#respond(api, request, broker)))
     } else if (api.key === produce.key && this.throttleMs > 0) {
-      send({ ...(answer as ResponseInput<typeof produce>), throttleTimeMs: this.throttleMs })
+      send({ ...(reply as ResponseInput<typeof produce>), throttleTimeMs: this.throttleMs })
       this.#held.set(side, { broker, frames: [] })
       this.clock.after(this.throttleMs, () => this.#catchUp(side))
-    } else send(answer)
+    } else send(reply)
   }
 
-  #answer(api: ApiSchema, request: unknown, broker: number): unknown {
+  #respond(api: ApiSchema, request: unknown, broker: number): unknown {
     switch (api.key) {
       case apiVersions.key:
         return {
@@ -307,16 +305,16 @@ function append(partition: FakePartition, records: Buffer): { readonly error: Er
     const sequence = baseSequence(batch)
     const epoch = producerEpoch(batch)
     // An unknown producer may start with any sequence number, a new epoch only with 0.
-    let known = partition.producers.get(id) ?? { epoch, next: sequence, recent: [] }
-    if (epoch < known.epoch) return { error: 'INVALID_PRODUCER_EPOCH', base: -1 }
-    if (epoch > known.epoch) known = { epoch, next: 0, recent: [] }
-    const duplicate = known.recent.find((each) => each.sequence === sequence)
+    let producer = partition.producers.get(id) ?? { epoch, next: sequence, recent: [] }
+    if (epoch < producer.epoch) return { error: 'INVALID_PRODUCER_EPOCH', base: -1 }
+    if (epoch > producer.epoch) producer = { epoch, next: 0, recent: [] }
+    const duplicate = producer.recent.find((entry) => entry.sequence === sequence)
     if (duplicate !== undefined) return { error: 'NONE', base: duplicate.base }
-    if (sequence !== known.next) return { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER', base: -1 }
-    known.next = sequence + lastOffsetDelta(batch) + 1
-    known.recent.push({ sequence, base })
-    if (known.recent.length > 5) known.recent.shift()
-    partition.producers.set(id, known)
+    if (sequence !== producer.next) return { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER', base: -1 }
+    producer.next = sequence + lastOffsetDelta(batch) + 1
+    producer.recent.push({ sequence, base })
+    if (producer.recent.length > 5) producer.recent.shift()
+    partition.producers.set(id, producer)
   }
   setBaseOffset(batch, base)
   partition.batches.push(batch)

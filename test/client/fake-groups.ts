@@ -29,7 +29,7 @@ import type { FakeCluster } from './fake-cluster.ts'
 
 type UsedTopic = Pick<TopicImage, 'name' | 'topicId'> & { readonly partitions: readonly unknown[] }
 
-/** What APIs of groups use of the services; what else there is is nothing to them. */
+/** The subset of the services that the group APIs use. */
 interface UsedServices extends Pick<Services, 'random' | 'nodeId'> {
   readonly broker: { readonly groups: Pick<LocalGroupCoordinator, 'handle'> }
   readonly config: Pick<Services['config'], 'group.coordinator.rebalance.protocols'>
@@ -42,7 +42,7 @@ interface UsedServices extends Pick<Services, 'random' | 'nodeId'> {
 }
 
 export class FakeGroups {
-  /** The coordinator's broker; 0: none. */
+  /** The broker that hosts the coordinator, or 0 if there is none. */
   coordinator = 1
   readonly settings: GroupSettings
   /** Offsets in the order in which they were committed, as `topic/partition@offset`. */
@@ -88,7 +88,7 @@ export class FakeGroups {
     this.#shard = this.#load()
   }
 
-  /** No time passes for them any more. */
+  /** Stops the coordinator and its timers. */
   end(): void {
     this.coordinator = 0
     this.#ended = true

@@ -1,4 +1,4 @@
-/** Which broker a consumer fetches from, and what its fetch sessions send (KIP-392, KIP-227), on a fake cluster. */
+/** Tests replica selection (KIP-392) and fetch sessions (KIP-227) on a fake cluster. */
 import t from 'tap'
 import { errorCode } from '../../lib/common/errors.ts'
 import { Consumer as Fetcher } from '../../lib/client/consumer/consumer.ts'
@@ -12,7 +12,7 @@ type Response = ResponseInput<typeof fetch>
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTA'
 
-/** A topic with its leader at broker 1; `answer` may return records from an offset on. */
+/** Creates a consumer of a topic that broker 1 leads. `respondWith` sets the fetch responses. */
 function setup(partitions: number, rackId = '') {
   const fake = new FakeCluster(2)
   fake.topicIds.set('t', topicId)
@@ -20,12 +20,12 @@ function setup(partitions: number, rackId = '') {
   const requests: (Request & { readonly broker: number })[] = []
   const consumer = new Fetcher(fake.client(), { rackId })
   consumer.assign(Array.from({ length: partitions }, (_, partition) => ({ topic: 't', partition, offset: 0 })))
-  const answerWith = (answer: (request: Request, broker: number) => Partial<Response>): void =>
+  const respondWith = (respond: (request: Request, broker: number) => Partial<Response>): void =>
     fake.intercept(fetch, (request, broker) => {
       requests.push({ ...request, broker })
-      return { throttleTimeMs: 0, errorCode: 0, responses: [], ...answer(request, broker) }
+      return { throttleTimeMs: 0, errorCode: 0, responses: [], ...respond(request, broker) }
     })
-  return { fake, consumer, requests, answerWith }
+  return { fake, consumer, requests, respondWith }
 }
 
 function responseOf(partitionIndex: number, offset: number | undefined, more: object = {}) {
@@ -34,10 +34,10 @@ function responseOf(partitionIndex: number, offset: number | undefined, more: ob
   return [{ topic: '', topicId, partitions: [partition] }]
 }
 
-t.test('a nearby replica is read, and the leader again when it fails', async (t) => {
-  const { consumer, requests, answerWith } = setup(1, 'here')
+t.test('the consumer fetches from the preferred read replica, and returns to the leader if it fails', async (t) => {
+  const { consumer, requests, respondWith } = setup(1, 'here')
   let isBroken = false
-  answerWith(({ rackId, topics }, broker) => {
+  respondWith(({ rackId, topics }, broker) => {
     const offset = topics[0]?.partitions[0]?.fetchOffset ?? 0
     if (broker === 1 && rackId === 'here') return { responses: responseOf(0, undefined, { preferredReadReplica: 2 }) }
     if (broker === 2 && isBroken)
@@ -55,46 +55,47 @@ t.test('a nearby replica is read, and the leader again when it fails', async (t)
   t.equal(requests.at(-1)?.broker, 1)
   t.strictSame(
     offsets,
-    offsets.map((_, at) => at),
+    offsets.map((_, index) => index),
     'each record once',
   )
   consumer.close()
 })
 
-t.test('a session names only what has changed; after an error the next request names all', async (t) => {
-  const { consumer, requests, answerWith } = setup(20)
+t.test('a fetch session lists only changed partitions, and sends a full request after a session error', async (t) => {
+  const { consumer, requests, respondWith } = setup(20)
   let error: Parameters<typeof errorCode>[0] = 'NONE'
-  answerWith(() => {
+  respondWith(() => {
     const code = errorCode(error)
     error = 'NONE'
     if (code !== 0) return { errorCode: code }
     return { sessionId: 7, responses: responseOf(3, requests.length === 1 ? 0 : undefined) }
   })
-  const named = ({ topics }: Request): number => topics.reduce((sum, { partitions }) => sum + partitions.length, 0)
+  const partitionCount = ({ topics }: Request): number =>
+    topics.reduce((sum, { partitions }) => sum + partitions.length, 0)
   const next = async (count: number): Promise<void> => {
     while (requests.length < count) await new Promise((resolve) => setImmediate(resolve))
   }
   await consumer.next()
   await next(3)
   t.strictSame(
-    requests.slice(0, 3).map((each) => [each.sessionId, each.sessionEpoch, named(each)]),
+    requests.slice(0, 3).map((request) => [request.sessionId, request.sessionEpoch, partitionCount(request)]),
     [
       [0, 0, 20],
       [7, 1, 1],
       [7, 2, 0],
     ],
   )
-  for (const each of [
+  for (const sessionError of [
     'FETCH_SESSION_ID_NOT_FOUND',
     'INVALID_FETCH_SESSION_EPOCH',
     'FETCH_SESSION_TOPIC_ID_ERROR',
   ] as const) {
     const before = requests.length
-    error = each
+    error = sessionError
     await next(before + 3)
     t.ok(
-      requests.slice(before).some((request) => request.sessionEpoch === 0 && named(request) === 20),
-      each,
+      requests.slice(before).some((request) => request.sessionEpoch === 0 && partitionCount(request) === 20),
+      sessionError,
     )
   }
   consumer.close()

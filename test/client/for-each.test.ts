@@ -1,4 +1,4 @@
-/** `Consumer.forEach`: several partitions at once, each in order, and nothing counts as processed too early. */
+/** Tests `Consumer.forEach`: partitions are processed concurrently and in order, and no offset is committed early. */
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { Admin, Consumer, type ConsumerRecord, json, Producer, text } from '../../lib/client/index.ts'
@@ -29,9 +29,9 @@ type Record = ConsumerRecord<Buffer, string, string>
 
 async function fill(perPartition: number): Promise<void> {
   await cluster.reset()
-  const records = Array.from({ length: partitions * perPartition }, (_, at) => ({
-    partition: at % partitions,
-    value: String(Math.floor(at / partitions)),
+  const records = Array.from({ length: partitions * perPartition }, (_, index) => ({
+    partition: index % partitions,
+    value: String(Math.floor(index / partitions)),
   }))
   await producer.send('orders', records)
 }
@@ -45,31 +45,31 @@ async function take<T>(records: AsyncIterable<T>, count: number): Promise<T[]> {
   return taken
 }
 
-/** What was processed; fails the test if records of a partition overlap, or come in another order. */
+/** Tracks processed records, and reports records of one partition that overlap or are out of order. */
 class Journal {
   readonly ends = new Map<number, number>()
-  readonly #inWork = new Set<number>()
-  mostAtOnce = 0
+  readonly #inFlight = new Set<number>()
+  maxConcurrency = 0
   count = 0
   readonly faults: string[] = []
 
   async work({ partition, offset }: Record, doing: () => Promise<unknown>): Promise<void> {
-    if (this.#inWork.has(partition)) this.faults.push(`two of partition ${partition} at once`)
+    if (this.#inFlight.has(partition)) this.faults.push(`two of partition ${partition} at once`)
     const end = this.ends.get(partition) ?? 0
-    if (offset > end) this.faults.push(`partition ${partition} went on at ${offset} after ${end}`)
-    this.#inWork.add(partition)
-    this.mostAtOnce = Math.max(this.mostAtOnce, this.#inWork.size)
+    if (offset > end) this.faults.push(`partition ${partition} continued at ${offset} after ${end}`)
+    this.#inFlight.add(partition)
+    this.maxConcurrency = Math.max(this.maxConcurrency, this.#inFlight.size)
     try {
       await doing()
       this.ends.set(partition, Math.max(end, offset + 1))
       this.count++
     } finally {
-      this.#inWork.delete(partition)
+      this.#inFlight.delete(partition)
     }
   }
 }
 
-t.test('up to `concurrency` partitions at once', async (t) => {
+t.test('forEach processes up to `concurrency` partitions at a time', async (t) => {
   for (const concurrency of [1, 4, 6, 100]) {
     await fill(20)
     const consumer = new Consumer(options)
@@ -79,12 +79,12 @@ t.test('up to `concurrency` partitions at once', async (t) => {
     await consumer.close()
     await running
     t.strictSame(journal.faults, [])
-    t.equal(journal.mostAtOnce, Math.min(concurrency, partitions))
+    t.equal(journal.maxConcurrency, Math.min(concurrency, partitions))
     t.equal(await committed(), 20 * partitions)
   }
 })
 
-t.test('an error ends the work in order, and its record comes again', async (t) => {
+t.test('a handler error stops forEach cleanly, and the failed record is redelivered', async (t) => {
   await fill(10)
   const consumer = new Consumer(options)
   const journal = new Journal()
@@ -100,7 +100,7 @@ t.test('an error ends the work in order, and its record comes again', async (t) 
   t.equal(await committed(), journal.count, 'only what is processed is committed')
   isBroken = false
   const running = consumer.forEach(work, { concurrency: 3 })
-  await assertRejects(t, consumer.forEach(work), { message: /each loop needs a consumer of its own/ })
+  await assertRejects(t, consumer.forEach(work), { message: /Use a separate consumer for each loop/ })
   await until('it is read', () => journal.count === 10 * partitions)
   await consumer.close()
   await running
@@ -108,7 +108,7 @@ t.test('an error ends the work in order, and its record comes again', async (t) 
   t.equal(await committed(), 10 * partitions)
 })
 
-t.test('it goes on where a loop has ended, and the other way round', async (t) => {
+t.test('forEach resumes where a loop stopped, and a loop resumes where forEach stopped', async (t) => {
   await fill(10)
   const consumer = new Consumer({ ...options, groupId: undefined })
   const seen = new Set<string>()
@@ -134,7 +134,7 @@ t.test('it goes on where a loop has ended, and the other way round', async (t) =
   await consumer.close()
 })
 
-t.test('an aborted signal ends it after the records in work', async (t) => {
+t.test('an aborted signal stops forEach after the in-flight records', async (t) => {
   await fill(10)
   const stop = new AbortController()
   const consumer = new Consumer({ ...options, signal: stop.signal })
@@ -149,10 +149,10 @@ t.test('an aborted signal ends it after the records in work', async (t) => {
   )
   t.ok(journal.count > 9 && journal.count < 20, `${journal.count}`)
   t.equal(await committed(), journal.count)
-  t.equal((await admin.describeGroup('g')).members.length, 0, 'and the group is left')
+  t.equal((await admin.describeGroup('g')).members.length, 0, 'the consumer has left the group')
 })
 
-t.test('closing begins no more records, and keeps the partitions until those in work have ended', async (t) => {
+t.test('close starts no new records, and keeps the partitions until in-flight handlers finish', async (t) => {
   await fill(10)
   const events: string[] = []
   const consumer = new Consumer({ ...options, onRevoked: () => void events.push('revoked') })
@@ -169,14 +169,14 @@ t.test('closing begins no more records, and keeps the partitions until those in 
   await closing
 })
 
-t.test('the work on a record may wait for the closing', async (t) => {
+t.test('a handler can await close without a deadlock', async (t) => {
   await fill(10)
   const consumer = new Consumer(options)
   await consumer.forEach(({ offset }) => offset === 3 && consumer.close())
   t.equal(await committed(), 3)
 })
 
-t.test('pause and seek count from the next record on', async (t) => {
+t.test('pause and seek take effect from the next record', async (t) => {
   await fill(10)
   const consumer = new Consumer({ ...options, groupId: undefined })
   const seen: string[] = []
@@ -202,7 +202,7 @@ t.test('pause and seek count from the next record on', async (t) => {
   await running
 })
 
-t.test('members that come and go process each partition in order', async (t) => {
+t.test('each partition is processed in order while members join and leave', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   await fill(200)
@@ -235,7 +235,7 @@ t.test('members that come and go process each partition in order', async (t) => 
   t.equal(await committed(), 200 * partitions)
 })
 
-t.test('a record that takes too long costs the partitions until it is done', async (t) => {
+t.test('a handler that exceeds maxPollIntervalMs loses the partitions until it finishes', async (t) => {
   await fill(10)
   const lost: number[] = []
   let release = (): void => undefined
@@ -270,12 +270,12 @@ t.test('a record that takes too long costs the partitions until it is done', asy
   t.equal(await committed(), 6 * 10)
 })
 
-t.test('records that a codec refuses are put aside', async (t) => {
+t.test('records that a codec cannot decode are passed to onInvalid', async (t) => {
   const place = { topic: 'typed', partition: 0 }
   await producer.send('typed', [{ value: '1' }, { value: 'no' }, { value: 'JSON' }, { value: '4' }, { value: 'x' }])
-  const aside: string[] = []
+  const invalid: string[] = []
   const read = async (how: 'records' | 'batches' | 'forEach'): Promise<unknown> => {
-    aside.splice(0)
+    invalid.splice(0)
     const values: unknown[] = []
     const consumer = new Consumer({
       ...options,
@@ -284,7 +284,7 @@ t.test('records that a codec refuses are put aside', async (t) => {
       value: json<number>(),
       onInvalid: async (error, { value }) => {
         await delay(1)
-        aside.push(`${error.offset}: ${value?.toString()}`)
+        invalid.push(`${error.offset}: ${value?.toString()}`)
       },
     })
     const reading = (async () => {
@@ -296,14 +296,14 @@ t.test('records that a codec refuses are put aside', async (t) => {
           t.ok(batch.nextOffset > (batch.records.at(-1)?.offset ?? 0))
         }
     })()
-    await until('it is read', () => aside.length === 3)
+    await until('it is read', () => invalid.length === 3)
     await consumer.close()
     await reading
     return values
   }
   for (const how of ['records', 'batches', 'forEach'] as const) {
     t.strictSame(await read(how), [1, 4], how)
-    t.strictSame(aside, ['1: no', '2: JSON', '4: x'], how)
+    t.strictSame(invalid, ['1: no', '2: JSON', '4: x'], how)
   }
   const strict = new Consumer({ ...options, groupId: undefined, topics: ['typed'], value: json<number>() })
   await assertRejects(

@@ -1,6 +1,6 @@
 /**
- * Group consumers with the real coordinator, in virtual time: every record is consumed and committed offsets never
- * decrease, also when coordinators move and members die.
+ * Tests group consumers with the real coordinator in virtual time. Every record is consumed and committed offsets never
+ * decrease, even when coordinators move and members die.
  */
 import t from 'tap'
 import type { Cluster } from '../../lib/client/cluster.ts'
@@ -12,66 +12,67 @@ import { offsetCommit } from '../../lib/protocol/schemas/08-offset-commit.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
-import { namesOf, World } from './group-world.ts'
+import { assignedPartitions, World } from './group-world.ts'
 
 t.setTimeout(480_000)
 
 for (const protocol of ['consumer', 'classic'] as const) {
-  t.test(
-    `${protocol}: members share, one leaves, another comes: nothing is lost, and nothing read twice when they part in order`,
-    async (t) => {
-      const world = new World(protocol, 6)
-      world.write(60)
-      const told: string[] = []
-      const one = world.member({
-        onAssigned: (each) => void told.push(`+${each.length}`),
-        onRevoked: (each) => void told.push(`-${each.length}`),
-      })
-      await world.until('one has all', () => namesOf(one).length === 6 && world.missing === 0)
-      const two = world.member()
-      await world.until('they share', () => namesOf(one).length === 3 && namesOf(two).length === 3)
-      t.strictSame([...namesOf(one), ...namesOf(two)].sort(), [0, 1, 2, 3, 4, 5])
-      t.strictSame(
-        told,
-        protocol === 'consumer' ? ['+6', '-3'] : ['+6', '-6', '+3'],
-        'the consumer protocol revokes only partitions that move',
-      )
-      world.write(60)
-      await world.until('all is read', () => world.missing === 0)
-      await one.close()
-      t.equal(await one.next(), undefined)
-      await world.until('two has all', () => namesOf(two).length === 6)
-      world.write(60)
-      await world.until('all is read', () => world.missing === 0)
-      await two.close()
-      t.equal(world.read.length, 180, 'once')
-      t.equal(world.totalCommitted, 180)
-      t.strictSame(
-        world.troubles.filter((error) => !/REBALANCE_IN_PROGRESS/.test(String(error))),
-        [],
-      )
-      world.end()
-    },
-  )
+  t.test(`${protocol}: no record is lost or duplicated when members join and leave gracefully`, async (t) => {
+    const world = new World(protocol, 6)
+    world.write(60)
+    const events: string[] = []
+    const one = world.member({
+      onAssigned: (partitions) => void events.push(`+${partitions.length}`),
+      onRevoked: (partitions) => void events.push(`-${partitions.length}`),
+    })
+    await world.until('one has all', () => assignedPartitions(one).length === 6 && world.missing === 0)
+    const two = world.member()
+    await world.until('they share', () => assignedPartitions(one).length === 3 && assignedPartitions(two).length === 3)
+    t.strictSame([...assignedPartitions(one), ...assignedPartitions(two)].sort(), [0, 1, 2, 3, 4, 5])
+    t.strictSame(
+      events,
+      protocol === 'consumer' ? ['+6', '-3'] : ['+6', '-6', '+3'],
+      'the consumer protocol revokes only partitions that move',
+    )
+    world.write(60)
+    await world.until('all is read', () => world.missing === 0)
+    await one.close()
+    t.equal(await one.next(), undefined)
+    await world.until('two has all', () => assignedPartitions(two).length === 6)
+    world.write(60)
+    await world.until('all is read', () => world.missing === 0)
+    await two.close()
+    t.equal(world.read.length, 180, 'once')
+    t.equal(world.totalCommitted, 180)
+    t.strictSame(
+      world.errors.filter((error) => !/REBALANCE_IN_PROGRESS/.test(String(error))),
+      [],
+    )
+    world.end()
+  })
 
-  t.test(`${protocol}: a member leaves the group also if its callback fails`, async (t) => {
+  t.test(`${protocol}: a member leaves the group even if its revocation callback fails`, async (t) => {
     const world = new World(protocol, 2)
     const one = world.member({ onRevoked: () => Promise.reject(new Error('not saved')) })
-    await world.until('one has all', () => namesOf(one).length === 2)
+    await world.until('one has all', () => assignedPartitions(one).length === 2)
     await assertRejects(t, one.close(), { message: 'not saved' })
     const two = world.member()
-    await world.until('two has all, before the session of the first ends', () => namesOf(two).length === 2, 20)
+    await world.until(
+      'two has all, before the session of the first ends',
+      () => assignedPartitions(two).length === 2,
+      20,
+    )
     await two.close()
     world.end()
   })
 
   t.test(
-    `${protocol}: a member that dies is replaced after its session; a coordinator that moves costs nothing`,
+    `${protocol}: a dead member is replaced after its session expires, and a coordinator move loses nothing`,
     async (t) => {
       const world = new World(protocol, 4)
       const dying = world.client()
       const consumer = new GroupConsumer(dying, { groupId: 'g', topics: ['t'], protocol, offsetReset: 'earliest' })
-      await world.until('it has all', () => namesOf(consumer).length === 4)
+      await world.until('it has all', () => assignedPartitions(consumer).length === 4)
       dying.close()
       const left = world.member()
       world.write(40)
@@ -83,7 +84,7 @@ for (const protocol of ['consumer', 'classic'] as const) {
       world.groups.move(2)
       await world.until('commits go to the new one', () => world.totalCommitted === 80, 5)
       t.ok(before < 80)
-      t.strictSame(namesOf(left), [0, 1, 2, 3], 'and it has joined there')
+      t.strictSame(assignedPartitions(left), [0, 1, 2, 3], 'and it has joined there')
       await left.close()
       t.equal(new Set(world.read).size, 80)
       world.end()
@@ -95,7 +96,7 @@ t.test('classic: a topic that is created after the member has joined is assigned
   const world = new World('classic', 1)
   const member = world.member({ topics: ['t', 'later'] })
   await world.until('it has the first topic', () => member.assignment.length === 1)
-  await world.until('it says what is missing', () => world.troubles.some(({ message }) => message.includes('"later"')))
+  await world.until('it says what is missing', () => world.errors.some(({ message }) => message.includes('"later"')))
   world.fake.addTopic('later', 2)
   await world.until('it has both', () => member.assignment.length === 3, 10)
   t.strictSame(member.assignment.map(({ topic }) => topic).sort(), ['later', 'later', 't'])
@@ -104,24 +105,27 @@ t.test('classic: a topic that is created after the member has joined is assigned
 })
 
 for (const protocol of ['consumer', 'classic'] as const)
-  t.test(`${protocol}: an offset of a deleted topic does not count for a new one of that name`, async (t) => {
-    const world = new World(protocol, 1)
-    const old = world.member({ autoCommitMs: 1_000_000 })
-    world.write(10)
-    await world.until('all is read', () => world.missing === 0)
-    world.fake.topicIds.set('t', 'UUUUUUUUUUUUUUUUUUUUUA')
-    world.fake.topics.get('t')?.[0]?.batches.splice(0)
-    await old.commit()
-    t.strictSame(world.groups.commits, [])
-    await old.close()
-    world.write(20)
-    const next = world.member()
-    await world.until('all of the new topic is read', () => world.missing === 0)
-    await next.close()
-    world.end()
-  })
+  t.test(
+    `${protocol}: an offset of a deleted topic is not committed for a recreated topic of the same name`,
+    async (t) => {
+      const world = new World(protocol, 1)
+      const old = world.member({ autoCommitMs: 1_000_000 })
+      world.write(10)
+      await world.until('all is read', () => world.missing === 0)
+      world.fake.topicIds.set('t', 'UUUUUUUUUUUUUUUUUUUUUA')
+      world.fake.topics.get('t')?.[0]?.batches.splice(0)
+      await old.commit()
+      t.strictSame(world.groups.commits, [])
+      await old.close()
+      world.write(20)
+      const next = world.member()
+      await world.until('all of the new topic is read', () => world.missing === 0)
+      await next.close()
+      world.end()
+    },
+  )
 
-t.test('brokers without topic ids in OffsetCommit get names', async (t) => {
+t.test('offsets are committed by topic name if the broker does not support topic ids', async (t) => {
   const world = new World('classic', 2)
   world.fake.intercept(apiVersions, () => ({
     errorCode: 0,
@@ -156,23 +160,23 @@ t.test('a partition is revoked only after its records are processed and committe
   await world.until('it works on the first', () => world.read.length === 1)
   const two = world.member()
   await new Promise<void>((resolve) => void world.fake.clock.after(8000, resolve))
-  t.strictSame([namesOf(slow), namesOf(two)], [[0, 1], []], 'nothing is revoked yet')
+  t.strictSame([assignedPartitions(slow), assignedPartitions(two)], [[0, 1], []], 'nothing is revoked yet')
   t.equal(world.committed().get('t/1'), undefined)
   release()
-  await world.until('the second member has one', () => namesOf(two).length === 1)
-  t.strictSame([namesOf(slow), namesOf(two)], [[0], [1]])
+  await world.until('the second member has one', () => assignedPartitions(two).length === 1)
+  t.strictSame([assignedPartitions(slow), assignedPartitions(two)], [[0], [1]])
   t.equal(world.committed().get('t/1'), 1)
   await Promise.all([slow.close(), two.close()])
   t.strictSame(world.read, ['x'], 'once')
   world.end()
 })
 
-t.test('only processed records are committed, also in the middle of a chunk', async (t) => {
+t.test('only processed records are committed, even in the middle of a chunk', async (t) => {
   const world = new World('consumer', 1)
   const log = world.fake.topics.get('t')?.[0]
   log?.batches.push(
     buildBatch(
-      Array.from({ length: 10 }, (_, at) => ({ value: Buffer.from(String(at)), timestamp: 1 })),
+      Array.from({ length: 10 }, (_, index) => ({ value: Buffer.from(String(index)), timestamp: 1 })),
       { baseOffset: 0 },
     ),
   )
@@ -206,7 +210,7 @@ t.test('only processed records are committed, also in the middle of a chunk', as
   world.end()
 })
 
-t.test('the application seeks or pauses while a position that was deleted is replaced', async (t) => {
+t.test('a seek or pause during an offset reset takes effect', async (t) => {
   const world = new World('consumer', 1)
   const [log] = world.fake.topics.get('t') ?? []
   world.write(20)
@@ -216,8 +220,8 @@ t.test('the application seeks or pauses while a position that was deleted is rep
   log?.batches.splice(0, 5)
   if (log !== undefined) log.startOffset = 5
   const partition = { topic: 't', partition: 0 }
-  /** Asks for a deleted record, and calls `run` before the consumer knows where the log begins. */
-  const besideReset = async (run: () => void): Promise<void> => {
+  /** Seeks to a deleted offset, and calls `run` while the consumer is still looking up the log start. */
+  const duringReset = async (run: () => void): Promise<void> => {
     let isAsked = false
     world.fake.intercept(listOffsets, () => {
       isAsked = true
@@ -228,9 +232,9 @@ t.test('the application seeks or pauses while a position that was deleted is rep
     run()
     world.fake.intercepts.delete(listOffsets.key)
   }
-  await besideReset(() => consumer.seek(partition, 12))
+  await duringReset(() => consumer.seek(partition, 12))
   t.equal(await offsets(consumer), 12)
-  await besideReset(() => consumer.pause(partition))
+  await duringReset(() => consumer.pause(partition))
   const next = offsets(consumer)
   let isRead = false
   void next.then(() => (isRead = true))

@@ -15,7 +15,7 @@ export class World {
   readonly #clients: Cluster[] = []
   /** Values that readers have received, in order. */
   readonly read: string[] = []
-  readonly troubles: Error[] = []
+  readonly errors: Error[] = []
   readonly protocol: Protocol
   #written = 0
 
@@ -28,7 +28,7 @@ export class World {
     this.protocol = protocol
   }
 
-  /** A member that reads until it is closed; `perChunk` is called with each chunk that it has got. */
+  /** Starts a member that reads until it is closed, and calls `perChunk` after each chunk. */
   member(
     options: Partial<GroupConsumerOptions> = {},
     perChunk: () => Promise<void> = async () => undefined,
@@ -39,7 +39,7 @@ export class World {
       protocol: this.protocol,
       offsetReset: 'earliest',
       autoCommitMs: 1000,
-      onRetry: (error) => this.troubles.push(error),
+      onRetry: (error) => this.errors.push(error),
       ...options,
     })
     void (async () => {
@@ -47,11 +47,11 @@ export class World {
         this.read.push(...chunk.records.map(({ value }) => String(value)))
         await perChunk()
       }
-    })().catch((error: unknown) => this.troubles.push(error as Error))
+    })().catch((error: unknown) => this.errors.push(error as Error))
     return consumer
   }
 
-  /** A client of its own: its fetches must not wait for another's. */
+  /** Creates a separate client, so that members' fetches do not wait for each other. */
   client(): Cluster {
     const client = this.fake.client()
     this.#clients.push(client)
@@ -65,7 +65,7 @@ export class World {
 
   write(count: number): void {
     const logs = this.fake.topics.get('t') ?? []
-    for (let at = 0; at < count; at++) {
+    for (let index = 0; index < count; index++) {
       const log = logs[this.#written % logs.length]
       const last = log?.batches.at(-1)
       const baseOffset =
@@ -82,7 +82,7 @@ export class World {
     return this.#written - new Set(this.read).size
   }
 
-  /** Committed offsets as they are, by partition. Raises when one went back. */
+  /** Returns the latest committed offset of each partition. Throws if a committed offset ever decreased. */
   committed(): ReadonlyMap<string, number> {
     const last = new Map<string, number>()
     for (const commit of this.groups.commits) {
@@ -94,22 +94,22 @@ export class World {
   }
 
   get totalCommitted(): number {
-    return [...this.committed().values()].reduce((sum, each) => sum + each, 0)
+    return [...this.committed().values()].reduce((sum, offset) => sum + offset, 0)
   }
 
-  /** Waits until something is so, at most so many virtual seconds. */
+  /** Waits until a condition holds, for at most `seconds` of virtual time. */
   async until(what: string, condition: () => boolean, seconds = 120): Promise<void> {
     const { clock } = this.fake
     for (const end = clock.monotonic() + seconds * 1000; !condition();) {
       if (clock.monotonic() > end)
         throw new Error(
-          `not within ${seconds} s: ${what}; read ${this.read.length}, missing ${this.missing}; ${this.troubles.slice(-5).map(String).join('; ')}`,
+          `not within ${seconds} s: ${what}; read ${this.read.length}, missing ${this.missing}; ${this.errors.slice(-5).map(String).join('; ')}`,
         )
       await new Promise<void>((resolve) => void clock.after(50, resolve))
     }
   }
 }
 
-/** The partitions of `t` that a member has. */
-export const namesOf = ({ assignment }: GroupConsumer): number[] =>
+/** Returns the partition numbers that a member is assigned. */
+export const assignedPartitions = ({ assignment }: GroupConsumer): number[] =>
   assignment.map(({ partition }) => partition).sort((a, b) => a - b)

@@ -7,15 +7,15 @@ import { describePartitionHistory } from '../../lib/protocol/schemas/10002-descr
 import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
-type Answer = ResponseInput<typeof describePartitionHistory>
-type Event = Answer['events'][number]
+type Response = ResponseInput<typeof describePartitionHistory>
+type Event = Response['events'][number]
 
 const topicId = 'topicAAAAAAAAAAAAAAAAA'
-const question = { topic: 't', partition: undefined, since: -1, maxEvents: 100 }
+const query = { topic: 't', partition: undefined, since: -1, maxEvents: 100 }
 const bootstrap = [1, 2].map((id) => ({ host: 'fake', port: 9000 + id }))
 const deleted = (offset: number): Event => ({ offset, timestamp: offset, kind: 'deleted', topicId })
 
-function answer(events: readonly Event[], isCutOff = false): Answer {
+function response(events: readonly Event[], isCutOff = false): Response {
   return {
     throttleTimeMs: 0,
     errorCode: 0,
@@ -29,10 +29,10 @@ function answer(events: readonly Event[], isCutOff = false): Answer {
 
 /** Returns the newest requested events, `size` per page. */
 function paged(events: readonly Event[], size: number) {
-  return ({ beforeOffset, maxEvents }: RequestOf<typeof describePartitionHistory>): Answer => {
+  return ({ beforeOffset, maxEvents }: RequestOf<typeof describePartitionHistory>): Response => {
     const older = events.filter(({ offset }) => beforeOffset < 0 || offset < beforeOffset)
     const count = Math.min(size, maxEvents)
-    return answer(older.slice(-count), older.length > count)
+    return response(older.slice(-count), older.length > count)
   }
 }
 
@@ -41,18 +41,18 @@ t.test('pages are combined, oldest first, up to the limit', async (t) => {
   fake.intercept(
     describePartitionHistory,
     paged(
-      Array.from({ length: 10 }, (_, at) => deleted(at + 1)),
+      Array.from({ length: 10 }, (_, index) => deleted(index + 1)),
       3,
     ),
   )
-  const all = await describeHistory(fake.client({ bootstrap }), question, 5000)
+  const all = await describeHistory(fake.client({ bootstrap }), query, 5000)
   t.strictSame(
     all.events.map(({ offset }) => offset),
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10],
   )
   t.notOk(all.isCutOff)
   assertMatch(t, all, { logStart: { offset: 1 }, answeredBy: /^fake:900[12]$/ })
-  const some = await describeHistory(fake.client({ bootstrap }), { ...question, maxEvents: 5 }, 5000)
+  const some = await describeHistory(fake.client({ bootstrap }), { ...query, maxEvents: 5 }, 5000)
   t.strictSame(
     some.events.map(({ offset }) => offset),
     [6, 7, 8, 9, 10],
@@ -62,10 +62,10 @@ t.test('pages are combined, oldest first, up to the limit', async (t) => {
 
 t.test('a node that repeats a page does not cause an endless loop', async (t) => {
   const fake = new FakeCluster(2)
-  let asked = 0
-  fake.intercept(describePartitionHistory, () => (asked++, answer([deleted(7)], true)))
-  t.equal((await describeHistory(fake.client({ bootstrap }), question, 5000)).events.length, 2)
-  t.equal(asked, 2)
+  let requests = 0
+  fake.intercept(describePartitionHistory, () => (requests++, response([deleted(7)], true)))
+  t.equal((await describeHistory(fake.client({ bootstrap }), query, 5000)).events.length, 2)
+  t.equal(requests, 2)
 })
 
 t.test('unknown values are null; unknown events are an error', async (t) => {
@@ -89,21 +89,21 @@ t.test('unknown values are null; unknown events are an error', async (t) => {
     before: none,
     after: { ...none, leader: -1, isr: [] },
   }
-  fake.intercept(describePartitionHistory, () => answer([changed]))
-  assertMatch(t, (await describeHistory(fake.client({ bootstrap }), question, 5000)).events, [
+  fake.intercept(describePartitionHistory, () => response([changed]))
+  assertMatch(t, (await describeHistory(fake.client({ bootstrap }), query, 5000)).events, [
     { before: { leader: null, isr: null }, after: { leader: -1, isr: [] }, reason: null, because: -1 },
   ])
-  fake.intercept(describePartitionHistory, () => answer([{ ...deleted(1), kind: 'improved' }]))
-  await assertRejects(t, describeHistory(fake.client({ bootstrap }), question, 5000), {
+  fake.intercept(describePartitionHistory, () => response([{ ...deleted(1), kind: 'improved' }]))
+  await assertRejects(t, describeHistory(fake.client({ bootstrap }), query, 5000), {
     kind: 'corrupt',
     message: /does not know: improved/,
   })
   fake.intercept(describePartitionHistory, () => ({
-    ...answer([]),
+    ...response([]),
     errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
     errorMessage: 'no such topic',
   }))
-  const error: unknown = await describeHistory(fake.client({ bootstrap }), question, 5000).catch(
+  const error: unknown = await describeHistory(fake.client({ bootstrap }), query, 5000).catch(
     (reason: unknown) => reason,
   )
   assertMatch(t, error, { error: 'UNKNOWN_TOPIC_OR_PARTITION', detail: 'no such topic' })
@@ -115,19 +115,19 @@ t.test('unknown values are null; unknown events are an error', async (t) => {
 })
 
 t.test(
-  'another node is asked after one dies; brokers that always close the connection do not support the API',
+  'the request is retried on another node after one dies, and repeated disconnects mean that the API is unsupported',
   async (t) => {
     const fake = new FakeCluster(2)
-    let asked = 0
-    fake.intercept(describePartitionHistory, () => (asked++ === 0 ? 'close' : answer([deleted(1)])))
-    t.equal((await describeHistory(fake.client({ bootstrap }), question, 5000)).events.length, 1)
-    asked = 0
-    fake.intercept(describePartitionHistory, () => (asked++, 'close' as const))
-    const error: unknown = await describeHistory(fake.client({ bootstrap }), question, 60_000).then(
+    let requests = 0
+    fake.intercept(describePartitionHistory, () => (requests++ === 0 ? 'close' : response([deleted(1)])))
+    t.equal((await describeHistory(fake.client({ bootstrap }), query, 5000)).events.length, 1)
+    requests = 0
+    fake.intercept(describePartitionHistory, () => (requests++, 'close' as const))
+    const error: unknown = await describeHistory(fake.client({ bootstrap }), query, 60_000).then(
       () => undefined,
       (reason: unknown) => reason,
     )
     t.ok(isHistoryUnsupported(error), String(error))
-    t.equal(asked, 3)
+    t.equal(requests, 3)
   },
 )

@@ -1,4 +1,4 @@
-/** Lag counts up to the last record that a reader will get. On a cluster in this process. */
+/** Tests on an in-process cluster that lag counts only up to the last record that a consumer will receive. */
 import t from 'tap'
 import { groupLags } from '../../lib/client/admin/lag.ts'
 import { lagReasons, reasonOf } from '../../lib/client/admin/lag-reasons.ts'
@@ -28,10 +28,10 @@ t.teardown(async () => {
   await cluster.stop()
 })
 
-/** Those with an open transaction. */
+/** Producers that still have an open transaction. */
 const left: Producer[] = []
 
-/** Each record is a batch of its own. A transaction without an end stays open. Returns the end of the partition. */
+/** Writes one batch per record, in a transaction if `end` is given, and returns the partition's end offset. */
 async function write(topic: string, count: number, end?: 'commit' | 'abort' | 'open'): Promise<number> {
   const record = (i: number) => ({ key: `${i % 3}`, value: end === 'abort' ? 'aborted' : null })
   const transactionalId = `${topic} ${Math.random()}`
@@ -53,11 +53,11 @@ async function endOf(topic: string): Promise<number> {
 
 async function lagAt(topic: string, nextOffset: number, ends?: ReadableEnds): Promise<number | null | undefined> {
   await admin.alterGroupOffsets(topic, [{ topic, partition: 0, nextOffset }])
-  const [found] = await groupLags(connection, [topic], 10_000, ends)
-  return found?.result?.partitions[0]?.lag
+  const [outcome] = await groupLags(connection, [topic], 10_000, ends)
+  return outcome?.result?.partitions[0]?.lag
 }
 
-t.test('markers and aborted records are no lag', async (t) => {
+t.test('transaction markers and aborted records do not count as lag', async (t) => {
   await write('topic', 10)
   t.equal(await lagAt('topic', 10), 0, 'all plain records are read')
   t.equal(await lagAt('topic', 7), 3)
@@ -78,10 +78,10 @@ t.test('markers and aborted records are no lag', async (t) => {
   for (const producer of left) await producer.close()
 })
 
-t.test('removed records are no lag', async (t) => {
+t.test('compacted and deleted records do not count as lag', async (t) => {
   await write('compacted', 30)
   await until('compaction removes all but aborted records', async () => {
-    // Compaction leaves the segment alone that is written to.
+    // Roll the log, because compaction skips the active segment.
     await write('compacted', 1, 'abort')
     return (await lagAt('compacted', 2)) === 0
   })
@@ -90,7 +90,7 @@ t.test('removed records are no lag', async (t) => {
   t.equal(await lagAt('other', 1), 0)
 })
 
-t.test('batches larger than a look at the end', async (t) => {
+t.test('lag is correct when the last batches exceed the fetch size limit', async (t) => {
   const partitions = [0, 1, 2, 3, 4]
   const value = 'x'.repeat(100_000)
   await using producer = new Producer({ bootstrapServers, transactionalId: 'large' })
@@ -106,14 +106,14 @@ t.test('batches larger than a look at the end', async (t) => {
     'large',
     partitions.map((partition) => ({ topic: 'large', partition, nextOffset: partition % 2 })),
   )
-  const [found] = await groupLags(connection, ['large'], 10_000)
+  const [outcome] = await groupLags(connection, ['large'], 10_000)
   t.strictSame(
-    found?.result?.partitions.map(({ lag }) => lag),
+    outcome?.result?.partitions.map(({ lag }) => lag),
     [1, 0, 1, 0, 1],
   )
 })
 
-t.test('unknown numbers have a reason', async (t) => {
+t.test('an unknown lag comes with an explanation', async (t) => {
   await using producer = new Producer({ bootstrapServers, transactionalId: 'bills' })
   await using transaction = await producer.beginTransaction()
   const group = { groupId: 'held', memberId: '', groupInstanceId: null, generationId: -1 }
@@ -126,13 +126,13 @@ t.test('unknown numbers have a reason', async (t) => {
   })
   const reading = reader[Symbol.asyncIterator]().next()
   const reasons = await until('the member has its partitions', async () => {
-    const found = (await groupLags(connection, ['held'], 10_000)).flatMap(({ result }) => result ?? [])
-    return (found[0]?.partitions.length ?? 0) > 1 && (await lagReasons(connection, found)).get('held')
+    const lags = (await groupLags(connection, ['held'], 10_000)).flatMap(({ result }) => result ?? [])
+    return (lags[0]?.partitions.length ?? 0) > 1 && (await lagReasons(connection, lags)).get('held')
   })
   assertMatch(t, reasons, [
     {
       partitions: [{ topic: 'other' }],
-      text: /^transaction "bills" .* holds/,
+      text: /^transaction "bills" .* has pending offset commits/,
       advice: /samsa transaction abort bills/,
     },
     { partitions: [{ topic: 'topic' }], text: 'nothing is committed yet' },
@@ -143,30 +143,34 @@ t.test('unknown numbers have a reason', async (t) => {
   await reading
 })
 
-t.test('many groups at once', async (t) => {
+t.test('the lag of many groups is computed in one call', async (t) => {
   const end = await write('other', 2)
-  const groupIds = Array.from({ length: 60 }, (_, at) => `many-${at}`)
-  for (const [at, groupId] of groupIds.entries())
-    await admin.alterGroupOffsets(groupId, [{ topic: 'other', partition: 0, nextOffset: end - (at % 3) }])
-  const found = await groupLags(connection, [...groupIds, 'missing'], 10_000)
+  const groupIds = Array.from({ length: 60 }, (_, index) => `many-${index}`)
+  for (const [index, groupId] of groupIds.entries())
+    await admin.alterGroupOffsets(groupId, [{ topic: 'other', partition: 0, nextOffset: end - (index % 3) }])
+  const outcomes = await groupLags(connection, [...groupIds, 'missing'], 10_000)
   t.strictSame(
-    found.slice(0, -1).map(({ name, result }) => [name, result?.partitions[0]?.lag]),
-    groupIds.map((groupId, at) => [groupId, at % 3]),
+    outcomes.slice(0, -1).map(({ name, result }) => [name, result?.partitions[0]?.lag]),
+    groupIds.map((groupId, index) => [groupId, index % 3]),
   )
-  t.equal(found.at(-1)?.error?.error, 'GROUP_ID_NOT_FOUND')
+  t.equal(outcomes.at(-1)?.error?.error, 'GROUP_ID_NOT_FOUND')
 })
 
-t.test('what was found is remembered until the partition grows', async (t) => {
+t.test('the readable end is cached until the partition grows', async (t) => {
   const ends = new ReadableEnds(connection)
   const from = await endOf('other')
   const end = await write('other', 5, 'abort')
   const range = { topic: 'other', partition: 0, from, end }
   const both = await Promise.all([0, 1].map(() => ends.find([range], 10_000)))
   t.strictSame(
-    both.flatMap((found) => [...found.values()]),
+    both.flatMap((result) => [...result.values()]),
     [from, from],
   )
   await cluster.stop()
-  t.strictSame([...(await ends.find([range], 100)).values()], [from], 'nobody is asked')
-  t.strictSame([...(await ends.find([{ ...range, end: end + 1 }], 100)).values()], [end + 1], 'a broker that is silent')
+  t.strictSame([...(await ends.find([range], 100)).values()], [from], 'the cached result needs no broker')
+  t.strictSame(
+    [...(await ends.find([{ ...range, end: end + 1 }], 100)).values()],
+    [end + 1],
+    'the end offset is used if the broker is down',
+  )
 })

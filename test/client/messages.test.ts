@@ -1,4 +1,4 @@
-/** What applications read when something is wrong: the names, sizes and remedies that the protocol leaves out. */
+/** Tests that error messages include the names, sizes and remedies that the protocol omits. */
 import t from 'tap'
 import { warningsFor } from '../../lib/client/api/warnings.ts'
 import { Admin, Consumer, Producer } from '../../lib/client/index.ts'
@@ -6,7 +6,7 @@ import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { VirtualClock } from './virtual-time.ts'
 
-t.test('errors name what they are about', async (t) => {
+t.test('error messages include the topic, partition or group', async (t) => {
   const cluster = await createCluster({
     topics: { small: { config: { 'max.message.bytes': '1000' } } },
     set: { 'auto.create.topics.enable': 'false' },
@@ -24,7 +24,7 @@ t.test('errors name what they are about', async (t) => {
     [() => producer.send('nix', { value }), 'Topic "nix" does not exist: create it, or set allowAutoTopicCreation.'],
     [
       () => creator.send('nix', { value }),
-      'Topic "nix" does not exist: create it, since the brokers do not create topics by themselves.',
+      'Topic "nix" does not exist: create it, because automatic topic creation is disabled on the brokers.',
     ],
     [() => producer.send('small', { value, partition: 7 }), 'Topic "small" has no partition 7.'],
     [() => untyped({ value: 42 }), 'Expected bytes or text, got a value of type number.'],
@@ -46,12 +46,12 @@ t.test('errors name what they are about', async (t) => {
 
   const consumer = new Consumer({ bootstrapServers, topics: ['small'] })
   const first = consumer[Symbol.asyncIterator]().next()
-  await assertRejects(t, consumer[Symbol.asyncIterator]().next(), /each loop needs a consumer of its own/)
+  await assertRejects(t, consumer[Symbol.asyncIterator]().next(), /Use a separate consumer for each loop/)
   await consumer.close()
-  assertMatch(t, await first, { done: true }, 'and the first loop goes on')
+  assertMatch(t, await first, { done: true }, 'the first loop is unaffected')
 })
 
-t.test('without onRetry, an error that lasts is one warning', async (t) => {
+t.test('without onRetry, a persistent error produces one warning', async (t) => {
   const clock = new VirtualClock()
   const warnings: string[] = []
   const listen = ({ message }: Error): void => void warnings.push(message)
@@ -59,7 +59,7 @@ t.test('without onRetry, an error that lasts is one warning', async (t) => {
   t.teardown(() => process.off('warning', listen))
   const report = warningsFor(clock)
   const retry = async (message: string, seconds: number): Promise<void> => {
-    for (let at = 0; at < seconds; at++) {
+    for (let second = 0; second < seconds; second++) {
       report(new Error(message))
       await new Promise<void>((resolve) => void clock.after(1000, resolve))
     }

@@ -1,49 +1,49 @@
-/**  */
+/** Tests the producer under random faults. */
 import t from 'tap'
 import { errorCode, type ErrorName } from '../../lib/common/errors.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { after, numbers, setup, value } from './producer-setup.ts'
 
-t.test('every record is stored once and in order', async (t) => {
+t.test('every record is written once and in order under random faults', async (t) => {
   const first = chooseSeed()
   const seeds = rounds(60)
-  for (const patience of ['patient', 'impatient'] as const) {
-    const sums: Met = {
+  for (const timeouts of ['default', 'short'] as const) {
+    const sums: FaultCounts = {
       lostRequests: 0,
-      lostAnswers: 0,
+      lostResponses: 0,
       refusals: 0,
       moves: 0,
       leaderless: 0,
       stops: 0,
-      refusedForGood: 0,
+      permanentErrors: 0,
       givenUp: 0,
       unknown: 0,
     }
     for (let seed = first; seed < first + seeds; seed++) {
-      const met = await runWithFaults(seed, patience)
-      for (const what of Object.keys(sums) as (keyof Met)[]) sums[what] += met[what]
+      const counts = await runWithFaults(seed, timeouts)
+      for (const what of Object.keys(sums) as (keyof FaultCounts)[]) sums[what] += counts[what]
     }
-    t.comment(`${patience}: ${JSON.stringify(sums)}`)
-    // A single seed may not have all faults.
+    t.comment(`${timeouts}: ${JSON.stringify(sums)}`)
+    // A single seed may not trigger every kind of fault.
     if (seeds === 1) continue
     const unmet = Object.entries(sums).filter(([, times]) => times === 0)
     t.strictSame(
       unmet.map(([what]) => what),
-      patience === 'patient' ? ['refusedForGood', 'givenUp', 'unknown'] : [],
+      timeouts === 'default' ? ['permanentErrors', 'givenUp', 'unknown'] : [],
       'all faults occurred',
     )
   }
 })
 
-type Met = Record<
+type FaultCounts = Record<
   | 'lostRequests'
-  | 'lostAnswers'
+  | 'lostResponses'
   | 'refusals'
   | 'moves'
   | 'leaderless'
   | 'stops'
-  | 'refusedForGood'
+  | 'permanentErrors'
   | 'givenUp'
   | 'unknown',
   number
@@ -57,14 +57,14 @@ const refusals: readonly ErrorName[] = [
 ]
 
 /**
- * Random faults: lost requests and responses, errors, and leaders that move, are missing, or hang and later process
- * what they received. Every record is stored once and in order. Records of an impatient producer that fail are not
- * stored, unless it reports them as possibly stored.
+ * Runs a producer with random faults: lost requests and responses, errors, and leaders that move, are missing, or hang
+ * and later process their backlog. Every acknowledged record must be written once and in order. With short timeouts, a
+ * failed record must not be written unless the producer reported that it may have been.
  */
-async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): Promise<Met> {
+async function runWithFaults(seed: number, timeouts: 'default' | 'short'): Promise<FaultCounts> {
   const random = seeded(seed)
   const limits =
-    patience === 'patient'
+    timeouts === 'default'
       ? {}
       : { deliveryTimeoutMs: 300 + random.below(3000), requestTimeoutMs: 100 + random.below(1000), answerGraceMs: 50 }
   const options = {
@@ -74,15 +74,15 @@ async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): P
     ...limits,
   }
   const { producer, fake, logs, outcomes, cluster } = setup(3, 3, options, seed)
-  const trouble = 1 + random.below(30)
-  const met: Met = {
+  const faultPercent = 1 + random.below(30)
+  const counts: FaultCounts = {
     lostRequests: 0,
-    lostAnswers: 0,
+    lostResponses: 0,
     refusals: 0,
     moves: 0,
     leaderless: 0,
     stops: 0,
-    refusedForGood: 0,
+    permanentErrors: 0,
     givenUp: 0,
     unknown: 0,
   }
@@ -90,7 +90,7 @@ async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): P
   const stop = (broker: number): void => {
     if (isStopped) return
     isStopped = true
-    met.stops++
+    counts.stops++
     fake.stop(broker)
     // Sometimes a new leader is elected.
     fake.clock.after(random.below(4000), () => {
@@ -102,8 +102,8 @@ async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): P
     })
   }
   fake.intercept(produce, (request, broker) => {
-    if (random.below(100) >= trouble) return undefined
-    const answer = (error: ErrorName) => ({
+    if (random.below(100) >= faultPercent) return undefined
+    const errorResponse = (error: ErrorName) => ({
       responses: request.topicData.map(({ name, partitionData }) => ({
         name,
         partitionResponses: partitionData.map(({ index }) => ({ index, errorCode: errorCode(error), baseOffset: -1 })),
@@ -111,26 +111,26 @@ async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): P
     })
     switch (random.below(6)) {
       case 0:
-        met.lostRequests++
+        counts.lostRequests++
         return 'close'
       case 1:
-        met.lostAnswers++
+        counts.lostResponses++
         return 'closeAfter'
       case 2:
-        met.refusals++
-        return answer(random.pick(refusals))
+        counts.refusals++
+        return errorResponse(random.pick(refusals))
       case 3:
         stop(broker)
         return undefined
       case 4:
-        if (patience === 'patient' || random.below(4) > 0) return undefined
-        met.refusedForGood++
-        return answer('MESSAGE_TOO_LARGE')
+        if (timeouts === 'default' || random.below(4) > 0) return undefined
+        counts.permanentErrors++
+        return errorResponse('MESSAGE_TOO_LARGE')
       default: {
         const moved = random.pick(logs)
         moved.leader = random.below(4) === 0 ? -1 : 1 + random.below(3)
-        if (moved.leader < 0) met.leaderless++
-        else met.moves++
+        if (moved.leader < 0) counts.leaderless++
+        else counts.moves++
         if (moved.leader < 0) fake.clock.after(300, () => (moved.leader = 1 + random.below(3)))
         return undefined
       }
@@ -142,10 +142,10 @@ async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): P
     error: undefined,
   }))
   const done: Promise<unknown>[] = []
-  for (const [at, record] of sent.entries()) {
+  for (const [id, record] of sent.entries()) {
     done.push(
       producer
-        .send('t', { value: value(at), partition: record.partition })
+        .send('t', { value: value(id), partition: record.partition })
         .catch((error: unknown) => (record.error = error)),
     )
     if (random.below(20) === 0) await after(fake, random.below(100))
@@ -155,21 +155,21 @@ async function runWithFaults(seed: number, patience: 'patient' | 'impatient'): P
   await after(fake, 5000)
   for (const partition of [0, 1, 2]) {
     const stored = numbers(fake, partition)
-    const times = (at: number): number => stored.filter((each) => each === at).length
-    const wrong = sent.flatMap(({ error, partition: to }, at) => {
+    const times = (id: number): number => stored.filter((value) => value === id).length
+    const wrong = sent.flatMap(({ error, partition: to }, id) => {
       if (to !== partition) return []
-      if (error === undefined) return times(at) === 1 ? [] : [`${at} is stored ${times(at)} times`]
+      if (error === undefined) return times(id) === 1 ? [] : [`${id} is stored ${times(id)} times`]
       const isUnknown = outcomes.some(
         (outcome) => outcome.error === error && outcome.partition === partition && outcome.mayBeStored,
       )
-      met[isUnknown ? 'unknown' : 'givenUp']++
-      if (patience === 'patient') return [`${at} was given up: ${error instanceof Error ? error.message : 'no error'}`]
-      return times(at) <= (isUnknown ? 1 : 0)
+      counts[isUnknown ? 'unknown' : 'givenUp']++
+      if (timeouts === 'default') return [`${id} was given up: ${error instanceof Error ? error.message : 'no error'}`]
+      return times(id) <= (isUnknown ? 1 : 0)
         ? []
-        : [`${at} was given up, is stored ${times(at)} times, may be stored: ${isUnknown}`]
+        : [`${id} was given up, is stored ${times(id)} times, may be stored: ${isUnknown}`]
     })
-    if (stored.some((at, place) => at <= (stored[place - 1] ?? -1))) wrong.push(`out of order: ${stored.join()}`)
-    if (wrong.length > 0) throw new Error(`seed ${seed}, ${patience}, partition ${partition}:\n${wrong.join('\n')}`)
+    if (stored.some((id, index) => id <= (stored[index - 1] ?? -1))) wrong.push(`out of order: ${stored.join()}`)
+    if (wrong.length > 0) throw new Error(`seed ${seed}, ${timeouts}, partition ${partition}:\n${wrong.join('\n')}`)
   }
-  return met
+  return counts
 }

@@ -1,4 +1,6 @@
-/** Retries of the producer: records are stored once and in order, also when leaders hang or forget the producer. */
+/**
+ * Tests producer retries: records are written once and in order, even when leaders hang or lose the producer's state.
+ */
 import t from 'tap'
 
 import { producerEpoch, producerId } from '../../lib/common/record-batch.ts'
@@ -14,12 +16,12 @@ t.test('a lost response does not cause duplicates', async (t) => {
   let lost = 0
   fake.intercept(produce, () => (lost++ < 2 ? 'closeAfter' : undefined))
   const deliveries = await Promise.all(
-    Array.from({ length: 30 }, (_, at) => producer.send('t', { value: value(`${at} ${'x'.repeat(50)}`) })),
+    Array.from({ length: 30 }, (_, index) => producer.send('t', { value: value(`${index} ${'x'.repeat(50)}`) })),
   )
   t.equal(fake.records('t', 0).length, 30)
   t.strictSame(
     deliveries.map(({ offset }) => offset),
-    Array.from({ length: 30 }, (_, at) => at),
+    Array.from({ length: 30 }, (_, index) => index),
   )
 })
 
@@ -27,7 +29,7 @@ t.test('a hung leader is abandoned once there is a new one, without duplicates',
   for (const stored of [true, false]) {
     const { producer, fake, logs } = setup(3, 3, { batchBytes: 300 })
     await Promise.all([0, 1, 2].map((partition) => producer.send('t', { value: value('before'), partition })))
-    // Broker 1 stops answering, but still accepts connections.
+    // Broker 1 stops responding, but still accepts connections.
     const begun = fake.clock.monotonic()
     let hangs = true
     fake.intercept(produce, (_, broker) => (broker === 1 && hangs ? (stored ? 'silenceAfter' : 'silence') : undefined))
@@ -37,15 +39,15 @@ t.test('a hung leader is abandoned once there is a new one, without duplicates',
       )
     fake.clock.after(3000, () => logs[0] !== undefined && (logs[0].leader = 2))
     const sent = await Promise.all(
-      Array.from({ length: 20 }, (_, at) =>
-        producer.send('t', { value: value(`${at} ${'x'.repeat(50)}`), partition: 0 }),
+      Array.from({ length: 20 }, (_, index) =>
+        producer.send('t', { value: value(`${index} ${'x'.repeat(50)}`), partition: 0 }),
       ),
     )
     const took = fake.clock.monotonic() - begun
     t.ok(took < 7000, `it took ${took} ms`)
     t.strictSame(
       sent.map(({ offset }) => offset),
-      Array.from({ length: 20 }, (_, at) => at + 1),
+      Array.from({ length: 20 }, (_, index) => index + 1),
     )
     t.equal(fake.records('t', 0).length, 21, `stored by the hung leader: ${stored}`)
     hangs = false
@@ -56,8 +58,8 @@ t.test('batches in flight to a hung leader are sent to the new one before any ot
   const { producer, fake, logs, cluster } = setup(3, 1, { batchBytes: 300 })
   const send = (from: number, to: number) =>
     Promise.all(
-      Array.from({ length: to - from }, (_, at) =>
-        producer.send('t', { value: value(`${from + at} ${'x'.repeat(50)}`) }),
+      Array.from({ length: to - from }, (_, index) =>
+        producer.send('t', { value: value(`${from + index} ${'x'.repeat(50)}`) }),
       ),
     )
   await send(0, 1)
@@ -76,19 +78,19 @@ t.test('batches in flight to a hung leader are sent to the new one before any ot
   await after(fake, 100)
   t.strictSame(
     sent.map(({ offset }) => offset),
-    Array.from({ length: 29 }, (_, at) => at + 1),
+    Array.from({ length: 29 }, (_, index) => index + 1),
   )
   t.strictSame(
     numbers(fake, 0),
-    Array.from({ length: 30 }, (_, at) => at),
+    Array.from({ length: 30 }, (_, index) => index),
   )
   t.strictSame([...new Set(logs[0]?.batches.map(producerEpoch))], [0])
 })
 
-t.test('metadata does not wait behind records that lack replicas', async (t) => {
+t.test('metadata requests are not blocked by a Produce request that waits for replicas', async (t) => {
   const { producer, fake, cluster } = setup(2, 2)
   await Promise.all([0, 1].map((partition) => producer.send('t', { value: value(0), partition })))
-  // Like a leader with a dead follower: the response comes when that has left the in-sync replicas.
+  // Simulate a leader with a dead follower, which responds only after the follower has left the ISR.
   fake.intercepts.set(produce.key, (_: never, broker: number) => (answer: (response: unknown) => void) => {
     fake.clock.after(9000, () => answer(refusal('NONE', broker - 1)))
   })
@@ -106,11 +108,11 @@ t.test('the first batch to a leader that does not know the producer is sent alon
   const { producer, fake } = setup(1, 1, { batchBytes: 300 })
   let produces = 0
   fake.intercept(produce, () => (produces++ === 0 ? refusal('NOT_ENOUGH_REPLICAS') : undefined))
-  for (let at = 0; at < 30; at++) await producer.append('t', { value: value(`${at} ${'x'.repeat(50)}`) })
+  for (let index = 0; index < 30; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await producer.flush()
   t.strictSame(
     numbers(fake, 0),
-    Array.from({ length: 30 }, (_, at) => at),
+    Array.from({ length: 30 }, (_, index) => index),
   )
 })
 
@@ -146,7 +148,7 @@ t.test('records that time out are reported as possibly stored, and not sent with
   })
   await producer.send('t', { value: value(0) })
   fake.stop(1)
-  for (let at = 1; at < 4; at++) await producer.append('t', { value: value(`${at} ${'x'.repeat(100)}`) })
+  for (let index = 1; index < 4; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(100)}`) })
   await producer.flush()
   assertMatch(
     t,
@@ -157,7 +159,7 @@ t.test('records that time out are reported as possibly stored, and not sent with
   t.equal((await producer.send('t', { value: value(4) })).offset, 4, 'all were stored after all')
   t.strictSame(numbers(fake, 0), [0, 1, 2, 3, 4])
   t.strictSame(logs[0]?.batches.map(producerEpoch), [0, 0, 0, 0, 1])
-  // Every attempt was refused, so the records are certainly not stored.
+  // Every attempt was rejected, so the records were certainly not written.
   fake.intercept(produce, () => refusal('NOT_ENOUGH_REPLICAS'))
   await producer.append('t', { value: value(5) })
   await producer.flush()
@@ -165,7 +167,7 @@ t.test('records that time out are reported as possibly stored, and not sent with
 })
 
 t.test(
-  'a producer that a partition has forgotten continues in its next epoch, after the last epoch with a new id',
+  'a producer whose state the partition has lost bumps its epoch, or gets a new id after the last epoch',
   async (t) => {
     const { producer, fake, logs } = setup(1, 1, { batchBytes: 100 })
     fake.intercept(initProducerId, () => ({ throttleTimeMs: 0, errorCode: 0, producerId: 7, producerEpoch: 0x7ffe }))
@@ -178,7 +180,7 @@ t.test(
         isFirst = false
         return refusal(error)
       })
-      await Promise.all([1, 2, 3].map((at) => producer.send('t', { value: value(`${at} ${'x'.repeat(100)}`) })))
+      await Promise.all([1, 2, 3].map((index) => producer.send('t', { value: value(`${index} ${'x'.repeat(100)}`) })))
     }
     t.strictSame(numbers(fake, 0), [0, 1, 2, 3, 1, 2, 3])
     t.strictSame(
@@ -199,7 +201,7 @@ t.test(
     )
     await producer.send('t', { value: value(1) })
     log?.batches.pop()
-    for (const [id, known] of before) log?.producers.set(id, known)
+    for (const [id, state] of before) log?.producers.set(id, state)
     let produces = 0
     fake.intercept(produce, () => (produces++ === 0 ? 'close' : undefined))
     await assertRejects(t, producer.send('t', { value: value(2) }), {

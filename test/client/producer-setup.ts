@@ -1,4 +1,4 @@
-/** Set-up for the tests of the producer. */
+/** Shared setup for the producer tests. */
 import type { BatchOutcome } from '../../lib/client/producer/batch-queue.ts'
 import { Producer, type ProducerOptions } from '../../lib/client/producer/producer.ts'
 import { errorCode, type ErrorName } from '../../lib/common/errors.ts'

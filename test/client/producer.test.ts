@@ -10,11 +10,11 @@ import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 t.test('send returns partition and offset', async (t) => {
   const { producer, fake } = setup(2, 2)
   const deliveries = await Promise.all(
-    [0, 1, 2].map((at) =>
+    [0, 1, 2].map((index) =>
       producer.send('t', {
-        value: value(at),
+        value: value(index),
         partition: 1,
-        timestamp: 5 + at,
+        timestamp: 5 + index,
         headers: [{ key: 'h', value: value('x') }],
       }),
     ),
@@ -37,22 +37,22 @@ t.test('send returns partition and offset', async (t) => {
   })
 })
 
-t.test('records that wait for a new topic keep their order (seed 8591 of the cluster simulator)', async (t) => {
+t.test('records that wait for a new topic keep their order', async (t) => {
   for (let seed = 1; seed <= 10; seed++) {
     const { producer, fake } = setup(1, 1, {}, seed)
     const offsets: Promise<number | undefined>[] = []
-    for (let at = 0; at < 40; at++) {
-      if (at === 20) fake.addTopic('new', 1)
-      const record = { value: value(at), timestamp: at }
-      const sent = at % 3 === 0 ? producer.sendAll('new', [record]) : Promise.all([producer.send('new', record)])
+    for (let index = 0; index < 40; index++) {
+      if (index === 20) fake.addTopic('new', 1)
+      const record = { value: value(index), timestamp: index }
+      const sent = index % 3 === 0 ? producer.sendAll('new', [record]) : Promise.all([producer.send('new', record)])
       offsets.push(sent.then(([delivery]) => delivery?.offset))
-      if (at % 4 === 0) await after(fake, 30)
+      if (index % 4 === 0) await after(fake, 30)
     }
     t.strictSame(await Promise.all(offsets), [...offsets.keys()], `seed ${seed}`)
   }
 })
 
-t.test('a record that cannot be encoded is refused, and no other', async (t) => {
+t.test('a record that cannot be encoded is rejected without affecting others', async (t) => {
   const { producer, fake } = setup(1, 1)
   const invalid = [
     { value: value('x'), timestamp: 1.5 },
@@ -69,34 +69,38 @@ t.test('a record that cannot be encoded is refused, and no other', async (t) => 
   t.strictSame(numbers(fake, 0), [1])
 })
 
-t.test('records go by the hash of their key; those without a key change partition with each batch', async (t) => {
-  const { producer, fake } = setup(1, 4, { batchBytes: 1000 })
-  for (let at = 0; at < 40; at++) await producer.append('t', { key: value(`key-${at % 7}`), value: value(at) })
-  await producer.flush()
-  for (let partition = 0; partition < 4; partition++) {
-    for (const { key } of fake.records('t', partition)) t.equal(partitionForKey(key ?? value(''), 4), partition)
-  }
-  for (let at = 0; at < 4000; at++) await producer.append('t', { value: value('v'.repeat(50)) })
-  await producer.flush()
-  const share = [0, 1, 2, 3].map((partition) => fake.records('t', partition).filter(({ key }) => key === null).length)
-  t.equal(
-    share.reduce((sum, each) => sum + each),
-    4000,
-  )
-  t.ok(Math.min(...share) > 500, `all partitions are used: ${share.join()}`)
-  for (let at = 0; at < 40; at++) await producer.send('t', { value: value('slow') })
-  const slow = [0, 1, 2, 3].map(
-    (partition) => fake.records('t', partition).filter((record) => record.value?.toString() === 'slow').length,
-  )
-  t.ok(Math.min(...slow) > 3, `also with batches that are not full: ${slow.join()}`)
-})
+t.test(
+  'keyed records are partitioned by hash, and records without a key change partition with each batch',
+  async (t) => {
+    const { producer, fake } = setup(1, 4, { batchBytes: 1000 })
+    for (let index = 0; index < 40; index++)
+      await producer.append('t', { key: value(`key-${index % 7}`), value: value(index) })
+    await producer.flush()
+    for (let partition = 0; partition < 4; partition++) {
+      for (const { key } of fake.records('t', partition)) t.equal(partitionForKey(key ?? value(''), 4), partition)
+    }
+    for (let index = 0; index < 4000; index++) await producer.append('t', { value: value('v'.repeat(50)) })
+    await producer.flush()
+    const share = [0, 1, 2, 3].map((partition) => fake.records('t', partition).filter(({ key }) => key === null).length)
+    t.equal(
+      share.reduce((sum, count) => sum + count),
+      4000,
+    )
+    t.ok(Math.min(...share) > 500, `all partitions are used: ${share.join()}`)
+    for (let index = 0; index < 40; index++) await producer.send('t', { value: value('slow') })
+    const slow = [0, 1, 2, 3].map(
+      (partition) => fake.records('t', partition).filter((record) => record.value?.toString() === 'slow').length,
+    )
+    t.ok(Math.min(...slow) > 3, `also with batches that are not full: ${slow.join()}`)
+  },
+)
 
 t.test('a batch is sent after lingerMs, or when it is full', async (t) => {
   const { producer, fake, cluster } = setup(1, 1, { lingerMs: 50, batchBytes: 1000 })
   await producer.send('t', { value: value('first') })
   const lingered = fake.clock.monotonic()
   t.ok(lingered >= 50 && lingered < 70, `stored after ${lingered} ms`)
-  for (let at = 0; at < 20; at++) await producer.append('t', { value: value('x'.repeat(100)) })
+  for (let index = 0; index < 20; index++) await producer.append('t', { value: value('x'.repeat(100)) })
   await new Promise((resolve) => void fake.clock.after(10, () => resolve(undefined)))
   t.ok(fake.records('t', 0).length > 9, 'full batches were sent immediately')
   await producer.flush()
@@ -108,7 +112,7 @@ t.test('append returns a promise while the buffer is full', async (t) => {
   const { producer, fake, outcomes } = setup(1, 1, { batchBytes: 1000, maxBufferedBytes: 5000, lingerMs: 1 })
   let waits = 0
   let buffered = 0
-  for (let at = 0; at < 300; at++) {
+  for (let index = 0; index < 300; index++) {
     const room = producer.append('t', { value: value('x'.repeat(100)) })
     if (room === undefined) buffered++
     else {
@@ -121,17 +125,17 @@ t.test('append returns a promise while the buffer is full', async (t) => {
   await producer.flush()
   t.ok(waits > 5, `${waits} waits`)
   t.equal(
-    outcomes.reduce((sum, each) => sum + each.records, 0),
+    outcomes.reduce((sum, outcome) => sum + outcome.records, 0),
     300,
   )
   t.equal(fake.records('t', 0).length, 300)
 })
 
-t.test('a rejected batch does not block the ones behind it', async (t) => {
+t.test('a rejected batch does not block later batches', async (t) => {
   const { producer, fake, logs, outcomes } = setup(1, 1, { batchBytes: 300 })
   let produces = 0
   fake.intercept(produce, () => (produces++ === 1 ? refusal('MESSAGE_TOO_LARGE', 0, 'too large for me') : undefined))
-  for (let at = 0; at < 30; at++) await producer.append('t', { value: value(`${at} ${'x'.repeat(50)}`) })
+  for (let index = 0; index < 30; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await producer.flush()
   const failed = outcomes.filter(({ error }) => error !== undefined)
   t.equal(failed.length, 1)
@@ -162,7 +166,7 @@ t.test('records fail after the delivery timeout, with the last error', async (t)
   await producer.flush()
 })
 
-t.test('behind a quota, records wait as long as others are stored, and no longer', async (t) => {
+t.test('with waitsForProgress, throttled records do not time out as long as batches are acknowledged', async (t) => {
   const pauses: number[] = []
   const { producer, fake, outcomes } = setup(1, 1, {
     batchBytes: 300,
@@ -173,11 +177,11 @@ t.test('behind a quota, records wait as long as others are stored, and no longer
     onThrottle: (ms) => pauses.push(ms),
   })
   fake.throttleMs = 20_000
-  for (let at = 0; at < 40; at++) await producer.append('t', { value: value(`${at} ${'x'.repeat(50)}`) })
+  for (let index = 0; index < 40; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await producer.flush()
   t.strictSame(
     numbers(fake, 0),
-    Array.from({ length: 40 }, (_, at) => at),
+    Array.from({ length: 40 }, (_, index) => index),
   )
   t.notOk(outcomes.some(({ error }) => error !== undefined))
   t.ok(pauses.length > 3 && pauses.every((ms) => ms === 20_000))
@@ -188,7 +192,7 @@ t.test('behind a quota, records wait as long as others are stored, and no longer
   t.ok(fake.clock.monotonic() - stoppedAt < 25_000)
 })
 
-t.test('the delivery timeout holds whatever a record waits for', async (t) => {
+t.test('the delivery timeout applies whether a record waits for a response, a connection or a broker', async (t) => {
   const timedOut = { code: 'REQUEST_TIMED_OUT' }
   const options = { deliveryTimeoutMs: 3000 }
   const hung = setup(1, 1, options)
@@ -222,7 +226,7 @@ t.test('the delivery timeout holds whatever a record waits for', async (t) => {
 t.test('acks=0 does not wait for responses; acks=1 keeps the order without idempotence', async (t) => {
   const none = setup(1, 1, { acks: 0, batchBytes: 300 })
   assertMatch(t, await none.producer.send('t', { value: value(1) }), { offset: -1 })
-  for (let at = 0; at < 20; at++) await none.producer.append('t', { value: value('x'.repeat(50)) })
+  for (let index = 0; index < 20; index++) await none.producer.append('t', { value: value('x'.repeat(50)) })
   await none.producer.flush()
   await new Promise((resolve) => void none.fake.clock.after(5, () => resolve(undefined)))
   t.equal(none.fake.records('t', 0).length, 21)
@@ -241,10 +245,11 @@ t.test('acks=0 does not wait for responses; acks=1 keeps the order without idemp
   const one = setup(1, 1, { acks: 1, batchBytes: 300 })
   let produces = 0
   one.fake.intercept(produce, () => (produces++ % 3 === 1 ? refusal('NOT_LEADER_OR_FOLLOWER') : undefined))
-  for (let at = 0; at < 40; at++) await one.producer.append('t', { value: value(`${at} ${'x'.repeat(50)}`) })
+  for (let index = 0; index < 40; index++)
+    await one.producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await one.producer.flush()
   t.strictSame(
     one.fake.records('t', 0).map((record) => Number.parseInt(record.value?.toString() ?? '', 10)),
-    Array.from({ length: 40 }, (_, at) => at),
+    Array.from({ length: 40 }, (_, index) => index),
   )
 })

@@ -1,4 +1,4 @@
-/** Producer and consumer as applications import them, on a cluster in this process. */
+/** Tests the public producer and consumer on an in-process cluster. */
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { Admin, Consumer, type ConsumerRecord, json, KafkaError, Producer, text } from '../../lib/client/index.ts'
@@ -14,10 +14,10 @@ t.teardown(async () => {
   await cluster.stop()
 })
 
-/** Ten records in each partition of `orders`, which is made anew. */
+/** Resets the cluster and writes ten records to each partition of `orders`. */
 async function fill(): Promise<void> {
   await cluster.reset()
-  const records = Array.from({ length: 20 }, (_, at) => ({ partition: at % 2, value: String(at >> 1) }))
+  const records = Array.from({ length: 20 }, (_, index) => ({ partition: index % 2, value: String(index >> 1) }))
   await producer.send('orders', records)
 }
 
@@ -39,15 +39,15 @@ const placeOf = ({ partition, offset }: ConsumerRecord<unknown, unknown, unknown
 const committed = async (): Promise<number> =>
   (await admin.listGroupOffsets('g')).reduce((sum, { nextOffset }) => sum + nextOffset, 0)
 
-t.test('only records that the loop is done with are committed', async (t) => {
+t.test('only records that the loop has finished are committed', async (t) => {
   await fill()
   const first = new Consumer(options)
   const seen = await take(first, 5)
   await first.close()
-  t.equal(await committed(), 4, 'the loop was left with the fifth')
+  t.equal(await committed(), 4, 'the loop exited during the fifth record')
   const second = new Consumer(options)
   const again = await take(second, 1)
-  t.ok(placeOf(again[0] as never) === placeOf(seen[4] as never) || again[0]?.offset === 0, 'which comes again')
+  t.ok(placeOf(again[0] as never) === placeOf(seen[4] as never) || again[0]?.offset === 0, 'that record is redelivered')
   t.equal(placeOf((await take(second, 1))[0] as never), placeOf(again[0] as never), 'also in the next loop')
   await second.commit()
   t.not(placeOf((await take(second, 1))[0] as never), placeOf(again[0] as never), 'unless it is committed')
@@ -64,7 +64,7 @@ t.test('without autoCommit only commit() commits', async (t) => {
   t.equal(await committed(), 2)
 })
 
-t.test('a paused partition is silent from the next record on', async (t) => {
+t.test('a paused partition delivers no records after the current one', async (t) => {
   await fill()
   const consumer = new Consumer({ ...options, groupId: undefined })
   const seen: string[] = []
@@ -83,7 +83,7 @@ t.test('a paused partition is silent from the next record on', async (t) => {
   await consumer.close()
 })
 
-t.test('an aborted signal ends the loop after its record', async (t) => {
+t.test('an aborted signal ends the loop after the current record', async (t) => {
   await fill()
   const stop = new AbortController()
   const consumer = new Consumer({ ...options, signal: stop.signal })
@@ -94,11 +94,11 @@ t.test('an aborted signal ends the loop after its record', async (t) => {
     await delay(10)
   }
   t.equal(count, 3)
-  t.equal(await committed(), 3, 'which is committed')
-  t.equal((await admin.describeGroup('g')).members.length, 0, 'and the group is left')
+  t.equal(await committed(), 3, 'the last record is committed')
+  t.equal((await admin.describeGroup('g')).members.length, 0, 'the consumer has left the group')
 })
 
-t.test('a record that a codec refuses is named', async (t) => {
+t.test('a decoding error includes the topic, partition and offset of the record', async (t) => {
   await producer.send('typed', [{ value: '1' }, { value: 'no JSON' }, { value: '3' }])
   const consumer = new Consumer({ ...options, groupId: undefined, topics: ['typed'], value: json<number>() })
   const read = async (): Promise<unknown> => (await take(consumer, 3)).map(({ value }) => value)
@@ -109,7 +109,7 @@ t.test('a record that a codec refuses is named', async (t) => {
   await consumer.close()
 })
 
-t.test('errors have a code, and say whether to retry', async (t) => {
+t.test('errors have a code and a retriable flag', async (t) => {
   const error = await producer.send('missing', { value: '' }).catch((error: unknown) => error)
   t.ok(error instanceof KafkaError)
   assertMatch(t, error, { name: 'KafkaError', code: 'UNKNOWN_TOPIC_OR_PARTITION', errorCode: 3, retriable: true })
@@ -127,7 +127,7 @@ t.test('errors have a code, and say whether to retry', async (t) => {
   assertThrows(t, () => new Producer({ bootstrapServers: 'localhost:x' }), { message: /bootstrapServers/ })
 })
 
-t.test('an expression chooses topics, also those that are created later', async (t) => {
+t.test('a regular expression subscribes to matching topics, including ones created later', async (t) => {
   await cluster.reset()
   for (const name of ['shop.tea', 'shop.Coffee', 'workshop.tools']) await admin.createTopic(name)
   const consumer = new Consumer({ ...options, groupId: 'shops', topics: /^SHOP\./i })
@@ -147,5 +147,5 @@ t.test('an expression chooses topics, also those that are created later', async 
   await producer.send('shop.cake', { value: 'apple' })
   t.equal((await take(consumer, 2))[1]?.value, 'apple')
   await consumer.close()
-  assertThrows(t, () => new Consumer({ bootstrapServers, topics: /x/ }), { message: /needs a groupId/ })
+  assertThrows(t, () => new Consumer({ bootstrapServers, topics: /x/ }), { message: /requires a groupId/ })
 })

@@ -1,4 +1,4 @@
-/** The program of README.md and the recipes of docs/client.md, with a cluster. */
+/** Runs the example in README.md and the recipes in docs/client.md against a cluster. */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
@@ -8,7 +8,7 @@ import { checkExamples } from '../support/examples.ts'
 import { pageSection } from '../support/pages.ts'
 import { until } from '../support/waiting.ts'
 
-t.test('the recipes work', async (t) => {
+t.test('the recipes in docs/client.md print the documented output', async (t) => {
   const page = await readFile('docs/client.md', 'utf8')
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())
@@ -23,7 +23,7 @@ t.test('the program of README.md works on a new cluster, twice in a row', async 
   const [, code = ''] = /```js\n([^]*?)```/.exec(pageSection('README.md', '## Connect a client')) ?? []
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())
-  // Below the package, so that it can be imported by its name.
+  // Write the script inside the package, so that it can import the package by name.
   const folder = resolve('dist-test/client/readme')
   await mkdir(folder, { recursive: true })
   t.teardown(() => rm(folder, { recursive: true }))

@@ -1,4 +1,4 @@
-/** docs/client-reference.md says what the comments say. `UPDATE=1` writes it. */
+/** Checks that docs/client-reference.md matches the doc comments. `UPDATE=1` regenerates it. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { referencePage } from './reference-page.ts'

@@ -17,9 +17,9 @@ const bootstrap = [1, 2].map((id) => ({ host: 'fake', port: 9000 + id }))
 
 t.test('reassignments are grouped by topic, with a result for each partition', async (t) => {
   const fake = new FakeCluster(2)
-  const asked: unknown[] = []
+  const requested: unknown[] = []
   fake.intercept(alterPartitionReassignments, ({ topics, allowReplicationFactorChange }) => {
-    asked.push(allowReplicationFactorChange, topics)
+    requested.push(allowReplicationFactorChange, topics)
     const partitions = [
       { partitionIndex: 0, errorCode: 0, errorMessage: null },
       { partitionIndex: 3, errorCode: errorCode('INVALID_REPLICA_ASSIGNMENT'), errorMessage: 'no' },
@@ -34,13 +34,13 @@ t.test('reassignments are grouped by topic, with a result for each partition', a
       ],
     }
   })
-  const wanted = [
+  const targets = [
     { topic: 'a', partition: 0, replicas: [1, 2] },
     { topic: 'b', partition: 0, replicas: null },
     { topic: 'a', partition: 3, replicas: [9] },
   ]
-  const outcomes = await alterReassignments(fake.client({ bootstrap }), wanted, 5000)
-  t.strictSame(asked, [
+  const outcomes = await alterReassignments(fake.client({ bootstrap }), targets, 5000)
+  t.strictSame(requested, [
     true,
     [
       {
@@ -94,7 +94,7 @@ t.test('a retried cancellation succeeds if the first attempt took effect', async
   )
 })
 
-t.test('reassignments are sorted; sizes come from the given broker', async (t) => {
+t.test('reassignments are listed in order, and replica sizes come from the given broker', async (t) => {
   const fake = new FakeCluster(2)
   const cluster = fake.client({ bootstrap })
   fake.intercept(listPartitionReassignments, ({ topics }) => {

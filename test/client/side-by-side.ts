@@ -1,12 +1,12 @@
 /**
- * Consumers of different clients on the same topic, through the same faults. With JAVA_CONSUMER, a command that takes
- * servers, topic, group, protocol and reset policy, and prints values, Kafka's Java client is one of them.
+ * Runs consumers of different clients on the same topic through the same faults. To include Kafka's Java client, set
+ * JAVA_CONSUMER to a command that takes the servers, topic, group, protocol and reset policy, and prints the values.
  */
 import { type Child, startChild } from '../support/children.ts'
 import { until, within } from '../support/waiting.ts'
 import { Consumer, text } from '../../lib/client/index.ts'
 
-/** How a reader reads. */
+/** The connection and group settings of a reader. */
 export interface ReaderOptions {
   readonly bootstrapServers: string
   readonly topic: string
@@ -22,10 +22,10 @@ export interface Reader {
   stop(): Promise<void>
 }
 
-/** Samsa's own consumer. */
+/** A reader that uses Samsa's consumer. */
 export class SamsaReader implements Reader {
   readonly values: string[] = []
-  /** What it has said. */
+  /** The truncations and retries that the consumer has reported. */
   readonly notes: string[] = []
   readonly #options: ReaderOptions
   #consumer: Consumer<Buffer, string> | undefined
@@ -60,7 +60,7 @@ export class SamsaReader implements Reader {
   }
 }
 
-/** A command in a process of its own. */
+/** A reader that runs a command in a child process. */
 export class CommandReader implements Reader {
   readonly values: string[] = []
   readonly #command: readonly string[]

@@ -23,7 +23,7 @@ function connectTo(port: number): Promise<Error | undefined> {
   })
 }
 
-t.test('a busy client does not give up the address that answers', async (t) => {
+t.test('a busy event loop does not make the client abandon the reachable address', async (t) => {
   const server = createServer((socket) => socket.resume())
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
   t.teardown(() => server.close())
@@ -31,7 +31,7 @@ t.test('a busy client does not give up the address that answers', async (t) => {
   t.equal(await connectTo((server.address() as AddressInfo).port), undefined)
 })
 
-t.test('if no address answers, the error says why', async (t) => {
+t.test('if no address is reachable, the error lists the reason for each', async (t) => {
   const port = await freePort()
   resolveBoth(t)
   assertMatch(t, (await connectTo(port))?.message, /^connect ECONNREFUSED 127\.0\.0\.1:\d+.*; connect E.* ::1:\d+/)

@@ -14,7 +14,7 @@ const cluster = await createCluster({ topics: { orders: { partitions: 2 }, bills
 const bootstrapServers = cluster.bootstrap
 t.teardown(() => cluster.stop())
 
-/** Committed values of a topic up to its end; the last record must be `end`. */
+/** Reads a topic up to the record `end`, and returns the sorted values. */
 async function read(topic: string, isolation: 'read-committed' | 'read-uncommitted'): Promise<readonly string[]> {
   await using consumer = new Consumer({
     bootstrapServers,
@@ -53,7 +53,7 @@ t.test('records and offsets are committed or aborted together', async (t) => {
   await producer.close()
 })
 
-t.test('a newer instance ends what the older one has left open, and fences it', async (t) => {
+t.test('a newer instance aborts the open transaction of the older one and fences it', async (t) => {
   await using old = new Producer({ bootstrapServers, transactionalId: 'twice' })
   const left = await old.beginTransaction()
   await left.send('bills', { value: 'left' })
@@ -77,7 +77,7 @@ t.test('offsets of records, batches and positions are committed with the leader 
   const opening = await producer.beginTransaction()
   await opening.send(
     'orders',
-    [1, 2, 3].map((each) => ({ value: String(each), partition: 1 })),
+    [1, 2, 3].map((value) => ({ value: String(value), partition: 1 })),
   )
   await opening.commit()
   const options = { bootstrapServers, groupId: 'epochs', autoCommit: false, autoOffsetReset: 'earliest' } as const
@@ -102,7 +102,7 @@ t.test('offsets of records, batches and positions are committed with the leader 
   }
 })
 
-t.test('a transaction begins within the limits of the producer, or not, while all brokers hang', async (t) => {
+t.test("beginning a transaction respects the producer's timeouts while all brokers hang", async (t) => {
   for (const [retryMs, deliveryTimeoutMs] of [
     [3000, 120_000],
     [60_000, 3000],
@@ -119,13 +119,17 @@ t.test('a transaction begins within the limits of the producer, or not, while al
     }
     for (const broker of [1, 2, 3]) fake.resume(broker)
     await transactions.begin()
-    t.equal(fake.requests.filter(({ api }) => api === 'InitProducerId').length, 1, 'none can fence the last one')
+    t.equal(
+      fake.requests.filter(({ api }) => api === 'InitProducerId').length,
+      1,
+      'no stale request can fence the producer',
+    )
     groups.end()
     client.close()
   }
 })
 
-t.test('a coordinator that hangs when it is connected to is left as soon as there is another', async (t) => {
+t.test('a coordinator that hangs during connection setup is abandoned as soon as there is a new one', async (t) => {
   const fake = new FakeCluster(3)
   const groups = new FakeGroups(fake)
   groups.move(2)

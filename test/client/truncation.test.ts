@@ -1,10 +1,10 @@
-/** Logs that lose records which consumers have read (KIP-320): what comes in their place is read, and they are told. */
+/** Tests log truncation (KIP-320): consumers report it and read the records that replace the truncated ones. */
 import t, { type Test } from 'tap'
 import { Consumer, type ConsumerOptions, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, containing } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
-import { CutTopic, cuttable } from './cut-topic.ts'
+import { TruncatingTopic, uncleanTopicSettings } from './truncating-topic.ts'
 
 /** A consumer that reads until it is closed. */
 class Reader {
@@ -35,7 +35,7 @@ class Reader {
   }
 }
 
-/** Reads so many records, and commits in a transaction that they are processed. */
+/** Reads `count` records and commits their offset in a transaction. */
 async function commitInTransaction(
   options: { readonly bootstrapServers: string; readonly groupId: string; readonly topics: readonly string[] },
   count: number,
@@ -53,29 +53,32 @@ async function commitInTransaction(
 }
 
 for (const groupProtocol of ['classic', 'consumer'] as const)
-  t.test(`${groupProtocol}: an unclean election cuts a log that was read`, async (t: Test) => {
-    const cluster = await createCluster({ nodes: 3, topics: { t: cuttable } })
-    t.teardown(() => cluster.stop())
-    const topic = new CutTopic(cluster, 't')
-    t.teardown(() => topic.close())
-    const options = { bootstrapServers: cluster.bootstrap, groupProtocol, topics: ['t'], groupId: 'g' }
-    const running = new Reader({ ...options, groupId: 'running' })
-    const stopped = new Reader(options)
-    const inTransaction = { ...options, groupId: 'transactions', autoCommit: false }
-    const kept = await topic.write(10)
-    await topic.cut(10, async () => {
-      await Promise.all([running.has(20), stopped.has(20)])
-      await stopped.consumer.close()
-      await commitInTransaction(inTransaction, 20)
-    })
-    const added = await topic.write(15)
-    const again = new Reader(options)
-    const afterTransaction = new Reader(inTransaction)
-    await Promise.all([running.has(35), again.has(15), afterTransaction.has(15)])
-    t.strictSame(running.values.slice(20), added)
-    t.strictSame(again.values, added, 'also from the committed offset')
-    t.strictSame(afterTransaction.values, added, 'and from one that a transaction has committed')
-    t.strictSame(running.values.slice(0, 10), kept)
-    assertMatch(t, running.retries.join('\n'), containing('Partition 0 of "t" continues at offset 10 instead of 20'))
-    await Promise.all([running, again, afterTransaction].map(({ consumer }) => consumer.close()))
-  })
+  t.test(
+    `${groupProtocol}: consumers detect a truncation after an unclean election and read the new records`,
+    async (t: Test) => {
+      const cluster = await createCluster({ nodes: 3, topics: { t: uncleanTopicSettings } })
+      t.teardown(() => cluster.stop())
+      const topic = new TruncatingTopic(cluster, 't')
+      t.teardown(() => topic.close())
+      const options = { bootstrapServers: cluster.bootstrap, groupProtocol, topics: ['t'], groupId: 'g' }
+      const running = new Reader({ ...options, groupId: 'running' })
+      const stopped = new Reader(options)
+      const inTransaction = { ...options, groupId: 'transactions', autoCommit: false }
+      const kept = await topic.write(10)
+      await topic.cut(10, async () => {
+        await Promise.all([running.has(20), stopped.has(20)])
+        await stopped.consumer.close()
+        await commitInTransaction(inTransaction, 20)
+      })
+      const added = await topic.write(15)
+      const again = new Reader(options)
+      const afterTransaction = new Reader(inTransaction)
+      await Promise.all([running.has(35), again.has(15), afterTransaction.has(15)])
+      t.strictSame(running.values.slice(20), added)
+      t.strictSame(again.values, added, 'also from the committed offset')
+      t.strictSame(afterTransaction.values, added, 'and from one that a transaction has committed')
+      t.strictSame(running.values.slice(0, 10), kept)
+      assertMatch(t, running.retries.join('\n'), containing('Partition 0 of "t" continues at offset 10 instead of 20'))
+      await Promise.all([running, again, afterTransaction].map(({ consumer }) => consumer.close()))
+    },
+  )

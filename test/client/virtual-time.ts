@@ -31,7 +31,7 @@ export class VirtualClock implements Clock {
     const event = { at: this.#now + Math.max(0, delayMs), order: this.#order++, run: callback }
     this.#events.push(event)
     this.#start()
-    return { cancel: () => void (this.#events = this.#events.filter((each) => each !== event)) }
+    return { cancel: () => void (this.#events = this.#events.filter((other) => other !== event)) }
   }
 
   #start(): void {

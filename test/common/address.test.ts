@@ -1,7 +1,7 @@
 import t from 'tap'
 import { formatAddress, parseAddress } from '../../lib/common/address.ts'
 
-t.test('addresses are read and written', (t) => {
+t.test('addresses are parsed and formatted', (t) => {
   for (const [text, host, port] of [
     ['a.example:9', 'a.example', 9],
     ['127.0.0.1:9093', '127.0.0.1', 9093],
@@ -15,7 +15,7 @@ t.test('addresses are read and written', (t) => {
   t.end()
 })
 
-t.test('other texts are refused', (t) => {
+t.test('invalid addresses are rejected', (t) => {
   const texts = ['', 'a', 'a:', ':1', 'a:0', 'a:65536', '::1:9', 'a:1:2', 'a b:1', 'a/b:1', 'a,b:1', 'a:-1', '[a]:1']
   for (const text of [...texts, '[::1]:1x', '[::1%]:1', '[::1]', `${'x'.repeat(256)}:1`])
     t.equal(parseAddress(text), undefined, text)

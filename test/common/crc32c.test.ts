@@ -1,4 +1,4 @@
-/** CRC-32C: known values, data in parts, and the native against the portable function. */
+/** Tests CRC-32C against known values, with incremental input, and across both implementations. */
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
@@ -8,7 +8,7 @@ import { chooseSeed } from '../support/seed.ts'
 const seed = chooseSeed()
 const repeat = `SEED=${seed}`
 
-/** Bit by bit, as in the definition. */
+/** A bit-by-bit reference implementation. */
 function bitwise(data: Uint8Array): number {
   let crc = 0xffffffff
   for (const byte of data) {
@@ -18,9 +18,9 @@ function bitwise(data: Uint8Array): number {
   return ~crc >>> 0
 }
 
-t.test('known values (RFC 3720, B.4, and the usual check)', async (t) => {
+t.test('the checksums match the test vectors of RFC 3720 and the standard check value', async (t) => {
   const ascending = Uint8Array.from({ length: 32 }, (_, i) => i)
-  const known: readonly [string, Uint8Array, number][] = [
+  const vectors: readonly [string, Uint8Array, number][] = [
     ['check', Buffer.from('123456789'), 0xe3069283],
     ['empty', Buffer.alloc(0), 0],
     ['32 zeros', Buffer.alloc(32), 0x8a9136aa],
@@ -28,13 +28,13 @@ t.test('known values (RFC 3720, B.4, and the usual check)', async (t) => {
     ['ascending', ascending, 0x46dd794e],
     ['descending', ascending.slice().reverse(), 0x113fdb5c],
   ]
-  for (const [name, data, value] of known) {
+  for (const [name, data, value] of vectors) {
     t.equal(crc32c(data), value, name)
     t.equal(crc32cPortable(data), value, `${name}, portable`)
   }
 })
 
-t.test('both functions match the definition for all sizes, also in parts', async (t) => {
+t.test('both implementations match the reference for all sizes, including incremental input', async (t) => {
   const property = fc.property(fc.uint8Array({ maxLength: 600 }), fc.nat(600), (data, cut) => {
     const expected = bitwise(data)
     deepStrictEqual(crc32c(data), expected)
@@ -47,7 +47,7 @@ t.test('both functions match the definition for all sizes, also in parts', async
   t.notOk(result.failed, fc.defaultReportMessage(result) ?? 'all agree', { repeat })
 })
 
-t.test('views at any position of a buffer', async (t) => {
+t.test('the checksum of a view does not depend on its position in the buffer', async (t) => {
   const bytes = Buffer.from(Array.from({ length: 400 }, (_, i) => (i * 37) & 0xff))
   for (let from = 0; from < 20; from++)
     t.equal(crc32c(bytes.subarray(from, from + 300)), crc32cPortable(Buffer.from(bytes.subarray(from, from + 300))))

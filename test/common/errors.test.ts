@@ -4,14 +4,14 @@ import { assert, AssertionError, unreachable } from '../../lib/common/assert.ts'
 import { ApiError, errorCode, errorName, errorTable, isRetriable } from '../../lib/common/errors.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
 
-t.test('codes and names', async (t) => {
+t.test('error names and codes map to each other, without gaps or duplicates', async (t) => {
   t.equal(errorCode('NONE'), 0)
   t.equal(errorCode('UNKNOWN_SERVER_ERROR'), -1)
   t.equal(errorName(3), 'UNKNOWN_TOPIC_OR_PARTITION')
   t.equal(errorName(12345), 'UNKNOWN_SERVER_ERROR')
   t.equal(isRetriable('NOT_LEADER_OR_FOLLOWER'), true)
   t.equal(isRetriable('INVALID_REQUEST'), false)
-  const codes = errorTable().map((each) => each.code)
+  const codes = errorTable().map((entry) => entry.code)
   t.equal(new Set(codes).size, codes.length, 'no code twice')
   t.strictSame(
     codes,
@@ -30,7 +30,7 @@ t.test('an ApiError has a code and a message', async (t) => {
   t.equal(new ApiError('INVALID_REQUEST').message, 'INVALID_REQUEST')
 })
 
-t.test('assertions', async (t) => {
+t.test('assert and unreachable throw AssertionError', async (t) => {
   assert(true, 'holds')
   assertThrows(t, () => assert(false, 'does not hold'), new AssertionError('does not hold'))
   assertThrows(t, () => unreachable('x' as never), /unreachable: "x"/)

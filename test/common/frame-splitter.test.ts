@@ -1,4 +1,4 @@
-/** Splits streams, whatever way they are cut. */
+/** Tests that a stream is split into frames regardless of its chunk boundaries. */
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
@@ -27,12 +27,12 @@ t.test('frames do not depend on how the stream is split', async (t) => {
     const stream = Buffer.concat(expected.map(frameOf))
     const splitter = new FrameSplitter(1000, isReused ? 'reused' : 'kept')
     const frames: Buffer[] = []
-    for (let at = 0; at < stream.length;) {
+    for (let position = 0; position < stream.length;) {
       const size = sizes.next().value as number
-      const chunk = Buffer.from(stream.subarray(at, at + size))
+      const chunk = Buffer.from(stream.subarray(position, position + size))
       frames.push(...splitter.push(chunk))
       if (isReused) chunk.fill(0xff)
-      at += size
+      position += size
     }
     deepStrictEqual(frames, expected)
     deepStrictEqual(splitter.pendingBytes, 0)
@@ -41,7 +41,7 @@ t.test('frames do not depend on how the stream is split', async (t) => {
   t.notOk(result.failed, fc.defaultReportMessage(result) ?? 'every cut', { repeat })
 })
 
-t.test('frames inside one chunk are views of it, one across chunks is copied once', async (t) => {
+t.test('a frame within one chunk is a view of it, and a frame across chunks is copied', async (t) => {
   const chunk = Buffer.concat([
     frameOf(Buffer.from('one')),
     frameOf(Buffer.from('two')),
@@ -66,19 +66,20 @@ t.test('invalid lengths are rejected before memory is allocated', async (t) => {
   t.strictSame(new FrameSplitter(100).push(frameOf(Buffer.alloc(100))).length, 1)
 })
 
-t.test('memory grows with received bytes, not with the length', async (t) => {
+t.test('memory use grows with the received bytes, not with the declared length', async (t) => {
   const before = process.memoryUsage().arrayBuffers
   const splitters = Array.from({ length: 50 }, () => {
     const splitter = new FrameSplitter(200 * 1024 * 1024)
     splitter.push(hex('06400000 00'))
     return splitter
   })
-  t.ok(process.memoryUsage().arrayBuffers - before < 100 * 1024 * 1024, 'fifty promises of 100 MiB')
+  t.ok(process.memoryUsage().arrayBuffers - before < 100 * 1024 * 1024, 'fifty frames that each declare 100 MiB')
   const body = Buffer.alloc(5 * 1024 * 1024, 7)
   const stream = frameOf(body)
   const splitter = splitters[0] === undefined ? new FrameSplitter(1) : new FrameSplitter(8 * 1024 * 1024)
   const frames: Buffer[] = []
-  for (let at = 0; at < stream.length; at += 65536) frames.push(...splitter.push(stream.subarray(at, at + 65536)))
+  for (let position = 0; position < stream.length; position += 65536)
+    frames.push(...splitter.push(stream.subarray(position, position + 65536)))
   t.equal(frames.length, 1)
   t.ok(frames[0]?.equals(body))
 })

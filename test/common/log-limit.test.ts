@@ -1,4 +1,4 @@
-/** Repeated log messages are limited, and those left out are counted. */
+/** Tests that repeated log messages are rate-limited and that suppressed ones are counted. */
 import { test } from 'tap'
 import { LogLimit } from '../../lib/common/log-limit.ts'
 

@@ -7,7 +7,7 @@ function sample(): Buffer {
   const bytes = Buffer.from(
     [
       '0000000100000002', // base offset 2^32 + 2
-      '00000034', // length: 52 behind this field
+      '00000034', // length: 52 bytes follow this field
       '00000007', // leader epoch
       '02', // magic
       '00000000', // CRC, below
@@ -27,7 +27,7 @@ function sample(): Buffer {
   return bytes
 }
 
-t.test('every field', async (t) => {
+t.test('every header field is read from its position', async (t) => {
   const bytes = sample()
   t.equal(batch.batchSizeBytes(bytes), bytes.length)
   t.equal(batch.baseOffset(bytes), 2 ** 32 + 2)
@@ -50,7 +50,7 @@ t.test('every field', async (t) => {
   t.equal(batch.recordCount(bytes), 5)
 })
 
-t.test('fields in a larger buffer', async (t) => {
+t.test('header fields can be read at an offset in a larger buffer', async (t) => {
   const two = Buffer.concat([Buffer.alloc(9), sample()])
   t.equal(batch.batchSizeBytes(two, 9), 64)
   t.equal(batch.baseOffset(two, 9), 2 ** 32 + 2)
@@ -95,9 +95,9 @@ t.test('missing values are -1', async (t) => {
 
 t.test('any changed byte after the CRC is detected', async (t) => {
   const bytes = sample()
-  for (let at = 17; at < bytes.length; at++) {
-    bytes[at] = (bytes[at] as number) ^ 0x10
-    t.not(batch.storedCrc(bytes), batch.computedCrc(bytes), `byte ${at}`)
-    bytes[at] = (bytes[at] as number) ^ 0x10
+  for (let position = 17; position < bytes.length; position++) {
+    bytes[position] = (bytes[position] as number) ^ 0x10
+    t.not(batch.storedCrc(bytes), batch.computedCrc(bytes), `byte ${position}`)
+    bytes[position] = (bytes[position] as number) ^ 0x10
   }
 })

@@ -1,4 +1,4 @@
-/** Local times and windows of whole days, where clocks change. */
+/** Tests local times and day-based windows across DST changes. */
 import t from 'tap'
 import { TimeZone } from '../../lib/common/time-zone.ts'
 import { windowGrid } from '../../lib/tools/streams/core/window-grid.ts'
@@ -9,20 +9,20 @@ const hourMs = 3_600_000
 const dayMs = 24 * hourMs
 const iso = (time: number): string => new Date(time).toISOString().slice(0, 16)
 
-t.test('days begin when clocks show midnight, or jump over it', (t) => {
+t.test('a day starts at local midnight, or when the clock skips past it', (t) => {
   const starts = (zone: string, day: string): string => iso(new TimeZone(zone).fromLocal(Date.parse(`${day}T00:00Z`)))
   t.equal(starts('Europe/Copenhagen', '2026-03-29'), '2026-03-28T23:00')
   t.equal(starts('Europe/Copenhagen', '2026-03-30'), '2026-03-29T22:00')
   t.equal(starts('Europe/Copenhagen', '2026-10-26'), '2026-10-25T23:00')
   t.equal(starts('Asia/Kathmandu', '2026-01-01'), '2025-12-31T18:15')
   t.equal(starts('Africa/Cairo', '2026-04-24'), '2026-04-23T22:00', 'the day begins at 01:00')
-  t.equal(starts('America/Havana', '2026-11-01'), '2026-11-01T04:00', 'midnight comes twice')
+  t.equal(starts('America/Havana', '2026-11-01'), '2026-11-01T04:00', 'midnight occurs twice')
   t.equal(starts('UTC', '1969-12-31'), '1969-12-31T00:00')
   assertThrows(t, () => new TimeZone('Europe/Kopenhagen'), RangeError)
   t.end()
 })
 
-t.test('windows leave no gap, and times lie in theirs', (t) => {
+t.test('windows have no gaps, and each contains the times that are assigned to it', (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const zones = [
@@ -45,7 +45,7 @@ t.test('windows leave no gap, and times lie in theirs', (t) => {
     const ends = windows.map(({ end }) => end)
     const rules: Readonly<Record<string, boolean>> = {
       count: windows.length === size / every,
-      'lie around the time': windows.every(({ start, end }) => start <= time && time < end),
+      'contain the time': windows.every(({ start, end }) => start <= time && time < end),
       'have one start for an end': windows.every(({ start, end }) => grid.startOf(end) === start),
       'next end': grid.endAfter(time) === Math.min(...ends),
       'no gap': size !== every || grid.at(ends[0] ?? 0)[0]?.start === ends[0],

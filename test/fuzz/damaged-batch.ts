@@ -1,4 +1,4 @@
-/** Record batches whose length and CRC are right, so that their damage gets past the first checks. */
+/** Generates corrupt record batches with a valid length and CRC, so that they pass the first checks. */
 import { gzipSync } from 'node:zlib'
 import { batchHeaderBytes, batchOverheadBytes, rewriteCrc } from '../../lib/common/record-batch.ts'
 import { buildMarker } from '../../lib/common/transaction-marker.ts'
@@ -15,7 +15,7 @@ function varint(value: bigint): Buffer {
   return Buffer.from([...bytes, Number(left)])
 }
 
-/** A length and its bytes; now and then another length, or none. */
+/** Encodes length-prefixed bytes, occasionally with a wrong length. */
 function sized(bytes: Buffer | null, random: Seeded): Buffer {
   const honest = bytes === null ? -1n : BigInt(bytes.length)
   const length = random.below(30) === 0 ? random.pick([honest + 1n, honest - 1n, ...extremes]) : honest
@@ -42,7 +42,7 @@ function record(index: number, random: Seeded): Buffer {
   return sized(body, random)
 }
 
-/** What a codec gives, or something that it cannot have given. */
+/** Compresses a section, or occasionally returns random, truncated or highly compressible data. */
 function compressed(section: Buffer, codec: number, random: Seeded): Buffer {
   const name = (['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)[codec]
   if (name === undefined || random.below(6) === 0) return random.bytes(random.below(80))
@@ -50,7 +50,7 @@ function compressed(section: Buffer, codec: number, random: Seeded): Buffer {
   return random.below(6) === 0 ? whole.subarray(0, random.below(whole.length + 1)) : whole
 }
 
-/** Header fields by their places. */
+/** Corrupts one header field, identified by its byte position. */
 function damageHeader(batch: Buffer, count: number, random: Seeded): void {
   switch (random.below(10)) {
     case 0:
@@ -73,7 +73,7 @@ function damageHeader(batch: Buffer, count: number, random: Seeded): void {
   }
 }
 
-/** One batch, mostly damaged, and perhaps more bytes. */
+/** Generates one batch that is usually corrupt, sometimes followed by extra bytes. */
 export function damagedRecords(random: Seeded): Buffer {
   if (random.below(20) === 0) {
     const outcome = random.pick(['abort', 'commit'] as const)

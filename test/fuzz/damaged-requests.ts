@@ -1,12 +1,12 @@
 /**
- * Requests that are damaged in their structure. The lengths around the damage are right, so that it gets as far as it
- * can: one or two places of a valid request hold something that its schema does not allow, or that no client sends.
+ * Generates structurally invalid requests. One or two fields of a valid request get a value that the schema forbids or
+ * that no client sends. The enclosing lengths stay valid, so that the request is decoded as far as possible.
  */
 import { type ApiSchema, type Field, type Fields, type FieldType, inRange } from '../../lib/protocol/schema.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
 import type { Seeded } from '../support/seed.ts'
 import { damagedRecords } from './damaged-batch.ts'
-import { type Known, validRequest } from './valid-requests.ts'
+import { type ExistingTopics, validRequest } from './valid-requests.ts'
 
 const notUtf8 = Buffer.from('ff00c328e28228', 'hex')
 const integers = {
@@ -20,13 +20,13 @@ const integers = {
   bits64: 8,
   float64: 8,
 } as const
-/** Extreme waits would only hold up the connection. */
+/** Timeouts are not corrupted, because an extreme value would only block the connection. */
 const waits = /wait|timeout|ms$/i
 
-/** Writes a request; `places` counts its fields, and those in `damaged` are spoilt. */
+/** Encodes a request and corrupts the fields whose index is in `damaged`. `fieldCount` counts the fields written. */
 class DamagingWriter {
   readonly out = new Writer()
-  places = 0
+  fieldCount = 0
   readonly #version: number
   readonly #damaged: ReadonlySet<number>
   readonly #random: Seeded
@@ -64,7 +64,7 @@ class DamagingWriter {
   }
 
   #isDamaged(): boolean {
-    return this.#damaged.has(this.places++)
+    return this.#damaged.has(this.fieldCount++)
   }
 
   #field(name: string, field: Field, value: unknown, flexible: boolean): void {
@@ -107,7 +107,7 @@ class DamagingWriter {
             ? -1
             : values.length
         out.length(Math.max(count, flexible ? -1 : -2), flexible, false)
-        for (const each of values) this.#type(name, type.element, each, flexible, false)
+        for (const element of values) this.#type(name, type.element, element, flexible, false)
         return
       }
       case 'struct':
@@ -131,7 +131,7 @@ class DamagingWriter {
   }
 }
 
-/** What a member of a consumer group says in bytes of its own, with counts that are wrong. */
+/** Generates a consumer protocol subscription with invalid counts. */
 function subscription(random: Seeded): Buffer {
   const bytes = Buffer.concat([
     Buffer.from([0, random.below(5)]),
@@ -143,25 +143,25 @@ function subscription(random: Seeded): Buffer {
   return bytes
 }
 
-/** An administrator may change or delete the topic of the groups, but all clients notice that. */
+/** Replaces the name of the offsets topic, because changing or deleting it would affect the healthy client too. */
 function withoutGroupTopic(value: unknown): unknown {
   if (value === '__consumer_offsets') return 'not-there'
   if (Array.isArray(value)) return value.map(withoutGroupTopic)
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return value
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withoutGroupTopic(each)]))
+  return Object.fromEntries(Object.entries(value).map(([name, child]) => [name, withoutGroupTopic(child)]))
 }
 
-/** A frame with its length. */
-export function damagedFrame(api: ApiSchema, version: number, known: Known, random: Seeded): Buffer {
-  const value = withoutGroupTopic(validRequest(api, version, known, random)) as Record<string, unknown>
+/** Generates a corrupt request frame, including its length prefix. */
+export function damagedFrame(api: ApiSchema, version: number, existing: ExistingTopics, random: Seeded): Buffer {
+  const value = withoutGroupTopic(validRequest(api, version, existing, random)) as Record<string, unknown>
   const flexible = inRange(api.request.flexible, version)
   const write = (damaged: ReadonlySet<number>): DamagingWriter => {
     const writer = new DamagingWriter(version, damaged, random)
     writer.struct(api.request.fields, value, flexible)
     return writer
   }
-  const { places } = write(new Set())
-  const damaged = new Set(Array.from({ length: random.below(3) }, () => random.below(Math.max(places, 1))))
+  const { fieldCount } = write(new Set())
+  const damaged = new Set(Array.from({ length: random.below(3) }, () => random.below(Math.max(fieldCount, 1))))
   const header = new Writer()
   header.int16(api.key)
   header.int16(version)

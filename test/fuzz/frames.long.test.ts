@@ -1,6 +1,6 @@
 /**
- * Mutated frames of every API and version against a real node: it lives, its memory is bounded, its event loop is never
- * held long, and a real client works afterwards.
+ * Sends mutated frames of every API and version to a real node. The node must survive, keep its memory bounded, never
+ * block its event loop for long, and still serve a real client afterwards.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -22,13 +22,13 @@ import { within } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 import { Lane } from './lane.ts'
 import { mutate } from './mutate.ts'
-import { everyVersion, type Known, validFrame } from './valid-requests.ts'
+import { everyVersion, type ExistingTopics, validFrame } from './valid-requests.ts'
 
 const frames = rounds(50_000)
 const lanes = 32
 const memoryLimitMegabytes = 300
 const loopLimitMs = 50
-/** For what is not computing: a page of memory that comes back, a disk that others keep busy. */
+/** The limit for event loop delays that are not caused by computation, such as page faults or a busy disk. */
 const blockedLimitMs = 1000
 
 const versions = everyVersion()
@@ -38,52 +38,58 @@ interface Tally {
   closed: number
   answered: number
   stalled: number
-  /** Topics that a mutated frame may really have deleted: one bit is between DeleteRecords and DeleteTopics. */
+  /** Topics that a mutated frame may really have deleted, since one bit flip turns DeleteRecords into DeleteTopics. */
   readonly deletions: Set<string>
 }
 
-/** Takes note of the topics that a frame names if it asks for their deletion. */
-function noteDeletions({ bytes }: { readonly bytes: Buffer }, known: Known, deletions: Set<string>): void {
+/** Records the topics in a frame if it is a DeleteTopics request. */
+function noteDeletions({ bytes }: { readonly bytes: Buffer }, existing: ExistingTopics, deletions: Set<string>): void {
   if (bytes.length < 6 || bytes.readInt16BE(4) !== deleteTopics.key) return
-  known.topics.forEach((topic, index) => {
-    if (bytes.includes(topic) || bytes.includes(Buffer.from(known.topicIds[index] ?? '', 'base64url')))
+  existing.topics.forEach((topic, index) => {
+    if (bytes.includes(topic) || bytes.includes(Buffer.from(existing.topicIds[index] ?? '', 'base64url')))
       deletions.add(topic)
   })
 }
 
-/** Sends frames until there have been enough, now and then several at once. */
-async function strikeOn(port: number, known: Known, random: Seeded, tally: Tally, lives: () => boolean): Promise<void> {
+/** Sends mutated frames, occasionally pipelined, until the total is reached. */
+async function sendFrames(
+  port: number,
+  existing: ExistingTopics,
+  random: Seeded,
+  tally: Tally,
+  isAlive: () => boolean,
+): Promise<void> {
   const lane = new Lane(port)
-  while (tally.sent < frames && lives()) {
+  while (tally.sent < frames && isAlive()) {
     const count = random.below(8) === 0 ? 1 + random.below(6) : 1
-    const spoilt = Array.from({ length: count }, (_, index) => {
+    const mutated = Array.from({ length: count }, (_, index) => {
       const { api, version } = random.pick(versions)
-      return mutate(validFrame(api, version, index, known, random), random)
+      return mutate(validFrame(api, version, index, existing, random), random)
     })
     tally.sent += count
-    for (const frame of spoilt) noteDeletions(frame, known, tally.deletions)
+    for (const frame of mutated) noteDeletions(frame, existing, tally.deletions)
     try {
-      tally[await lane.strike(spoilt)]++
+      tally[await lane.send(mutated)]++
     } catch (error) {
-      if (lives()) throw error
+      if (isAlive()) throw error
     }
   }
   lane.close()
 }
 
-/** Every API and version once, so that what is measured is what frames cost and not what their first use does. */
-async function warmUp(port: number, known: Known): Promise<void> {
+/** Sends every API and version first, so that code generation on first use is not included in the measurements. */
+async function warmUp(port: number, existing: ExistingTopics): Promise<void> {
   const lane = new Lane(port)
   for (let round = 0; round < 5; round++) {
     for (const { api, version } of versions)
-      await lane.strike([{ bytes: validFrame(api, version, 0, known, seeded(round)), lies: false }])
+      await lane.send([{ bytes: validFrame(api, version, 0, existing, seeded(round)), hasWrongLength: false }])
   }
   lane.close()
 }
 
 /**
- * Node.js formats the stack of each error of zlib. For the first stack, V8 finds the lines of Samsa's largest file,
- * which takes about half of the limit. No later one needs that.
+ * Triggers a zlib error during warm-up. To format the first stack trace, V8 computes the line positions of Samsa's
+ * largest file, which takes about half of the time limit. Later errors do not pay that cost.
  */
 async function sendBrokenGzip(wire: Wire, topic: string): Promise<void> {
   const records = buildBatch([{ value: Buffer.from('not compressed'), timestamp: Date.now() }])
@@ -93,14 +99,14 @@ async function sendBrokenGzip(wire: Wire, topic: string): Promise<void> {
   await wire.request(produce, 9, { transactionalId: null, acks: 1, timeoutMs: 10_000, topicData })
 }
 
-/** Every time that the event loop was held for long, in milliseconds, and how many of them it computed. */
+/** Returns each long event loop delay in milliseconds, and how much of it was CPU time. */
 function heldIn(file: string): { readonly held: number; readonly computing: number }[] {
   if (!existsSync(file)) return []
-  const figures = readFileSync(file, 'utf8').matchAll(/^([\d.]+) computing ([\d.]+)/gm)
-  return [...figures].map(([, held, computing]) => ({ held: Number(held), computing: Number(computing) }))
+  const matches = readFileSync(file, 'utf8').matchAll(/^([\d.]+) computing ([\d.]+)/gm)
+  return [...matches].map(([, held, computing]) => ({ held: Number(held), computing: Number(computing) }))
 }
 
-/** The batches of a partition, or what kept them from being read. */
+/** Returns the batches of a partition, or the error that prevented reading them. */
 async function wholePartition(wire: Wire, topic: string, partition: number): Promise<readonly Buffer[] | Error> {
   try {
     return await readPartition(wire, topic, partition, await startOffset(wire, topic, partition))
@@ -119,8 +125,8 @@ async function worksForRealClient(address: string): Promise<void> {
   await admin.close()
 }
 
-/** Sends the frames to a node of its own, and returns for how long it computed at a stretch, at most. */
-async function strikeNode(t: Test, seed: number): Promise<number> {
+/** Fuzzes a new node, and returns the longest time for which computation blocked its event loop. */
+async function fuzzNode(t: Test, seed: number): Promise<number> {
   const random = seeded(seed)
   const dataDir = await temporaryFolder()
   const delays = join(dataDir, 'loop-delay.txt')
@@ -146,8 +152,8 @@ async function strikeNode(t: Test, seed: number): Promise<number> {
     const configs: Record<string, string> = topic === 'fuzz-compacted' ? { 'cleanup.policy': 'compact' } : {}
     topicIds.push((await createTopic(wire, topic, 3, configs)).topicId)
   }
-  const known = { topics, topicIds }
-  await warmUp(node.port, known)
+  const existing = { topics, topicIds }
+  await warmUp(node.port, existing)
   await sendBrokenGzip(wire, 'fuzz-a')
   const heldBefore = heldIn(delays).length
   const startMegabytes = peakResidentMegabytes(node.pid)
@@ -155,16 +161,16 @@ async function strikeNode(t: Test, seed: number): Promise<number> {
   const tally: Tally = { sent: 0, closed: 0, answered: 0, stalled: 0, deletions: new Set() }
   const begun = performance.now()
   let slowestPing = 0
-  const lives = (): boolean => node.child.ending() === undefined
+  const isAlive = (): boolean => node.child.ending() === undefined
   let running = true
   const strikes = Array.from({ length: lanes }, (_, index) =>
-    strikeOn(node.port, known, seeded(random.seed + index), tally, lives),
+    sendFrames(node.port, existing, seeded(random.seed + index), tally, isAlive),
   )
   const finished = Promise.all(strikes).finally(() => (running = false))
   const pings = (async () => {
     while (running) {
       const asked = performance.now()
-      await within('an answer on a connection beside', wire.request(apiVersions, 0, {}), 10_000)
+      await within('a response on another connection', wire.request(apiVersions, 0, {}), 10_000)
       slowestPing = Math.max(slowestPing, performance.now() - asked)
       await new Promise((resolve) => setTimeout(resolve, 20))
     }
@@ -174,14 +180,14 @@ async function strikeNode(t: Test, seed: number): Promise<number> {
   t.comment(
     `${tally.sent} frames in ${((performance.now() - begun) / 1000).toFixed(1)} s: ${JSON.stringify({ ...tally, deletions: [...tally.deletions] })}, slowest ping ${slowestPing.toFixed(0)} ms`,
   )
-  t.equal(node.child.ending(), undefined, `the node lives ${node.child.stderr().slice(-2000)}`)
+  t.equal(node.child.ending(), undefined, `the node is still running ${node.child.stderr().slice(-2000)}`)
   const megabytes = peakResidentMegabytes(node.pid)
   t.comment(`resident: ${startMegabytes.toFixed(0)} MB at the start, ${megabytes.toFixed(0)} MB at most`)
   t.ok(megabytes < memoryLimitMegabytes, `memory stays below ${memoryLimitMegabytes} MB (${megabytes.toFixed(0)})`)
   const held = heldIn(delays).slice(heldBefore)
   const [computing, longest] = [
-    Math.max(10, ...held.map((each) => each.computing)),
-    Math.max(10, ...held.map((each) => each.held)),
+    Math.max(10, ...held.map((delay) => delay.computing)),
+    Math.max(10, ...held.map((delay) => delay.held)),
   ]
   t.ok(longest < blockedLimitMs, `and nothing else holds the event loop for long (${longest} ms at most)`)
   await worksForRealClient(node.address)
@@ -194,22 +200,22 @@ async function strikeNode(t: Test, seed: number): Promise<number> {
         tally.deletions.has(topic)
       t.ok(
         isGone || Array.isArray(batches),
-        `${topic}-${partition} reads back with right CRCs, unless a frame deleted it: ${Array.isArray(batches) ? batches.length : String(batches)}`,
+        `${topic}-${partition} reads back with valid CRCs, unless a frame deleted it: ${Array.isArray(batches) ? batches.length : String(batches)}`,
       )
     }
   }
   wire.close()
   const ending = await node.stop()
-  t.equal(ending.code, 0, 'it stops in good order')
+  t.equal(ending.code, 0, 'the node shuts down cleanly')
   return computing
 }
 
 t.setTimeout(480_000)
-t.test(`${frames} mutated frames`, async (t) => {
+t.test(`a node survives ${frames} mutated frames`, async (t) => {
   await loadCodecs()
   const seed = chooseSeed()
-  let computing = await strikeNode(t, seed)
-  // A long stretch that these frames cause occurs again. One that the machine causes does not.
-  if (computing >= loopLimitMs) computing = await strikeNode(t, seed)
-  t.ok(computing < loopLimitMs, `nothing is computed for ${loopLimitMs} ms at a stretch (${computing} ms at most)`)
+  let computing = await fuzzNode(t, seed)
+  // Retry once: a delay caused by these frames will recur, but one caused by the machine will not.
+  if (computing >= loopLimitMs) computing = await fuzzNode(t, seed)
+  t.ok(computing < loopLimitMs, `no computation blocks the event loop for ${loopLimitMs} ms (${computing} ms at most)`)
 })

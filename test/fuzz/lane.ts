@@ -1,6 +1,6 @@
 /**
- * One connection after another to the node under test; after each spoilt frame a sound one, whose answer shows that the
- * node is done with it.
+ * A fuzzing connection that reconnects as needed. Each mutated frame is followed by a valid one, whose response shows
+ * that the node has finished processing the first.
  */
 import { connect, type Socket } from 'node:net'
 import { FrameSplitter } from '../../lib/common/frame-splitter.ts'
@@ -8,51 +8,46 @@ import { correlationIdOf, encodeRequest } from '../../lib/protocol/frames.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import type { Mutated } from './mutate.ts'
 
-/**
- * What became of a frame: the connection goes on, the node closed it, or nothing came for a while and it was given up.
- */
+/** The result of sending a frame: the node responded, closed the connection, or did not respond in time. */
 export type Outcome = 'answered' | 'closed' | 'stalled'
 
 /** Sends frames one by one. */
 export class Lane {
   readonly #port: number
-  readonly #patienceMs: number
+  readonly #timeoutMs: number
   #socket: Socket | undefined
   #splitter = new FrameSplitter(128 * 1024 * 1024)
   #marker = 0
   #settle: ((outcome: Outcome) => void) | undefined
 
-  /** `patienceMs`: how long a frame may take; one whose wait was mutated to weeks is given up then. */
-  constructor(port: number, patienceMs = 250) {
+  /** `timeoutMs` limits the wait for each frame, since a mutation can set a request's own timeout to weeks. */
+  constructor(port: number, timeoutMs = 250) {
     this.#port = port
-    this.#patienceMs = patienceMs
+    this.#timeoutMs = timeoutMs
   }
 
-  /**
-   * Sends spoilt frames in one go, and waits for what becomes of the connection. Raises if the node takes no
-   * connections.
-   */
-  async strike(frames: readonly Mutated[]): Promise<Outcome> {
+  /** Sends frames in one write and waits for the outcome. Throws if the node does not accept connections. */
+  async send(frames: readonly Mutated[]): Promise<Outcome> {
     const socket = this.#socket ?? (await this.#open())
-    const lies = frames.some((frame) => frame.lies)
+    const hasWrongLength = frames.some((frame) => frame.hasWrongLength)
     this.#marker = (this.#marker + 1) & 0x0fffffff
     const marker = Buffer.concat(encodeRequest(apiVersions, 0, 0x40000000 + this.#marker, 'fuzz', {}))
     const outcome = await new Promise<Outcome>((resolve) => {
-      const timer = setTimeout(() => resolve('stalled'), this.#patienceMs)
+      const timer = setTimeout(() => resolve('stalled'), this.#timeoutMs)
       this.#settle = (settled) => {
         clearTimeout(timer)
         resolve(settled)
       }
       socket.write(Buffer.concat([...frames.map((frame) => frame.bytes), marker]))
-      // The node may be waiting for bytes that a length promised and that never come.
-      if (lies) socket.end()
+      // The node may be waiting for the rest of a frame whose length prefix is too large.
+      if (hasWrongLength) socket.end()
     })
     this.#settle = undefined
-    if (outcome !== 'answered' || lies) this.close()
+    if (outcome !== 'answered' || hasWrongLength) this.close()
     return outcome
   }
 
-  /** Closes without ceremony, so that no port is kept waiting. */
+  /** Resets the connection, so that its port does not linger in TIME_WAIT. */
   close(): void {
     this.#socket?.resetAndDestroy()
     this.#socket = undefined

@@ -1,6 +1,6 @@
 /**
- * The listeners for nodes and for HTTP get messages whose frames are right and whose content is not: the node lives and
- * serves its clients.
+ * Sends well-framed but invalid messages to the inter-node and HTTP listeners. The node must survive and keep serving
+ * its clients.
  */
 import t, { type Test } from 'tap'
 import { encodePeerRequest } from '../../lib/node/broker/transactions/peer-messages.ts'
@@ -36,16 +36,16 @@ async function start(t: Test, set: Readonly<Record<string, string>>, port?: numb
 }
 
 async function stillWorks(t: Test, node: NodeProcess, mayLackBroker = false): Promise<void> {
-  t.equal(node.child.ending(), undefined, `the node lives ${node.child.stderr().slice(-2000)}`)
+  t.equal(node.child.ending(), undefined, `the node is still running ${node.child.stderr().slice(-2000)}`)
   const wire = await Wire.open(node.port)
-  // Another node may have taken the broker's place, and without a broker no topic can be created.
+  // A fuzzed request may have replaced the broker's registration, in which case no topic can be created.
   const hasNoBroker = (error: unknown): boolean =>
     mayLackBroker && error instanceof AnswerError && error.code === errorCode('INVALID_REPLICATION_FACTOR')
   t.ok(await createTopic(wire, 'afterwards', 1).then(() => true, hasNoBroker), 'it serves its clients')
   wire.close()
 }
 
-/** Some bytes hold extremes, or the end is missing. */
+/** Overwrites a few bytes with extreme values, and sometimes truncates the result. */
 function damaged(bytes: Uint8Array, random: Seeded): Buffer {
   const copy = Buffer.from(bytes)
   for (let i = random.below(4); i > 0 && copy.length > 0; i--)
@@ -78,7 +78,7 @@ function peerRequest(random: Seeded): { readonly service: PeerService; readonly 
   }
 }
 
-t.test('messages of a node', async (t) => {
+t.test('a node survives corrupt inter-node messages', async (t) => {
   const [port, peerPort] = [await freePort(), await freePort()]
   const listeners = `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${peerPort}`
   const node = await start(t, { listeners, 'controller.listener.names': 'CONTROLLER' }, port)
@@ -116,7 +116,7 @@ const bodies = [
   `${'['.repeat(5000)}`,
 ]
 
-t.test('HTTP requests', async (t) => {
+t.test('a node survives invalid HTTP requests', async (t) => {
   const url = `http://127.0.0.1:${await freePort()}`
   const node = await start(t, { 'samsa.http.listener': url })
   const ask = askAt(url)
@@ -131,7 +131,7 @@ t.test('HTTP requests', async (t) => {
     const query = random.pick(['', '', '?partition=1e9&offset=-1', '?timeout=0&max_bytes=0', '?%ff=%00', '?limit=NaN'])
     const headers = { 'content-type': random.pick(types), accept: random.pick(types) }
     const method = random.pick(['GET', 'POST', 'PUT', 'PATCH', 'DELETE'])
-    // Streams never end.
+    // Do not wait for streaming responses, which never end.
     const given = new Promise((resolve) => setTimeout(resolve, 200))
     await Promise.race([ask(method, `${path}${query}`, random.pick(bodies), headers).catch(() => undefined), given])
   }

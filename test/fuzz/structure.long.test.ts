@@ -1,6 +1,6 @@
 /**
- * Requests of every API and version whose damage lies behind right lengths and checksums, against a node that counts,
- * audits and throttles. It must live, and a healthy client beside must notice nothing.
+ * Sends requests of every API and version that are invalid but have valid lengths and checksums to a node with metrics,
+ * auditing and quotas enabled. The node must survive, and a concurrent healthy client must be unaffected.
  */
 import t from 'tap'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
@@ -17,12 +17,12 @@ import { until, within } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 import { damagedFrame } from './damaged-requests.ts'
 import { Lane } from './lane.ts'
-import type { Known } from './valid-requests.ts'
+import type { ExistingTopics } from './valid-requests.ts'
 
 const requests = rounds(5000)
 const lanes = 32
-/** A machine that is busy with other things may take so long for one request. */
-const patienceMs = 20_000
+/** A generous timeout for one request, because the machine may be busy. */
+const timeoutMs = 20_000
 
 const versions = [...apis, ...ownApis].flatMap((api) => {
   const { min, max } = api.request.versions
@@ -36,21 +36,27 @@ interface Tally {
   stalled: number
 }
 
-async function send(port: number, known: Known, random: Seeded, tally: Tally, lives: () => boolean): Promise<void> {
+async function send(
+  port: number,
+  existing: ExistingTopics,
+  random: Seeded,
+  tally: Tally,
+  isAlive: () => boolean,
+): Promise<void> {
   const lane = new Lane(port, 1000)
-  while (tally.sent < requests && lives()) {
-    // In turn, so that none is left out.
+  while (tally.sent < requests && isAlive()) {
+    // Cycle through the versions, so that all of them are covered.
     const { api, version } = versions[tally.sent++ % versions.length] as (typeof versions)[number]
     try {
-      tally[await lane.strike([{ bytes: damagedFrame(api, version, known, random), lies: false }])]++
+      tally[await lane.send([{ bytes: damagedFrame(api, version, existing, random), hasWrongLength: false }])]++
     } catch (error) {
-      if (lives()) throw error
+      if (isAlive()) throw error
     }
   }
   lane.close()
 }
 
-/** Writes, reads and commits until told to stop. Raises any error or wrong byte. */
+/** Produces, fetches and commits until it is stopped. Throws on any error or data mismatch. */
 async function useNode(port: number, isRunning: () => boolean): Promise<{ rounds: number; slowestMs: number }> {
   const wire = await Wire.open(port)
   await createTopic(wire, 'healthy', 1)
@@ -82,21 +88,21 @@ async function useNode(port: number, isRunning: () => boolean): Promise<{ rounds
   }
   while (isRunning()) {
     const begun = performance.now()
-    await within('a round of the healthy client', round(), patienceMs)
+    await within('a round of the healthy client', round(), timeoutMs)
     slowestMs = Math.max(slowestMs, performance.now() - begun)
   }
   wire.close()
   return { rounds, slowestMs }
 }
 
-/** What the node has logged as a warning or worse, without the audit log. */
+/** Returns the node's most recent warnings and errors, excluding the audit log. */
 function warnings(log: string): string {
   const lines = log.split('\n').filter((line) => /"level":[456]0/.test(line) && !line.includes('"name":"audit"'))
   return lines.slice(-20).join('\n')
 }
 
 t.setTimeout(0)
-t.test(`${requests} requests that are damaged in their structure`, async (t) => {
+t.test(`a node survives ${requests} structurally invalid requests`, async (t) => {
   await loadCodecs()
   const random = seeded(chooseSeed())
   const dataDir = await temporaryFolder()
@@ -106,7 +112,7 @@ t.test(`${requests} requests that are damaged in their structure`, async (t) => 
       'auto.create.topics.enable': false,
       'offsets.topic.num.partitions': 3,
       'group.initial.rebalance.delay.ms': 1,
-      // Only then are requests counted.
+      // Request metrics are collected only if the HTTP listener is enabled.
       'samsa.http.listener': `http://127.0.0.1:${await freePort()}`,
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:ANONYMOUS',
@@ -123,7 +129,7 @@ t.test(`${requests} requests that are damaged in their structure`, async (t) => 
     (await createTopic(wire, topics[0] as string, 2)).topicId,
     (await createTopic(wire, topics[1] as string, 2, { 'cleanup.policy': 'compact' })).topicId,
   ]
-  // A quota that is never used up: only then is usage measured.
+  // Set a quota that is never reached, because usage is measured only if there is one.
   const { entries } = await wire.request(alterClientQuotas, 1, {
     entries: [
       {
@@ -136,26 +142,26 @@ t.test(`${requests} requests that are damaged in their structure`, async (t) => 
   t.equal(entries[0]?.errorCode, 0)
 
   const tally: Tally = { sent: 0, closed: 0, answered: 0, stalled: 0 }
-  const lives = (): boolean => node.child.ending() === undefined
+  const isAlive = (): boolean => node.child.ending() === undefined
   let isRunning = true
   const healthy = useNode(node.port, () => isRunning)
   const begun = performance.now()
   const sending = Promise.all(
     Array.from({ length: lanes }, (_, lane) =>
-      send(node.port, { topics, topicIds }, seeded(random.seed + lane), tally, lives),
+      send(node.port, { topics, topicIds }, seeded(random.seed + lane), tally, isAlive),
     ),
   ).finally(() => (isRunning = false))
   const [{ rounds, slowestMs }] = await Promise.all([healthy, sending])
   t.comment(
     `${JSON.stringify(tally)} in ${((performance.now() - begun) / 1000).toFixed(1)} s; the healthy client: ${rounds} rounds, the slowest took ${slowestMs.toFixed(0)} ms`,
   )
-  t.ok(rounds > 0, 'the healthy client noticed nothing')
-  t.equal(node.child.ending(), undefined, `the node lives ${node.child.stderr().slice(-2000)}`)
+  t.ok(rounds > 0, 'the healthy client was unaffected')
+  t.equal(node.child.ending(), undefined, `the node is still running ${node.child.stderr().slice(-2000)}`)
   const unexpected = node.child
     .stdout()
     .split('\n')
     .filter((line) => line.includes('unexpected'))
   t.strictSame(unexpected.slice(0, 5), [], 'nothing failed unexpectedly')
   wire.close()
-  t.equal((await node.stop()).code, 0, 'it stops in good order')
+  t.equal((await node.stop()).code, 0, 'the node shuts down cleanly')
 })

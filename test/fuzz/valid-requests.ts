@@ -7,7 +7,7 @@ import { type ApiSchema, type Field, type Fields, type FieldType, inRange } from
 import type { Seeded } from '../support/seed.ts'
 
 /** Names and ids that exist on the node under test, so that requests get past the first check. */
-export interface Known {
+export interface ExistingTopics {
   readonly topics: readonly string[]
   readonly topicIds: readonly string[]
 }
@@ -30,24 +30,29 @@ const words = [
   'ö€𝄞',
   'x'.repeat(250),
 ]
-/** A few, so that requests meet. */
+/** Only a few group ids, so that different requests affect the same groups. */
 const groups = ['', 'g', 'h', 'i', 'ö€𝄞']
 
-/** One random frame, with its length, of an API at a version. */
+/** Generates a random valid request frame, including its length prefix. */
 export function validFrame(
   api: ApiSchema,
   version: number,
   correlationId: number,
-  known: Known,
+  existing: ExistingTopics,
   random: Seeded,
 ): Buffer {
-  const value = validRequest(api, version, known, random)
+  const value = validRequest(api, version, existing, random)
   return Buffer.concat(encodeRequest(api, version, correlationId, random.below(10) === 0 ? null : 'fuzz', value))
 }
 
-/** One random request, as the codec takes it. */
-export function validRequest(api: ApiSchema, version: number, known: Known, random: Seeded): Record<string, unknown> {
-  return struct(api.request.fields, api, version, known, random)
+/** Generates a random valid request as input for the encoder. */
+export function validRequest(
+  api: ApiSchema,
+  version: number,
+  existing: ExistingTopics,
+  random: Seeded,
+): Record<string, unknown> {
+  return struct(api.request.fields, api, version, existing, random)
 }
 
 /** Every API at every version that is served. */
@@ -62,13 +67,13 @@ function struct(
   fields: Fields,
   api: ApiSchema,
   version: number,
-  known: Known,
+  existing: ExistingTopics,
   random: Seeded,
 ): Record<string, unknown> {
   const value: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {
     if (!inRange(field.versions, version)) continue
-    value[name] = fieldValue(name, field, api, version, known, random)
+    value[name] = fieldValue(name, field, api, version, existing, random)
   }
   return value
 }
@@ -78,13 +83,12 @@ function fieldValue(
   field: Field,
   api: ApiSchema,
   version: number,
-  known: Known,
+  existing: ExistingTopics,
   random: Seeded,
 ): unknown {
   if (inRange(field.nullable, version) && random.below(8) === 0) return null
   switch (name) {
-    // Waits would hold up the connection, and real changes would leave the node without the topics that the next frames
-    // name.
+    // Keep waits short, and avoid changes that would remove the topics that later frames refer to.
     case 'maxWaitMs':
       return random.below(3)
     case 'sessionTimeoutMs':
@@ -101,7 +105,7 @@ function fieldValue(
       return false
     case 'replicationFactor':
       return random.pick([-1, 1, 1, 2])
-    // Some bits away from the id of the node under test, which would else unregister itself.
+    // These ids differ from the node's id in several bits, so that a mutation is unlikely to unregister the node.
     case 'brokerId':
       return random.pick([-1, 1000, 0x55555555, 0x7fffffff])
     case 'acks':
@@ -128,28 +132,41 @@ function fieldValue(
       return random.pick([0, 0, 0, 1, 2, 99])
     case 'topics':
       return api.name === 'DeleteTopics'
-        ? deletions(field.type, api, version, known, random)
-        : plain(name, field.type, api, version, known, random)
+        ? deletions(field.type, api, version, existing, random)
+        : plain(name, field.type, api, version, existing, random)
     case 'topicNames':
       return [random.pick(words)]
     default:
-      return plain(name, field.type, api, version, known, random)
+      return plain(name, field.type, api, version, existing, random)
   }
 }
 
-/** DeleteTopics names only what is not there; the mutations find the rest now and then. */
-function deletions(type: FieldType, api: ApiSchema, version: number, known: Known, random: Seeded): unknown {
+/** DeleteTopics requests list only topics that do not exist. Mutations occasionally hit the real ones. */
+function deletions(
+  type: FieldType,
+  api: ApiSchema,
+  version: number,
+  existing: ExistingTopics,
+  random: Seeded,
+): unknown {
   return plain(
     'topics',
     type,
     api,
     version,
-    { topics: ['not-there'], topicIds: known.topicIds.map(() => 'AAAAAAAAAAAAAAAAAAAAAA') },
+    { topics: ['not-there'], topicIds: existing.topicIds.map(() => 'AAAAAAAAAAAAAAAAAAAAAA') },
     random,
   )
 }
 
-function plain(name: string, type: FieldType, api: ApiSchema, version: number, known: Known, random: Seeded): unknown {
+function plain(
+  name: string,
+  type: FieldType,
+  api: ApiSchema,
+  version: number,
+  existing: ExistingTopics,
+  random: Seeded,
+): unknown {
   switch (type.kind) {
     case 'bool':
       return random.below(2) === 1
@@ -170,23 +187,23 @@ function plain(name: string, type: FieldType, api: ApiSchema, version: number, k
     case 'float64':
       return random.below(1000) / 7
     case 'uuid':
-      return random.below(4) === 0 ? 'AAAAAAAAAAAAAAAAAAAAAA' : random.pick(known.topicIds)
+      return random.below(4) === 0 ? 'AAAAAAAAAAAAAAAAAAAAAA' : random.pick(existing.topicIds)
     case 'string':
-      return /topic|name/i.test(name) && random.below(4) !== 0 ? random.pick(known.topics) : random.pick(words)
+      return /topic|name/i.test(name) && random.below(4) !== 0 ? random.pick(existing.topics) : random.pick(words)
     case 'bytes':
       return random.bytes(random.below(40))
     case 'records':
       return records(random)
     case 'array': {
       const length = random.pick([0, 1, 1, 1, 2, 3])
-      return Array.from({ length }, () => plain(name, type.element, api, version, known, random))
+      return Array.from({ length }, () => plain(name, type.element, api, version, existing, random))
     }
     case 'struct':
-      return struct(type.fields, api, version, known, random)
+      return struct(type.fields, api, version, existing, random)
   }
 }
 
-/** A batch, whole or spoilt below its CRC so that the CRC is right and what it covers is not. */
+/** Generates a batch that is sometimes corrupt, usually with a CRC that matches the corrupt content. */
 function records(random: Seeded): Buffer {
   const count = 1 + random.below(5)
   const list = Array.from({ length: count }, (_, index) => ({
@@ -200,12 +217,12 @@ function records(random: Seeded): Buffer {
       ? { producerId: random.below(5), producerEpoch: random.below(3), baseSequence: random.below(10) }
       : {}
   const batch = Buffer.from(buildBatch(list, { codec: random.pick(codecs), ...producer }))
-  if (random.below(3) === 0) spoil(batch, random)
+  if (random.below(3) === 0) corrupt(batch, random)
   if (random.below(20) === 0) return Buffer.concat([batch, batch])
   return batch
 }
 
-function spoil(batch: Buffer, random: Seeded): void {
+function corrupt(batch: Buffer, random: Seeded): void {
   switch (random.below(8)) {
     case 0:
       batch.writeInt32BE(random.pick(numbers), 57)

@@ -120,7 +120,7 @@ t.test('npm installs it', async (t) => {
   t.equal(ending.code, 0, 'a node starts and stops')
 
   await symlink(resolve('node_modules/kafkajs'), join(elsewhere, 'node_modules/kafkajs'))
-  const page = pageSection('docs/testing-your-app.md', '## In the process of the test')
+  const page = pageSection('docs/testing-your-app.md', '## In-process clusters')
   await writeFile(join(elsewhere, 'orders.test.mjs'), /```js\n([^]*?)```/.exec(page)?.[1] ?? '')
   const suite = await runChild(process.execPath, ['--test'], { cwd: elsewhere, env })
   t.equal(suite.code, 0, `the example in the documentation passes\n${suite.stdout}`)

@@ -1,14 +1,14 @@
-/** Arbitrary messages for property tests, made from the schemas. */
+/** Generates arbitrary messages from the schemas for property tests. */
 import fc from 'fast-check'
 import { unreachable } from '../../lib/common/assert.ts'
 import { type Field, type Fields, type FieldType, inRange, type MessageSchema } from '../../lib/protocol/schema.ts'
 
-/** A message with every field given, as a decoder would show it: fields that the version lacks have their defaults. */
+/** Generates a message in its decoded form, in which fields that the version does not have hold their defaults. */
 export function arbitraryMessage(schema: MessageSchema, version: number): fc.Arbitrary<Record<string, unknown>> {
   return arbitraryStruct(schema.fields, version, inRange(schema.flexible, version))
 }
 
-/** What a decoder shows where the wire has nothing. */
+/** Returns the value that a decoder yields for an absent field. */
 export function defaultOf(field: Field): unknown {
   const { type, fallback } = field
   if (Array.isArray(fallback)) return []

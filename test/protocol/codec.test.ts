@@ -1,5 +1,6 @@
 /**
- * The codecs of every API and version: golden bytes, round trips, agreement with the plain twin, and what bad bytes do.
+ * Tests the codecs of every API and version: golden bytes, round trips, agreement with the reference interpreter, and
+ * invalid input.
  */
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
@@ -61,7 +62,7 @@ function hex(text: string): Buffer {
   return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
 }
 
-t.test('golden bytes, old encoding: Metadata v1 request and response', async (t) => {
+t.test('Metadata v1 requests and responses match their golden bytes', async (t) => {
   const request = hex(`
     00000002        // two topics
     0001 61         // "a"
@@ -92,7 +93,7 @@ t.test('golden bytes, old encoding: Metadata v1 request and response', async (t)
   assertMatch(t, codec(metadata.response, 1).decode(new Reader(response)), value)
 })
 
-t.test('golden bytes, flexible encoding: Produce v9 and CreateTopics v7', async (t) => {
+t.test('flexible Produce v9 and CreateTopics v7 messages match their golden bytes', async (t) => {
   const request = hex(`
     00              // no transactional id
     ffff 00007530   // acks -1, 30 s
@@ -132,7 +133,7 @@ t.test('golden bytes, flexible encoding: Produce v9 and CreateTopics v7', async 
   assertMatch(t, codec(createTopics.response, 7).decode(new Reader(response)), { topics })
 })
 
-t.test('golden bytes: nullable structs, tagged fields of several kinds', async (t) => {
+t.test('nullable structs and tagged fields match their golden bytes', async (t) => {
   const withCursor = hex('01 000007d0 01 02 74 00000005 00 00')
   const request = { topics: [], cursor: { topicName: 't', partitionIndex: 5 } }
   t.strictSame(encode(codec(describeTopicPartitions.request, 0), request), withCursor)
@@ -158,7 +159,7 @@ t.test('golden bytes: nullable structs, tagged fields of several kinds', async (
   })
 })
 
-t.test('golden bytes: features that no API uses yet, such as nullable tagged fields', async (t) => {
+t.test('schema features that no API uses yet, such as nullable tagged fields, match their golden bytes', async (t) => {
   const schema = message('Odd', '0-1', '1+', {
     second: bytes('1+', { tag: 2 }),
     first: struct(
@@ -197,37 +198,37 @@ t.test('golden bytes: features that no API uses yet, such as nullable tagged fie
 
 t.test('uuids that share a slot of the cache are distinguished', async (t) => {
   for (let round = 0; round < 2; round++) {
-    for (let at = 0; at < 16; at++) {
+    for (let index = 0; index < 16; index++) {
       const raw = Buffer.from('00112233445566778899aabbccddeeff', 'hex')
       t.equal(new Reader(raw).uuid(), 'ABEiM0RVZneImaq7zN3u_w')
-      raw[at] = (raw[at] as number) ^ 0x80
-      t.equal(new Reader(raw).uuid(), raw.toString('base64url'), 'next to one of which it differs in this byte only')
-      if (at < 4) raw[at + 12] = (raw[at + 12] as number) ^ 0x80
-      else if (at >= 12) raw[at - 12] = (raw[at - 12] as number) ^ 0x80
+      raw[index] = (raw[index] as number) ^ 0x80
+      t.equal(new Reader(raw).uuid(), raw.toString('base64url'), 'a UUID that differs from a cached one in one byte')
+      if (index < 4) raw[index + 12] = (raw[index + 12] as number) ^ 0x80
+      else if (index >= 12) raw[index - 12] = (raw[index - 12] as number) ^ 0x80
       t.equal(new Reader(raw).uuid(), raw.toString('base64url'))
     }
     t.equal(new Reader(Buffer.alloc(16)).uuid(), 'AAAAAAAAAAAAAAAAAAAAAA')
   }
 })
 
-t.test('tolerated as in Kafka: trailing bytes, other negative lengths, unknown tags, invalid UTF-8', async (t) => {
+t.test('trailing bytes, any negative length, unknown tags and invalid UTF-8 are tolerated, as in Kafka', async (t) => {
   const decode = (version: number, text: string) => codec(metadata.request, version).decode(new Reader(hex(text)))
   t.strictSame(
-    decode(1, '00000001 0001 61 ffffff').topics?.map((each) => each.name),
+    decode(1, '00000001 0001 61 ffffff').topics?.map((topic) => topic.name),
     ['a'],
   )
   t.equal(decode(1, 'fffffffe').topics, null)
   t.strictSame(
-    decode(1, '00000001 0001 ff').topics?.map((each) => each.name),
+    decode(1, '00000001 0001 ff').topics?.map((topic) => topic.name),
     ['�'],
   )
   t.strictSame(
-    decode(9, '02 02 61 01 63 02 aabb 00 00 00 02 05 00 ff7f 01 00').topics?.map((each) => each.name),
+    decode(9, '02 02 61 01 63 02 aabb 00 00 00 02 05 00 ff7f 01 00').topics?.map((topic) => topic.name),
     ['a'],
   )
 })
 
-t.test('values that do not fit their type are internal bugs', async (t) => {
+t.test('encoding a value that does not fit its type throws AssertionError', async (t) => {
   const bad = (value: object) => () => encode(codec(metadata.response, 1), value)
   assertThrows(t, bad({ brokers: [{ nodeId: 2 ** 31, host: 'h', port: 1 }], topics: [] }), AssertionError)
   assertThrows(t, bad({ brokers: [{ nodeId: 1.5, host: 'h', port: 1 }], topics: [] }), AssertionError)
@@ -237,16 +238,16 @@ t.test('values that do not fit their type are internal bugs', async (t) => {
   assertThrows(t, () => codec(metadata.request, 14), AssertionError)
 })
 
-t.test('a message that quotes a long name is cut', async (t) => {
+t.test('a long error message is truncated', async (t) => {
   const errorMessage = `unknown: ${'é'.repeat(32_767)}`
-  const answer = { configs: [], errorCode: 1, errorMessage, resourceType: 2, resourceName: 'x' }
+  const response = { configs: [], errorCode: 1, errorMessage, resourceType: 2, resourceName: 'x' }
   const writer = new Writer()
-  codec(describeConfigs.response, 1).encode(writer, { results: [answer] })
+  codec(describeConfigs.response, 1).encode(writer, { results: [response] })
   const [result] = codec(describeConfigs.response, 1).decode(new Reader(Buffer.concat(writer.finish()))).results
   t.equal(result?.errorMessage, errorMessage.slice(0, 10_000))
 })
 
-t.test('int64 beyond 2^53: the nearest number, limited to 64 bits', async (t) => {
+t.test('int64 values beyond 2^53 are rounded, and values beyond 64 bits are clamped', async (t) => {
   const written = (value: number) => {
     const writer = new Writer()
     writer.int64(value)
@@ -275,7 +276,7 @@ t.test('unsigned varints have at most 32 bits', async (t) => {
   assertThrows(t, () => new Reader(hex('8080')).uvarint(), DecodeError)
 })
 
-t.test('a growing frame keeps its content', async (t) => {
+t.test('a writer keeps its content when its buffer grows', async (t) => {
   const writer = new Writer(1)
   const expected: number[] = []
   for (let i = 0; i < 5000; i++) {
@@ -303,10 +304,10 @@ t.test('records are not copied', async (t) => {
   const both = Buffer.alloc(8192, 3)
   const joined = new Writer()
   joined.sized([both.subarray(0, 4096), both.subarray(4096)], true)
-  t.strictSame(joined.finish().slice(1), [both], 'neighbors in memory are one piece')
+  t.strictSame(joined.finish().slice(1), [both], 'adjacent buffers are merged')
 })
 
-t.test('every API and version: messages survive a round trip, and the plain codec agrees', async (t) => {
+t.test('messages of every API and version survive a round trip, and the reference interpreter agrees', async (t) => {
   let tried = 0
   for (const { name, schema, version } of subjects) {
     const generated = codec(schema, version)
@@ -342,9 +343,9 @@ function mutated(bytes: Buffer, below: (bound: number) => number): Buffer {
   return below(3) === 0 ? copy.subarray(0, below(copy.length + 1)) : copy
 }
 
-t.test('truncated or changed bytes: a message or a DecodeError, as from the plain codec', async (t) => {
+t.test('mutated input yields the same message or DecodeError as in the reference interpreter', async (t) => {
   const below = seeded(seed).below
-  let refused = 0
+  let rejected = 0
   for (const { name, schema, version } of subjects) {
     const generated = codec(schema, version)
     const plain = plainCodec(schema, version)
@@ -354,7 +355,7 @@ t.test('truncated or changed bytes: a message or a DecodeError, as from the plai
         const bad = mutated(bytes, below)
         try {
           const got = outcome(generated, bad)
-          if (got === 'DecodeError') refused++
+          if (got === 'DecodeError') rejected++
           deepStrictEqual(outcome(plain, bad), got)
         } catch (error) {
           t.fail(`${name} of ${bad.toString('hex')}: ${String(error)}`, { repeat })
@@ -363,7 +364,7 @@ t.test('truncated or changed bytes: a message or a DecodeError, as from the plai
       }
     }
   }
-  t.ok(refused > 1000, `${refused} refused`)
+  t.ok(rejected > 1000, `${rejected} rejected`)
 })
 
 t.test('every truncated message is rejected', async (t) => {

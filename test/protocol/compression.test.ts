@@ -31,12 +31,12 @@ assertThrows(t, () => compress('zstd', Buffer.from('a')), /loadCodecs/)
 t.equal(
   String(decompress('snappy', compress('snappy', Buffer.from('a')), 1)),
   'a',
-  'what loads when it is needed waits for nothing',
+  'snappy loads on demand without loadCodecs()',
 )
 t.equal(String(decompress('lz4', compress('lz4', Buffer.from('a')), 1)), 'a')
 await loadCodecs()
 
-/** Bytes that compress somewhat: words of a small alphabet between noise. */
+/** Arbitrary input: either random bytes or compressible text. */
 const arbitraryBytes = fc.oneof(
   fc.uint8Array({ maxLength: 3000 }).map((bytes) => Buffer.from(bytes)),
   fc
@@ -44,7 +44,7 @@ const arbitraryBytes = fc.oneof(
     .map((words) => Buffer.from(words.join(''))),
 )
 
-t.test('codec numbers and names', async (t) => {
+t.test('codec ids and names map to each other', async (t) => {
   for (const [i, name] of (['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const).entries()) {
     t.equal(codecName(i), name)
     t.equal(codecNumber(name), i)
@@ -64,7 +64,7 @@ t.test('data survives a round trip; the output limit is exact', async (t) => {
         deepStrictEqual(error instanceof CodecError && error.kind, 'tooLarge')
         return
       }
-      // LZ4 is let through where no input of this size could be a danger.
+      // LZ4 skips the size check for input that is too small to be a decompression bomb.
       deepStrictEqual(codec, 'lz4')
     })
     const result = fc.check(property, { seed, numRuns: 60 })
@@ -72,7 +72,7 @@ t.test('data survives a round trip; the output limit is exact', async (t) => {
   }
 })
 
-t.test('levels of gzip and zstd', async (t) => {
+t.test('gzip and zstd honor the compression level', async (t) => {
   const bytes = Buffer.from(Array.from({ length: 20_000 }, (_, i) => `line ${i * 7919} `).join(''))
   for (const codec of ['gzip', 'zstd'] as const) {
     t.not(compress(codec, bytes, 9).length, compress(codec, bytes, 1).length)
@@ -80,7 +80,7 @@ t.test('levels of gzip and zstd', async (t) => {
   }
 })
 
-t.test('snappy: raw blocks (librdkafka), framed blocks (Java), concatenated streams', async (t) => {
+t.test('snappy accepts raw blocks (librdkafka), framed blocks (Java) and concatenated streams', async (t) => {
   const bytes = Buffer.from('a raw block, '.repeat(10_000))
   t.ok(decompress('snappy', snappy.compressSync(bytes), mebibyte).equals(bytes))
   const framed = compress('snappy', bytes)
@@ -89,7 +89,7 @@ t.test('snappy: raw blocks (librdkafka), framed blocks (Java), concatenated stre
   t.equal(decompress('snappy', compress('snappy', Buffer.alloc(0)), 10).length, 0)
 })
 
-t.test('lz4: output size, checksums, uncompressed blocks', async (t) => {
+t.test('lz4 computes the output size of frames with checksums and uncompressed blocks', async (t) => {
   const random = seeded(seed)
   for (const bytes of [
     Buffer.alloc(0),
@@ -105,7 +105,7 @@ t.test('lz4: output size, checksums, uncompressed blocks', async (t) => {
   }
 })
 
-t.test('zstd: unknown content size, several frames, skippable frames, in Node and WebAssembly', async (t) => {
+t.test('both zstd implementations handle unknown content sizes, multiple frames and skippable frames', async (t) => {
   const bytes = Buffer.from('zstandard '.repeat(40_000))
   for (const zstd of [await loadZstd(), await loadWasmZstd()]) {
     const frame = zstdCompress(zstd, bytes)
@@ -124,7 +124,7 @@ t.test('zstd: unknown content size, several frames, skippable frames, in Node an
     const lying = Buffer.from('28b52ffd e0 ffffffffff000000 190000616263'.replaceAll(' ', ''), 'hex')
     assertThrows(t, () => zstdDecompress(zstd, lying, mebibyte), { name: 'CodecError', kind: 'tooLarge' })
     assertThrows(t, () => zstdDecompress(zstd, lying, 2 ** 45), { name: 'CodecError', kind: 'garbage' })
-    t.ok(zstdDecompress(zstd, frame, bytes.length).equals(bytes), 'still right afterwards')
+    t.ok(zstdDecompress(zstd, frame, bytes.length).equals(bytes), 'still works after the errors')
   }
 })
 
@@ -144,28 +144,28 @@ t.test('decompression bombs are stopped early, without much memory', async (t) =
   }
 })
 
-t.test('invalid data only raises CodecError', async (t) => {
+t.test('invalid data throws only CodecError', async (t) => {
   const random = seeded(seed)
   const bytes = Buffer.concat([Buffer.from('some words '.repeat(300)), random.bytes(500)])
-  let refused = 0
+  let rejected = 0
   for (const codec of packed) {
     const good = compress(codec, bytes)
     for (let round = 0; round < 1500; round++) {
       const bad = round % 10 === 0 ? random.bytes(random.below(200)) : Buffer.from(good)
       for (let left = 1 + random.below(4); left > 0 && bad.length > 0; left--) {
-        bad[random.below(1 + random.below(bad.length))] = random.below(256) // The beginning more often than the end.
+        bad[random.below(1 + random.below(bad.length))] = random.below(256) // Favors the start of the data.
       }
       const cut = random.below(3) === 0 ? bad.subarray(0, random.below(bad.length + 1)) : bad
       try {
         const output = decompress(codec, cut, mebibyte)
         if (output.length > mebibyte) t.fail(`${codec}: ${output.length} bytes of ${cut.toString('hex')}`, { repeat })
       } catch (error) {
-        refused++
+        rejected++
         if (!(error instanceof CodecError)) t.fail(`${codec}: ${String(error)} of ${cut.toString('hex')}`, { repeat })
       }
     }
     t.ok(decompress(codec, good, mebibyte).equals(bytes), `${codec} still works`)
     assertThrows(t, () => decompress(codec, Buffer.alloc(0), mebibyte), CodecError)
   }
-  t.ok(refused > 2000, `${refused} refused`)
+  t.ok(rejected > 2000, `${rejected} rejected`)
 })

@@ -18,7 +18,7 @@ function hex(text: string): Buffer {
   return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
 }
 
-t.test('a request of each kind of header, byte by byte', async (t) => {
+t.test('requests with both header versions match their golden bytes', async (t) => {
   const old = hex('00000011 0003 0001 00000007 0003 6b6361 00000000')
   t.strictSame(Buffer.concat(encodeRequest(metadata, 1, 7, 'kca', { topics: [] })), old)
   const header = readRequestHeader(old.subarray(4))
@@ -39,14 +39,14 @@ t.test('tagged fields in headers are skipped; unknown later versions have flexib
   assertThrows(t, () => readRequestHeader(hex('0012 0063 00000001 0001 61')), DecodeError)
 })
 
-t.test('unknown API keys are returned; truncated headers raise', async (t) => {
+t.test('unknown API keys are returned, and truncated headers throw', async (t) => {
   assertMatch(t, readRequestHeader(hex('03e7 0000 00000001')), { apiKey: 999, api: undefined, correlationId: 1 })
   const whole = hex('0003 0001 00000007 0003 6b6361')
   for (let end = 0; end < whole.length; end++)
     assertThrows(t, () => readRequestHeader(whole.subarray(0, end)), DecodeError)
 })
 
-t.test('responses: header v1 when flexible, but ApiVersions always v0', async (t) => {
+t.test('flexible responses use header v1, except that ApiVersions always uses v0', async (t) => {
   t.strictSame(
     Buffer.concat(encodeResponse(apiVersions, 3, 5, { errorCode: 35, apiKeys: [] })).subarray(4, 10),
     hex('00000005 0023'),

@@ -1,6 +1,7 @@
 /**
- * The plain twin of lib/protocol/codec.ts: schemas interpreted with a closure per field. Slow and easy to check by eye;
- * tests hold the generated codecs against it, and test/bench/codec.bench.ts says what is gained.
+ * A reference implementation of lib/protocol/codec.ts that interprets schemas with one closure per field. It is slow
+ * but easy to review. Tests compare the generated codecs with it, and test/bench/codec.bench.ts measures the
+ * difference.
  */
 import { assert } from '../../lib/common/assert.ts'
 import { DecodeError, type Reader } from '../../lib/protocol/reader.ts'
@@ -15,9 +16,9 @@ import {
 } from '../../lib/protocol/schema.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
 
-/** Both directions of one message at one version. */
+/** The encoder and decoder of one version of a message. */
 export interface Codec<F extends Fields = Fields> {
-  /** Raises DecodeError. Views (bytes, records) point into the reader's frame. */
+  /** Decodes a message. Bytes and records are views into the reader's frame. Throws DecodeError. */
   decode(reader: Reader): Decoded<F>
   encode(writer: Writer, value: Encodable<F>): void
 }
@@ -36,13 +37,13 @@ const cache = new WeakMap<MessageSchema, Map<number, Codec>>()
 export function plainCodec<F extends Fields>(schema: MessageSchema<F>, version: number): Codec<F> {
   let versions = cache.get(schema)
   if (versions === undefined) cache.set(schema, (versions = new Map<number, Codec>()))
-  let found = versions.get(version)
-  if (found === undefined) {
+  let cached = versions.get(version)
+  if (cached === undefined) {
     assert(inRange(schema.versions, version), `${schema.name} has no version ${version}`)
-    found = structPair(schema.fields, version, inRange(schema.flexible, version)) as unknown as Codec
-    versions.set(version, found)
+    cached = structPair(schema.fields, version, inRange(schema.flexible, version)) as unknown as Codec
+    versions.set(version, cached)
   }
-  return found as unknown as Codec<F>
+  return cached as unknown as Codec<F>
 }
 
 function structPair(fields: Fields, version: number, flexible: boolean): Pair {
@@ -67,12 +68,12 @@ function structPair(fields: Fields, version: number, flexible: boolean): Pair {
         for (let left = reader.uvarint(); left > 0; left--) {
           const tag = reader.uvarint()
           const size = reader.uvarint()
-          const known = tagged.find((t) => t.tag === tag)
+          const taggedField = tagged.find((t) => t.tag === tag)
           const end = reader.position + size
           if (size > reader.remaining) throw new DecodeError(`tag ${tag} of ${size} bytes, ${reader.remaining} left`)
-          if (known === undefined) reader.skip(size)
+          if (taggedField === undefined) reader.skip(size)
           else {
-            value[known.name] = known.pair.decode(reader)
+            value[taggedField.name] = taggedField.pair.decode(reader)
             if (reader.position !== end) throw new DecodeError(`tag ${tag} is not ${size} bytes long`)
           }
         }
@@ -208,7 +209,7 @@ function arrayPair(element: Pair, flexible: boolean, nullable: boolean): Pair {
         if (!nullable) throw new DecodeError('null where an array must be')
         return null
       }
-      // Every element takes a byte at least, so a count that lies cannot make us allocate.
+      // Every element takes at least one byte, so this check prevents large allocations for a false count.
       if (count > reader.remaining) throw new DecodeError(`an array of ${count} with ${reader.remaining} bytes left`)
       const values: unknown[] = []
       for (let i = 0; i < count; i++) values.push(element.decode(reader))
@@ -221,7 +222,7 @@ function arrayPair(element: Pair, flexible: boolean, nullable: boolean): Pair {
       }
       const values = value as unknown[]
       writer.length(values.length, flexible, false)
-      for (const each of values) element.encode(writer, each)
+      for (const value of values) element.encode(writer, value)
     },
   }
 }

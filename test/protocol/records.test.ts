@@ -45,7 +45,7 @@ function hex(text: string): Buffer {
   return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
 }
 
-t.test('golden bytes of a batch', async (t) => {
+t.test('a built batch matches its golden bytes', async (t) => {
   const expected = hex(`
     0000000000000000 00000044 ffffffff 02 00000000 0000 00000001    // offset, length, epoch, magic, CRC, attributes, last delta
     0000000000000064 0000000000000065                                // timestamps 100 and 101
@@ -88,22 +88,22 @@ t.test('batches survive a round trip with every codec', async (t) => {
         const records = readRecords(batch)
         deepStrictEqual(
           records.map(({ key, value, timestamp, headers }) => ({ key, value, timestamp, headers })),
-          inputs.map((each) => ({ ...each })),
+          inputs.map((input) => ({ ...input })),
         )
         deepStrictEqual(
-          records.map((each) => each.offset),
+          records.map((record) => record.offset),
           inputs.map((_, i) => offset + i),
         )
         const structure = checkStructure(batch, recordsSection(batch))
         const base = inputs[0]?.timestamp ?? 0
-        const largest = Math.max(...inputs.map((each) => each.timestamp))
+        const largest = Math.max(...inputs.map((input) => input.timestamp))
         deepStrictEqual(structure, {
           fault: 'none',
           faultAt: -1,
           maxTimestampDelta: largest - base,
-          minTimestampDelta: Math.min(...inputs.map((each) => each.timestamp)) - base,
-          maxTimestampAt: inputs.findIndex((each) => each.timestamp === largest),
-          firstNullKeyAt: inputs.findIndex((each) => each.key === null),
+          minTimestampDelta: Math.min(...inputs.map((input) => input.timestamp)) - base,
+          maxTimestampAt: inputs.findIndex((input) => input.timestamp === largest),
+          firstNullKeyAt: inputs.findIndex((input) => input.key === null),
         })
       },
     )
@@ -112,7 +112,7 @@ t.test('batches survive a round trip with every codec', async (t) => {
   }
 })
 
-t.test('header fields that a builder sets', async (t) => {
+t.test('the builder sets the header fields from its options', async (t) => {
   const records: RecordInput[] = [{ value: null }, { value: null }, { value: null }]
   const numbers = { producerId: 2 ** 40, producerEpoch: 7, baseSequence: 0x7ffffffe, baseOffset: 2 ** 45 }
   const batch = buildBatch(records, { ...numbers, transactional: true, control: true })
@@ -131,7 +131,7 @@ t.test('header fields that a builder sets', async (t) => {
     { logAppendTime: true },
   )
   t.strictSame(
-    readRecords(stamped).map((each) => each.timestamp),
+    readRecords(stamped).map((record) => record.timestamp),
     [9, 9, 9],
   )
 })
@@ -164,7 +164,7 @@ t.test('a records field is split into batches; a truncated one at its end is rep
   assertMatch(t, splitBatches(huge), { batches: [], corrupt: false })
 })
 
-/** A batch of one record section given in hex, with a count. */
+/** Builds a batch from a records section in hex and a record count. */
 function batchOf(section: string, count: number): Buffer {
   const template = buildBatch([{ value: null }])
   const batch = Buffer.concat([template.subarray(0, batchHeaderBytes), hex(section)])
@@ -175,11 +175,11 @@ function batchOf(section: string, count: number): Buffer {
   return batch
 }
 
-t.test('faults in the structure of records', async (t) => {
+t.test('structural errors in records are detected and classified', async (t) => {
   const good = '0c 00 00 00 01 01 00'
   const cases: readonly [string, string, number, string, number][] = [
     ['good', good, 1, 'none', -1],
-    ['fewer records than said', good, 2, 'count', 1],
+    ['fewer records than the count', good, 2, 'count', 1],
     ['more bytes than records', `${good} 00`, 1, 'count', 1],
     ['no records', '', 1, 'count', 0],
     ['count of zero', good, 0, 'count', 0],
@@ -192,7 +192,7 @@ t.test('faults in the structure of records', async (t) => {
     ['key over the end', '0c 00 00 00 7e 01 00', 1, 'malformed', 0],
     ['key of 2^31', '16 00 00 00 feffffff0f 01 00 00', 1, 'malformed', 0],
     ['value over the record', `0c 00 00 00 01 04 00 ${good}`, 2, 'malformed', 0],
-    ['bytes behind the headers', '0e 00 00 00 01 01 00 00', 1, 'malformed', 0],
+    ['bytes after the headers', '0e 00 00 00 01 01 00 00', 1, 'malformed', 0],
     ['headers below zero', '0c 00 00 00 01 01 01', 1, 'malformed', 0],
     ['more headers than bytes', '0c 00 00 00 01 01 7e', 1, 'malformed', 0],
     ['a header without a key', '10 00 00 00 01 01 02 01 01', 1, 'malformed', 0],
@@ -206,7 +206,7 @@ t.test('faults in the structure of records', async (t) => {
   }
 })
 
-t.test('varlong deltas of every size', async (t) => {
+t.test('timestamp deltas of every varlong size survive a round trip', async (t) => {
   for (const delta of [
     0,
     1,
@@ -232,10 +232,10 @@ t.test('varlong deltas of every size', async (t) => {
   }
 })
 
-t.test('changed records: records without a fault can be read, others raise DecodeError', async (t) => {
+t.test('mutated records that pass the structure check can be read, and others throw only DecodeError', async (t) => {
   const random = seeded(seed)
   let passed = 0
-  let refused = 0
+  let rejected = 0
   for (const inputs of fc.sample(fc.array(arbitraryRecord, { minLength: 1, maxLength: 6 }), { seed, numRuns: 200 })) {
     const batch = buildBatch(inputs)
     for (let round = 0; round < 50; round++) {
@@ -247,18 +247,18 @@ t.test('changed records: records without a fault can be read, others raise Decod
         const records = readRecords(bad)
         if (fault === 'none')
           deepStrictEqual(
-            records.map((each) => each.offset),
+            records.map((record) => record.offset),
             inputs.map((_, i) => i),
           )
         passed++
       } catch (error) {
         if (fault === 'none' || !(error instanceof DecodeError))
           t.fail(`${fault}, ${String(error)}: ${bad.toString('hex')}`, { repeat })
-        refused++
+        rejected++
       }
     }
   }
-  t.ok(passed > 100 && refused > 100, `${passed} passed, ${refused} refused`)
+  t.ok(passed > 100 && rejected > 100, `${passed} passed, ${rejected} rejected`)
 })
 
 t.test('a key or value that reaches into the next record is rejected', async (t) => {
@@ -269,12 +269,12 @@ t.test('a key or value that reaches into the next record is rejected', async (t)
       t,
       () => new RecordCursor(batch, recordsSection(batch)).next(),
       DecodeError,
-      'whether headers are asked for or not',
+      'even if the headers are not read',
     )
   }
 })
 
-t.test('a cursor shows one record at a time', async (t) => {
+t.test('a cursor exposes one record at a time', async (t) => {
   const batch = buildBatch(
     [
       { value: Buffer.from('a'), timestamp: 3 },
@@ -292,7 +292,7 @@ t.test('a cursor shows one record at a time', async (t) => {
   t.notOk(cursor.next())
 })
 
-t.test('unknown codecs', async (t) => {
+t.test('unknown codec ids throw CodecError', async (t) => {
   for (const number of [5, 6, 7]) {
     const batch = buildBatch([{ value: null }])
     batch.writeInt16BE(number, 21)
@@ -302,7 +302,7 @@ t.test('unknown codecs', async (t) => {
 
 const require = createRequire(join(process.cwd(), 'package.json'))
 
-t.test('batches that kafkajs builds', async (t) => {
+t.test('batches built by kafkajs are decoded correctly', async (t) => {
   const { RecordBatch: makeBatch } = require('kafkajs/src/protocol/recordBatch/v0') as {
     RecordBatch: (options: object) => Promise<{ buffer: Buffer }>
   }
@@ -352,7 +352,7 @@ interface Captured {
   readonly batch: string
 }
 
-t.test('batches captured from librdkafka and Java clients', async (t) => {
+t.test('batches captured from librdkafka and Java clients are decoded correctly', async (t) => {
   const captured = JSON.parse(
     readFileSync(join('test', 'protocol', 'captured-batches.json'), 'utf8'),
   ) as readonly Captured[]
@@ -363,7 +363,7 @@ t.test('batches captured from librdkafka and Java clients', async (t) => {
     t.equal(computedCrc(batch), storedCrc(batch))
     t.equal(codecNames[batch.readInt16BE(21) & 7], codec)
     assertMatch(t, checkStructure(batch, recordsSection(batch)), { fault: 'none' })
-    const values = readRecords(batch).map((each) => String(each.value))
+    const values = readRecords(batch).map((record) => String(record.value))
     t.strictSame(
       values,
       Array.from({ length: recordCount(batch) }, (_, i) => `${client} line ${i}: the same words again and again`),
@@ -371,15 +371,15 @@ t.test('batches captured from librdkafka and Java clients', async (t) => {
   }
 })
 
-t.test('murmur2 as in Kafka', async (t) => {
-  const known: readonly [string, number][] = [
+t.test('murmur2 produces the same hashes as Kafka', async (t) => {
+  const vectors: readonly [string, number][] = [
     ['21', -973932308],
     ['foobar', -790332482],
     ['a-little-bit-long-string', -985981536],
     ['a-little-bit-longer-string', -1486304829],
     ['lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8', -58897971],
   ]
-  for (const [text, hash] of known) t.equal(murmur2(Buffer.from(text)), hash, text)
+  for (const [text, hash] of vectors) t.equal(murmur2(Buffer.from(text)), hash, text)
   t.equal(murmur2(Buffer.from([97, 98, 99])), 479470107)
   t.equal(partitionForKey(Buffer.from('21'), 7), (-973932308 & 0x7fffffff) % 7)
 })

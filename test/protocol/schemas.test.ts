@@ -1,6 +1,6 @@
 /**
- * Our schemas against the facts of Kafka's own, field by field and version by version, where those facts are present:
- * in the folder that SAMSA_KAFKA_PROTOCOL names (messages.json, errors.json), or ../shared/kafka-protocol.
+ * Compares Samsa's schemas with Kafka's definitions, for every field and version. The definitions (messages.json and
+ * errors.json) are read from SAMSA_KAFKA_PROTOCOL or ../shared/kafka-protocol, if they exist.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -33,7 +33,7 @@ const skip = existsSync(join(folder, 'messages.json'))
 interface TheirField {
   readonly name: string
   readonly type: string
-  /** Left out where it is that of the tag. */
+  /** Omitted if it equals `taggedVersions`. */
   readonly versions?: string
   readonly nullableVersions?: string
   readonly taggedVersions?: string
@@ -71,7 +71,7 @@ function ourName(name: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1)
 }
 
-/** Facts about one field at one version, in the same words for both sides. */
+/** Describes one version of a field, in a format that can be compared with `theirFacts`. */
 function ourFacts(field: Field, version: number, flexible: boolean): string {
   const isTagged = flexible && inRange(field.tagged, version)
   return [
@@ -143,7 +143,7 @@ function structFields(type: FieldType): Fields | undefined {
   return type.kind === 'struct' ? type.fields : undefined
 }
 
-/** Where both sides differ at one version, in words; `path` names the place. */
+/** Lists the differences between the two definitions at one version. `path` identifies the struct. */
 function differences(
   path: string,
   ours: Fields,
@@ -165,7 +165,9 @@ function differences(
     const inner = structFields(field.type)
     if (inner === undefined) return []
     const struct =
-      their.fields ?? message.commonStructs?.find((each) => each.name === their.type.replace('[]', ''))?.fields ?? []
+      their.fields ??
+      message.commonStructs?.find((common) => common.name === their.type.replace('[]', ''))?.fields ??
+      []
     return differences(place, inner, struct, message, version)
   })
 }
@@ -174,10 +176,10 @@ function numbers(range: VersionRange): number[] {
   return Array.from({ length: range.max - range.min + 1 }, (_, i) => range.min + i)
 }
 
-t.test('every field of every version is as in Kafka', { skip }, async (t) => {
+t.test("every field of every version matches Kafka's definition", { skip }, async (t) => {
   const theirs = read<{ apis: readonly TheirApi[] }>('messages.json').apis
   for (const api of apis) {
-    const their = theirs.find((each) => each.apiKey === api.key)
+    const their = theirs.find((candidate) => candidate.apiKey === api.key)
     if (their === undefined) {
       t.fail(`Kafka has no API ${api.key}`)
       continue
@@ -203,7 +205,7 @@ t.test('every field of every version is as in Kafka', { skip }, async (t) => {
   }
 })
 
-t.test('records of the offsets topic and the consumer protocol are as in Kafka', { skip }, async (t) => {
+t.test("the coordinator records and the consumer protocol match Kafka's definitions", { skip }, async (t) => {
   const { data, internal } = read<{
     data: readonly (TheirMessage & { name: string; validVersions: string })[]
     internal: Record<
@@ -211,7 +213,7 @@ t.test('records of the offsets topic and the consumer protocol are as in Kafka',
       readonly (TheirMessage & { name: string; validVersions: string })[]
     >
   }>('messages.json')
-  // Keys of the same shape are one structure here.
+  // Samsa uses one schema for keys that have the same shape.
   const others = [
     ['LegacyOffsetCommitKey', coordinatorRecords.offsetCommitKey],
     ['ConsumerGroupTargetAssignmentMetadataKey', coordinatorRecords.consumerGroupKey],
@@ -223,10 +225,10 @@ t.test('records of the offsets topic and the consumer protocol are as in Kafka',
     ...Object.values(transactionRecords),
     consumerProtocolAssignment,
     consumerProtocolSubscription,
-  ].map((each) => [each.name, each] as const)
+  ].map((schema) => [schema.name, schema] as const)
   for (const [name, ours] of [...named, ...others]) {
     const their = [...data, ...internal.groupCoordinator, ...internal.transactionCoordinator].find(
-      (each) => each.name === name,
+      (candidate) => candidate.name === name,
     )
     if (!their) {
       t.fail(`Kafka has no ${name}`)
@@ -244,7 +246,7 @@ t.test('records of the offsets topic and the consumer protocol are as in Kafka',
   }
 })
 
-t.test('every error is as in Kafka', { skip }, async (t) => {
+t.test("every error code matches Kafka's definition", { skip }, async (t) => {
   const theirs = read<{ errors: readonly TheirError[] }>('errors.json').errors
   const simple = ({ code, name, retriable }: TheirError) => `${code} ${name}${retriable ? ' retriable' : ''}`
   t.strictSame(errorTable().map(simple), theirs.map(simple))
@@ -254,7 +256,7 @@ t.test('every error is as in Kafka', { skip }, async (t) => {
   }
 })
 
-t.test('the table of APIs', async (t) => {
+t.test('the API registry is sorted by key and advertises the right versions', async (t) => {
   t.strictSame(
     apis.map((api) => api.key),
     apis.map((api) => api.key).sort((a, b) => a - b),
@@ -273,7 +275,7 @@ t.test('the table of APIs', async (t) => {
   t.equal(errorName(9999), 'UNKNOWN_SERVER_ERROR')
 })
 
-t.test('ranges of versions', async (t) => {
+t.test('version ranges are parsed', async (t) => {
   t.strictSame(versionRange('3'), { min: 3, max: 3 })
   t.strictSame(versionRange('3-5'), { min: 3, max: 5 })
   t.strictSame(versionRange('3+'), { min: 3, max: Infinity })

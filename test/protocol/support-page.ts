@@ -2,26 +2,26 @@
 import { advertised, apis, ownApis } from '../../lib/protocol/apis.ts'
 import type { ApiSchema, VersionRange } from '../../lib/protocol/schema.ts'
 
-/** What a served API does not do, by key; the others do all that Kafka's do. */
+/** Limitations of supported APIs, by API key. APIs without an entry behave as in Kafka. */
 const limits: Readonly<Record<number, string>> = {
-  0: 'Batches of magic 0 and 1 get INVALID_RECORD, as in Kafka 4. A compressed batch of over 8 MiB when decompressed, or `max.message.bytes` if that is more, gets MESSAGE_TOO_LARGE, and any of over 100 MiB; Kafka only bounds each of its records, by `max.decompressed.message.bytes`, as Samsa does too.',
-  1: 'A request that says it comes from a replica gets NOT_LEADER_OR_FOLLOWER: nodes replicate over a listener of their own. No tiered storage.',
-  2: 'No tiered storage: the earliest local offset is the log start, the latest tiered one is -1.',
-  22: 'Version 6 (two-phase commit) is hidden in Kafka too.',
-  35: 'One log directory.',
-  57: 'Features whose meaning is not there (share and streams groups) are not supported, so that clients do not use them.',
-  80: 'Answers when the change is committed, also where a client of version 1 would not wait for that.',
+  0: 'Batches with magic 0 or 1 are rejected with INVALID_RECORD, as in Kafka 4. A compressed batch is rejected with MESSAGE_TOO_LARGE if its decompressed size exceeds both 8 MiB and `max.message.bytes`, or exceeds 100 MiB. Kafka limits only the size of each record, with `max.decompressed.message.bytes`, which Samsa also enforces.',
+  1: 'Follower fetches are rejected with NOT_LEADER_OR_FOLLOWER, because nodes replicate over a separate listener. Tiered storage is not supported.',
+  2: 'Tiered storage is not supported: the earliest local offset is the log start offset, and the latest tiered offset is -1.',
+  22: 'Version 6 (two-phase commit) is not advertised, as in Kafka.',
+  35: 'A node has only one log directory.',
+  57: 'The features for share groups and streams groups are reported as unsupported, so that clients do not use them.',
+  80: 'The response is sent only after the change is committed, even if a version 1 request does not ask for that.',
 }
 
 interface Missing {
   readonly area: string
   /** Key and name, as in Kafka 4.3. */
   readonly apis: readonly (readonly [number, string])[]
-  /** What a person notices. */
+  /** The effect on users. */
   readonly without: string
 }
 
-/** What Kafka 4.3 serves to clients, or between its nodes, and Samsa does not. */
+/** APIs of Kafka 4.3, including inter-node APIs, that Samsa does not implement. */
 export const missing: readonly Missing[] = [
   {
     area: 'Delegation tokens',
@@ -31,10 +31,10 @@ export const missing: readonly Missing[] = [
       [40, 'ExpireDelegationToken'],
       [41, 'DescribeDelegationToken'],
     ],
-    without: 'Clients log in with passwords, certificates or OAuth tokens.',
+    without: 'Clients authenticate with passwords, certificates or OAuth tokens.',
   },
   {
-    area: 'Several log directories',
+    area: 'Multiple log directories',
     apis: [[34, 'AlterReplicaLogDirs']],
     without: 'A node has one log directory; replicas move between nodes, not between directories.',
   },
@@ -54,7 +54,7 @@ export const missing: readonly Missing[] = [
       [91, 'AlterShareGroupOffsets'],
       [92, 'DeleteShareGroupOffsets'],
     ],
-    without: 'Share consumers fail at once with an unsupported version.',
+    without: 'Share consumers fail immediately with an unsupported version error.',
   },
   {
     area: 'Streams groups',
@@ -62,7 +62,7 @@ export const missing: readonly Missing[] = [
       [88, 'StreamsGroupHeartbeat'],
       [89, 'StreamsGroupDescribe'],
     ],
-    without: 'The streams rebalance protocol cannot be chosen.',
+    without: 'The streams rebalance protocol cannot be used.',
   },
   {
     area: 'Client telemetry',
@@ -70,10 +70,10 @@ export const missing: readonly Missing[] = [
       [71, 'GetTelemetrySubscriptions'],
       [72, 'PushTelemetry'],
     ],
-    without: 'Clients send no metrics, as with a Kafka that has no plugin for them.',
+    without: 'Clients send no metrics, as with a Kafka broker that has no telemetry plugin.',
   },
   {
-    area: "Between Kafka's own nodes",
+    area: 'Inter-node APIs',
     apis: [
       [52, 'Vote'],
       [53, 'BeginQuorumEpoch'],
@@ -89,7 +89,7 @@ export const missing: readonly Missing[] = [
       [82, 'UpdateRaftVoter'],
     ],
     without:
-      "Samsa's nodes speak a protocol of their own to each other: a Kafka node cannot join them. No client sends these.",
+      "Samsa's nodes use their own protocol, so a Kafka node cannot join a Samsa cluster. Clients never send these requests.",
   },
 ]
 
@@ -99,25 +99,29 @@ function rangeText({ min, max }: VersionRange): string {
 
 function servedRow(api: ApiSchema): string {
   const range = advertised(api)
-  const said =
+  const advertisedNote =
     range.min === api.versions.min && range.max === api.versions.max ? '' : `; advertised as ${rangeText(range)}`
-  const flexible = api.request.flexible.min
-  const compact = flexible > api.versions.max ? 'none' : `${Math.max(flexible, api.versions.min)}+`
-  return `| ${api.key} | ${api.name} | ${rangeText(api.versions)}${said} | ${compact} | ${limits[api.key] ?? ''} |`
+  const { flexible } = api.request
+  const firstFlexible = Math.max(flexible.min, api.versions.min)
+  // An API without flexible versions has an empty range, whose maximum is below its minimum.
+  const compact = firstFlexible > Math.min(flexible.max, api.versions.max) ? 'none' : `${firstFlexible}+`
+  return `| ${api.key} | ${api.name} | ${rangeText(api.versions)}${advertisedNote} | ${compact} | ${limits[api.key] ?? ''} |`
 }
 
-/** What the APIs do that Kafka does not have, by key. */
+/** Descriptions of Samsa's extension APIs, by API key. */
 const purposes: Readonly<Record<number, string>> = {
   10000:
-    'Hands the leadership of the metadata quorum to a chosen voter (`samsa quorum transfer`); answers when another leader is seen.',
+    'Transfers leadership of the metadata quorum to the given voter (`samsa quorum transfer`). Responds once a new leader is known.',
   10001:
-    'Adds, removes and lists faults of the node that is asked (`samsa chaos isolate` and others); refused unless `chaos.enabled=true`.',
-  10002: "The history of a topic's partitions: leaders, in-sync replicas, and why they changed (`samsa explain`).",
+    'Adds, removes and lists injected faults on the receiving node (`samsa chaos isolate` and others). Rejected unless `chaos.enabled=true`.',
+  10002:
+    "Returns the history of a topic's partitions: their leaders and in-sync replicas, and the reason for each change (`samsa explain`).",
   10003:
-    'Batches of a partition as the node that is asked stores them, leader or follower, committed or not (`samsa storage dump`).',
-  10004: 'Makes the node that is asked verify its replica of a partition on disk (`samsa storage verify`).',
-  10005: "What the node that is asked remembers of a group's members and their clients (`samsa explain group`).",
-  10006: 'Clients that the node that is asked holds back because of a quota (`samsa quota list`).',
+    "Returns the batches in the receiving node's replica of a partition, including uncommitted ones, whether it is the leader or a follower (`samsa storage dump`).",
+  10004: "Verifies the receiving node's replica of a partition on disk (`samsa storage verify`).",
+  10005:
+    "Returns the recent activity of a group's members and clients, as seen by the receiving node (`samsa explain group`).",
+  10006: 'Lists the clients that the receiving node is throttling because of a quota (`samsa quota list`).',
 }
 
 function ownRow(api: ApiSchema): string {
@@ -128,59 +132,59 @@ function missingRows({ area, apis: absent, without }: Missing): string {
   return `| ${area} | ${absent.map(([key, name]) => `${name} (${key})`).join(', ')} | ${without} |`
 }
 
-/** The whole page. */
+/** Returns the Markdown source of the page. */
 export function supportPage(): string {
   return `# Protocol support
 
-Samsa speaks the client protocol of Apache Kafka 4.3.
+Samsa implements the client protocol of Apache Kafka 4.3.
 This page is generated from the schemas in lib/protocol/schemas.
 
-## What is served
+## Supported APIs
 
-Every version in the table works, and no other.
-"Compact from" is the first version with compact encodings and tagged fields.
+Samsa supports exactly the versions in this table.
+"Flexible versions" are the versions that use compact encodings and tagged fields.
 
-| Key | API | Versions | Compact from | What it does not do |
+| Key | API | Versions | Flexible versions | Limitations |
 |---:|---|---|---|---|
 ${apis.map(servedRow).join('\n')}
 
-Produce is advertised from version 0, because older versions of librdkafka send uncompressed records to other brokers.
-Versions 0–2 are not served, as in Kafka, and no client uses them with a broker that has newer ones.
+Produce is advertised from version 0, because older versions of librdkafka disable compression otherwise.
+As in Kafka, versions 0–2 are not actually supported; no client uses them when the broker offers newer versions.
 
-Records have format v2, uncompressed or compressed with gzip, snappy (raw, or in the framing of Java's clients), lz4 or zstd.
-64-bit numbers are exact up to 2⁵³ (9,007,199,254,740,992); larger offsets, timestamps and producer ids are rounded.
+Records use message format v2, either uncompressed or compressed with gzip, snappy (raw, or with the framing of the Java client), lz4 or zstd.
+64-bit integers are exact up to 2⁵³ (9,007,199,254,740,992); larger offsets, timestamps and producer ids are rounded.
 
-## Samsa's own
+## Samsa extensions
 
-Kafka's protocol has no request for these.
-Only Samsa's own client sends them, and they are not advertised to others.
+These APIs have no equivalent in the Kafka protocol.
+Only Samsa's client sends them, and ApiVersions does not advertise them.
 
-| Key | API | Versions | What it does |
+| Key | API | Versions | Description |
 |---:|---|---|---|
 ${ownApis.map(ownRow).join('\n')}
 
-## What is not there
+## Unsupported APIs
 
-Clients learn from ApiVersions what a node serves, and do without the rest or report that the broker is too old.
-A node closes the connection of a client that sends an unknown key or version, as Kafka does.
-Only ApiVersions is answered in any version: with error 35 and the versions that work.
+Clients discover the supported APIs with ApiVersions, and either work without the others or report that the broker is too old.
+Like Kafka, a node closes the connection if a client sends an unknown API key or version.
+The exception is ApiVersions: a request with an unsupported version receives error 35 and the list of supported versions.
 
-| Area | APIs (key) | Without them |
+| Area | APIs (key) | Effect |
 |---|---|---|
 ${missing.map(missingRows).join('\n')}
 
-Keys 4–7 are retired in Kafka 4 too.
+API keys 4–7 were also removed in Kafka 4.
 
-Controllers listen for other nodes only.
-Kafka's tools with \`--bootstrap-controller\` end at once with a message: \`--bootstrap-server\` does the same, as any broker asks the active controller.
+Controllers accept connections only from other nodes, so Kafka's tools fail immediately with an error if you use \`--bootstrap-controller\`.
+Use \`--bootstrap-server\` instead; every broker forwards requests to the active controller.
 
-## Limits on requests
+## Request limits
 
-| What | Limit | Beyond it |
+| Condition | Limit | Result |
 |---|---|---|
-| A request | \`socket.request.max.bytes\` | The connection is closed before any of it is read. |
-| Length of zero or less | | The connection is closed. |
-| Array elements in one request | 500,000, all arrays together | The connection is closed. Kafka has no such limit; each element costs far more memory than its bytes in the request. |
-| Bytes after the last field, invalid UTF-8, unknown tags | | Ignored, as in Kafka. |
+| The request is too large | \`socket.request.max.bytes\` | The connection is closed before the request body is read. |
+| The length prefix is zero or negative | | The connection is closed. |
+| The request has too many array elements | 500,000 across all arrays | The connection is closed. Kafka has no such limit; Samsa needs one because a decoded element uses far more memory than its encoded form. |
+| The request has trailing bytes, invalid UTF-8 or unknown tags | | They are ignored, as in Kafka. |
 `
 }

@@ -1,4 +1,4 @@
-/** Compares docs/protocol-support.md with the schemas, or writes it. */
+/** Checks that docs/protocol-support.md matches the schemas, or regenerates it. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'

@@ -1,4 +1,4 @@
-/** ACLs. All functions throw AnswerError and ClientError. */
+/** Lists, creates and deletes ACLs. All functions throw AnswerError and ClientError. */
 import {
   type Acl,
   type AclFilter,
@@ -16,7 +16,7 @@ import type { Cluster } from '../cluster.ts'
 import { checkCode } from '../errors.ts'
 import { retryChange } from './changes.ts'
 
-/** Codes in filters for every type, operation or permission, and for all patterns that apply to a resource. */
+/** Filter codes: ANY matches every value of a field, and MATCH matches every pattern that applies to a resource. */
 const any = 1
 const matchPattern = 2
 
@@ -33,7 +33,7 @@ function filterFields({ resourceType, patternType, resourceName, principal, host
   }
 }
 
-/** An ACL in responses; undefined if this release does not know one of its codes. */
+/** Decodes an ACL from a response. Returns undefined if it contains a code that this release does not know. */
 function aclOf(fields: {
   readonly resourceType: number
   readonly resourceName: string
@@ -53,7 +53,7 @@ function aclOf(fields: {
   return { resourceType, patternType, resourceName, principal, host, operation, permission }
 }
 
-/** The ACLs that the filter selects. */
+/** Returns the ACLs that match the filter. */
 export async function listAcls(cluster: Cluster, filter: AclFilter, timeoutMs: Millis): Promise<readonly Acl[]> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
@@ -63,7 +63,7 @@ export async function listAcls(cluster: Cluster, filter: AclFilter, timeoutMs: M
   })
 }
 
-/** Creates ACLs; those that exist already are left as they are. */
+/** Creates ACLs. Creating an ACL that already exists has no effect. */
 export async function createAcls(cluster: Cluster, acls: readonly Acl[], timeoutMs: Millis): Promise<void> {
   const creations = acls.map(({ resourceType, patternType, operation, permission, ...acl }) => ({
     ...acl,

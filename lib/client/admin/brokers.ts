@@ -12,9 +12,9 @@ import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 /** Removes a broker that will not come back. Throws BROKER_ID_NOT_REGISTERED if there is none with this id. */
 export async function unregisterBroker(cluster: Cluster, id: NodeId, timeoutMs: Millis): Promise<void> {
   await retryChange(cluster, timeoutMs, async (connection, attempt) => {
-    const answer = await connection.request(unregisterBrokerApi, { brokerId: id }, responseTimeout(attempt))
+    const response = await connection.request(unregisterBrokerApi, { brokerId: id }, responseTimeout(attempt))
     try {
-      checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'alter' })
+      checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
     } catch (error) {
       if (!attempt.mayBeDone || !(error instanceof AnswerError) || error.error !== 'BROKER_ID_NOT_REGISTERED')
         throw error
@@ -25,7 +25,7 @@ export async function unregisterBroker(cluster: Cluster, id: NodeId, timeoutMs: 
 /** An unclean election may choose a replica that is not in sync, and so lose acknowledged records. */
 export type Election = 'preferred' | 'unclean'
 
-/** The error is ELECTION_NOT_NEEDED if the partition already has the right leader. */
+/** The election result for one partition. The error is ELECTION_NOT_NEEDED if the leader did not have to change. */
 export interface ElectedPartition {
   readonly topic: string
   readonly partition: number
@@ -33,8 +33,8 @@ export interface ElectedPartition {
 }
 
 /**
- * Elects leaders for the given partitions, or for all if null. Partitions that need no election are returned only if
- * they were given.
+ * Elects leaders for the given partitions, or for all partitions if null. In the latter case, the result omits
+ * partitions that needed no election.
  */
 export async function electLeaders(
   cluster: Cluster,
@@ -45,15 +45,15 @@ export async function electLeaders(
   const topicPartitions =
     partitions === null
       ? null
-      : Array.from(groupByTopic(partitions), ([topic, each]) => ({
+      : Array.from(groupByTopic(partitions), ([topic, ofTopic]) => ({
           topic,
-          partitions: each.map(({ partition }) => partition),
+          partitions: ofTopic.map(({ partition }) => partition),
         }))
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
     const input = { electionType: election === 'preferred' ? 0 : 1, topicPartitions, timeoutMs: attempt.timeoutMs }
-    const answer = await connection.request(electLeadersApi, input, responseTimeout(attempt))
-    checkCode(answer.errorCode, connection.address, null, { operation: 'alter' })
-    const elected = answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+    const response = await connection.request(electLeadersApi, input, responseTimeout(attempt))
+    checkCode(response.errorCode, connection.address, null, { operation: 'alter' })
+    const elected = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
         topic,
         partition: partitionId,
@@ -73,20 +73,20 @@ export interface FeatureState {
   readonly maxSupported: number
 }
 
-/** Sorted by name; empty from brokers before Kafka 2.7. */
+/** Returns the cluster's features, sorted by name. Brokers older than Kafka 2.7 report none. */
 export async function describeFeatures(cluster: Cluster, timeoutMs: Millis): Promise<readonly FeatureState[]> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
     const { clientId, clientVersion } = cluster.options
-    const answer = await connection.request(apiVersionsApi, {
+    const response = await connection.request(apiVersionsApi, {
       clientSoftwareName: clientId,
       clientSoftwareVersion: clientVersion,
     })
-    checkCode(answer.errorCode, connection.address, null, { operation: 'alter' })
-    return answer.supportedFeatures
+    checkCode(response.errorCode, connection.address, null, { operation: 'alter' })
+    return response.supportedFeatures
       .map(({ name, minVersion, maxVersion }) => ({
         name,
-        level: answer.finalizedFeatures.find((each) => each.name === name)?.maxVersionLevel ?? 0,
+        level: response.finalizedFeatures.find((feature) => feature.name === name)?.maxVersionLevel ?? 0,
         minSupported: minVersion,
         maxSupported: maxVersion,
       }))
@@ -94,10 +94,7 @@ export async function describeFeatures(cluster: Cluster, timeoutMs: Millis): Pro
   })
 }
 
-/**
- * The new level of a feature; 0 disables it. A downgrade that loses metadata is refused unless it is an
- * `unsafeDowngrade`.
- */
+/** The new level of a feature; 0 disables it. A downgrade that loses metadata requires `unsafeDowngrade`. */
 export interface FeatureUpdate {
   readonly name: string
   readonly level: number
@@ -106,7 +103,7 @@ export interface FeatureUpdate {
 
 const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
 
-/** Updates all features or, after an error or with `validateOnly`, none. */
+/** Updates features atomically. Nothing changes if any update fails or if `validateOnly` is set. */
 export async function updateFeatures(
   cluster: Cluster,
   updates: readonly FeatureUpdate[],
@@ -120,12 +117,12 @@ export async function updateFeatures(
   }))
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
     const input = { timeoutMs: attempt.timeoutMs, featureUpdates, validateOnly }
-    const answer = await connection.request(updateFeaturesApi, input, responseTimeout(attempt))
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'alter' })
-    const named = answer.results.map(({ feature, errorCode, errorMessage }) =>
+    const response = await connection.request(updateFeaturesApi, input, responseTimeout(attempt))
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
+    const outcomes = response.results.map(({ feature, errorCode, errorMessage }) =>
       outcome(feature, errorCode, errorMessage, connection.address, null),
     )
-    throwIfUndecided(named)
-    return named.length > 0 ? named : updates.map(({ name }) => ({ name, result: null }))
+    throwIfUndecided(outcomes)
+    return outcomes.length > 0 ? outcomes : updates.map(({ name }) => ({ name, result: null }))
   })
 }

@@ -1,20 +1,20 @@
 /**
- * Retries of requests that change the cluster. Brokers forward them to the controller; those before Kafka 3 respond
- * with NOT_CONTROLLER instead.
+ * Retry logic for requests that change the cluster. Brokers forward these requests to the controller, except that
+ * brokers older than Kafka 3 respond with NOT_CONTROLLER.
  */
 import type { ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
 import type { Subject } from '../subject.ts'
-import { AnswerError, answerError, ClientError } from '../errors.ts'
+import { AnswerError, responseError, ClientError } from '../errors.ts'
 
 /** The result or the error of one item of a request. */
 export type Outcome<T> = { readonly name: string } & (
   { readonly result: T; readonly error?: undefined } | { readonly result?: undefined; readonly error: AnswerError }
 )
 
-/** Throws the first error of several items. */
+/** Throws the first error among the outcomes, if there is one. */
 export function throwError(outcomes: readonly { readonly error?: AnswerError | undefined }[]): void {
   for (const { error } of outcomes) if (error !== undefined) throw error
 }
@@ -36,8 +36,8 @@ export function responseTimeout({ timeoutMs }: Attempt): { readonly timeoutMs: M
 }
 
 /**
- * Retries a change on other brokers after transient errors. `run` must be idempotent, since a change may have taken
- * effect though its broker died before the response. Throws AnswerError and ClientError.
+ * Runs a change, and retries it on other brokers after transient errors. `run` must be idempotent, because a change can
+ * take effect even if the broker dies before it responds. Throws AnswerError and ClientError.
  */
 export async function retryChange<T>(
   cluster: Cluster,
@@ -54,7 +54,7 @@ export async function retryChange<T>(
       const connection = await (controllerOnly ? controllerOf(cluster) : cluster.anyBroker())
       try {
         const attempt = { timeoutMs: Math.max(1, Math.round(deadline - clock.monotonic())), mayBeDone }
-        return await cluster.answerWhileListed(connection, run(connection, attempt))
+        return await cluster.awaitWhileListed(connection, run(connection, attempt))
       } catch (error) {
         if (error instanceof ClientError && (error.kind === 'closed' || error.kind === 'timeout')) mayBeDone = true
         if (error instanceof AnswerError && error.error === 'REQUEST_TIMED_OUT') mayBeDone = true
@@ -62,7 +62,7 @@ export async function retryChange<T>(
         throw error
       }
     },
-    mayRepeat,
+    isRetriableChange,
   )
 }
 
@@ -71,7 +71,7 @@ async function controllerOf(cluster: Cluster): Promise<Connection> {
   return controllerId < 0 ? cluster.anyBroker() : cluster.broker(controllerId)
 }
 
-function mayRepeat(error: unknown): boolean {
+function isRetriableChange(error: unknown): boolean {
   if (error instanceof ClientError)
     return error.kind === 'connect' || error.kind === 'closed' || error.kind === 'unreachable'
   return (
@@ -80,16 +80,16 @@ function mayRepeat(error: unknown): boolean {
   )
 }
 
-/** Converts the error code of an item. */
+/** Converts the error code of one item in a response to an outcome. */
 export function outcome<T>(
   name: string,
   code: number,
   detail: string | null,
   broker: string,
   result: T,
-  refused: Subject = {},
+  resource: Subject = {},
 ): Outcome<T> {
-  return code === 0 ? { name, result } : { name, error: answerError(code, broker, detail, refused) }
+  return code === 0 ? { name, result } : { name, error: responseError(code, broker, detail, resource) }
 }
 
 /** Throws the first error that means that the whole request must be retried. */
@@ -99,8 +99,8 @@ export function throwIfUndecided(outcomes: readonly Outcome<unknown>[]): void {
 }
 
 /**
- * Corrects errors that come from an earlier attempt without a response, such as TOPIC_ALREADY_EXISTS for a topic that
- * this client created. An item with error `repeated` counts as successful if `confirm` finds the expected result.
+ * Corrects errors caused by an earlier attempt whose response was lost, such as TOPIC_ALREADY_EXISTS for a topic that
+ * this client created. An item that failed with `repeated` is treated as successful if `confirm` returns a result.
  */
 export async function confirmRepeated<T>(
   outcomes: readonly Outcome<T>[],
@@ -110,9 +110,9 @@ export async function confirmRepeated<T>(
 ): Promise<readonly Outcome<T>[]> {
   if (!mayBeDone) return outcomes
   return Promise.all(
-    outcomes.map(async (each) => {
-      const result = each.error?.error === repeated ? await confirm(each.name) : undefined
-      return result === undefined ? each : { name: each.name, result }
+    outcomes.map(async (item) => {
+      const result = item.error?.error === repeated ? await confirm(item.name) : undefined
+      return result === undefined ? item : { name: item.name, result }
     }),
   )
 }

@@ -9,7 +9,7 @@ import type { Connection } from '../connection.ts'
 import type { Subject } from '../subject.ts'
 import { AnswerError, checkCode } from '../errors.ts'
 
-/** A topic, a group, or a broker by its id. A broker with an empty name stands for the cluster-wide default. */
+/** A topic, group or broker. A broker's name is its id; the empty name selects the cluster-wide broker defaults. */
 export interface ConfigResource {
   readonly type: 'topic' | 'group' | 'broker'
   readonly name: string
@@ -21,7 +21,7 @@ export type ConfigSource = 'topic' | 'group' | 'broker' | 'cluster' | 'static' |
 /** A config with its effective value. */
 export interface ConfigEntry {
   readonly name: string
-  /** null if it is sensitive or not set. */
+  /** The value, or null if the config is sensitive or not set. */
   readonly value: string | null
   readonly source: ConfigSource
   readonly readOnly: boolean
@@ -29,13 +29,13 @@ export interface ConfigEntry {
   readonly documentation: string | null
 }
 
-/** null removes the value, so that the default applies. */
+/** A new value for a config. A null value resets the config to its default. */
 export interface ConfigChange {
   readonly name: string
   readonly value: string | null
 }
 
-/** Indexed by Kafka's number; sources of loggers and client metrics are not used here. */
+/** Config sources, indexed by Kafka's code. The sources for loggers and client metrics are not used here. */
 const sources: readonly ConfigSource[] = [
   'unknown',
   'topic',
@@ -54,7 +54,7 @@ function typeNumber(resource: ConfigResource): number {
   return typeNumbers[resource.type]
 }
 
-/** Only the broker itself knows its static configs. */
+/** Connects to the broker in question for broker configs, because only that broker knows its static configs. */
 async function connectionFor(cluster: Cluster, resource: ConfigResource): Promise<Connection> {
   if (resource.type !== 'broker' || resource.name === '') return cluster.anyBroker()
   const id = Number(resource.name)
@@ -67,29 +67,32 @@ async function connectionFor(cluster: Cluster, resource: ConfigResource): Promis
 /** Topics per DescribeConfigs request. */
 const topicsPerRequest = 500
 
-/** Configs of many topics, by topic: the named ones, or all if `names` is null. Topics with an error are omitted. */
+/**
+ * Returns the named configs (or all, if `names` is null) of many topics, keyed by topic. Topics with an error are
+ * omitted.
+ */
 export async function describeTopicsConfigs(
   cluster: Cluster,
   topics: readonly string[],
   names: readonly string[] | null,
   timeoutMs: Millis,
 ): Promise<ReadonlyMap<string, readonly ConfigEntry[]>> {
-  const found = new Map<string, readonly ConfigEntry[]>()
+  const configsByTopic = new Map<string, readonly ConfigEntry[]>()
   await cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
-    for (let at = 0; at < topics.length; at += topicsPerRequest) {
+    for (let start = 0; start < topics.length; start += topicsPerRequest) {
       const resources = topics
-        .slice(at, at + topicsPerRequest)
+        .slice(start, start + topicsPerRequest)
         .map((topic) => ({ resourceType: 2, resourceName: topic, configurationKeys: names }))
       const { results } = await connection.request(describeConfigsApi, { resources })
       for (const { errorCode, resourceName, configs } of results)
-        if (errorCode === 0) found.set(resourceName, configs.map(entryOf))
+        if (errorCode === 0) configsByTopic.set(resourceName, configs.map(entryOf))
     }
   })
-  return found
+  return configsByTopic
 }
 
-/** All configs, sorted by name; for topics and brokers including defaults. */
+/** Returns a resource's configs, sorted by name. For topics and brokers, the result includes defaults. */
 export async function describeConfigs(
   cluster: Cluster,
   resource: ConfigResource,
@@ -99,20 +102,20 @@ export async function describeConfigs(
   return cluster.retry(timeoutMs, async () => {
     const connection = await connectionFor(cluster, resource)
     const resources = [{ resourceType: typeNumber(resource), resourceName: resource.name, configurationKeys: names }]
-    const answer = await connection.request(describeConfigsApi, { resources, includeDocumentation: true })
-    const result = answer.results[0]
+    const response = await connection.request(describeConfigsApi, { resources, includeDocumentation: true })
+    const result = response.results[0]
     checkCode(
       result?.errorCode ?? -1,
       connection.address,
       result?.errorMessage ?? null,
-      refusedOf(resource, 'describeConfigs'),
+      aclResource(resource, 'describeConfigs'),
     )
     return (result?.configs ?? []).map(entryOf).sort((a, b) => (a.name < b.name ? -1 : 1))
   })
 }
 
-/** Configs of brokers belong to the cluster. */
-function refusedOf({ type, name }: ConfigResource, operation: AclOperation): Subject {
+/** Returns the ACL resource that guards these configs. Broker configs are guarded by the cluster resource. */
+function aclResource({ type, name }: ConfigResource, operation: AclOperation): Subject {
   return type === 'topic' || type === 'group' ? { [type]: name, operation } : { operation }
 }
 
@@ -135,13 +138,13 @@ export async function alterConfigs(
   const resources = [{ resourceType: typeNumber(resource), resourceName: resource.name, configs }]
   await cluster.retry(timeoutMs, async () => {
     const connection = await connectionFor(cluster, resource)
-    const answer = await connection.request(incrementalAlterConfigs, { resources, validateOnly })
-    const result = answer.responses[0]
+    const response = await connection.request(incrementalAlterConfigs, { resources, validateOnly })
+    const result = response.responses[0]
     checkCode(
       result?.errorCode ?? -1,
       connection.address,
       result?.errorMessage ?? null,
-      refusedOf(resource, 'alterConfigs'),
+      aclResource(resource, 'alterConfigs'),
     )
   })
 }

@@ -8,19 +8,19 @@ import { offsetFetch as offsetFetchApi } from '../../protocol/schemas/09-offset-
 import { offsetDelete as offsetDeleteApi } from '../../protocol/schemas/47-offset-delete.ts'
 import type { Cluster } from '../cluster.ts'
 import { type GroupCoordinator, groupErrorOf } from '../group-coordinator.ts'
-import { type AnswerError, answerError, isTransient } from '../errors.ts'
+import { type AnswerError, responseError, isTransient } from '../errors.ts'
 import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { earliestTimestamp, latestTimestamp, offsetsOfLeader, type OffsetQuery, type Isolation } from './offsets.ts'
 
 /** Later versions of OffsetCommit and OffsetFetch have topic ids instead of names. */
 const offsetsByName = 9
 
-/** An offset to commit: that of the next record to read. */
+/** An offset to commit, which is the offset of the next record to read. */
 export interface NewOffset extends NamedPartition {
   readonly offset: Offset
-  /** Leader epoch of the previous record; -1: not known. */
+  /** Leader epoch of the previous record, or -1 if it is unknown. */
   readonly leaderEpoch?: LeaderEpoch
-  /** By default the topic that has the name. */
+  /** The id of the topic that was read. If it is omitted, the offset is committed by topic name. */
   readonly topicId?: TopicId
   readonly metadata?: string
 }
@@ -28,7 +28,7 @@ export interface NewOffset extends NamedPartition {
 /** A committed offset. */
 export interface CommittedOffset extends NamedPartition {
   readonly offset: Offset
-  /** -1: not known. */
+  /** Leader epoch of the previous record, or -1 if it is unknown. */
   readonly leaderEpoch: LeaderEpoch
   readonly metadata: string
 }
@@ -46,12 +46,13 @@ export interface PartitionOutcome extends NamedPartition {
   readonly error: AnswerError | undefined
 }
 
-/** For requests that do not come from a member. */
+/** The membership to use in requests that do not come from a group member. */
 export const noMember: Membership = { memberId: '', instanceId: null, epoch: -1 }
 
 /**
- * Of the given partitions, or of all if null. Partitions without a committed offset are omitted. Waits for open
- * transactions that commit offsets of these partitions, and then fails with UNSTABLE_OFFSET_COMMIT.
+ * Returns the committed offsets of the given partitions, or of all partitions if null. Partitions without an offset are
+ * omitted. If an open transaction has pending commits for them, this retries until the timeout and then throws
+ * UNSTABLE_OFFSET_COMMIT.
  */
 export async function fetchOffsets(
   coordinator: GroupCoordinator,
@@ -59,70 +60,73 @@ export async function fetchOffsets(
   timeoutMs: Millis,
   member?: Membership,
 ): Promise<readonly CommittedOffset[]> {
-  const found = await requestOffsets(coordinator, { partitions, member, requireStable: true }, timeoutMs)
-  return found.flatMap(({ errorCode, ...each }) => (each.offset < 0 ? [] : [each]))
+  const offsets = await requestOffsets(coordinator, { partitions, member, requireStable: true }, timeoutMs)
+  return offsets.flatMap(({ errorCode, ...entry }) => (entry.offset < 0 ? [] : [entry]))
 }
 
-/** All offsets of a group for those who only look on: does not wait for open transactions, which may change them. */
+/** Returns all committed offsets of a group for monitoring, without waiting for pending transactional commits. */
 export async function committedOffsets(
   coordinator: GroupCoordinator,
   timeoutMs: Millis,
 ): Promise<readonly CommittedOffset[]> {
-  const found = await requestOffsets(coordinator, { partitions: null, requireStable: false }, timeoutMs)
-  return found.flatMap(({ errorCode, ...each }) => (each.offset < 0 ? [] : [each]))
+  const offsets = await requestOffsets(coordinator, { partitions: null, requireStable: false }, timeoutMs)
+  return offsets.flatMap(({ errorCode, ...entry }) => (entry.offset < 0 ? [] : [entry]))
 }
 
-/** Partitions for which an open transaction has an offset: members that get them wait for its end. */
+/**
+ * Returns the partitions with pending transactional commits. Members cannot start reading them until those transactions
+ * complete.
+ */
 export async function unstablePartitions(
   coordinator: GroupCoordinator,
   partitions: readonly NamedPartition[],
   timeoutMs: Millis,
 ): Promise<readonly NamedPartition[]> {
   const ignores = [unstable]
-  const found = await requestOffsets(coordinator, { partitions, requireStable: true, ignores }, timeoutMs)
-  return found.flatMap(({ topic, partition, errorCode }) =>
+  const offsets = await requestOffsets(coordinator, { partitions, requireStable: true, ignores }, timeoutMs)
+  return offsets.flatMap(({ topic, partition, errorCode }) =>
     errorName(errorCode) === unstable ? [{ topic, partition }] : [],
   )
 }
 
 const unstable: ErrorName = 'UNSTABLE_OFFSET_COMMIT'
 
-interface OffsetsWanted {
-  /** null: all with a committed offset. */
+interface OffsetFetchOptions {
+  /** The partitions to fetch, or null for all partitions with a committed offset. */
   readonly partitions: readonly NamedPartition[] | null
   readonly member?: Membership | undefined
   readonly requireStable: boolean
-  /** Errors of single partitions that concern only these. */
+  /** Partition-level errors that should not fail the whole request. */
   readonly ignores?: readonly ErrorName[]
 }
 
 async function requestOffsets(
   coordinator: GroupCoordinator,
-  { partitions, member, requireStable, ignores = [] }: OffsetsWanted,
+  { partitions, member, requireStable, ignores = [] }: OffsetFetchOptions,
   timeoutMs: Millis,
 ): Promise<readonly (CommittedOffset & { readonly errorCode: number })[]> {
   const { groupId } = coordinator
   const topics =
     partitions === null
       ? null
-      : Array.from(groupByTopic(partitions), ([name, each]) => ({
+      : Array.from(groupByTopic(partitions), ([name, ofTopic]) => ({
           name,
-          partitionIndexes: each.map(({ partition }) => partition),
+          partitionIndexes: ofTopic.map(({ partition }) => partition),
         }))
-  const as = member === undefined ? {} : { memberId: member.memberId, memberEpoch: member.epoch }
+  const identity = member === undefined ? {} : { memberId: member.memberId, memberEpoch: member.epoch }
   const ignored: ReadonlySet<ErrorName> = new Set([...ignores, 'NONE', 'UNKNOWN_TOPIC_OR_PARTITION'])
-  const answer = await coordinator.requestWithRetry(
+  const response = await coordinator.requestWithRetry(
     {
       api: offsetFetchApi,
-      input: { groupId, topics, groups: [{ groupId, topics, ...as }], requireStable },
+      input: { groupId, topics, groups: [{ groupId, topics, ...identity }], requireStable },
       maxVersion: offsetsByName,
-      // An error of one partition concerns all: the coordinator is loading, or a transaction is pending.
+      // Other partition-level errors fail the request: the coordinator is loading, or a transaction is pending.
       errorOf: ({ errorCode, groups, topics: plain }) => {
         const errors = [
           { code: errorCode },
           ...groups.map((group) => ({ code: group.errorCode })),
-          ...[...plain, ...groups.flatMap((group) => group.topics)].flatMap(({ name: topic, partitions: each }) =>
-            each.map(({ errorCode: code }) => ({ code, refused: { topic } })),
+          ...[...plain, ...groups.flatMap((group) => group.topics)].flatMap(({ name: topic, partitions: ofTopic }) =>
+            ofTopic.map(({ errorCode: code }) => ({ code, refused: { topic } })),
           ),
         ]
         return errors.find(({ code }) => !ignored.has(errorName(code))) ?? { code: 0 }
@@ -130,17 +134,17 @@ async function requestOffsets(
     },
     timeoutMs,
   )
-  return fetchedOffsets([...answer.topics, ...(answer.groups[0]?.topics ?? [])])
+  return fetchedOffsets([...response.topics, ...(response.groups[0]?.topics ?? [])])
 }
 
 type FetchedTopics = ResponseOf<typeof offsetFetchApi>['topics']
 
-/** The partitions of a response; the offset is -1 where nothing is committed. */
+/** Flattens the partitions of an OffsetFetch response. The offset is -1 if nothing is committed. */
 export function fetchedOffsets(
   topics: readonly Pick<FetchedTopics[number], 'name' | 'partitions'>[],
 ): readonly (CommittedOffset & { readonly errorCode: number })[] {
-  return topics.flatMap(({ name, partitions: found }) =>
-    found.map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata, errorCode }) => ({
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata, errorCode }) => ({
       topic: name,
       partition: partitionIndex,
       offset: committedOffset,
@@ -152,8 +156,8 @@ export function fetchedOffsets(
 }
 
 /**
- * Without a membership, this fails with UNKNOWN_MEMBER_ID while the group has members. Errors of a partition are in its
- * outcome.
+ * Commits offsets and returns an outcome for each partition. Without a membership, the commit fails with
+ * UNKNOWN_MEMBER_ID if the group has members.
  */
 export async function commitOffsets(
   coordinator: GroupCoordinator,
@@ -161,30 +165,30 @@ export async function commitOffsets(
   timeoutMs: Millis,
   member: Membership = noMember,
 ): Promise<readonly PartitionOutcome[]> {
-  // A request has ids for all topics, or for none.
+  // A request identifies either all topics by id or all topics by name, so a mix needs two requests.
   const hasId = ({ topicId = zeroUuid }: NewOffset): boolean => topicId !== zeroUuid
   const withIds = offsets.filter(hasId)
-  const byName = offsets.filter((each) => !hasId(each))
+  const byName = offsets.filter((offset) => !hasId(offset))
   if (byName.length > 0 && withIds.length > 0) {
-    const commit = (each: readonly NewOffset[]) => commitOffsets(coordinator, each, timeoutMs, member)
+    const commit = (subset: readonly NewOffset[]) => commitOffsets(coordinator, subset, timeoutMs, member)
     return (await Promise.all([commit(byName), commit(withIds)])).flat()
   }
   const { memberId, instanceId, epoch } = member
   const ids = new Map(offsets.map(({ topic, topicId = zeroUuid }) => [topicId, topic]))
-  // A topic that was created again has two ids.
+  // Group by id as well as by name, because a recreated topic has two ids.
   const byId = new Map<string, NewOffset[]>()
-  for (const each of offsets) addTo(byId, `${each.topicId ?? ''} ${each.topic}`, each)
-  const topics = Array.from(byId.values(), (each) => ({
-    name: each[0]?.topic ?? '',
-    topicId: each[0]?.topicId ?? zeroUuid,
-    partitions: each.map(({ partition, offset, leaderEpoch, metadata }) => ({
+  for (const offset of offsets) addTo(byId, `${offset.topicId ?? ''} ${offset.topic}`, offset)
+  const topics = Array.from(byId.values(), (ofTopic) => ({
+    name: ofTopic[0]?.topic ?? '',
+    topicId: ofTopic[0]?.topicId ?? zeroUuid,
+    partitions: ofTopic.map(({ partition, offset, leaderEpoch, metadata }) => ({
       partitionIndex: partition,
       committedOffset: offset,
       committedLeaderEpoch: leaderEpoch ?? -1,
       committedMetadata: metadata ?? '',
     })),
   }))
-  const answer = await coordinator.requestWithRetry(
+  const reply = await coordinator.requestWithRetry(
     {
       api: offsetCommitApi,
       input: {
@@ -201,24 +205,25 @@ export async function commitOffsets(
     },
     timeoutMs,
   )
-  return answer.topics.flatMap(({ name, topicId, partitions }) =>
-    partitions.map((each) => outcomeOf(name === '' ? (ids.get(topicId) ?? '') : name, each)),
+  return reply.topics.flatMap(({ name, topicId, partitions }) =>
+    partitions.map((result) => outcomeOf(name === '' ? (ids.get(topicId) ?? '') : name, result)),
   )
 }
 
 /**
- * Throws GROUP_ID_NOT_FOUND and NON_EMPTY_GROUP. The outcome is GROUP_SUBSCRIBED_TO_TOPIC if the group reads the topic.
+ * Deletes committed offsets. Throws GROUP_ID_NOT_FOUND and NON_EMPTY_GROUP. A partition's outcome is
+ * GROUP_SUBSCRIBED_TO_TOPIC if the group subscribes to its topic.
  */
 export async function deleteOffsets(
   coordinator: GroupCoordinator,
   partitions: readonly NamedPartition[],
   timeoutMs: Millis,
 ): Promise<readonly PartitionOutcome[]> {
-  const topics = Array.from(groupByTopic(partitions), ([name, each]) => ({
+  const topics = Array.from(groupByTopic(partitions), ([name, ofTopic]) => ({
     name,
-    partitions: each.map(({ partition }) => ({ partitionIndex: partition })),
+    partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition })),
   }))
-  const answer = await coordinator.requestWithRetry(
+  const response = await coordinator.requestWithRetry(
     {
       api: offsetDeleteApi,
       input: { groupId: coordinator.groupId, topics },
@@ -226,7 +231,7 @@ export async function deleteOffsets(
     },
     timeoutMs,
   )
-  return answer.topics.flatMap(({ name, partitions: each }) => each.map((one) => outcomeOf(name, one)))
+  return response.topics.flatMap(({ name, partitions: results }) => results.map((one) => outcomeOf(name, one)))
 }
 
 function outcomeOf(
@@ -236,19 +241,19 @@ function outcomeOf(
   return {
     topic,
     partition: partitionIndex,
-    error: errorCode === 0 ? undefined : answerError(errorCode, '', '', { topic, operation: 'read' }),
+    error: errorCode === 0 ? undefined : responseError(errorCode, '', '', { topic, operation: 'read' }),
   }
 }
 
-/** Log start and end offset; null if the leader does not answer. */
+/** The log start and end offsets of a partition. Both are null if the leader does not respond. */
 export interface PartitionBounds extends NamedPartition {
   readonly start: Offset | null
   readonly end: Offset | null
 }
 
 /**
- * In the order of `partitions`. The bounds are null if the partition has no leader, or if that does not answer within
- * `timeoutMs`. With `readCommitted`, the end is before the first open transaction.
+ * Returns the bounds of each partition, in order. They are null if the partition has no leader or the leader does not
+ * respond within `timeoutMs`. With `readCommitted`, the end is the last stable offset.
  */
 export async function partitionBounds(
   cluster: Cluster,
@@ -260,19 +265,19 @@ export async function partitionBounds(
   const names = [...new Set(partitions.map(({ topic }) => topic))]
   const { topics } = names.length === 0 ? { topics: [] } : await cluster.retry(timeoutMs, () => cluster.metadata(names))
   const leaders = new Map(
-    topics.map(({ name, partitions: each }) => [
+    topics.map(({ name, partitions: infos }) => [
       name,
-      new Map(each.map(({ partition, leader }) => [partition, leader])),
+      new Map(infos.map(({ partition, leader }) => [partition, leader])),
     ]),
   )
-  for (const each of partitions) {
-    const leader = leaders.get(each.topic)?.get(each.partition) ?? -1
-    if (leader >= 0) addTo(byLeader, leader, each)
+  for (const entry of partitions) {
+    const leader = leaders.get(entry.topic)?.get(entry.partition) ?? -1
+    if (leader >= 0) addTo(byLeader, leader, entry)
   }
   const listAll = async (timestamp: number): Promise<ReadonlyMap<string, Offset>> => {
     const answers = await Promise.all(
-      Array.from(byLeader.values(), async (each) => {
-        const queries: OffsetQuery[] = each.map(({ topic, partition }) => ({ topic, partition, timestamp }))
+      Array.from(byLeader.values(), async (led) => {
+        const queries: OffsetQuery[] = led.map(({ topic, partition }) => ({ topic, partition, timestamp }))
         try {
           return await offsetsOfLeader(cluster, queries, timeoutMs, isolation)
         } catch (error) {
@@ -281,7 +286,7 @@ export async function partitionBounds(
         }
       }),
     )
-    return new Map(answers.flat().map((each) => [partitionKey(each), each.offset]))
+    return new Map(answers.flat().map((result) => [partitionKey(result), result.offset]))
   }
   const [starts, ends] = await Promise.all([listAll(earliestTimestamp), listAll(latestTimestamp)])
   return partitions.map(({ topic, partition }) => {

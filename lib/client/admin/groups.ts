@@ -11,24 +11,24 @@ import { type NamedPartitions, readAssignment, readSubscription } from '../consu
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { AnswerError, checkCode, ClientError, shouldRetry } from '../errors.ts'
 
-/** Groups handled in parallel. */
+/** Maximum number of groups to process concurrently. */
 const maxParallel = 16
 
 /** An entry of the list of groups. */
 export interface ListedGroup {
   readonly groupId: string
-  /** `consumer` for consumer groups; '' for a group with offsets only. */
+  /** `consumer` for consumer groups, or an empty string for a group that only has committed offsets. */
   readonly protocolType: string
-  /** Such as Stable, Empty or Reconciling; '' from brokers before Kafka 2.6. */
+  /** The group state, such as Stable, Empty or Reconciling. Brokers older than Kafka 2.6 return an empty string. */
   readonly state: string
-  /** classic, consumer, or another type that the cluster has. */
+  /** The group type: `classic`, `consumer`, or another type that the cluster supports. */
   readonly type: string
   readonly coordinator: NodeId
 }
 
-/** Sorted by id. Asks every broker for the groups that it coordinates. */
+/** Queries every broker for the groups that it coordinates, and returns them sorted by id. */
 export async function listGroups(cluster: Cluster, timeoutMs: Millis): Promise<readonly ListedGroup[]> {
-  const found = await cluster.retry(timeoutMs, async () => {
+  const groupsByBroker = await cluster.retry(timeoutMs, async () => {
     const { brokers } = await cluster.metadata([])
     return Promise.all(
       brokers.map(async ({ id }) => {
@@ -46,7 +46,7 @@ export async function listGroups(cluster: Cluster, timeoutMs: Millis): Promise<r
     )
   })
   // While a coordinator moves, two brokers may list the same group.
-  return [...new Map(found.flat().map((group) => [group.groupId, group])).values()].sort((a, b) =>
+  return [...new Map(groupsByBroker.flat().map((group) => [group.groupId, group])).values()].sort((a, b) =>
     a.groupId < b.groupId ? -1 : 1,
   )
 }
@@ -58,13 +58,13 @@ export interface GroupMember {
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** null in a classic group. */
+  /** The member epoch, or null in a classic group. */
   readonly memberEpoch: number | null
   readonly protocol: 'classic' | 'consumer'
   readonly subscribedTopics: readonly string[]
   readonly subscribedRegex: string | null
   readonly assignment: readonly NamedPartitions[]
-  /** Target assignment; null in a classic group. */
+  /** The target assignment, or null in a classic group. */
   readonly target: readonly NamedPartitions[] | null
 }
 
@@ -74,16 +74,16 @@ export interface GroupDescription {
   readonly type: 'classic' | 'consumer'
   readonly state: string
   readonly protocolType: string
-  /** '' if the group has none yet. */
+  /** The partition assignor, or an empty string if the group has not selected one yet. */
   readonly assignor: string
-  /** null for a classic group. */
+  /** The group epoch, or null for a classic group. */
   readonly groupEpoch: number | null
   readonly assignmentEpoch: number | null
   readonly coordinator: NodeId
   readonly members: readonly GroupMember[]
 }
 
-/** Classic and consumer groups. The error is GROUP_ID_NOT_FOUND if there is none with this id. */
+/** Describes classic and consumer groups. The outcome of an unknown group is GROUP_ID_NOT_FOUND. */
 export async function describeGroups(
   cluster: Cluster,
   groupIds: readonly string[],
@@ -94,7 +94,7 @@ export async function describeGroups(
   )
 }
 
-/** Throws GROUP_ID_NOT_FOUND if there is none with this id. */
+/** Describes one group. Throws GROUP_ID_NOT_FOUND if it does not exist. */
 export async function describeGroup(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupDescription> {
   return cluster.retry(timeoutMs, () => describeOnce(new GroupCoordinator(cluster, groupId)), shouldRetry)
 }
@@ -108,11 +108,12 @@ async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescrip
       const { groups } = await coordinator.request({
         api: consumerGroupDescribe,
         input: { groupIds: [groupId], includeAuthorizedOperations: false },
-        errorOf: (answer) => failureOf(answer.groups[0]),
+        errorOf: (response) => failureOf(response.groups[0]),
       })
       return consumerDescription(groups[0] as ConsumerGroup, nodeId)
     } catch (error) {
-      // It may be a classic group. UNSUPPORTED_VERSION: group.version is 0, so there are only classic ones.
+      // Fall back to DescribeGroups, since this may be a classic group. UNSUPPORTED_VERSION means that group.version is
+      // 0, in which case all groups are classic.
       const isOther =
         error instanceof AnswerError && (error.error === 'GROUP_ID_NOT_FOUND' || error.error === 'UNSUPPORTED_VERSION')
       if (!isOther) throw error
@@ -121,7 +122,7 @@ async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescrip
   const { groups } = await coordinator.request({
     api: describeGroupsApi,
     input: { groups: [groupId] },
-    errorOf: (answer) => failureOf(answer.groups[0]),
+    errorOf: (response) => failureOf(response.groups[0]),
   })
   const group = groups[0] as ClassicGroup
   if (group.groupState === 'Dead')
@@ -137,9 +138,11 @@ function failureOf(group: { readonly errorCode: number; readonly errorMessage: s
 type ConsumerGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number]
 type ClassicGroup = ResponseOf<typeof describeGroupsApi>['groups'][number]
 
-/** From a response of ConsumerGroupDescribe. */
+/** Converts a group from a ConsumerGroupDescribe response. */
 export function consumerDescription(group: ConsumerGroup, coordinator: NodeId): GroupDescription {
-  const named = ({ topicPartitions }: ConsumerGroup['members'][number]['assignment']): readonly NamedPartitions[] =>
+  const toPartitions = ({
+    topicPartitions,
+  }: ConsumerGroup['members'][number]['assignment']): readonly NamedPartitions[] =>
     topicPartitions.map(({ topicName, partitions }) => ({ topic: topicName, partitions }))
   return {
     groupId: group.groupId,
@@ -160,13 +163,13 @@ export function consumerDescription(group: ConsumerGroup, coordinator: NodeId): 
       protocol: member.memberType === 0 ? 'classic' : 'consumer',
       subscribedTopics: member.subscribedTopicNames,
       subscribedRegex: member.subscribedTopicRegex === '' ? null : member.subscribedTopicRegex,
-      assignment: named(member.assignment),
-      target: named(member.targetAssignment),
+      assignment: toPartitions(member.assignment),
+      target: toPartitions(member.targetAssignment),
     })),
   }
 }
 
-/** From a response of DescribeGroups. */
+/** Converts a group from a DescribeGroups response. */
 export function classicDescription(group: ClassicGroup, coordinator: NodeId): GroupDescription {
   const isConsumers = group.protocolType === 'consumer'
   return {
@@ -194,7 +197,10 @@ export function classicDescription(group: ClassicGroup, coordinator: NodeId): Gr
   }
 }
 
-/** Deletes groups with their offsets. Errors are NON_EMPTY_GROUP for a group with members and GROUP_ID_NOT_FOUND. */
+/**
+ * Deletes groups and their offsets. The outcome is NON_EMPTY_GROUP for a group with members, and GROUP_ID_NOT_FOUND for
+ * an unknown group.
+ */
 export async function deleteGroups(
   cluster: Cluster,
   groupIds: readonly string[],
@@ -211,7 +217,7 @@ export async function deleteGroups(
           errorOf: ({ results }) => ({ code: results[0]?.errorCode ?? -1 }),
         })
       } catch (error) {
-        // Probably deleted by an earlier attempt without a response.
+        // The group was probably deleted by an earlier attempt whose response was lost.
         if (mayBeDone && error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND') return
         if (error instanceof ClientError && (error.kind === 'closed' || error.kind === 'timeout')) mayBeDone = true
         throw error
@@ -221,15 +227,15 @@ export async function deleteGroups(
   })
 }
 
-/** Runs a function for each group, some in parallel. An AnswerError becomes the group's outcome. */
+/** Runs a function for each group with bounded concurrency. An AnswerError becomes that group's outcome. */
 export async function eachGroup<T>(
   groupIds: readonly string[],
   run: (groupId: string) => Promise<T>,
 ): Promise<readonly Outcome<T>[]> {
   const outcomes: Outcome<T>[] = []
-  for (let at = 0; at < groupIds.length; at += maxParallel) {
+  for (let start = 0; start < groupIds.length; start += maxParallel) {
     outcomes.push(
-      ...(await Promise.all(groupIds.slice(at, at + maxParallel).map((groupId) => outcomeOf(groupId, run)))),
+      ...(await Promise.all(groupIds.slice(start, start + maxParallel).map((groupId) => outcomeOf(groupId, run)))),
     )
   }
   return outcomes

@@ -1,17 +1,17 @@
-/** Describes the events of a partition: what changed, why, and with which effect. */
+/** Describes the events in a partition's history: what changed, why, and what the effect was. */
 import type { HistoryEvent, PartitionState } from './history.ts'
 import { enumeration, nodeNames } from '../../common/enumeration.ts'
 
 /** An event as a line of text. */
 export interface EventText {
   readonly text: string
-  /** How bad it is: no leader, or records may be lost; another leader. */
+  /** The severity: red if the partition has no leader or may have lost records, and yellow for a leader change. */
   readonly style: 'red' | 'yellow' | undefined
 }
 
 type Changed = Extract<HistoryEvent, { readonly kind: 'changed' }>
 
-/** Events with their texts, which depend on the previous leader epoch of the partition. */
+/** Describes a sequence of events, tracking each partition's previous leader epoch. */
 export function describeEvents(
   events: readonly HistoryEvent[],
 ): readonly (EventText & { readonly event: HistoryEvent })[] {
@@ -66,7 +66,7 @@ function describeChange(event: Changed, previousEpoch: number | undefined): stri
         : `node ${after.leader} stays leader (epoch ${leaderEpoch})`,
     )
   changes.push(...replicaChanges(event))
-  // With a new leader, the list of in-sync replicas at the end is enough.
+  // For a leader change, the ISR at the end of the line is enough detail.
   if (!isNewLeader) changes.push(...isrChanges(left, joined, event))
   if (changes.length === 0)
     changes.push(election === null && !sameIds(before.elr, after.elr) ? elrText(after) : 'nothing changed')
@@ -126,7 +126,7 @@ function onlyOne(ids: readonly number[]): number | undefined {
   return ids.length === 1 ? ids[0] : undefined
 }
 
-/** The cause of a change. `subject` is the node that the sentence is about, called "it" from then on. */
+/** Describes the cause of a change. `subject` is the node that the line already names, so it is referred to as "it". */
 function causeOf(
   { reason, because, fencing, before }: Changed,
   subject: number | undefined,
@@ -176,7 +176,7 @@ function causeOf(
     case 'configChanged':
       return 'a config changed'
     default:
-      return reason // of a later release
+      return reason // a reason that a later release added
   }
 }
 
@@ -186,7 +186,7 @@ function lagText(subject: string, leader: number | null, hasLeft: boolean, hasJo
   return hasJoined ? `${subject} caught up with ${other}` : undefined
 }
 
-/** Why a broker was fenced. The part before the bracket is the short form. */
+/** Describes why a broker was fenced. The text before the parenthesis serves as a short form. */
 export function fencingReason(reason: string): string {
   switch (reason) {
     case 'sessionTimeout':
@@ -202,7 +202,7 @@ export function fencingReason(reason: string): string {
   }
 }
 
-/** Why the new leader was eligible, and whether records may be lost. */
+/** Explains why the new leader was eligible, and whether records may have been lost. */
 function electionText({ after, election, before, reason }: Changed): string | undefined {
   const { leader } = after
   if (leader === null) return undefined
@@ -226,13 +226,13 @@ function styleOf({ before, after, election }: Changed): EventText['style'] {
   return after.leader === before.leader ? undefined : 'yellow'
 }
 
-/** `1, 2, 3`, or `none`. */
+/** Formats node ids as `1, 2, 3`, `none` or `unknown`. */
 export function idList(ids: readonly number[] | null): string {
   if (ids === null) return 'unknown'
   return ids.length === 0 ? 'none' : ids.join(', ')
 }
 
-/** Sorts ids. Not for replicas, whose order has a meaning. */
+/** Sorts node ids. Do not use it for replica lists, whose order is significant. */
 export function sorted(ids: readonly number[] | null): readonly number[] | null {
   return ids === null ? null : [...ids].sort((a, b) => a - b)
 }

@@ -5,15 +5,15 @@ import { describePartitionHistory as describePartitionHistoryApi } from '../../p
 import type { Cluster } from '../cluster.ts'
 import { AnswerError, checkCode, ClientError, shouldRetry } from '../errors.ts'
 
-/** An offset in the metadata log; a timestamp of -1 is not known. */
+/** An offset in the metadata log and its timestamp, which is -1 if it is unknown. */
 export interface MetadataPosition {
   readonly offset: Offset
   readonly timestamp: Timestamp
 }
 
-/** A partition at some time; null: not known. */
+/** The state of a partition at some point in time. Unknown fields are null. */
 export interface PartitionState {
-  /** -1: none. */
+  /** The id of the leader, or -1 if there was none. */
   readonly leader: NodeId | null
   readonly replicas: readonly NodeId[] | null
   readonly isr: readonly NodeId[] | null
@@ -23,7 +23,10 @@ export interface PartitionState {
   readonly removingReplicas: readonly NodeId[] | null
 }
 
-/** `reason`, `fencing` and `election` are strings, since later releases may add more. */
+/**
+ * An event in a topic's history. `reason`, `fencing` and `election` are plain strings, because later releases may add
+ * values.
+ */
 export type HistoryEvent = MetadataPosition &
   (
     | {
@@ -35,12 +38,12 @@ export type HistoryEvent = MetadataPosition &
     | {
         readonly kind: 'changed'
         readonly partition: number
-        /** -1: not known. */
+        /** The leader epoch after the change, or -1 if it is unknown. */
         readonly leaderEpoch: number
         readonly before: PartitionState
         readonly after: PartitionState
         readonly reason: string | null
-        /** The node that caused the change; -1: none. */
+        /** The node that caused the change, or -1 if there is none. */
         readonly because: NodeId
         readonly fencing: string | null
         readonly election: string | null
@@ -55,12 +58,12 @@ export interface CurrentPartition {
   readonly partition: number
   readonly leaderEpoch: number
   readonly state: PartitionState
-  /** Offset -1: since before the start of the log. */
+  /** When the leader was elected. The offset is -1 if that was before the start of the metadata log. */
   readonly leaderSince: MetadataPosition
   readonly isrSince: MetadataPosition
 }
 
-/** The current state of a broker with replicas. */
+/** The current state of a broker that hosts replicas of the topic. */
 export interface CurrentBroker {
   readonly brokerId: NodeId
   readonly state: 'alive' | 'fenced' | 'unregistered'
@@ -70,36 +73,36 @@ export interface CurrentBroker {
   readonly isShuttingDown: boolean
 }
 
-/** Events, oldest first, and the current state. */
+/** A topic's events, oldest first, and its current state. */
 export interface TopicHistory {
   readonly events: readonly HistoryEvent[]
   /** Older events were omitted because of `maxEvents`. */
   readonly isCutOff: boolean
-  /** Start of the node's log; null if it is empty. */
+  /** The start of the node's metadata log, or null if the log is empty. */
   readonly logStart: MetadataPosition | null
   readonly partitions: readonly CurrentPartition[]
   readonly minInsyncReplicas: number
   readonly brokers: readonly CurrentBroker[]
-  /** Address of the broker that answered. */
+  /** Address of the broker that responded. */
   readonly answeredBy: string
 }
 
-/** Selects events. */
+/** A filter for history events. */
 export interface HistoryQuery {
   readonly topic: string
-  /** undefined: all. */
+  /** The partition, or undefined for all partitions. */
   readonly partition: number | undefined
-  /** Wall clock; -1: all. */
+  /** The earliest wall-clock time to include, or -1 for no limit. */
   readonly since: Timestamp
   readonly maxEvents: number
 }
 
-/** After so many closed connections, assume that the brokers do not know the API. */
+/** After this many closed connections, assume that the brokers do not support the API. */
 const maxClosed = 3
 
 /**
- * Asks one broker, page after page, and another one where that dies. Only Samsa's nodes know: others hang up
- * (`isNoHistory`).
+ * Fetches all pages of a topic's history from one broker, and starts over on another if that broker fails. Brokers
+ * other than Samsa close the connection; see `isHistoryUnsupported`.
  */
 export async function describeHistory(cluster: Cluster, query: HistoryQuery, timeoutMs: Millis): Promise<TopicHistory> {
   let closed = 0
@@ -125,21 +128,21 @@ async function fetchPages(
   for (;;) {
     const input = { topic, partition, sinceMs: since, beforeOffset, maxEvents: maxEvents - events.length }
     const page = await connection.request(describePartitionHistoryApi, input, { timeoutMs, unadvertised: true })
-    // Older pages may not know the topic, which is no error.
+    // Only the first page is checked: an older page may predate the topic, which is not an error.
     if (first === undefined) checkCode(page.errorCode, connection.address, page.errorMessage)
-    events.unshift(...page.events.map((each) => eventOf(each, connection.address)))
+    events.unshift(...page.events.map((event) => eventOf(event, connection.address)))
     first ??= page
     const oldest = page.events[0]?.offset
     const hasMore =
       page.isCutOff && oldest !== undefined && (beforeOffset < 0 || oldest < beforeOffset) && events.length < maxEvents
-    if (!hasMore) return answerOf(first, events, page.isCutOff, connection.address)
+    if (!hasMore) return toHistory(first, events, page.isCutOff, connection.address)
     beforeOffset = oldest
   }
 }
 
 type Page = ResponseOf<typeof describePartitionHistoryApi>
 
-function answerOf(page: Page, events: readonly HistoryEvent[], isCutOff: boolean, answeredBy: string): TopicHistory {
+function toHistory(page: Page, events: readonly HistoryEvent[], isCutOff: boolean, answeredBy: string): TopicHistory {
   const { logStart, minInsyncReplicas } = page
   return {
     events,
@@ -154,9 +157,9 @@ function answerOf(page: Page, events: readonly HistoryEvent[], isCutOff: boolean
       leaderSince,
       isrSince,
     })),
-    brokers: page.brokers.map((each) => ({
-      ...each,
-      state: each.state === 'alive' || each.state === 'fenced' ? each.state : 'unregistered',
+    brokers: page.brokers.map((broker) => ({
+      ...broker,
+      state: broker.state === 'alive' || broker.state === 'fenced' ? broker.state : 'unregistered',
     })),
   }
 }
@@ -177,24 +180,30 @@ const unknownState: PartitionState = {
 
 function eventOf(event: Page['events'][number], broker: string): HistoryEvent {
   const { offset, timestamp, kind, partition, leaderEpoch, reason, because, fencing, election } = event
-  const place = { offset, timestamp }
+  const position = { offset, timestamp }
   const before = event.before === null ? unknownState : stateOf(event.before)
   const after = event.after === null ? unknownState : stateOf(event.after)
   switch (kind) {
     case 'created':
-      return { ...place, kind, partition, leaderEpoch, after }
+      return { ...position, kind, partition, leaderEpoch, after }
     case 'changed':
-      return { ...place, kind, partition, leaderEpoch, before, after, reason, because, fencing, election }
+      return { ...position, kind, partition, leaderEpoch, before, after, reason, because, fencing, election }
     case 'deleted':
-      return { ...place, kind }
+      return { ...position, kind }
     case 'configured':
-      return { ...place, kind, scope: event.configScope ?? '', name: event.configName ?? '', value: event.configValue }
+      return {
+        ...position,
+        kind,
+        scope: event.configScope ?? '',
+        name: event.configName ?? '',
+        value: event.configValue,
+      }
     default:
       throw new ClientError('corrupt', `Broker ${broker} returned an event that this release does not know: ${kind}.`)
   }
 }
 
-/** Whether the brokers do not support the API: Kafka's close the connection. */
+/** Returns whether an error means that the brokers do not support this API. Apache Kafka closes the connection. */
 export function isHistoryUnsupported(error: unknown): boolean {
   if (error instanceof ClientError) return error.kind === 'closed'
   return error instanceof AnswerError && error.error === 'UNSUPPORTED_VERSION'

@@ -1,6 +1,7 @@
 /**
- * The lag of groups: how many offsets lie between the committed one and the last record that a reader will get. So it
- * is 0 where only ends of transactions, aborted records, or gaps of compaction and retention follow.
+ * Computes consumer lag: the number of offsets between the committed offset and the last record that a consumer will
+ * receive. The lag is therefore 0 if only transaction markers, aborted records, or gaps left by compaction and
+ * retention remain.
  */
 import type { Millis, Offset } from '../../common/ids.ts'
 import type { Outcome } from './changes.ts'
@@ -14,9 +15,9 @@ import { ReadableEnds, type UnreadRange } from './readable-ends.ts'
 
 /** The lag of a group in one partition. */
 export interface PartitionLag extends PartitionBounds {
-  /** null: no committed offset. */
+  /** The committed offset, or null if there is none. */
   readonly committed: Offset | null
-  /** null if the committed offset or the end is not known. */
+  /** The lag, or null if the committed offset or the end offset is unknown. */
   readonly lag: number | null
   /** The member that reads this partition. */
   readonly member: GroupMember | undefined
@@ -29,12 +30,12 @@ export interface GroupLag {
   readonly partitions: readonly PartitionLag[]
 }
 
-/** Short, since the result is still useful without the offsets of one leader. */
+/** A short timeout, because the result is still useful without the offsets from one leader. */
 const maxBoundsMs: Millis = 3000
 
 /**
- * In the order of `groupIds`. Requests the bounds of each partition only once. Callers that ask repeatedly keep `ends`,
- * which saves most reads. Throws AnswerError and ClientError.
+ * Returns the lag of each group, in order, requesting each partition's bounds only once. Callers that poll should reuse
+ * `ends`, whose cache avoids most reads. Throws AnswerError and ClientError.
  */
 export async function groupLags(
   cluster: Cluster,
@@ -43,22 +44,24 @@ export async function groupLags(
   ends = new ReadableEnds(cluster),
 ): Promise<readonly Outcome<GroupLag>[]> {
   const many = await readManyGroups(cluster, groupIds)
-  const found = await eachGroup(groupIds, async (groupId) => {
+  const states = await eachGroup(groupIds, async (groupId) => {
     const { group, committed } = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
     return { group, committed, partitions: partitionsOf(group, committed) }
   })
-  const all = new Map(found.flatMap(({ result }) => result?.partitions ?? []).map((each) => [partitionKey(each), each]))
+  const all = new Map(
+    states.flatMap(({ result }) => result?.partitions ?? []).map((partition) => [partitionKey(partition), partition]),
+  )
   const bounds = await partitionBounds(cluster, [...all.values()], Math.min(timeoutMs, maxBoundsMs))
-  const known = new Map(bounds.map((each) => [partitionKey(each), each]))
+  const boundsByKey = new Map(bounds.map((partition) => [partitionKey(partition), partition]))
   const unread = unreadRanges(
-    found.flatMap(({ result }) => result?.committed ?? []),
-    known,
+    states.flatMap(({ result }) => result?.committed ?? []),
+    boundsByKey,
   )
   const readable = await ends.find(unread, Math.min(timeoutMs, maxBoundsMs))
-  return found.map((each) =>
-    each.error === undefined
-      ? { name: each.name, result: lagOf(each.result, known, readable) }
-      : { name: each.name, error: each.error },
+  return states.map((state) =>
+    state.error === undefined
+      ? { name: state.name, result: lagOf(state.result, boundsByKey, readable) }
+      : { name: state.name, error: state.error },
   )
 }
 
@@ -70,13 +73,13 @@ async function readGroup(cluster: Cluster, groupId: string, timeoutMs: Millis): 
   return { group, committed }
 }
 
-/** null if no partition's lag is known. */
+/** Returns the sum of all known lags, or null if none is known. */
 export function totalLag(partitions: readonly { readonly lag: number | null }[]): number | null {
-  const known = partitions.flatMap(({ lag }) => (lag === null ? [] : [lag]))
-  return known.length === 0 ? null : known.reduce((sum, lag) => sum + lag, 0)
+  const lags = partitions.flatMap(({ lag }) => (lag === null ? [] : [lag]))
+  return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0)
 }
 
-/** Of each partition, from the group that is furthest behind. */
+/** Returns each partition's unconsumed range, starting at the offset of the group that is furthest behind. */
 function unreadRanges(
   committed: readonly CommittedOffset[],
   bounds: ReadonlyMap<string, PartitionBounds>,
@@ -92,18 +95,18 @@ function unreadRanges(
   return [...ranges.values()]
 }
 
-interface Found {
+interface GroupPartitions {
   readonly group: GroupDescription
   readonly committed: readonly CommittedOffset[]
   readonly partitions: readonly NamedPartition[]
 }
 
 function partitionsOf(group: GroupDescription, committed: readonly CommittedOffset[]): readonly NamedPartition[] {
-  const named = [...committed, ...group.members.flatMap(assignedTo)].map(({ topic, partition }) => ({
+  const partitions = [...committed, ...group.members.flatMap(assignedTo)].map(({ topic, partition }) => ({
     topic,
     partition,
   }))
-  return [...new Map(named.map((each) => [partitionKey(each), each])).values()].sort(byPartition)
+  return [...new Map(partitions.map((partition) => [partitionKey(partition), partition])).values()].sort(byPartition)
 }
 
 function byPartition(a: NamedPartition, b: NamedPartition): number {
@@ -115,22 +118,24 @@ function assignedTo({ assignment }: GroupMember): readonly NamedPartition[] {
 }
 
 function lagOf(
-  { group, committed, partitions }: Found,
+  { group, committed, partitions }: GroupPartitions,
   bounds: ReadonlyMap<string, PartitionBounds>,
   readable: ReadonlyMap<string, Offset>,
 ): GroupLag {
   const readers = new Map(
-    group.members.flatMap((member) => assignedTo(member).map((each) => [partitionKey(each), member] as const)),
+    group.members.flatMap((member) =>
+      assignedTo(member).map((partition) => [partitionKey(partition), member] as const),
+    ),
   )
-  const offsets = new Map(committed.map((each) => [partitionKey(each), each.offset]))
+  const offsets = new Map(committed.map((commit) => [partitionKey(commit), commit.offset]))
   return {
     group,
-    partitions: partitions.map((each) => {
-      const key = partitionKey(each)
+    partitions: partitions.map((partition) => {
+      const key = partitionKey(partition)
       const { start = null, end = null } = bounds.get(key) ?? {}
       const offset = offsets.get(key) ?? null
       return {
-        ...each,
+        ...partition,
         start,
         end,
         committed: offset,

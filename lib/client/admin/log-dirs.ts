@@ -6,16 +6,16 @@ import type { Connection } from '../connection.ts'
 import { checkCode } from '../errors.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 
-/** Always false for brokers before Kafka 3.3, which do not report it. */
+/** Returns whether a broker's disk is full. Brokers older than Kafka 3.3 do not report this, so the result is false. */
 export async function isDiskFull(connection: Connection): Promise<boolean> {
   const { results } = await connection.request(describeLogDirsApi, { topics: [] })
   return results.some(({ usableBytes }) => usableBytes === 0)
 }
 
-/** Brokers that report a full disk. */
+/** Returns the ids of the brokers that report a full disk. */
 export async function fullDisks(cluster: Cluster): Promise<readonly NodeId[]> {
   const { brokers } = await cluster.metadata([])
-  const found = await Promise.all(
+  const isFull = await Promise.all(
     brokers.map(({ id }) =>
       cluster
         .broker(id)
@@ -24,7 +24,7 @@ export async function fullDisks(cluster: Cluster): Promise<readonly NodeId[]> {
     ),
   )
   return brokers
-    .filter((_, at) => found[at] === true)
+    .filter((_, index) => isFull[index] === true)
     .map(({ id }) => id)
     .sort((a, b) => a - b)
 }
@@ -35,24 +35,24 @@ export interface ReplicaSize extends NamedPartition {
   readonly sizeBytes: number
 }
 
-/** Partitions without a replica on the broker are omitted. Throws AnswerError and ClientError. */
+/** Returns the sizes of the replicas that a broker hosts for these partitions. Throws AnswerError and ClientError. */
 export async function replicaSizes(
   cluster: Cluster,
   nodeId: NodeId,
   partitions: readonly NamedPartition[],
   timeoutMs: Millis,
 ): Promise<readonly ReplicaSize[]> {
-  const topics = Array.from(groupByTopic(partitions), ([topic, each]) => ({
+  const topics = Array.from(groupByTopic(partitions), ([topic, ofTopic]) => ({
     topic,
-    partitions: each.map(({ partition }) => partition),
+    partitions: ofTopic.map(({ partition }) => partition),
   }))
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.broker(nodeId)
-    const answer = await connection.request(describeLogDirsApi, { topics })
-    checkCode(answer.errorCode, connection.address, null, { operation: 'describe' })
-    return answer.results.flatMap(({ errorCode, topics: found }) => {
+    const response = await connection.request(describeLogDirsApi, { topics })
+    checkCode(response.errorCode, connection.address, null, { operation: 'describe' })
+    return response.results.flatMap(({ errorCode, topics: dirTopics }) => {
       checkCode(errorCode, connection.address, null, { operation: 'describe' })
-      return found.flatMap(({ name, partitions: replicas }) =>
+      return dirTopics.flatMap(({ name, partitions: replicas }) =>
         replicas
           .filter(({ isFutureKey }) => !isFutureKey)
           .map(({ partitionIndex, partitionSize }) => ({

@@ -1,4 +1,4 @@
-/** Members and offsets of many groups, with a few requests to each coordinator instead of several for each group. */
+/** Reads the members and offsets of many groups with a few batched requests per coordinator. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { errorName } from '../../common/errors.ts'
 import { addTo } from '../../common/lists.ts'
@@ -18,33 +18,33 @@ export interface GroupState {
   readonly committed: readonly CommittedOffset[]
 }
 
-/** First versions that take several groups. */
-const several = { findCoordinator: 4, offsetFetch: 8 } as const
+/** The first API versions that accept firstBatchedVersion groups in one request. */
+const firstBatchedVersion = { findCoordinator: 4, offsetFetch: 8 } as const
 /** Later versions of OffsetFetch have topic ids instead of names. */
 const offsetsByName = 9
-/** Coordinators answer in order, and should not be busy for long. */
+/** Batches are kept small, because a large one would delay the other requests on the connection. */
 const groupsPerRequest = 50
-/** Groups of a coordinator that hangs are then asked for alone, which finds another one. */
+/** After this timeout, the caller queries the remaining groups individually, which finds their new coordinator. */
 const maxWaitMs: Millis = 3000
 
 /**
- * By id. A group is missing if anything is unusual, such as a coordinator that moves or a refusal: ask for it alone.
- * Does not throw.
+ * Returns the state of each group, keyed by id. Does not throw: a group that hits any error, such as a coordinator
+ * change or an ACL denial, is omitted, and the caller must query it individually.
  */
 export async function readManyGroups(
   cluster: Cluster,
   groupIds: readonly string[],
 ): Promise<ReadonlyMap<string, GroupState>> {
-  const found = new Map<string, GroupState>()
-  if (groupIds.length < 2) return found
+  const states = new Map<string, GroupState>()
+  if (groupIds.length < 2) return states
   try {
     const coordinators = await coordinatorsOf(await cluster.anyBroker(), groupIds)
-    const reading = Promise.all(Array.from(coordinators, ([id, ids]) => readFrom(cluster, id, ids, found)))
-    await withTimeLimit(cluster.ports.clock, maxWaitMs, 'A coordinator does not answer.', reading)
+    const reading = Promise.all(Array.from(coordinators, ([id, ids]) => readFrom(cluster, id, ids, states)))
+    await withTimeLimit(cluster.ports.clock, maxWaitMs, 'A coordinator is not responding.', reading)
   } catch {
-    // The requests for single groups report what is wrong.
+    // The caller's individual queries will report the error.
   }
-  return found
+  return states
 }
 
 async function coordinatorsOf(
@@ -52,7 +52,7 @@ async function coordinatorsOf(
   groupIds: readonly string[],
 ): Promise<ReadonlyMap<NodeId, readonly string[]>> {
   const groups = new Map<NodeId, string[]>()
-  if (!connection.supports(findCoordinator, several.findCoordinator)) return groups
+  if (!connection.supports(findCoordinator, firstBatchedVersion.findCoordinator)) return groups
   const { coordinators } = await connection.request(findCoordinator, {
     key: '',
     keyType: 0,
@@ -66,16 +66,16 @@ async function readFrom(
   cluster: Cluster,
   coordinator: NodeId,
   groupIds: readonly string[],
-  found: Map<string, GroupState>,
+  states: Map<string, GroupState>,
 ): Promise<void> {
   const connection = await cluster.broker(coordinator)
-  if (!connection.supports(offsetFetch, several.offsetFetch)) return
-  for (let at = 0; at < groupIds.length; at += groupsPerRequest) {
-    const ids = groupIds.slice(at, at + groupsPerRequest)
+  if (!connection.supports(offsetFetch, firstBatchedVersion.offsetFetch)) return
+  for (let start = 0; start < groupIds.length; start += groupsPerRequest) {
+    const ids = groupIds.slice(start, start + groupsPerRequest)
     const [descriptions, offsets] = await Promise.all([describe(connection, coordinator, ids), fetch(connection, ids)])
     for (const id of ids) {
       const [group, committed] = [descriptions.get(id), offsets.get(id)]
-      if (group !== undefined && committed !== undefined) found.set(id, { group, committed })
+      if (group !== undefined && committed !== undefined) states.set(id, { group, committed })
     }
   }
 }
@@ -85,20 +85,20 @@ async function describe(
   coordinator: NodeId,
   groupIds: readonly string[],
 ): Promise<ReadonlyMap<string, GroupDescription>> {
-  const found = new Map<string, GroupDescription>()
+  const descriptions = new Map<string, GroupDescription>()
   const consumers = connection.supports(consumerGroupDescribe)
     ? (await connection.request(consumerGroupDescribe, { groupIds: [...groupIds], includeAuthorizedOperations: false }))
         .groups
     : []
-  for (const each of consumers)
-    if (each.errorCode === 0) found.set(each.groupId, consumerDescription(each, coordinator))
-  const others = groupIds.filter((id) => !found.has(id))
-  if (others.length === 0) return found
+  for (const group of consumers)
+    if (group.errorCode === 0) descriptions.set(group.groupId, consumerDescription(group, coordinator))
+  const others = groupIds.filter((id) => !descriptions.has(id))
+  if (others.length === 0) return descriptions
   const { groups } = await connection.request(describeGroups, { groups: others })
-  for (const each of groups)
-    if (each.errorCode === 0 && each.groupState !== 'Dead')
-      found.set(each.groupId, classicDescription(each, coordinator))
-  return found
+  for (const group of groups)
+    if (group.errorCode === 0 && group.groupState !== 'Dead')
+      descriptions.set(group.groupId, classicDescription(group, coordinator))
+  return descriptions
 }
 
 async function fetch(
@@ -110,17 +110,17 @@ async function fetch(
     { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable: false },
     { maxVersion: offsetsByName },
   )
-  const found = new Map<string, readonly CommittedOffset[]>()
+  const offsetsByGroup = new Map<string, readonly CommittedOffset[]>()
   for (const { groupId, errorCode, topics } of groups) {
     const offsets = fetchedOffsets(topics)
-    const isWhole = errorCode === 0 && offsets.every((each) => ignored.has(errorName(each.errorCode)))
+    const isWhole = errorCode === 0 && offsets.every((offset) => ignored.has(errorName(offset.errorCode)))
     if (isWhole)
-      found.set(
+      offsetsByGroup.set(
         groupId,
-        offsets.flatMap(({ errorCode: _, ...each }) => (each.offset < 0 ? [] : [each])),
+        offsets.flatMap(({ errorCode: _, ...entry }) => (entry.offset < 0 ? [] : [entry])),
       )
   }
-  return found
+  return offsetsByGroup
 }
 
 const ignored: ReadonlySet<string> = new Set(['NONE', 'UNKNOWN_TOPIC_OR_PARTITION'])

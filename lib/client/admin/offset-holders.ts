@@ -1,6 +1,6 @@
 /**
- * Open transactions that hold offsets of groups. Members that get these partitions wait for the end of the transaction
- * (KIP-447), so after a crash a group stands still until its timeout.
+ * Finds open transactions with pending offset commits. Members that are assigned those partitions must wait for the
+ * transaction to complete (KIP-447), so after a crash, a group is stuck until the transaction times out.
  */
 import { enumeration } from '../../common/enumeration.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -14,24 +14,30 @@ import { isOpenTransaction, listTransactions, type TransactionInfo } from './tra
 
 const offsetsTopic = '__consumer_offsets'
 
-/** Offsets of a group that members wait for. */
+/** The partitions of a group that are blocked by pending offset commits. */
 export interface HeldOffsets {
-  /** Empty if the group has neither members nor offsets yet. */
+  /** The blocked partitions. Empty if the group has neither members nor offsets yet. */
   readonly partitions: readonly NamedPartition[]
-  /** Usually one. Several if their offsets are in the same place, where brokers do not tell them apart. */
+  /**
+   * The transactions that may be responsible. There are several if they write to the same partition of the offsets
+   * topic, because brokers do not report which group a transaction commits for.
+   */
   readonly transactions: readonly TransactionInfo[]
 }
 
-/** Asks once for all groups. Throws AnswerError and ClientError. */
+/** Lists the open transactions that have written to the offsets topic. Throws AnswerError and ClientError. */
 export async function openOffsetTransactions(cluster: Cluster, timeoutMs: Millis): Promise<readonly TransactionInfo[]> {
   const listed = listTransactions(cluster, timeoutMs, [offsetsTopic])
-  const all = await withTimeLimit(cluster.ports.clock, timeoutMs, 'The brokers do not list transactions.', listed)
-  return all.filter((each) => isOpenTransaction(each) && each.partitions.some(({ topic }) => topic === offsetsTopic))
+  const all = await withTimeLimit(cluster.ports.clock, timeoutMs, 'Listing the transactions timed out.', listed)
+  return all.filter(
+    (transaction) =>
+      isOpenTransaction(transaction) && transaction.partitions.some(({ topic }) => topic === offsetsTopic),
+  )
 }
 
 /**
- * `open`: from `openOffsetTransactions`. undefined if none holds offsets of the group. Throws AnswerError and
- * ClientError.
+ * Returns which of the `open` transactions (from `openOffsetTransactions`) block a group's partitions, or undefined if
+ * none does. Throws AnswerError and ClientError.
  */
 export async function heldOffsets(
   cluster: Cluster,
@@ -42,30 +48,32 @@ export async function heldOffsets(
 ): Promise<HeldOffsets | undefined> {
   const count = cluster.knownTopic(offsetsTopic)?.partitions.length ?? 0
   if (open.length === 0 || count === 0) return undefined
-  const place = partitionOfKey(groupId, count)
-  const transactions = open.filter((each) => each.partitions.some(({ partition }) => partition === place))
+  const offsetsPartition = partitionOfKey(groupId, count)
+  const transactions = open.filter((transaction) =>
+    transaction.partitions.some(({ partition }) => partition === offsetsPartition),
+  )
   if (transactions.length === 0) return undefined
   if (partitions.length === 0) return { partitions, transactions }
   const held = await unstablePartitions(new GroupCoordinator(cluster, groupId), partitions, timeoutMs)
   return held.length === 0 ? undefined : { partitions: held, transactions }
 }
 
-/** Who holds the offsets, since when, and how to end that. */
+/** Describes the blocking transactions and how to abort them. */
 export function holdText({ partitions, transactions }: HeldOffsets): {
   readonly text: string
   readonly advice: string
 } {
   const names = enumeration(transactions.map(nameOf))
-  const what = partitions.length === 0 ? 'may hold its first offsets' : 'holds the offsets'
+  const what = partitions.length === 0 ? 'may have pending offset commits' : 'has pending offset commits'
   const [first] = transactions
   const target = first?.transactionalId ?? `--producer ${first?.producerId}`
   return {
-    text: `${transactions.length === 1 ? 'transaction' : 'one of the transactions'} ${names} ${what}, and members wait until it ends`,
-    advice: `End it in its application, or with "samsa transaction abort ${target}"`,
+    text: `${transactions.length === 1 ? 'transaction' : 'one of the transactions'} ${names} ${what}, so members must wait until it completes`,
+    advice: `Complete it in the application, or abort it with "samsa transaction abort ${target}"`,
   }
 }
 
-/** `"billing-1" (open since 2026-12-24 14:02:11 UTC)` */
+/** Formats a transaction as `"billing-1" (open since 2026-12-24 14:02:11 UTC)`. */
 function nameOf({ transactionalId, producerId, since }: TransactionInfo): string {
   const name = transactionalId === null ? `of producer ${producerId}` : `"${transactionalId}"`
   const time = since === null ? undefined : new Date(since).toISOString().slice(0, 19).replace('T', ' ')

@@ -5,7 +5,7 @@ import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { type CommittedOffset, type PartitionBounds, partitionBounds } from './group-offsets.ts'
 import { listOffsets } from './offsets.ts'
 
-/** Where a reset moves the offsets of all partitions. */
+/** The target of an offset reset, applied to every partition. */
 export type UniformTarget =
   | { readonly kind: 'earliest' | 'latest' }
   | { readonly kind: 'offset' | 'shift'; readonly value: number }
@@ -13,7 +13,7 @@ export type UniformTarget =
 
 /** The planned change of one partition. */
 export interface PlannedOffset extends NamedPartition {
-  /** null without a committed offset. */
+  /** The current committed offset, or null if there is none. */
   readonly before: number | null
   readonly after: number
   /** Why `after` differs from what was requested, or null. */
@@ -23,11 +23,11 @@ export interface PlannedOffset extends NamedPartition {
 /** The current offsets of a partition. */
 export interface PartitionOffsets extends PartitionBounds {
   readonly committed: number | null
-  /** Offset of the first record at or after the requested time; null if all are older. */
+  /** Offset of the first record at or after the requested time, or null if all records are older. */
   readonly atTime: number | null
 }
 
-/** Plans a partition, or returns why that is impossible. Offsets outside the log move to its nearest end. */
+/** Plans the reset of one partition, or returns an error message. Offsets are clamped to the bounds of the log. */
 export function planOffset(target: UniformTarget, current: PartitionOffsets): PlannedOffset | string {
   const { topic, partition, start, end, committed, atTime } = current
   if (start === null || end === null) return `${topic}/${partition} has no leader that knows its offsets.`
@@ -60,7 +60,7 @@ function requestedOffset(target: UniformTarget, { start, end, committed, atTime 
   }
 }
 
-/** The current offsets of partitions, in their order. Throws AnswerError and ClientError. */
+/** Returns the current offsets of each partition, in order. Throws AnswerError and ClientError. */
 export async function currentOffsets(
   cluster: Cluster,
   partitions: readonly NamedPartition[],
@@ -79,9 +79,9 @@ export async function currentOffsets(
           timeoutMs,
         ),
   ])
-  const offsets = new Map(committed.map((each) => [partitionKey(each), each.offset]))
-  return bounds.map((each, at) => {
-    const atTime = times[at]?.offset ?? -1
-    return { ...each, committed: offsets.get(partitionKey(each)) ?? null, atTime: atTime < 0 ? null : atTime }
+  const offsets = new Map(committed.map((commit) => [partitionKey(commit), commit.offset]))
+  return bounds.map((partition, index) => {
+    const atTime = times[index]?.offset ?? -1
+    return { ...partition, committed: offsets.get(partitionKey(partition)) ?? null, atTime: atTime < 0 ? null : atTime }
   })
 }

@@ -6,29 +6,29 @@ import { type CommittedOffset, fetchOffsets } from './group-offsets.ts'
 import { eachGroup, listGroups } from './groups.ts'
 
 /**
- * By group id, for these topics; groups without any are left out. Groups can be limited too. Throws AnswerError and
- * ClientError.
+ * Returns the committed offsets for these topics, keyed by group id. Groups that have none, or that `includesGroup`
+ * rejects, are omitted. Throws AnswerError and ClientError.
  */
 export async function offsetsByGroup(
   cluster: Cluster,
   topics: ReadonlySet<string>,
   timeoutMs: Millis,
-  wanted: (groupId: string) => boolean = () => true,
+  includesGroup: (groupId: string) => boolean = () => true,
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
   const groups = (await listGroups(cluster, timeoutMs)).filter(
-    ({ groupId, type }) => (type === 'classic' || type === 'consumer') && wanted(groupId),
+    ({ groupId, type }) => (type === 'classic' || type === 'consumer') && includesGroup(groupId),
   )
   const outcomes = await eachGroup(
     groups.map(({ groupId }) => groupId),
     (groupId) => fetchOffsets(new GroupCoordinator(cluster, groupId), null, timeoutMs),
   )
-  const found = new Map<string, readonly CommittedOffset[]>()
+  const byGroup = new Map<string, readonly CommittedOffset[]>()
   for (const { name, result, error } of outcomes) {
-    // Deleted in the meantime.
+    // The group was deleted after it was listed.
     if (error?.error === 'GROUP_ID_NOT_FOUND') continue
     if (error !== undefined) throw error
     const offsets = result.filter(({ topic }) => topics.has(topic))
-    if (offsets.length > 0) found.set(name, offsets)
+    if (offsets.length > 0) byGroup.set(name, offsets)
   }
-  return found
+  return byGroup
 }

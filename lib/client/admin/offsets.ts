@@ -16,81 +16,86 @@ export const earliestTimestamp: Timestamp = -2
 /** `readCommitted` hides records of open and aborted transactions. */
 export type Isolation = 'readUncommitted' | 'readCommitted'
 
-/** The number in the protocol. */
+/** Returns the protocol's code for an isolation level. */
 export function isolationLevel(isolation: Isolation): number {
   return isolation === 'readCommitted' ? 1 : 0
 }
 
-/** `timestamp` is `earliestTimestamp`, `latestTimestamp`, or a time: that finds the first record at or after it. */
+/**
+ * An offset lookup. `timestamp` is `earliestTimestamp`, `latestTimestamp`, or a time, which selects the first record at
+ * or after it.
+ */
 export interface OffsetQuery {
   readonly topic: string
   readonly partition: number
   readonly timestamp: Timestamp
 }
 
-/** Offset and timestamp are -1 if all records are older. */
-export interface OffsetAnswer extends OffsetQuery {
+/** The result of a lookup. The offset and timestamp are -1 if all records are older than the requested time. */
+export interface OffsetResult extends OffsetQuery {
   readonly offset: Offset
 }
 
-/** In the order of the queries. Throws AnswerError, for example for an unknown partition, and ClientError. */
+/**
+ * Returns a result for each query, in order. Throws AnswerError, for example for an unknown partition, and ClientError.
+ */
 export async function listOffsets(
   cluster: Cluster,
   queries: readonly OffsetQuery[],
   timeoutMs: Millis,
   isolation: Isolation = 'readUncommitted',
-): Promise<readonly OffsetAnswer[]> {
-  const answers = new Map<string, OffsetAnswer>()
+): Promise<readonly OffsetResult[]> {
+  const results = new Map<string, OffsetResult>()
   await cluster.retry(timeoutMs, async () => {
     const byLeader = new Map<NodeId, OffsetQuery[]>()
     for (const query of queries) {
-      if (answers.has(partitionKey(query))) continue
+      if (results.has(partitionKey(query))) continue
       addTo(byLeader, await cluster.leaderOf(query.topic, query.partition), query)
     }
     const outcomes = await Promise.allSettled(
-      [...byLeader].map(([leader, each]) => askLeader(cluster, leader, each, isolation, answers)),
+      [...byLeader].map(([leader, led]) => queryLeader(cluster, leader, led, isolation, results)),
     )
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
   })
-  return queries.map((query) => answers.get(partitionKey(query)) ?? { ...query, offset: -1 })
+  return queries.map((query) => results.get(partitionKey(query)) ?? { ...query, offset: -1 })
 }
 
 /**
- * As `listOffsets`, for partitions with the same leader: fails in time also if that hangs, since the offsets of others
- * are worth showing without it.
+ * Like `listOffsets`, for partitions that share a leader. It times out even if that leader hangs, so that the caller
+ * can still show the offsets from other leaders.
  */
 export function offsetsOfLeader(
   cluster: Cluster,
   queries: readonly OffsetQuery[],
   timeoutMs: Millis,
   isolation?: Isolation,
-): Promise<readonly OffsetAnswer[]> {
+): Promise<readonly OffsetResult[]> {
   const [{ topic, partition } = { topic: '', partition: 0 }] = queries
-  const message = `The leader of ${topic}/${partition} did not answer within ${timeoutMs} ms.`
+  const message = `The leader of ${topic}/${partition} did not respond within ${timeoutMs} ms.`
   return withTimeLimit(cluster.ports.clock, timeoutMs, message, listOffsets(cluster, queries, timeoutMs, isolation))
 }
 
-async function askLeader(
+async function queryLeader(
   cluster: Cluster,
   leader: NodeId,
   queries: readonly OffsetQuery[],
   isolation: Isolation,
-  answers: Map<string, OffsetAnswer>,
+  results: Map<string, OffsetResult>,
 ): Promise<void> {
   const connection = await cluster.broker(leader)
   const topics = Array.from(groupByTopic(queries), ([name, ofTopic]) => ({
     name,
     partitions: ofTopic.map(({ partition, timestamp }) => ({ partitionIndex: partition, timestamp })),
   }))
-  const answer = await connection.request(listOffsetsApi, {
+  const response = await connection.request(listOffsetsApi, {
     replicaId: -1,
     isolationLevel: isolationLevel(isolation),
     topics,
   })
   let failure: AnswerError | undefined
-  for (const { name: topic, partitions } of answer.topics) {
+  for (const { name: topic, partitions } of response.topics) {
     for (const { partitionIndex: partition, errorCode, offset, timestamp } of partitions) {
-      if (errorCode === 0) answers.set(partitionKey({ topic, partition }), { topic, partition, offset, timestamp })
+      if (errorCode === 0) results.set(partitionKey({ topic, partition }), { topic, partition, offset, timestamp })
       else {
         failure ??= new AnswerError(errorName(errorCode), connection.address, null, { topic, partition })
         cluster.markStale(topic)

@@ -1,17 +1,17 @@
-/** Topics with the eligible leader replicas of their partitions (KIP-966). */
+/** Describes topics, including the eligible leader replicas (ELR) of their partitions (KIP-966). */
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { describeTopicPartitions as describeTopicPartitionsApi } from '../../protocol/schemas/75-describe-topic-partitions.ts'
 import type { Cluster, PartitionInfo, TopicInfo } from '../cluster.ts'
 
-/** The lists are null from brokers before Kafka 3.8. */
+/** A partition with its ELR lists, which are null for brokers older than Kafka 3.8. */
 export interface PartitionDescription extends PartitionInfo {
   readonly elr: readonly NodeId[] | null
   readonly lastKnownElr: readonly NodeId[] | null
 }
 
-/** A topic with these partitions. */
+/** A topic whose partitions include their ELR lists. */
 export interface TopicDescription extends Omit<TopicInfo, 'partitions'> {
   readonly partitions: readonly PartitionDescription[]
 }
@@ -19,7 +19,10 @@ export interface TopicDescription extends Omit<TopicInfo, 'partitions'> {
 /** Partitions per response. */
 const pageSize = 2000
 
-/** All topics if `names` is null. Errors of a topic are in its entry. Throws AnswerError and ClientError. */
+/**
+ * Describes the given topics, or all topics if `names` is null. Topic-level errors are returned in the topic's entry.
+ * Throws AnswerError and ClientError.
+ */
 export async function describeTopics(
   cluster: Cluster,
   names: readonly string[] | null,
@@ -34,10 +37,10 @@ export async function describeTopics(
         return { ...topic, partitions }
       })
     }
-    // The API takes an empty list for all topics.
+    // Do not send an empty list, which the API interprets as all topics.
     if (names?.length === 0) return []
     const topics = (names ?? []).map((name) => ({ name }))
-    const found = new Map<string, Described>()
+    const topicsByName = new Map<string, Described>()
     let cursor: Cursor | null = null
     do {
       const page: Page = await connection.request(describeTopicPartitionsApi, {
@@ -47,19 +50,19 @@ export async function describeTopics(
       })
       for (const { name, errorCode, topicId, isInternal, partitions } of page.topics) {
         const key = name ?? ''
-        const topic: Described = found.get(key) ?? {
+        const topic: Described = topicsByName.get(key) ?? {
           name: key,
           id: topicId,
           error: errorName(errorCode),
           internal: isInternal,
           partitions: [],
         }
-        found.set(key, topic)
+        topicsByName.set(key, topic)
         topic.partitions.push(...partitions.map(partitionOf))
       }
       cursor = page.nextCursor !== null && isAfter(cursor, page.nextCursor) ? page.nextCursor : null
     } while (cursor !== null)
-    return [...found.values()]
+    return [...topicsByName.values()]
   })
 }
 
@@ -69,17 +72,17 @@ interface Described extends Omit<TopicDescription, 'partitions'> {
   readonly partitions: PartitionDescription[]
 }
 
-function partitionOf(each: Page['topics'][number]['partitions'][number]): PartitionDescription {
+function partitionOf(fields: Page['topics'][number]['partitions'][number]): PartitionDescription {
   return {
-    partition: each.partitionIndex,
-    error: each.leaderId < 0 ? 'LEADER_NOT_AVAILABLE' : errorName(each.errorCode),
-    leader: each.leaderId,
-    leaderEpoch: each.leaderEpoch,
-    replicas: each.replicaNodes,
-    isr: each.isrNodes,
-    offline: each.offlineReplicas,
-    elr: each.eligibleLeaderReplicas ?? [],
-    lastKnownElr: each.lastKnownElr ?? [],
+    partition: fields.partitionIndex,
+    error: fields.leaderId < 0 ? 'LEADER_NOT_AVAILABLE' : errorName(fields.errorCode),
+    leader: fields.leaderId,
+    leaderEpoch: fields.leaderEpoch,
+    replicas: fields.replicaNodes,
+    isr: fields.isrNodes,
+    offline: fields.offlineReplicas,
+    elr: fields.eligibleLeaderReplicas ?? [],
+    lastKnownElr: fields.lastKnownElr ?? [],
   }
 }
 

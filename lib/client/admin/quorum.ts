@@ -15,14 +15,14 @@ import { type Address, formatAddress } from '../../common/address.ts'
 /** A voter or observer, as reported by the leader. */
 export interface QuorumReplica {
   readonly id: NodeId
-  /** The zero uuid from brokers before Kafka 3.9. */
+  /** The replica's directory id. Brokers older than Kafka 3.9 return the zero UUID. */
   readonly directoryId: DirectoryId
-  /** -1: not known yet. */
+  /** The log end offset, or -1 if it is not known yet. */
   readonly logEndOffset: Offset
-  /** Wall clock; -1: never, or not reported. */
+  /** Wall-clock time of the last fetch, or -1 if there was none or it is not reported. */
   readonly lastFetchTimestamp: Timestamp
   readonly lastCaughtUpTimestamp: Timestamp
-  /** host:port of its peer listener; null for observers and if not reported. */
+  /** The `host:port` of the peer listener, or null for observers and if it is not reported. */
   readonly address: string | null
 }
 
@@ -35,11 +35,11 @@ export interface QuorumDescription {
   readonly observers: readonly QuorumReplica[]
   /** Name of the peer listener. */
   readonly listener: string | null
-  /** Address of the broker that answered. */
+  /** Address of the broker that responded. */
   readonly answeredBy: string
 }
 
-/** A voter is a node with its data directory; `address` is that of its peer listener. */
+/** A voter to add, identified by its node id and data directory. `address` is its peer listener. */
 export interface NewVoter {
   readonly id: NodeId
   readonly directoryId: DirectoryId
@@ -48,37 +48,37 @@ export interface NewVoter {
 
 const metadataTopic = '__cluster_metadata'
 
-/** Replicas are sorted by id. */
+/** Describes the quorum, with voters and observers sorted by id. */
 export async function describeQuorum(cluster: Cluster, timeoutMs: Millis): Promise<QuorumDescription> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }]
-    const answer = await connection.request(describeQuorumApi, { topics })
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'describe' })
-    const quorum = answer.topics[0]?.partitions[0]
+    const response = await connection.request(describeQuorumApi, { topics })
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'describe' })
+    const quorum = response.topics[0]?.partitions[0]
     if (quorum === undefined)
       throw new ClientError('corrupt', `Broker ${connection.address} did not describe the quorum.`)
     checkCode(quorum.errorCode, connection.address, quorum.errorMessage, { operation: 'describe' })
     const addresses = new Map(
-      answer.nodes.flatMap(({ nodeId, listeners }) =>
-        listeners.slice(0, 1).map((each) => [nodeId, formatAddress(each)] as const),
+      response.nodes.flatMap(({ nodeId, listeners }) =>
+        listeners.slice(0, 1).map((listener) => [nodeId, formatAddress(listener)] as const),
       ),
     )
-    const replica = (each: (typeof quorum.currentVoters)[number]): QuorumReplica => ({
-      id: each.replicaId,
-      directoryId: each.replicaDirectoryId,
-      logEndOffset: each.logEndOffset,
-      lastFetchTimestamp: each.lastFetchTimestamp,
-      lastCaughtUpTimestamp: each.lastCaughtUpTimestamp,
-      address: addresses.get(each.replicaId) ?? null,
+    const replica = (state: (typeof quorum.currentVoters)[number]): QuorumReplica => ({
+      id: state.replicaId,
+      directoryId: state.replicaDirectoryId,
+      logEndOffset: state.logEndOffset,
+      lastFetchTimestamp: state.lastFetchTimestamp,
+      lastCaughtUpTimestamp: state.lastCaughtUpTimestamp,
+      address: addresses.get(state.replicaId) ?? null,
     })
     return {
       leaderId: quorum.leaderId,
       leaderEpoch: quorum.leaderEpoch,
       highWatermark: quorum.highWatermark,
       voters: quorum.currentVoters.map(replica).sort(byId),
-      observers: quorum.observers.map((each) => ({ ...replica(each), address: null })).sort(byId),
-      listener: answer.nodes[0]?.listeners[0]?.name ?? null,
+      observers: quorum.observers.map((observer) => ({ ...replica(observer), address: null })).sort(byId),
+      listener: response.nodes[0]?.listeners[0]?.name ?? null,
       answeredBy: connection.address,
     }
   })
@@ -88,7 +88,7 @@ function byId(a: QuorumReplica, b: QuorumReplica): number {
   return a.id - b.id
 }
 
-/** Makes an observer a voter; resolves once that is committed. Throws DUPLICATE_VOTER if it is one already. */
+/** Promotes an observer to voter, and waits for the commit. Throws DUPLICATE_VOTER if it is already a voter. */
 export async function addRaftVoter(cluster: Cluster, voter: NewVoter, timeoutMs: Millis): Promise<void> {
   const { listener } = await describeQuorum(cluster, timeoutMs)
   await retryChange(cluster, timeoutMs, async (connection, attempt) => {
@@ -100,12 +100,12 @@ export async function addRaftVoter(cluster: Cluster, voter: NewVoter, timeoutMs:
       voterDirectoryId: voter.directoryId,
       listeners,
     }
-    const answer = await connection.request(addRaftVoterApi, input, responseTimeout(attempt))
-    checkUnlessDone(answer, connection.address, attempt.mayBeDone ? 'DUPLICATE_VOTER' : undefined)
+    const response = await connection.request(addRaftVoterApi, input, responseTimeout(attempt))
+    checkUnlessDone(response, connection.address, attempt.mayBeDone ? 'DUPLICATE_VOTER' : undefined)
   })
 }
 
-/** Makes a voter an observer; resolves once that is committed. Throws VOTER_NOT_FOUND if it is none. */
+/** Demotes a voter to observer, and waits for the commit. Throws VOTER_NOT_FOUND if it is not a voter. */
 export async function removeRaftVoter(
   cluster: Cluster,
   id: NodeId,
@@ -113,22 +113,22 @@ export async function removeRaftVoter(
   timeoutMs: Millis,
 ): Promise<void> {
   await retryChange(cluster, timeoutMs, async (connection, attempt) => {
-    const answer = await connection.request(
+    const response = await connection.request(
       removeRaftVoterApi,
       { clusterId: null, voterId: id, voterDirectoryId: directoryId },
       responseTimeout(attempt),
     )
-    checkUnlessDone(answer, connection.address, attempt.mayBeDone ? 'VOTER_NOT_FOUND' : undefined)
+    checkUnlessDone(response, connection.address, attempt.mayBeDone ? 'VOTER_NOT_FOUND' : undefined)
   })
 }
 
-interface PlainAnswer {
+interface ErrorFields {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
 
 function checkUnlessDone(
-  { errorCode, errorMessage }: PlainAnswer,
+  { errorCode, errorMessage }: ErrorFields,
   broker: string,
   doneBefore: AnswerError['error'] | undefined,
 ): void {
@@ -148,12 +148,12 @@ export async function transferLeadership(
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
     // Kafka has no such API; its brokers close the connection.
     const settings = { ...responseTimeout(attempt), unadvertised: true } as const
-    const answer = await connection.request(
+    const response = await connection.request(
       transferLeadershipApi,
       { timeoutMs: attempt.timeoutMs, voterId: id },
       settings,
     )
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'alter' })
-    return { leaderId: answer.leaderId, leaderEpoch: answer.leaderEpoch }
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
+    return { leaderId: response.leaderId, leaderEpoch: response.leaderEpoch }
   })
 }

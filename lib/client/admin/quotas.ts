@@ -1,4 +1,4 @@
-/** Quotas of clients (KIP-546). All functions throw AnswerError and ClientError. */
+/** Lists and changes client quotas (KIP-546). All functions throw AnswerError and ClientError. */
 import type { Millis } from '../../common/ids.ts'
 import { describeClientQuotas } from '../../protocol/schemas/48-describe-client-quotas.ts'
 import { alterClientQuotas } from '../../protocol/schemas/49-alter-client-quotas.ts'
@@ -6,7 +6,7 @@ import type { Cluster } from '../cluster.ts'
 import { checkCode } from '../errors.ts'
 import { retryChange } from './changes.ts'
 
-/** Whom a quota is for, as Kafka has it. The name null is for each one without a quota of its own. */
+/** The user or client id that a quota applies to. A null name denotes the default for that entity type. */
 export type QuotaEntity = readonly { readonly entityType: string; readonly entityName: string | null }[]
 
 /** The quotas of one entity. */
@@ -15,17 +15,20 @@ export interface EntityQuotas {
   readonly values: readonly { readonly key: string; readonly value: number }[]
 }
 
-/** All quotas. */
+/** Returns all configured quotas. */
 export async function listQuotas(cluster: Cluster, timeoutMs: Millis): Promise<readonly EntityQuotas[]> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
-    const answer = await connection.request(describeClientQuotas, { components: [], strict: false })
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'describeConfigs' })
-    return answer.entries ?? []
+    const response = await connection.request(describeClientQuotas, { components: [], strict: false })
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'describeConfigs' })
+    return response.entries ?? []
   })
 }
 
-/** Sets quotas of an entity; undefined removes one. Others stay. With `validateOnly`, the cluster only checks them. */
+/**
+ * Sets the given quotas of an entity and leaves its others unchanged. An undefined value removes a quota. With
+ * `validateOnly`, nothing is changed.
+ */
 export async function setQuotas(
   cluster: Cluster,
   entity: QuotaEntity,

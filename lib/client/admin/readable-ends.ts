@@ -1,7 +1,7 @@
 /**
- * Where partitions end for a reader: behind the last record that it will get. Only the ends of transactions, aborted
- * records, and gaps that compaction has left may follow. Brokers do not tell this offset, so the log is read from its
- * end backwards, in windows that grow, until a record is found.
+ * Finds the readable end of a partition: the offset after the last record that a consumer will receive. Only
+ * transaction markers, aborted records and compaction gaps follow it. Brokers do not report this offset, so the log is
+ * scanned backward from its end, in growing windows, until a record is found.
  */
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
@@ -16,75 +16,75 @@ import { isolationLevel } from './offsets.ts'
 
 /** Later versions of Fetch have topic ids instead of names. */
 const fetchByName = 12
-/** More than any marker has. */
+/** Large enough for any transaction marker. */
 const partitionMaxBytes = 64 * 1024
 const partitionsPerFetch = 100
-/** Each window is so many times larger than the one after it. */
+/** The factor by which the window grows at each step. */
 const growth = 16
-/** For all partitions together. What is found until then is remembered, and the next call continues there. */
+/** The read budget for all partitions together. Progress is cached, so the next call continues the scan. */
 const maxReadBytes = 32 * 1024 * 1024
-/** Compaction and retention may remove the last record of a partition without new ones. */
+/** Cache lifetime. Compaction and retention can remove the last record even if the end offset does not change. */
 const maxAgeMs: Millis = 60_000
 
-/** A partition that a reader has read up to `from`, and that ends at `end`. */
+/** The unconsumed part of a partition, from the consumer's position `from` to the end offset `end`. */
 export interface UnreadRange extends NamedPartition {
   readonly from: Offset
   readonly end: Offset
 }
 
-/** What is known of a partition. */
-interface Known {
-  /** The end that this was found for. */
+/** The cached result of scanning a partition. */
+interface ScanResult {
+  /** The end offset for which this result is valid. */
   readonly end: Offset
   readonly since: Millis
-  /** Readers get nothing from here on. */
+  /** Consumers receive no records at or after this offset. */
   readable: Offset
-  /** They do get the record before `readable`; otherwise it is not known whether one before it is left. */
+  /** True if the record before `readable` is known to be visible. If false, the scan is incomplete. */
   isFound: boolean
 }
 
-/** A partition while it is read. */
+/** The state of a scan in progress. */
 interface Search extends UnreadRange {
-  readonly known: Known
-  /** How far the next window goes back. */
+  readonly scanned: ScanResult
+  /** Size of the next window, in offsets. */
   window: number
   /** Start of the current window. */
   start: Offset
-  /** The next fetch in the window. */
+  /** Offset of the next fetch within the window. */
   at: Offset
-  /** End of the last record that was found in the window. */
+  /** The offset after the last visible record in the window so far. */
   found: Offset | undefined
 }
 
-type Answer = ResponseOf<typeof fetchApi>['responses'][number]['partitions'][number]
+type PartitionResponse = ResponseOf<typeof fetchApi>['responses'][number]['partitions'][number]
 
-/** Remembers what it has found for as long as a partition does not grow. */
+/** Finds readable ends, and caches each result until the partition grows. */
 export class ReadableEnds {
   readonly #cluster: Cluster
-  readonly #known = new Map<string, Known>()
+  readonly #cache = new Map<string, ScanResult>()
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
   }
 
   /**
-   * By `partitionKey`: the offset behind the last record from `from` on that a reader will get, or `from` or less if
-   * a reader gets nothing more. With an open transaction that is `end`, since its records may still come. Where the
-   * log cannot be read, or not within `timeoutMs`, it is the lowest offset known to be no smaller. Does not throw.
+   * Returns the readable end of each range, keyed by `partitionKey`. The result is `from` or less if no visible records
+   * remain, and `end` if a transaction is open, since its records may still become visible. If the scan fails or
+   * exceeds `timeoutMs`, the result is the best known upper bound. Does not throw.
    */
   async find(ranges: readonly UnreadRange[], timeoutMs: Millis): Promise<ReadonlyMap<string, Offset>> {
     const now = this.#cluster.ports.clock.monotonic()
-    for (const [key, { since }] of this.#known) if (now - since > maxAgeMs) this.#known.delete(key)
+    for (const [key, { since }] of this.#cache) if (now - since > maxAgeMs) this.#cache.delete(key)
     const searches = ranges.flatMap((range): Search[] => {
       const key = partitionKey(range)
-      let known = this.#known.get(key)
-      if (known?.end !== range.end)
-        this.#known.set(key, (known = { end: range.end, since: now, readable: range.end, isFound: false }))
-      return isDone(known, range) ? [] : [{ ...range, known, window: 1, start: 0, at: 0, found: undefined }]
+      let cached = this.#cache.get(key)
+      if (cached?.end !== range.end)
+        this.#cache.set(key, (cached = { end: range.end, since: now, readable: range.end, isFound: false }))
+      return isDone(cached, range) ? [] : [{ ...range, scanned: cached, window: 1, start: 0, at: 0, found: undefined }]
     })
     if (searches.length > 0) await this.#search(searches, now + timeoutMs)
     return new Map(
-      ranges.map((range) => [partitionKey(range), this.#known.get(partitionKey(range))?.readable ?? range.end]),
+      ranges.map((range) => [partitionKey(range), this.#cache.get(partitionKey(range))?.readable ?? range.end]),
     )
   }
 
@@ -96,7 +96,7 @@ export class ReadableEnds {
       if (leader >= 0) addTo(byLeader, leader, search)
     }
     const budget = { bytes: maxReadBytes, deadline }
-    await Promise.all(Array.from(byLeader, ([leader, each]) => this.#searchAt(leader, each, budget)))
+    await Promise.all(Array.from(byLeader, ([leader, led]) => this.#searchAt(leader, led, budget)))
   }
 
   async #searchAt(
@@ -109,10 +109,10 @@ export class ReadableEnds {
     try {
       const connection = await this.#cluster.broker(leader)
       while (waiting.length > 0 && budget.bytes > 0 && clock.monotonic() < budget.deadline) {
-        const asked = waiting.slice(0, partitionsPerFetch)
-        const topics = Array.from(groupByTopic(asked), ([topic, each]) => ({
+        const requested = waiting.slice(0, partitionsPerFetch)
+        const topics = Array.from(groupByTopic(requested), ([topic, ofTopic]) => ({
           topic,
-          partitions: each.map(({ partition, at: fetchOffset }) => ({ partition, fetchOffset, partitionMaxBytes })),
+          partitions: ofTopic.map(({ partition, at: fetchOffset }) => ({ partition, fetchOffset, partitionMaxBytes })),
         }))
         const { responses, throttleTimeMs } = await connection.request(
           fetchApi,
@@ -126,88 +126,93 @@ export class ReadableEnds {
           },
           { maxVersion: fetchByName, timeoutMs: Math.max(1, budget.deadline - clock.monotonic()) },
         )
-        const answers = responses.flatMap(({ topic, partitions }) => partitions.map((each) => ({ topic, ...each })))
+        const results = responses.flatMap(({ topic, partitions }) =>
+          partitions.map((partition) => ({ topic, ...partition })),
+        )
         const open: Search[] = []
         const passedOver: Search[] = []
-        for (const { topic, ...answer } of answers) {
-          const search = asked.find((each) => each.topic === topic && each.partition === answer.partitionIndex)
+        for (const { topic, ...response } of results) {
+          const search = requested.find(
+            (candidate) => candidate.topic === topic && candidate.partition === response.partitionIndex,
+          )
           if (search === undefined) continue
-          if (answer.errorCode !== 0) {
-            // Whoever may not read the topic is refused again, and nodes log refusals.
-            if (errorName(answer.errorCode) === 'TOPIC_AUTHORIZATION_FAILED') found(search.known, search.known.end)
+          if (response.errorCode !== 0) {
+            // Cache the denial, because a retry would be denied again and nodes log every denial.
+            if (errorName(response.errorCode) === 'TOPIC_AUTHORIZATION_FAILED')
+              finish(search.scanned, search.scanned.end)
             continue
           }
-          budget.bytes -= answer.records?.length ?? 0
-          const outcome = await read(search, answer, search === asked[0], throttleTimeMs > 0)
+          budget.bytes -= response.records?.length ?? 0
+          const outcome = await advanceScan(search, response, search === requested[0], throttleTimeMs > 0)
           if (outcome === 'passedOver') passedOver.push(search)
           else if (outcome === 'open') open.push(search)
         }
-        // The first partition of a request gets a batch of any size.
+        // Put skipped partitions first, because the first partition of a fetch is exempt from the size limit.
         waiting = [...passedOver, ...waiting.slice(partitionsPerFetch), ...open]
       }
     } catch {
-      // The end of the log is a good answer, too.
+      // The log end offset remains a valid upper bound.
     }
   }
 }
 
-function isDone({ isFound, readable }: Known, { from }: UnreadRange): boolean {
+function isDone({ isFound, readable }: ScanResult, { from }: UnreadRange): boolean {
   return isFound || readable <= from
 }
 
 function nextWindow(search: Search): void {
-  const { known, from, window } = search
-  search.start = search.at = Math.max(from, known.readable - window)
+  const { scanned, from, window } = search
+  search.start = search.at = Math.max(from, scanned.readable - window)
   search.found = undefined
   search.window = window * growth
 }
 
-/** Takes what a fetch has returned. `passedOver`: the batch is larger than what the fetch had room for. */
-async function read(
+/** Advances a scan with a fetch result. Returns `passedOver` if the next batch exceeded the fetch size limit. */
+async function advanceScan(
   search: Search,
-  answer: Answer,
+  response: PartitionResponse,
   isFirst: boolean,
   isThrottled: boolean,
 ): Promise<'done' | 'open' | 'passedOver'> {
-  const { known, topic, partition, at } = search
-  // Another caller may have been faster.
-  if (isDone(known, search)) return 'done'
-  const { lastStableOffset, highWatermark, abortedTransactions, records } = answer
-  if (lastStableOffset >= 0 && lastStableOffset < known.end) return found(known, known.end)
+  const { scanned, topic, partition, at } = search
+  // A concurrent call may have completed the scan.
+  if (isDone(scanned, search)) return 'done'
+  const { lastStableOffset, highWatermark, abortedTransactions, records } = response
+  if (lastStableOffset >= 0 && lastStableOffset < scanned.end) return finish(scanned, scanned.end)
   const bytes = records ?? Buffer.alloc(0)
   const aborted = abortedTransactions ?? []
   const batches = fetchedBatches({ topic, partition, records: bytes, from: at, highWatermark, aborted })
   if (batches.length === 0 && !isFirst) {
-    // Behind the last batch of an aborted transaction is its marker. So a large one at the very end has records.
-    return at === known.end - 1 && !isThrottled ? found(known, known.end) : 'passedOver'
+    // An aborted transaction always ends with a small marker, so a large batch at the very end must be visible.
+    return at === scanned.end - 1 && !isThrottled ? finish(scanned, scanned.end) : 'passedOver'
   }
   for (const batch of batches) {
-    if (baseOffset(batch.bytes) >= known.readable) break
+    if (baseOffset(batch.bytes) >= scanned.readable) break
     search.start = Math.min(search.start, baseOffset(batch.bytes))
     search.found = (await endOfRecords(batch, search)) ?? search.found
   }
   const last = batches.at(-1)
-  search.at = last === undefined ? known.readable : nextOffset(last.bytes)
-  if (search.at < known.readable) return 'open'
-  if (search.found !== undefined) return found(known, search.found)
-  known.readable = Math.min(known.readable, search.start)
-  if (isDone(known, search)) return 'done'
+  search.at = last === undefined ? scanned.readable : nextOffset(last.bytes)
+  if (search.at < scanned.readable) return 'open'
+  if (search.found !== undefined) return finish(scanned, search.found)
+  scanned.readable = Math.min(scanned.readable, search.start)
+  if (isDone(scanned, search)) return 'done'
   nextWindow(search)
   return 'open'
 }
 
-function found(known: Known, readable: Offset): 'done' {
-  known.readable = readable
-  known.isFound = true
+function finish(result: ScanResult, readable: Offset): 'done' {
+  result.readable = readable
+  result.isFound = true
   return 'done'
 }
 
-/** Behind the last record of a batch that readers get; undefined if they get none. */
-async function endOfRecords(batch: FetchedBatch, { from, known }: Search): Promise<Offset | undefined> {
+/** Returns the offset after the last visible record of a batch, or undefined if it has none. */
+async function endOfRecords(batch: FetchedBatch, { from, scanned }: Search): Promise<Offset | undefined> {
   if (batch.skipped || recordCount(batch.bytes) === 0) return undefined
   if (recordCount(batch.bytes) === lastOffsetDelta(batch.bytes) + 1) return lastOffset(batch.bytes) + 1
   // Compaction has removed some of its records.
-  const { records } = await decodedBatch({ ...batch, from, to: known.end })
+  const { records } = await decodedBatch({ ...batch, from, to: scanned.end })
   const last = records.at(-1)
   return last === undefined ? undefined : last.offset + 1
 }

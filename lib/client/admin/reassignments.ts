@@ -18,32 +18,35 @@ export interface ReassignedPartition extends NamedPartition {
   readonly error: AnswerError | undefined
 }
 
-/** A reassignment in progress; `replicas` includes those being added and removed. */
+/** A reassignment in progress. `replicas` includes the replicas that are being added or removed. */
 export interface Reassignment extends NamedPartition {
   readonly replicas: readonly NodeId[]
   readonly adding: readonly NodeId[]
   readonly removing: readonly NodeId[]
 }
 
-/** Resolves once the controller has accepted the changes, long before the new replicas have caught up. Idempotent. */
+/**
+ * Starts or cancels reassignments. Resolves once the controller has accepted them, without waiting for the new replicas
+ * to catch up. This function is idempotent.
+ */
 export async function alterReassignments(
   cluster: Cluster,
-  wanted: readonly TargetReplicas[],
+  targets: readonly TargetReplicas[],
   timeoutMs: Millis,
 ): Promise<readonly ReassignedPartition[]> {
-  const topics = Array.from(groupByTopic(wanted), ([name, partitions]) => ({
+  const topics = Array.from(groupByTopic(targets), ([name, partitions]) => ({
     name,
     partitions: partitions.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
   }))
-  const cancels = new Set(wanted.filter(({ replicas }) => replicas === null).map(partitionKey))
+  const cancels = new Set(targets.filter(({ replicas }) => replicas === null).map(partitionKey))
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
-    const answer = await connection.request(
+    const response = await connection.request(
       alterApi,
       { timeoutMs: attempt.timeoutMs, topics },
       responseTimeout(attempt),
     )
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'alter' })
-    return answer.responses.flatMap(({ name: topic, partitions }) =>
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
+    return response.responses.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partitionIndex: partition, errorCode, errorMessage }) => {
         const error =
           errorCode === 0 ? undefined : new AnswerError(errorName(errorCode), connection.address, errorMessage)
@@ -62,22 +65,22 @@ export async function alterReassignments(
 export async function listReassignments(cluster: Cluster, timeoutMs: Millis): Promise<readonly Reassignment[]> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
-    const answer = await connection.request(listApi, { timeoutMs: Math.round(timeoutMs), topics: null })
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'describe' })
-    const found = answer.topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map((each) => ({
+    const response = await connection.request(listApi, { timeoutMs: Math.round(timeoutMs), topics: null })
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'describe' })
+    const reassignments = response.topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map((fields) => ({
         topic,
-        partition: each.partitionIndex,
-        replicas: each.replicas,
-        adding: each.addingReplicas,
-        removing: each.removingReplicas,
+        partition: fields.partitionIndex,
+        replicas: fields.replicas,
+        adding: fields.addingReplicas,
+        removing: fields.removingReplicas,
       })),
     )
-    return found.sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+    return reassignments.sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
   })
 }
 
-/** The reassignments in progress; none if the cluster does not support them. */
+/** Returns the reassignments in progress, or an empty list if the cluster does not support them. */
 export async function reassignmentsIfSupported(cluster: Cluster, timeoutMs: number): Promise<readonly Reassignment[]> {
   try {
     return await listReassignments(cluster, timeoutMs)
@@ -90,16 +93,16 @@ export async function reassignmentsIfSupported(cluster: Cluster, timeoutMs: numb
 /** Partitions per request. */
 const requestSize = 1000
 
-/** Requests new replicas, and returns the refusals by partition key. */
+/** Starts reassignments in batches, and returns the errors keyed by partition. */
 export async function requestMoves(
   cluster: Cluster,
   moves: readonly TargetReplicas[],
   timeoutMs: number,
 ): Promise<ReadonlyMap<string, AnswerError>> {
-  const refusals = new Map<string, AnswerError>()
-  for (let at = 0; at < moves.length; at += requestSize) {
-    const answers = await alterReassignments(cluster, moves.slice(at, at + requestSize), timeoutMs)
-    for (const answer of answers) if (answer.error !== undefined) refusals.set(partitionKey(answer), answer.error)
+  const errors = new Map<string, AnswerError>()
+  for (let start = 0; start < moves.length; start += requestSize) {
+    const results = await alterReassignments(cluster, moves.slice(start, start + requestSize), timeoutMs)
+    for (const response of results) if (response.error !== undefined) errors.set(partitionKey(response), response.error)
   }
-  return refusals
+  return errors
 }

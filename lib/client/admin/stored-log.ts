@@ -43,7 +43,7 @@ export interface StoredSegment {
 export interface LogPage {
   readonly nodeId: NodeId
   readonly logStartOffset: Offset
-  /** -1: not known. */
+  /** The high watermark, or -1 if it is unknown. */
   readonly highWatermark: Offset
   readonly storedEndOffset: Offset
   readonly sizeBytes: number
@@ -54,14 +54,14 @@ export interface LogPage {
   readonly batches: readonly Buffer[]
 }
 
-/** A replica. */
+/** Identifies the replica of a partition on one node. */
 export interface ReplicaPlace {
   readonly nodeId: NodeId
   readonly topic: string
   readonly partition: number
 }
 
-/** `from` -1: from the start of the log. Throws AnswerError and ClientError. */
+/** Reads a page of batches starting at `from`, or at the log start if it is -1. Throws AnswerError and ClientError. */
 export async function readStored(
   cluster: Cluster,
   { nodeId, topic, partition }: ReplicaPlace,
@@ -81,19 +81,19 @@ export async function readStored(
   return { ...page, batches }
 }
 
-/** Damage in a half-open range of offsets; both are -1 if it has none. */
+/** Corruption in the offset range [from, to). Both are -1 if the corruption is not tied to specific offsets. */
 export interface StoredFault {
   readonly from: Offset
   readonly to: Offset
   readonly fault: string
 }
 
-/** Reads the whole log on the node, which may take long. Throws AnswerError and ClientError. */
+/** Makes a node verify its entire replica, which can take a long time. Throws AnswerError and ClientError. */
 export async function verifyStored(cluster: Cluster, { nodeId, topic, partition }: ReplicaPlace, timeoutMs: Millis) {
   const connection = await cluster.broker(nodeId)
-  const answer = await connection.request(verifyLogApi, { topic, partition }, { timeoutMs, unadvertised: true })
-  checkCode(answer.errorCode, connection.address, answer.errorMessage)
-  return { bytes: answer.bytes, faults: answer.faults as readonly StoredFault[] }
+  const response = await connection.request(verifyLogApi, { topic, partition }, { timeoutMs, unadvertised: true })
+  checkCode(response.errorCode, connection.address, response.errorMessage)
+  return { bytes: response.bytes, faults: response.faults as readonly StoredFault[] }
 }
 
 /** The header of a batch. */
@@ -107,7 +107,7 @@ export interface StoredBatch {
   readonly sizeBytes: number
   readonly timestampType: 'create' | 'append'
   readonly maxTimestamp: Timestamp
-  /** -1: none. */
+  /** The producer id, or -1 if there is none. */
   readonly producerId: ProducerId
   readonly producerEpoch: number
   readonly baseSequence: number
@@ -118,7 +118,7 @@ export interface StoredBatch {
   readonly isSound: boolean
 }
 
-/** Throws ClientError `corrupt` unless the batch has format v2. */
+/** Decodes a batch header. Throws ClientError `corrupt` unless the batch has format v2. */
 export function storedBatch(bytes: Buffer): StoredBatch {
   if (bytes.length < 61 || magic(bytes) !== 2)
     throw new ClientError('corrupt', `A batch of ${bytes.length} bytes does not have format v2.`)
@@ -151,7 +151,7 @@ function nameOf(codec: number): string {
   }
 }
 
-/** Includes control records. Throws ClientError `corrupt`. */
+/** Decodes all records of a batch, including control records. Throws ClientError `corrupt`. */
 export async function storedRecords(
   bytes: Buffer,
   topic: string,

@@ -13,16 +13,16 @@ import { checkCode, ClientError } from '../errors.ts'
 /** A topic to create. */
 export interface NewTopic {
   readonly name: string
-  /** -1: the cluster's default. */
+  /** The number of partitions, or -1 for the cluster's default. */
   readonly partitions: number
-  /** -1: the cluster's default. */
+  /** The replication factor, or -1 for the cluster's default. */
   readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>
   /** Replicas by partition; requires `partitions` and `replicationFactor` to be -1. */
   readonly assignments?: readonly (readonly NodeId[])[]
 }
 
-/** The numbers are -1 from brokers before Kafka 2.4. */
+/** A topic that was created. Brokers older than Kafka 2.4 return -1 for both counts. */
 export interface CreatedTopic {
   readonly name: string
   readonly id: TopicId
@@ -30,14 +30,14 @@ export interface CreatedTopic {
   readonly replicationFactor: number
 }
 
-/** Creates each topic independently of the others; with `validateOnly`, none. */
+/** Creates topics, each of which succeeds or fails independently. With `validateOnly`, nothing is created. */
 export async function createTopics(
   cluster: Cluster,
   topics: readonly NewTopic[],
   timeoutMs: Millis,
   validateOnly = false,
 ): Promise<readonly Outcome<CreatedTopic>[]> {
-  const wanted = topics.map(({ name, partitions, replicationFactor, configs, assignments }) => ({
+  const requested = topics.map(({ name, partitions, replicationFactor, configs, assignments }) => ({
     name,
     numPartitions: partitions,
     replicationFactor,
@@ -45,75 +45,76 @@ export async function createTopics(
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   }))
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
-    const answer = await connection.request(
+    const response = await connection.request(
       createTopicsApi,
-      { topics: wanted, timeoutMs: attempt.timeoutMs, validateOnly },
+      { topics: requested, timeoutMs: attempt.timeoutMs, validateOnly },
       responseTimeout(attempt),
     )
-    const outcomes = answer.topics.map(({ name, topicId, errorCode, errorMessage, numPartitions, replicationFactor }) =>
-      outcome(
-        name,
-        errorCode,
-        errorMessage,
-        connection.address,
-        { name, id: topicId, partitions: numPartitions, replicationFactor },
-        { topic: name, operation: 'create' },
-      ),
+    const outcomes = response.topics.map(
+      ({ name, topicId, errorCode, errorMessage, numPartitions, replicationFactor }) =>
+        outcome(
+          name,
+          errorCode,
+          errorMessage,
+          connection.address,
+          { name, id: topicId, partitions: numPartitions, replicationFactor },
+          { topic: name, operation: 'create' },
+        ),
     )
     throwIfUndecided(outcomes)
     return confirmRepeated(outcomes, attempt, 'TOPIC_ALREADY_EXISTS', async (name) =>
-      asWanted(
-        await described(cluster, name),
-        topics.find((each) => each.name === name),
+      matchRequest(
+        await findTopic(cluster, name),
+        topics.find((topic) => topic.name === name),
       ),
     )
   })
 }
 
-async function described(cluster: Cluster, name: string): Promise<TopicInfo | undefined> {
+async function findTopic(cluster: Cluster, name: string): Promise<TopicInfo | undefined> {
   const { topics } = await cluster.metadata([name])
   return topics.find((topic) => topic.name === name && topic.error === 'NONE')
 }
 
-/** The result of creating `wanted`, for a topic that exists already; undefined if it has other settings. */
-function asWanted(topic: TopicInfo | undefined, wanted: NewTopic | undefined): CreatedTopic | undefined {
-  if (topic === undefined || wanted === undefined) return undefined
+/** Returns an existing topic as a creation result if it matches the request, or undefined if its settings differ. */
+function matchRequest(topic: TopicInfo | undefined, requested: NewTopic | undefined): CreatedTopic | undefined {
+  if (topic === undefined || requested === undefined) return undefined
   const { name, id, partitions } = topic
   const replicationFactor = partitions[0]?.replicas.length ?? -1
-  const count = wanted.assignments?.length ?? wanted.partitions
-  const replicas = wanted.assignments?.[0]?.length ?? wanted.replicationFactor
-  const fits = (count === -1 || count === partitions.length) && (replicas === -1 || replicas === replicationFactor)
-  return fits ? { name, id, partitions: partitions.length, replicationFactor } : undefined
+  const count = requested.assignments?.length ?? requested.partitions
+  const replicas = requested.assignments?.[0]?.length ?? requested.replicationFactor
+  const matches = (count === -1 || count === partitions.length) && (replicas === -1 || replicas === replicationFactor)
+  return matches ? { name, id, partitions: partitions.length, replicationFactor } : undefined
 }
 
 /**
- * Deletes topics by the ids that their names have now. A retry by name could delete a topic that was created in the
- * meantime.
+ * Resolves topic names to ids and deletes the topics by id. Retrying by name could delete a topic that was recreated in
+ * the meantime.
  */
 export async function deleteTopics(
   cluster: Cluster,
   names: readonly string[],
   timeoutMs: Millis,
 ): Promise<readonly Outcome<null>[]> {
-  const { topics: known } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
+  const { topics: existing } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
   const ids = new Map(
-    known.flatMap(({ name, id, error }) => (error === 'NONE' && id !== zeroUuid ? [[name, id] as const] : [])),
+    existing.flatMap(({ name, id, error }) => (error === 'NONE' && id !== zeroUuid ? [[name, id] as const] : [])),
   )
   const nameOf = new Map(Array.from(ids, ([name, id]) => [id, name]))
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
     if (attempt.mayBeDone && !connection.supports(deleteTopicsApi, firstVersionByIds)) {
       throw new ClientError(
         'stopped',
-        'A broker closed the connection before it answered: the topics may or may not be deleted.',
+        'A broker closed the connection before it responded, so the topics may or may not have been deleted.',
       )
     }
     const topics = names.map((name) => ({ name: ids.has(name) ? null : name, topicId: ids.get(name) ?? zeroUuid }))
-    const answer = await connection.request(
+    const response = await connection.request(
       deleteTopicsApi,
       { topics, topicNames: names, timeoutMs: attempt.timeoutMs },
       responseTimeout(attempt),
     )
-    const outcomes = answer.responses.map(({ name, topicId, errorCode, errorMessage }) => {
+    const outcomes = response.responses.map(({ name, topicId, errorCode, errorMessage }) => {
       const topic = name ?? nameOf.get(topicId) ?? ''
       return outcome(topic, errorCode, errorMessage, connection.address, null, { topic, operation: 'delete' })
     })
@@ -134,7 +135,7 @@ function gone(): Promise<null> {
   return Promise.resolve(null)
 }
 
-/** Adds partitions; `count` is the new total. With `validateOnly`, adds none. */
+/** Adds partitions to topics; `count` is the new total. With `validateOnly`, nothing is changed. */
 export async function createPartitions(
   cluster: Cluster,
   topics: readonly { readonly name: string; readonly count: number }[],
@@ -142,16 +143,16 @@ export async function createPartitions(
   validateOnly = false,
 ): Promise<readonly Outcome<null>[]> {
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
-    const wanted = topics.map(({ name, count }) => ({ name, count, assignments: null }))
-    const input = { topics: wanted, timeoutMs: attempt.timeoutMs, validateOnly }
-    const answer = await connection.request(createPartitionsApi, input, responseTimeout(attempt))
-    const outcomes = answer.results.map(({ name, errorCode, errorMessage }) =>
+    const requested = topics.map(({ name, count }) => ({ name, count, assignments: null }))
+    const input = { topics: requested, timeoutMs: attempt.timeoutMs, validateOnly }
+    const response = await connection.request(createPartitionsApi, input, responseTimeout(attempt))
+    const outcomes = response.results.map(({ name, errorCode, errorMessage }) =>
       outcome(name, errorCode, errorMessage, connection.address, null, { topic: name, operation: 'alter' }),
     )
     throwIfUndecided(outcomes)
     for (const { name } of topics) cluster.markStale(name)
     return confirmRepeated(outcomes, attempt, 'INVALID_PARTITIONS', async (name) => {
-      const count = (await described(cluster, name))?.partitions.length
+      const count = (await findTopic(cluster, name))?.partitions.length
       return topics.some((topic) => topic.name === name && topic.count === count) ? null : undefined
     })
   })
@@ -165,7 +166,7 @@ export interface ClusterDescription {
   readonly answeredBy: string
 }
 
-/** Includes fenced brokers if the broker supports DescribeCluster version 2. */
+/** Describes the cluster. The result includes fenced brokers if the broker supports DescribeCluster version 2. */
 export async function describeCluster(cluster: Cluster, timeoutMs: Millis): Promise<ClusterDescription> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
@@ -173,15 +174,15 @@ export async function describeCluster(cluster: Cluster, timeoutMs: Millis): Prom
       const view = await cluster.metadata([])
       return { ...view, brokers: view.brokers.map((broker) => ({ ...broker, fenced: false })) }
     }
-    const answer = await connection.request(describeClusterApi, {
+    const response = await connection.request(describeClusterApi, {
       includeClusterAuthorizedOperations: false,
       includeFencedBrokers: true,
     })
-    checkCode(answer.errorCode, connection.address, answer.errorMessage, { operation: 'describe' })
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'describe' })
     return {
-      clusterId: answer.clusterId,
-      controllerId: answer.controllerId,
-      brokers: answer.brokers
+      clusterId: response.clusterId,
+      controllerId: response.controllerId,
+      brokers: response.brokers
         .map(({ brokerId, host, port, rack, isFenced }) => ({ id: brokerId, host, port, rack, fenced: isFenced }))
         .sort((a, b) => a.id - b.id),
       answeredBy: connection.address,
@@ -189,13 +190,13 @@ export async function describeCluster(cluster: Cluster, timeoutMs: Millis): Prom
   })
 }
 
-/** Deletes all records of a topic, which keeps its partitions and configs. */
+/** Deletes all records of a topic, but keeps its partitions and configs. */
 export async function emptyTopic(cluster: Cluster, topic: string, timeoutMs: Millis): Promise<void> {
   const { partitions } = await cluster.topic(topic)
   await Promise.all(partitions.map(({ partition }) => deleteRecords(cluster, topic, partition, -1, timeoutMs)))
 }
 
-/** Deletes the records below `beforeOffset` (-1: all). Returns the new log start offset. */
+/** Deletes the records below `beforeOffset`, or all records if it is -1. Returns the new log start offset. */
 export async function deleteRecords(
   cluster: Cluster,
   topic: string,
@@ -206,8 +207,8 @@ export async function deleteRecords(
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.broker(await cluster.leaderOf(topic, partition))
     const topics = [{ name: topic, partitions: [{ partitionIndex: partition, offset: beforeOffset }] }]
-    const answer = await connection.request(deleteRecordsApi, { topics, timeoutMs }, { timeoutMs: timeoutMs + 1000 })
-    const result = answer.topics[0]?.partitions[0]
+    const response = await connection.request(deleteRecordsApi, { topics, timeoutMs }, { timeoutMs: timeoutMs + 1000 })
+    const result = response.topics[0]?.partitions[0]
     if (result === undefined)
       throw new ClientError('corrupt', `Broker ${connection.address} did not return the result of the deletion.`)
     if (result.errorCode !== 0) cluster.markStale(topic)

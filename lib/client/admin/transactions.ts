@@ -1,6 +1,6 @@
 /**
- * Transactions of a cluster, and where they hold back consumers that read committed records (KIP-664). All functions
- * throw AnswerError and ClientError.
+ * Lists and aborts transactions, and finds the partitions in which they block read-committed consumers (KIP-664). All
+ * functions throw AnswerError and ClientError.
  */
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset, ProducerId, Timestamp } from '../../common/ids.ts'
@@ -15,7 +15,7 @@ import { checkCode } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
 
-/** A transaction is open in a partition: readers of committed records wait at its first offset. */
+/** A partition in which a transaction is open. Read-committed consumers are blocked at `firstOffset`. */
 export interface OpenPartition extends NamedPartition {
   readonly leader: NodeId
   readonly producerId: ProducerId
@@ -26,16 +26,16 @@ export interface OpenPartition extends NamedPartition {
   readonly lastTimestamp: Timestamp
 }
 
-/** A transaction, open or ended. */
+/** An open or completed transaction. */
 export interface TransactionInfo {
-  /** null if no coordinator knows it. */
+  /** The transactional id, or null if no coordinator knows the transaction. */
   readonly transactionalId: string | null
-  /** Kafka's name, such as Ongoing or CompleteCommit; Hanging if no coordinator will end it. */
+  /** Kafka's name for the state, such as Ongoing or CompleteCommit, or Hanging if no coordinator will complete it. */
   readonly state: string
   readonly producerId: ProducerId
   readonly producerEpoch: number
   readonly coordinator: NodeId | null
-  /** When it began; in a hanging one, the time of its last record. */
+  /** When the transaction began. For a hanging transaction, this is the time of its last record. */
   readonly since: Timestamp | null
   readonly timeoutMs: Millis | null
   readonly partitions: readonly OpenPartition[]
@@ -44,12 +44,15 @@ export interface TransactionInfo {
 /** States of open transactions. */
 const openStates: ReadonlySet<string> = new Set(['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence'])
 
-/** Whether readers of committed records may wait for it. */
+/** Returns whether a transaction is open or hanging, and can therefore block read-committed consumers. */
 export function isOpenTransaction({ state }: TransactionInfo): boolean {
   return state === 'Hanging' || openStates.has(state)
 }
 
-/** Hanging transactions first, then open ones from the oldest on, then ended ones. `topics` limits the first kind. */
+/**
+ * Lists hanging transactions, then open ones (oldest first), then completed ones. `topics` limits the search for
+ * hanging transactions.
+ */
 export async function listTransactions(
   cluster: Cluster,
   timeoutMs: Millis,
@@ -57,17 +60,19 @@ export async function listTransactions(
 ): Promise<readonly TransactionInfo[]> {
   return cluster.retry(timeoutMs, async () => {
     const open = await openPartitions(cluster, topics)
-    const known = await knownTransactions(cluster)
+    const coordinated = await knownTransactions(cluster)
     const ofKnown = new Set<OpenPartition>()
-    const listed = known.map(({ places, ...each }): TransactionInfo => {
-      const partitions = open.filter((one) => one.producerId === each.producerId && places.has(partitionKey(one)))
-      for (const one of partitions) ofKnown.add(one)
-      return { ...each, partitions }
+    const listed = coordinated.map(({ places, ...info }): TransactionInfo => {
+      const partitions = open.filter(
+        (candidate) => candidate.producerId === info.producerId && places.has(partitionKey(candidate)),
+      )
+      for (const candidate of partitions) ofKnown.add(candidate)
+      return { ...info, partitions }
     })
-    const orphans = open.filter((each) => !ofKnown.has(each))
-    // A transaction may have ended between the two questions: only one that is still open hangs.
-    const still = orphans.length === 0 ? [] : await openPartitions(cluster, [...groupByTopic(orphans).keys()])
-    const hanging = orphans.filter((each) => still.some((one) => isSame(one, each)))
+    const orphans = open.filter((partition) => !ofKnown.has(partition))
+    // A transaction may have completed between the two queries, so it is hanging only if it is still open.
+    const stillOpen = orphans.length === 0 ? [] : await openPartitions(cluster, [...groupByTopic(orphans).keys()])
+    const hanging = orphans.filter((orphan) => stillOpen.some((candidate) => isSame(candidate, orphan)))
     return [...hangingTransactions(hanging), ...listed.sort(openFirst)]
   })
 }
@@ -84,19 +89,19 @@ function openFirst(a: TransactionInfo, b: TransactionInfo): number {
 
 function hangingTransactions(open: readonly OpenPartition[]): TransactionInfo[] {
   return Array.from(new Set(open.map(({ producerId }) => producerId)), (producerId) => {
-    const partitions = open.filter((each) => each.producerId === producerId)
-    const producerEpoch = Math.max(...partitions.map((each) => each.producerEpoch))
+    const partitions = open.filter((partition) => partition.producerId === producerId)
+    const producerEpoch = Math.max(...partitions.map((partition) => partition.producerEpoch))
     const since = Math.min(...partitions.map(({ lastTimestamp }) => lastTimestamp))
     const unknown = { transactionalId: null, coordinator: null, timeoutMs: null }
     return { ...unknown, state: 'Hanging', producerId, producerEpoch, since, partitions }
   })
 }
 
-/** Open transactions in partitions of these topics, or of all. */
+/** Finds the partitions with open transactions in the given topics, or in all topics if null. */
 async function openPartitions(cluster: Cluster, topics: readonly string[] | null): Promise<readonly OpenPartition[]> {
-  const { topics: found } = await cluster.metadata(topics)
+  const { topics: infos } = await cluster.metadata(topics)
   const byLeader = new Map<NodeId, NamedPartition[]>()
-  for (const { name: topic, partitions } of found)
+  for (const { name: topic, partitions } of infos)
     for (const { partition, leader } of partitions) if (leader >= 0) addTo(byLeader, leader, { topic, partition })
   const all = await Promise.all([...byLeader].map(([leader, led]) => openAt(cluster, leader, led)))
   return all.flat()
@@ -112,8 +117,8 @@ async function openAt(
     name,
     partitionIndexes: ofTopic.map(({ partition }) => partition),
   }))
-  const answer = await connection.request(describeProducers, { topics })
-  return answer.topics.flatMap(({ name: topic, partitions: described }) =>
+  const response = await connection.request(describeProducers, { topics })
+  return response.topics.flatMap(({ name: topic, partitions: described }) =>
     described.flatMap(({ partitionIndex: partition, activeProducers }) =>
       activeProducers
         .filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0)
@@ -125,7 +130,7 @@ async function openAt(
   )
 }
 
-/** What the coordinators know, with the partitions of open transactions. */
+/** Lists the transactions that the coordinators know, including the partitions of open ones. */
 async function knownTransactions(cluster: Cluster) {
   const { brokers } = await cluster.metadata([])
   const all = await Promise.all(
@@ -141,7 +146,7 @@ async function knownTransactions(cluster: Cluster) {
           ? { transactionStates: [] }
           : await connection.request(describeTransactions, { transactionalIds })
       return list.transactionStates.map(({ transactionalId, transactionState, producerId }) => {
-        const details = described.find((each) => each.transactionalId === transactionalId && each.errorCode === 0)
+        const details = described.find((state) => state.transactionalId === transactionalId && state.errorCode === 0)
         return {
           transactionalId,
           coordinator,
@@ -162,7 +167,7 @@ async function knownTransactions(cluster: Cluster) {
   return all.flat()
 }
 
-/** Ends the open transaction of an id, and fences its producer: that one has to start again. */
+/** Aborts the open transaction of a transactional id and fences its producer, which must then be restarted. */
 export async function abortTransaction(cluster: Cluster, transactionalId: string, timeoutMs: Millis): Promise<void> {
   const coordinator = new GroupCoordinator(cluster, transactionalId, 'main', 'transaction')
   await coordinator.requestWithRetry(
@@ -175,7 +180,7 @@ export async function abortTransaction(cluster: Cluster, transactionalId: string
   )
 }
 
-/** Ends a transaction that no coordinator knows, by markers in each of its partitions. */
+/** Aborts a hanging transaction by writing an abort marker to each of its partitions. */
 export async function abortHanging(cluster: Cluster, partitions: readonly OpenPartition[]): Promise<void> {
   for (const { topic, partition, leader, producerId, producerEpoch, coordinatorEpoch } of partitions) {
     const connection = await cluster.broker(leader)

@@ -8,7 +8,7 @@ import type { Cluster } from '../cluster.ts'
 import { checkCode } from '../errors.ts'
 import { retryChange } from './changes.ts'
 
-/** A mechanism with Kafka's code. */
+/** The SCRAM mechanisms and their protocol codes. */
 const mechanisms = [
   { name: 'SCRAM-SHA-256', code: 1 },
   { name: 'SCRAM-SHA-512', code: 2 },
@@ -17,13 +17,13 @@ const mechanisms = [
 /** Kafka's default. */
 const iterations = 8192
 
-/** A user. */
+/** A user and the SCRAM mechanisms for which it has credentials. */
 export interface User {
   readonly name: string
   readonly mechanisms: readonly string[]
 }
 
-/** All users, or the named ones that exist, by name. */
+/** Returns the named users that exist, or all users if `names` is empty, sorted by name. */
 export async function listUsers(
   cluster: Cluster,
   names: readonly string[],
@@ -53,7 +53,7 @@ export interface NewPassword {
   readonly salt: Buffer
 }
 
-/** Sets the password of a user, for all mechanisms. The cluster gets it only salted and hashed. */
+/** Sets a user's password for all mechanisms. Only a salted hash is sent to the cluster. */
 export async function setPassword(
   cluster: Cluster,
   { name, password, salt }: NewPassword,
@@ -66,7 +66,7 @@ export async function setPassword(
   }
 }
 
-/** The credentials of a password, as clusters store them; bytes are in base64. */
+/** Derives the stored SCRAM credentials from a password. Binary fields are encoded in base64. */
 export function scramCredentials({ name, password, salt }: NewPassword) {
   return mechanisms.map(({ name: mechanism }) => {
     const keys = scramKeys(mechanism, saltPassword(mechanism, password, salt, iterations))

@@ -19,19 +19,19 @@ import { withTimeLimit } from '../time-limit.ts'
 import { openCluster } from './open-cluster.ts'
 import type { Position, TopicPartition } from './records.ts'
 
-/** A topic to create. What is left out is the cluster's default. */
+/** Settings for a new topic. Omitted settings use the cluster's defaults. */
 export interface NewTopic {
   readonly partitions?: number
   readonly replicationFactor?: number
-  /** Such as `{ 'retention.ms': '7d', 'retention.bytes': '1GiB' }`. */
+  /** Topic configs, such as `{ 'retention.ms': '7d', 'retention.bytes': '1GiB' }`. */
   readonly configs?: Readonly<Record<string, string>>
-  /** Brokers of each partition, preferred leader first, instead of the two numbers. */
+  /** Broker ids for each partition, preferred leader first. Replaces `partitions` and `replicationFactor`. */
   readonly assignments?: readonly (readonly number[])[]
-  /** Only checks whether the topic could be created. */
+  /** If true, the request is validated but the topic is not created. */
   readonly validateOnly?: boolean
 }
 
-/** Brokers of a cluster. */
+/** A cluster's id, controller and brokers. */
 export interface ClusterDescription {
   readonly clusterId: string | null
   readonly controllerId: number
@@ -43,15 +43,15 @@ export interface ClusterDescription {
   }[]
 }
 
-/** A topic with its partitions, in order. */
+/** A topic and its partitions, sorted by partition number. */
 export interface TopicDescription {
   readonly name: string
-  /** A zero id from brokers before Kafka 2.8. */
+  /** The topic id. Brokers older than Kafka 2.8 return the zero UUID. */
   readonly id: string
   readonly internal: boolean
   readonly partitions: readonly {
     readonly partition: number
-    /** -1: none. */
+    /** The id of the leader, or -1 if the partition has no leader. */
     readonly leader: number
     readonly replicas: readonly number[]
     /** In-sync replicas. */
@@ -59,7 +59,10 @@ export interface TopicDescription {
   }[]
 }
 
-/** Whose configs: those of a topic, a group, or a broker by its id. The broker '' is the default of all brokers. */
+/**
+ * The topic, group or broker that a config belongs to. A broker's name is its id; the empty name selects the
+ * cluster-wide broker defaults.
+ */
 export interface ConfigResource {
   readonly type: 'topic' | 'group' | 'broker'
   readonly name: string
@@ -68,22 +71,24 @@ export interface ConfigResource {
 /** A config with its effective value. */
 export interface ConfigEntry {
   readonly name: string
-  /** null if it is sensitive or not set. */
+  /** The value, or null if the config is sensitive or not set. */
   readonly value: string | null
-  /** Where it is set. `cluster`: as default of all brokers; `static`: in a broker's config file. */
+  /**
+   * Where the value comes from. `cluster` is the cluster-wide broker default, and `static` is a broker's config file.
+   */
   readonly source: 'topic' | 'group' | 'broker' | 'cluster' | 'static' | 'default' | 'unknown'
   readonly readOnly: boolean
   readonly sensitive: boolean
 }
 
-/** An entry of the list of groups. */
+/** A group, as returned by `listGroups`. */
 export interface GroupListing {
   readonly groupId: string
-  /** `consumer` for consumer groups; '' for a group with offsets only. */
+  /** `consumer` for consumer groups, or an empty string for a group that only has committed offsets. */
   readonly protocolType: string
-  /** Such as Stable or Empty; '' from brokers before Kafka 2.6. */
+  /** The group state, such as Stable or Empty. Brokers older than Kafka 2.6 return an empty string. */
   readonly state: string
-  /** classic, consumer, or another type that the cluster has. */
+  /** The group type: `classic`, `consumer`, or another type that the cluster supports. */
   readonly type: string
 }
 
@@ -91,9 +96,9 @@ export interface GroupListing {
 export interface GroupDescription {
   readonly groupId: string
   readonly type: 'classic' | 'consumer'
-  /** Such as Stable or Empty. */
+  /** The group state, such as Stable or Empty. */
   readonly state: string
-  /** '' if the group has none yet. */
+  /** The partition assignor, or an empty string if the group has not selected one yet. */
   readonly assignor: string
   /** Id of the broker that coordinates the group. */
   readonly coordinator: number
@@ -106,9 +111,9 @@ export interface GroupDescription {
   }[]
 }
 
-/** Replicas of a partition that are being changed. */
+/** A partition reassignment that is in progress. */
 export interface Reassignment extends TopicPartition {
-  /** Includes those being added and removed. */
+  /** All replicas, including the ones that are being added or removed. */
   readonly replicas: readonly number[]
   readonly adding: readonly number[]
   readonly removing: readonly number[]
@@ -118,13 +123,16 @@ function subjectOf({ type, name }: ConfigResource): Subject {
   return type === 'topic' ? { topic: name } : type === 'group' ? { group: name } : {}
 }
 
-/** Manages topics, configs and groups. All calls throw KafkaError. Close it, or declare it with `await using`. */
+/**
+ * Manages topics, configs and groups. All methods throw KafkaError on failure. Close the client when you are done, or
+ * declare it with `await using`.
+ */
 export class Admin implements AsyncDisposable {
   readonly #cluster: Cluster
   readonly #timeoutMs: number
   readonly #lifetime: Lifetime
 
-  /** Connects with the first call. */
+  /** Creates the client. It connects on first use. */
   constructor(options: AdminOptions) {
     checkOptions(options)
     const cluster = openCluster(options)
@@ -133,25 +141,25 @@ export class Admin implements AsyncDisposable {
     this.#lifetime = new Lifetime(options.signal, async () => cluster.close())
   }
 
-  /** The cluster's id, controller and brokers. */
+  /** Returns the cluster's id, controller and brokers. */
   describeCluster(): Promise<ClusterDescription> {
     return this.#call(() => describeCluster(this.#cluster, this.#timeoutMs))
   }
 
-  /** Throws TOPIC_ALREADY_EXISTS. */
+  /** Creates a topic. Throws TOPIC_ALREADY_EXISTS if the name is taken. */
   createTopic(name: string, topic: NewTopic = {}): Promise<void> {
     return this.#call(
       async () => {
         const { partitions = -1, replicationFactor = -1, assignments, validateOnly } = topic
         const configs = plainConfigs(topic.configs ?? {})
-        const wanted = { name, partitions, replicationFactor, configs, ...(assignments && { assignments }) }
-        throwError(await createTopics(this.#cluster, [wanted], this.#timeoutMs, validateOnly))
+        const request = { name, partitions, replicationFactor, configs, ...(assignments && { assignments }) }
+        throwError(await createTopics(this.#cluster, [request], this.#timeoutMs, validateOnly))
       },
       { topic: name },
     )
   }
 
-  /** Throws UNKNOWN_TOPIC_OR_PARTITION. */
+  /** Deletes a topic. Throws UNKNOWN_TOPIC_OR_PARTITION if it does not exist. */
   deleteTopic(name: string): Promise<void> {
     return this.#call(
       async () => {
@@ -161,7 +169,7 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** Names of all topics, without Kafka's internal ones. */
+  /** Returns the names of all topics, excluding internal topics. */
   listTopics(): Promise<string[]> {
     return this.#call(async () => {
       const { topics } = await this.#cluster.retry(this.#timeoutMs, () => this.#cluster.metadata(null))
@@ -172,7 +180,7 @@ export class Admin implements AsyncDisposable {
     })
   }
 
-  /** Throws UNKNOWN_TOPIC_OR_PARTITION. */
+  /** Returns a topic's partitions, leaders and replicas. Throws UNKNOWN_TOPIC_OR_PARTITION if it does not exist. */
   describeTopic(name: string): Promise<TopicDescription> {
     const describe = async (): Promise<TopicDescription> => {
       const { topics, answeredBy } = await this.#cluster.metadata([name])
@@ -184,7 +192,7 @@ export class Admin implements AsyncDisposable {
     return this.#call(() => this.#cluster.retryTopic(this.#timeoutMs, describe))
   }
 
-  /** Adds partitions; `count` is the new total. */
+  /** Adds partitions to a topic. `count` is the new total number of partitions. */
   createPartitions(topic: string, count: number): Promise<void> {
     return this.#call(
       async () => {
@@ -194,17 +202,17 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** Deletes the records before a position. Resolves with the offset of the first record that is left. */
+  /** Deletes all records before `nextOffset`, and returns the new log start offset. */
   deleteRecords({ topic, partition, nextOffset }: Position): Promise<number> {
     return this.#call(() => deleteRecords(this.#cluster, topic, partition, nextOffset, this.#timeoutMs), { topic })
   }
 
-  /** All configs, sorted by name; for topics and brokers including defaults. */
+  /** Returns a resource's configs, sorted by name. For topics and brokers, the result includes defaults. */
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigEntry[]> {
     return this.#call(() => describeConfigs(this.#cluster, resource, this.#timeoutMs), subjectOf(resource))
   }
 
-  /** Changes only the given configs; null brings back the default. */
+  /** Changes the given configs and leaves all others unchanged. A null value resets a config to its default. */
   alterConfigs(resource: ConfigResource, configs: Readonly<Record<string, string | null>>): Promise<void> {
     return this.#call(async () => {
       const changes = Object.entries(plainConfigs(configs)).map(([name, value]) => ({ name, value }))
@@ -213,36 +221,37 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Start or end offsets, or those of the first records at or after a time in ms since 1970; `nextOffset` is -1 if
-   * there is none. `read-committed` ends before the first open transaction.
+   * Returns the earliest or latest offset of each partition, or the offset of the first record at or after a timestamp
+   * (in milliseconds since the Unix epoch). `nextOffset` is -1 if there is no such record. With `read-committed`, the
+   * latest offset is the last stable offset.
    */
   listOffsets(
     partitions: readonly TopicPartition[],
-    at: 'earliest' | 'latest' | number,
+    target: 'earliest' | 'latest' | number,
     isolation: 'read-uncommitted' | 'read-committed' = 'read-uncommitted',
   ): Promise<Position[]> {
     return this.#call(async () => {
-      const timestamp = at === 'earliest' ? earliestTimestamp : at === 'latest' ? latestTimestamp : at
+      const timestamp = target === 'earliest' ? earliestTimestamp : target === 'latest' ? latestTimestamp : target
       const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }))
       const level = isolation === 'read-committed' ? 'readCommitted' : 'readUncommitted'
-      const found = await this.#cluster.retryTopic(this.#timeoutMs, () =>
+      const offsets = await this.#cluster.retryTopic(this.#timeoutMs, () =>
         listOffsets(this.#cluster, queries, this.#timeoutMs, level),
       )
-      return found.map(({ topic, partition, offset }) => ({ topic, partition, nextOffset: offset }))
+      return offsets.map(({ topic, partition, offset }) => ({ topic, partition, nextOffset: offset }))
     })
   }
 
-  /** All groups, sorted by id. */
+  /** Returns all groups, sorted by id. */
   listGroups(): Promise<readonly GroupListing[]> {
     return this.#call(() => listGroups(this.#cluster, this.#timeoutMs))
   }
 
-  /** Throws GROUP_ID_NOT_FOUND. */
+  /** Returns a group's state, members and assignments. Throws GROUP_ID_NOT_FOUND if it does not exist. */
   describeGroup(groupId: string): Promise<GroupDescription> {
     return this.#call(() => describeGroup(this.#cluster, groupId, this.#timeoutMs), { group: groupId })
   }
 
-  /** Throws NON_EMPTY_GROUP while it has members, and GROUP_ID_NOT_FOUND. */
+  /** Deletes a group. Throws NON_EMPTY_GROUP if it has members, or GROUP_ID_NOT_FOUND if it does not exist. */
   deleteGroup(groupId: string): Promise<void> {
     return this.#call(
       async () => {
@@ -252,7 +261,7 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** The committed offsets of a group. */
+  /** Returns a group's committed offsets. */
   listGroupOffsets(groupId: string): Promise<(Position & { readonly metadata: string })[]> {
     return this.#call(
       async () => {
@@ -268,7 +277,7 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** Lets a group continue elsewhere. Throws UNKNOWN_MEMBER_ID while it has members. */
+  /** Sets a group's committed offsets. Throws UNKNOWN_MEMBER_ID if the group has members. */
   alterGroupOffsets(groupId: string, positions: readonly Position[]): Promise<void> {
     return this.#call(
       async () => {
@@ -279,7 +288,7 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** Throws GROUP_SUBSCRIBED_TO_TOPIC while members read the topic. */
+  /** Deletes a group's committed offsets. Throws GROUP_SUBSCRIBED_TO_TOPIC if a member subscribes to the topic. */
   deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     return this.#call(
       async () => {
@@ -289,7 +298,7 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** Makes the first replica of each partition its leader again. */
+  /** Moves the leadership of each partition back to its preferred (first) replica. */
   electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<void> {
     return this.#call(async () => {
       const elected = await electLeaders(this.#cluster, 'preferred', partitions, this.#timeoutMs)
@@ -297,22 +306,28 @@ export class Admin implements AsyncDisposable {
     })
   }
 
-  /** Moves a partition to these brokers, preferred leader first; null cancels that. Resolves once it has begun. */
+  /**
+   * Starts moving a partition to the given brokers, preferred leader first, without waiting for the move to complete.
+   * Passing null cancels a reassignment.
+   */
   reassignPartition({ topic, partition }: TopicPartition, replicas: readonly number[] | null): Promise<void> {
     return this.#call(async () => {
       throwError(await alterReassignments(this.#cluster, [{ topic, partition, replicas }], this.#timeoutMs))
     })
   }
 
-  /** The partitions that are being moved. */
+  /** Returns the partition reassignments that are in progress. */
   listReassignments(): Promise<readonly Reassignment[]> {
     return this.#call(() => listReassignments(this.#cluster, this.#timeoutMs))
   }
 
-  /** Whatever a call waits for. Brokers keep the limit too, and say why they took so long: they get a second more. */
+  /**
+   * Runs an admin call within `timeoutMs`. Brokers enforce the same timeout and return a more specific error, so the
+   * client waits one extra second for it.
+   */
   #call<T>(work: () => Promise<T>, about: Subject = {}): Promise<T> {
     const { clock } = this.#cluster.ports
-    const message = `The cluster has not answered within ${this.#timeoutMs} ms, the limit that timeoutMs sets.`
+    const message = `The cluster did not respond within ${this.#timeoutMs} ms (timeoutMs).`
     return this.#lifetime
       .during(() => withTimeLimit(clock, this.#timeoutMs + 1000, message, work()))
       .catch((error: unknown) => {
@@ -320,7 +335,7 @@ export class Admin implements AsyncDisposable {
       })
   }
 
-  /** Disconnects. Calls without a result fail. */
+  /** Closes all connections. Pending calls fail. */
   close(): Promise<void> {
     return this.#lifetime.close()
   }

@@ -1,18 +1,18 @@
 /**
- * Refuses options that a client would otherwise ignore: misspelt names, values of another type, contradictions. The
- * types say the same, but not to programs in JavaScript.
+ * Rejects options that a client would otherwise ignore: misspelled names, values of the wrong type, and conflicting
+ * settings. TypeScript catches most of these at compile time, but JavaScript callers need a run-time check.
  */
 import { nearest } from '../../common/nearest.ts'
 import type { AdminOptions } from './client-options.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import type { ProducerOptions } from './producer-options.ts'
 
-/** Values that an option may have, or what `typeof` says of them. */
+/** The expected `typeof` result of an option, or the list of its allowed values. */
 type Kind = 'string' | 'number' | 'boolean' | 'function' | 'any' | readonly (string | number)[]
 
 type AnyOptions = AdminOptions & ProducerOptions<unknown, unknown, unknown> & ConsumerOptions<unknown, unknown, unknown>
 
-/** Of all clients together, so that they can share an object with options. */
+/** The options of all clients are accepted by each client, so that they can share one options object. */
 const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   bootstrapServers: 'any',
   ssl: 'any',
@@ -67,8 +67,8 @@ const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   onRetry: 'function',
 }
 
-/** Names of other clients. */
-const namesElsewhere: Readonly<Record<string, string>> = {
+/** Option names from other Kafka clients, mapped to their equivalents in this client. */
+const foreignOptionNames: Readonly<Record<string, string>> = {
   brokers: 'bootstrapServers',
   fromBeginning: "autoOffsetReset: 'earliest'",
   'enable.auto.commit': 'autoCommit',
@@ -77,27 +77,27 @@ const namesElsewhere: Readonly<Record<string, string>> = {
   'isolation.level': 'isolation',
 }
 
-/** Throws TypeError. */
+/** Throws TypeError if an option is unknown or invalid, or conflicts with another option. */
 export function checkOptions(options: object): void {
   for (const [name, value] of Object.entries(options)) {
     const kind = Object.hasOwn(kinds, name) ? kinds[name as keyof AnyOptions] : undefined
-    if (kind === undefined) throw new TypeError(`There is no option "${name}"${suggestion(name)}`)
+    if (kind === undefined) throw new TypeError(`Unknown option "${name}"${suggestion(name)}`)
     if (value === undefined || kind === 'any') continue
     if (typeof kind === 'string' ? typeof value === kind : kind.includes(value as string)) continue
-    const expected = typeof kind === 'string' ? `a ${kind}` : kind.map((each) => JSON.stringify(each)).join(', ')
+    const expected = typeof kind === 'string' ? `a ${kind}` : kind.map((allowed) => JSON.stringify(allowed)).join(', ')
     throw new TypeError(`${name}: expected ${expected}, not ${JSON.stringify(value) ?? typeof value}.`)
   }
   const { bootstrapServers, acks, idempotence, transactionalId } = options as Partial<AnyOptions>
   if (bootstrapServers === undefined)
     throw new TypeError('bootstrapServers is missing: expected HOST:PORT of a broker.')
   if (acks === undefined || acks === 'all') return
-  if (idempotence === true) throw new TypeError(`acks: ${acks} and idempotence: true contradict each other.`)
-  if (transactionalId !== undefined) throw new TypeError(`acks: ${acks} and a transactionalId contradict each other.`)
+  if (idempotence === true) throw new TypeError(`acks: ${acks} cannot be combined with idempotence: true.`)
+  if (transactionalId !== undefined) throw new TypeError(`acks: ${acks} cannot be combined with a transactionalId.`)
 }
 
 function suggestion(name: string): string {
   const inCamelCase = name.replace(/[._-]+(.)/g, (_, letter: string) => letter.toUpperCase())
-  const known = namesElsewhere[name] ?? (Object.hasOwn(kinds, inCamelCase) ? inCamelCase : undefined)
-  const similar = known ?? nearest(name, Object.keys(kinds))
+  const equivalent = foreignOptionNames[name] ?? (Object.hasOwn(kinds, inCamelCase) ? inCamelCase : undefined)
+  const similar = equivalent ?? nearest(name, Object.keys(kinds))
   return similar === undefined ? '.' : `: did you mean ${similar}?`
 }

@@ -1,66 +1,66 @@
-/** Options that all clients have. */
+/** Options shared by the producer, the consumer and the admin client. */
 import type { PeerCertificate } from 'node:tls'
 
-/** Certificates and keys are texts or bytes in PEM, not names of files. */
+/** TLS settings. Certificates and keys are PEM strings or buffers, not file names. */
 export interface TlsOptions {
-  /** Authorities to trust instead of those that Node.js trusts (`ssl.truststore.certificates`). */
+  /** CA certificates to trust instead of the Node.js defaults (`ssl.truststore.certificates`). */
   readonly ca?: string | Buffer | readonly (string | Buffer)[]
-  /** The client's certificate, if the cluster wants one (`ssl.keystore.certificate.chain`). */
+  /** The client certificate, for clusters that require mutual TLS (`ssl.keystore.certificate.chain`). */
   readonly cert?: string | Buffer
   /** The certificate's private key (`ssl.keystore.key`). */
   readonly key?: string | Buffer
-  /** Certificate and key as PKCS#12, instead of both. */
+  /** The client certificate and private key in PKCS#12 format, as an alternative to `cert` and `key`. */
   readonly pfx?: Buffer
-  /** Password of `key` or `pfx` (`ssl.key.password`). */
+  /** The password for `key` or `pfx` (`ssl.key.password`). */
   readonly passphrase?: string
-  /** The name that the brokers' certificates must have, by default the host of each. */
+  /** The host name to expect in the brokers' certificates. Defaults to each broker's host. */
   readonly servername?: string
-  /** Checks the host names of a certificate instead of Node.js (`ssl.endpoint.identification.algorithm`). */
+  /** Replaces the default host name verification of Node.js (`ssl.endpoint.identification.algorithm`). */
   readonly checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined
-  /** False accepts every certificate, and so every server that pretends to be a broker. */
+  /** If false, certificates are not verified, which allows any server to impersonate a broker. */
   readonly rejectUnauthorized?: boolean
 }
 
-/** How to log in. */
+/** SASL authentication settings. */
 export type SaslOptions =
   | {
-      /** PLAIN sends the password itself: use it only with `ssl`. */
+      /** PLAIN sends the password in clear text, so use it only with `ssl`. */
       readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
       readonly username: string
       readonly password: string
     }
   | {
       readonly mechanism: 'OAUTHBEARER'
-      /** Called for every connection, and before a login ends. */
+      /** Returns a token. Called for each new connection and before each re-authentication. */
       readonly token: () => string | Promise<string>
     }
 
-/** Options of every client. Kafka's name stands in brackets where it is not the same. */
+/** Options shared by all clients. Where Kafka's name for an option differs, it is given in parentheses. */
 export interface ClientOptions {
-  /** Addresses of brokers, such as `localhost:9092`; one that answers is enough. */
+  /** Broker addresses, such as `localhost:9092`. At least one of them must be reachable. */
   readonly bootstrapServers: string | readonly string[]
-  /** Encrypts connections, by default false. True trusts the authorities that Node.js trusts. */
+  /** Enables TLS. If true, the client trusts the default CAs of Node.js. Defaults to false. */
   readonly ssl?: boolean | TlsOptions
-  /** Logs in. */
+  /** Enables SASL authentication. */
   readonly sasl?: SaslOptions
-  /** Brokers log it, and quotas go by it. By default `samsa`. */
+  /** Identifies the client in broker logs and quotas. Defaults to `samsa`. */
   readonly clientId?: string
-  /** By default 10 000 (`socket.connection.setup.timeout.ms`). */
+  /** Timeout for establishing a connection. Defaults to 10,000 (`socket.connection.setup.timeout.ms`). */
   readonly connectTimeoutMs?: number
-  /** How long a broker may take to respond, by default 30 000. */
+  /** How long to wait for a broker's response. Defaults to 30,000. */
   readonly requestTimeoutMs?: number
-  /** Delay before the first retry, by default 100. It doubles with each further one, up to `retryBackoffMaxMs`. */
+  /** Backoff before the first retry. It doubles with each retry, up to `retryBackoffMaxMs`. Defaults to 100. */
   readonly retryBackoffMs?: number
-  /** By default 1000. */
+  /** Maximum backoff between retries. Defaults to 1,000. */
   readonly retryBackoffMaxMs?: number
-  /** Metadata is refreshed at this age, by default 300 000. */
+  /** Age at which cached metadata is refreshed. Defaults to 300,000. */
   readonly metadataMaxAgeMs?: number
-  /** Closes the client when it is aborted. */
+  /** Aborting this signal closes the client. */
   readonly signal?: AbortSignal
 }
 
-/** Options of an admin client. */
+/** Options for an admin client. */
 export interface AdminOptions extends ClientOptions {
-  /** Limit for a call, retries included, by default 60 000 (`default.api.timeout.ms`). */
+  /** Timeout for each call, including retries. Defaults to 60,000 (`default.api.timeout.ms`). */
   readonly timeoutMs?: number
 }

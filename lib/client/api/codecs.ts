@@ -1,47 +1,47 @@
 /**
- * Codecs for keys, values and headers. They give records their types: a producer takes what `encode` takes, a consumer
- * returns what `decode` returns. A missing key or value is null and never reaches a codec.
+ * Codecs for keys, values and headers. They determine the types of records: a producer accepts the input type of
+ * `encode`, and a consumer returns the output type of `decode`. Null keys and values bypass the codec.
  */
 
-/** Makes the bytes of a record's key, value or header. */
+/** Serializes a record's key, value or header. */
 export interface Encoder<Input> {
   encode(input: Input): Uint8Array
 }
 
-/** Reads the bytes of a record's key, value or header. */
+/** Deserializes a record's key, value or header. */
 export interface Decoder<Output> {
-  /** `bytes` is a view of a larger buffer: copy what you keep for long. */
+  /** `bytes` is a view into a larger buffer, so copy any part of it that you keep for a long time. */
   decode(bytes: Buffer): Output
 }
 
-/** Both directions. */
+/** A combined encoder and decoder. */
 export interface Codec<Output, Input = Output> extends Encoder<Input>, Decoder<Output> {}
 
-/** Programs in JavaScript may pass anything. Throws TypeError. */
-function wanted<Input>(input: Input, isRight: boolean, what: string): Input {
-  if (isRight) return input
-  const found = input === null ? 'null' : Array.isArray(input) ? 'an array' : `a value of type ${typeof input}`
-  throw new TypeError(`Expected ${what}, got ${found}. A codec such as json() sends other values.`)
+/** Throws TypeError unless `isValid` is true. JavaScript callers can pass a value of any type. */
+function checkInput<Input>(input: Input, isValid: boolean, expected: string): Input {
+  if (isValid) return input
+  const actual = input === null ? 'null' : Array.isArray(input) ? 'an array' : `a value of type ${typeof input}`
+  throw new TypeError(`Expected ${expected}, got ${actual}. To send other types, use a codec such as json().`)
 }
 
-/** Text in UTF-8. */
+/** Codec for UTF-8 strings. */
 export const text: Codec<string> = {
-  encode: (input) => Buffer.from(wanted(input, typeof input === 'string', 'text')),
+  encode: (input) => Buffer.from(checkInput(input, typeof input === 'string', 'text')),
   decode: (encoded) => encoded.toString(),
 }
 
-/** Bytes as they are. Producers also take text, which becomes UTF-8. */
+/** Codec that passes bytes through unchanged. It also accepts strings, which it encodes as UTF-8. */
 export const bytes: Codec<Buffer, Uint8Array | string> = {
   encode: (input) =>
-    typeof input === 'string' ? Buffer.from(input) : wanted(input, input instanceof Uint8Array, 'bytes or text'),
+    typeof input === 'string' ? Buffer.from(input) : checkInput(input, input instanceof Uint8Array, 'bytes or text'),
   decode: (encoded) => encoded,
 }
 
-/** JSON of an assumed type: nothing checks it. */
+/** Returns a JSON codec that assumes the given type and does not validate values. */
 export function json<Value>(): Codec<Value>
 /**
- * JSON that a validator checks when it is sent and when it is read. Takes any Standard Schema, such as those of zod,
- * valibot and arktype; they must validate synchronously.
+ * Returns a JSON codec that validates values when they are produced and when they are consumed. It accepts any
+ * synchronous Standard Schema validator, such as a zod, valibot or arktype schema.
  */
 export function json<Schema extends StandardSchema>(schema: Schema): Codec<SchemaOutput<Schema>, SchemaInput<Schema>>
 export function json(schema?: StandardSchema): Codec<unknown> {
@@ -49,7 +49,7 @@ export function json(schema?: StandardSchema): Codec<unknown> {
   return {
     encode(input) {
       check(input)
-      // A validator may change what it returns, so the input is sent: that is what it will read again.
+      // A validator may transform its input. Send the original, because consumers run the validator again.
       const encoded = JSON.stringify(input) as string | undefined
       if (encoded === undefined) throw new TypeError(`A ${typeof input} cannot be sent as JSON.`)
       return Buffer.from(encoded)
@@ -60,16 +60,17 @@ export function json(schema?: StandardSchema): Codec<unknown> {
 
 function validate(schema: StandardSchema, value: unknown): unknown {
   const result = schema['~standard'].validate(value)
-  if (result instanceof Promise) throw new TypeError('The validator is asynchronous. Records need a synchronous one.')
+  if (result instanceof Promise)
+    throw new TypeError('The validator is asynchronous. Only synchronous validators are supported.')
   if (result.issues === undefined) return result.value
   const issues = result.issues.map(({ message, path = [] }) => {
-    const place = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.')
-    return place === '' ? message : `${place}: ${message}`
+    const field = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.')
+    return field === '' ? message : `${field}: ${message}`
   })
   throw new TypeError(`The value is invalid: ${issues.join('; ')}`)
 }
 
-/** The interface of validators, version 1 (https://standardschema.dev). */
+/** Version 1 of the Standard Schema validator interface (https://standardschema.dev). */
 export interface StandardSchema<Input = unknown, Output = Input> {
   readonly '~standard': {
     readonly version: 1
@@ -79,7 +80,7 @@ export interface StandardSchema<Input = unknown, Output = Input> {
   }
 }
 
-/** What a validator returns. */
+/** The result of a validation. */
 export type SchemaResult<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | {
@@ -90,7 +91,7 @@ export type SchemaResult<Output> =
     }
 
 type SchemaTypes<Schema extends StandardSchema> = NonNullable<Schema['~standard']['types']>
-/** What a validator accepts. */
+/** The input type of a validator. */
 export type SchemaInput<Schema extends StandardSchema> = SchemaTypes<Schema>['input']
-/** What a validator returns for valid values. */
+/** The output type of a validator. */
 export type SchemaOutput<Schema extends StandardSchema> = SchemaTypes<Schema>['output']

@@ -4,78 +4,97 @@ import type { ClientOptions } from './client-options.ts'
 import type { Decoder } from './codecs.ts'
 import type { ConsumerRecord, TopicPartition, Truncation } from './records.ts'
 
-/** Is called when the group assigns or takes away partitions. The consumer waits for the promise. */
+/** A callback for partitions that are assigned, revoked or lost. The consumer awaits the returned promise. */
 export type RebalanceListener = (partitions: readonly TopicPartition[]) => void | Promise<void>
 
-/** Options of a consumer. Kafka's name stands in brackets where it is not the same. */
+/** Options for a consumer. Where Kafka's name for an option differs, it is given in parentheses. */
 export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
-  /** The members of a group share the partitions of its topics. Without one, this consumer reads all of them. */
+  /**
+   * The consumer group to join. Its members divide the partitions among themselves. Without a group, this consumer
+   * reads all partitions.
+   */
   readonly groupId?: string | undefined
   /**
-   * Names, or an expression such as `/^orders\./` for all topics that fit, also later ones; that needs a group and the
-   * consumer protocol. May be left out without a group: then `assign` chooses partitions.
+   * Topic names, or a regular expression such as `/^orders\./`, which also matches topics that are created later. A
+   * regular expression requires a group that uses the consumer protocol. Omit this option to choose partitions manually
+   * with `assign`.
    */
   readonly topics?: readonly string[] | RegExp
-  /** By default bytes. */
+  /** Decoder for keys. Defaults to `bytes`. */
   readonly key?: Decoder<Key>
-  /** By default bytes. */
+  /** Decoder for values. Defaults to `bytes`. */
   readonly value?: Decoder<Value>
-  /** By default text. */
+  /** Decoder for header values. Defaults to `text`. */
   readonly headers?: Decoder<Header>
-  /** Where to start without a committed offset, by default `latest`. `none` throws OFFSET_OUT_OF_RANGE. */
+  /** Where to start if there is no committed offset. `none` throws OFFSET_OUT_OF_RANGE. Defaults to `latest`. */
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'none'
-  /** Whether processed records are committed by themselves, by default true (`enable.auto.commit`). */
+  /** Whether to commit the offsets of processed records automatically. Defaults to true (`enable.auto.commit`). */
   readonly autoCommit?: boolean
-  /** By default 5000. */
+  /** Interval between automatic commits. Defaults to 5,000. */
   readonly autoCommitIntervalMs?: number
-  /** Whether records of open and aborted transactions are returned, by default yes (`isolation.level`). */
+  /**
+   * With `read-committed`, records of open and aborted transactions are not returned. Defaults to `read-uncommitted`
+   * (`isolation.level`).
+   */
   readonly isolation?: 'read-uncommitted' | 'read-committed'
-  /** By default the consumer protocol (KIP-848) where the cluster has it. */
+  /** The rebalance protocol. Defaults to `consumer` (KIP-848) if the cluster supports it, and `classic` otherwise. */
   readonly groupProtocol?: 'classic' | 'consumer'
-  /** Makes the member static: it keeps its partitions if it is back within the session timeout. */
+  /** Enables static membership: the consumer keeps its partitions if it restarts within the session timeout. */
   readonly groupInstanceId?: string
-  /** Server-side assignor, such as `uniform`, with the consumer protocol (`group.remote.assignor`). */
+  /** The server-side assignor for the consumer protocol, such as `uniform` (`group.remote.assignor`). */
   readonly groupRemoteAssignor?: string
+  /** The consumer's rack. Brokers can use it to direct fetches to a replica in the same rack. */
   readonly clientRack?: string
-  /** After so long without a heartbeat, a member loses its partitions. By default 45 000; with the classic protocol. */
+  /**
+   * How long a member can go without a heartbeat before it loses its partitions. Classic protocol only. Defaults to
+   * 45,000.
+   */
   readonly sessionTimeoutMs?: number
-  /** By default 3000; with the classic protocol. */
+  /** Interval between heartbeats. Classic protocol only. Defaults to 3,000. */
   readonly heartbeatIntervalMs?: number
   /**
-   * How long the loop may work on a record or batch, by default 300 000. Then the consumer leaves the group, so that
-   * others get its partitions, and joins again when the loop comes back.
+   * Maximum time that your loop may spend on one record or batch. After this time, the consumer leaves the group so
+   * that other members can take over its partitions. It rejoins when the loop requests the next record. Defaults to
+   * 300,000.
    */
   readonly maxPollIntervalMs?: number
-  /** How long a rebalance waits for the record or batch in work, by default `maxPollIntervalMs`, as in Kafka. */
+  /** How long a rebalance waits for the current record or batch. Defaults to `maxPollIntervalMs`, as in Kafka. */
   readonly rebalanceTimeoutMs?: number
-  /** By default 1. */
+  /** Minimum amount of data that a broker should return for a fetch request. Defaults to 1. */
   readonly fetchMinBytes?: number
-  /** How long a broker waits for `fetchMinBytes`, by default 500. */
+  /** How long a broker waits for `fetchMinBytes` of data. Defaults to 500. */
   readonly fetchMaxWaitMs?: number
-  /** Limit of a response, by default 16 777 216. */
+  /** Maximum size of a fetch response. Defaults to 16,777,216. */
   readonly fetchMaxBytes?: number
-  /** Limit of a partition in a response, by default 4 194 304 (`max.partition.fetch.bytes`). */
+  /** Maximum amount of data per partition in a fetch response. Defaults to 4,194,304 (`max.partition.fetch.bytes`). */
   readonly maxPartitionFetchBytes?: number
-  /** Called before the first record of these partitions; it may `seek` and `pause` them. */
+  /** Called when partitions are assigned, before their first record is delivered. It may call `seek` and `pause`. */
   readonly onAssigned?: RebalanceListener
-  /** Called after the last commit, before others get these partitions. */
+  /** Called when partitions are revoked, after the final commit and before other members receive them. */
   readonly onRevoked?: RebalanceListener
-  /** Called when others may have these partitions already: after a lost session, or `maxPollIntervalMs`. */
+  /**
+   * Called when partitions were lost because the session or `maxPollIntervalMs` expired. Other members may already own
+   * them.
+   */
   readonly onLost?: RebalanceListener
   /**
-   * Called when records that this consumer had are no longer in the log, before it returns those that now have their
-   * offsets; it may `seek`. By default the consumer goes on, or throws OFFSET_OUT_OF_RANGE if `autoOffsetReset` is
-   * `none`.
+   * Called when log truncation has removed records that this consumer already delivered, before it delivers the records
+   * that now have those offsets. The callback may call `seek`. Without a callback, the consumer continues from the
+   * truncation point, or throws OFFSET_OUT_OF_RANGE if `autoOffsetReset` is `none`.
    */
   readonly onTruncation?: (truncation: Truncation) => void
   /**
-   * Called with a record that a codec cannot read, to put it aside. The consumer waits for the promise and goes on with
-   * the next record. Without it, reading throws InvalidRecordError.
+   * Called with each record that a codec cannot decode, for example to send it to a dead-letter topic. The consumer
+   * awaits the returned promise and continues with the next record. Without this callback, the consumer throws
+   * InvalidRecordError.
    */
   readonly onInvalid?: (
     error: InvalidRecordError,
     record: ConsumerRecord<Buffer, Buffer, Buffer>,
   ) => void | Promise<void>
-  /** Called with each error that is retried, for a log. Without it, those that last are warnings of the process. */
+  /**
+   * Called with each error that the consumer retries, for logging. Without this callback, persistent errors are emitted
+   * as process warnings.
+   */
   readonly onRetry?: (error: Error) => void
 }

@@ -15,25 +15,26 @@ import { warningsFor } from './warnings.ts'
 import { openCluster } from './open-cluster.ts'
 import type { ConsumerBatch, ConsumerRecord, Position, TopicPartition, Truncation } from './records.ts'
 
-/** Identifies a member of a group in transactions. */
+/** Identifies a group member when its offsets are committed in a transaction. */
 export interface GroupMetadata {
   readonly groupId: string
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** Generation, or member epoch with the consumer protocol; -1 before the member has joined. */
+  /** The generation, or the member epoch with the consumer protocol. It is -1 until the member has joined. */
   readonly generationId: number
 }
 
-/** Returns the leader epoch of the record before an offset; -1: not known. */
+/** Returns the leader epoch of the record before an offset, or -1 if it is unknown. */
 type EpochBefore = (partition: TopicPartition, offset: number) => number
 
-/** So that a transaction, which only gets the metadata of a group, can ask the consumer. */
+/** Lets a transaction, which receives only the group metadata, look up leader epochs in the consumer. */
 const epochsByGroup = new WeakMap<GroupMetadata, EpochBefore>()
 
 /**
- * Reads records, at least once each: `for await (const record of consumer)`. A record counts as processed when the loop
- * asks for the next one. If the loop ends earlier, by `break` or an error, the next loop starts with the same record.
- * Close the consumer, or declare it with `await using`: that commits, and lets others have its partitions at once.
+ * Consumes records with at-least-once delivery: `for await (const record of consumer)`. A record is considered
+ * processed when the loop requests the next one. If the loop exits with `break` or an error, the next loop starts with
+ * the same record. Close the consumer when you are done, or declare it with `await using`. Closing commits its offsets
+ * and releases its partitions immediately.
  */
 export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   implements AsyncDisposable, AsyncIterable<ConsumerRecord<Key, Value, Header>>
@@ -44,22 +45,22 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   readonly #groupId: string
   readonly #decoder: RecordDecoder<Key, Value, Header>
   readonly #onInvalid: ConsumerOptions<Key, Value, Header>['onInvalid']
-  /** Where `assign` wants partitions to start. */
+  /** Start offsets passed to `assign`, keyed by partition. */
   readonly #starts = new Map<string, number>()
   #chunk: RecordChunk | undefined
-  /** The partition of the chunk. */
+  /** The partition that the current chunk belongs to. */
   #held: AssignedPartition | undefined
-  /** Records of the chunk that are processed, and how many of the following ones the application has. */
+  /** Number of processed records in the chunk. The next `#inFlight` records have been delivered to the application. */
   #processed = 0
-  #inWork = 0
-  /** How many records the last loop had when it was left. They come again, unless `commit` says they are processed. */
-  #left = 0
+  #inFlight = 0
+  /** Number of records in flight when the last loop exited. They are redelivered unless `commit` is called first. */
+  #abandoned = 0
   #onIdle: (() => void) | undefined
-  /** Whether a loop waits for records. */
+  /** Whether a loop is waiting for records. */
   #isWaiting = false
   #forEach: ForEach | undefined
 
-  /** Connects, and joins the group. */
+  /** Creates the consumer, connects to the cluster and joins the group. */
   constructor(options: ConsumerOptions<Key, Value, Header>) {
     checkOptions(options)
     const { groupId = '', signal } = options
@@ -81,7 +82,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
         this.#seekToStarts(partitions)
         await options.onAssigned?.(partitions)
       },
-      ...(options.onTruncation && { onTruncation: (truncation) => this.#truncated(truncation, options) }),
+      ...(options.onTruncation && { onTruncation: (truncation) => this.#reportTruncation(truncation, options) }),
     })
     const end = async (): Promise<void> => {
       try {
@@ -94,12 +95,12 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     this.#lifetime = new Lifetime(signal, end, () => this.#idle())
   }
 
-  /** The partitions that this consumer reads. */
+  /** The partitions that are currently assigned to this consumer. */
   get assignment(): readonly TopicPartition[] {
     return this.#consumer.assignment
   }
 
-  /** For offsets that a transaction commits. */
+  /** The group membership to pass to `Transaction.sendOffsets`. */
   get groupMetadata(): GroupMetadata {
     const { memberId, instanceId, epoch } = this.#consumer.membership ?? { memberId: '', instanceId: null, epoch: -1 }
     const metadata = { groupId: this.#groupId, memberId, groupInstanceId: instanceId, generationId: epoch }
@@ -107,7 +108,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     return metadata
   }
 
-  /** The log may have lost the records in work, and the consumer then knows no more of them than the chunk. */
+  /** Prefers the epoch of the current chunk, because a truncation may have removed it from the epoch history. */
   readonly #epochBefore: EpochBefore = (partition, offset) => {
     const chunk = this.#isCurrent(partition) ? this.#chunk : undefined
     const first = chunk?.records[0]?.offset ?? Infinity
@@ -115,19 +116,20 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     return this.#consumer.epochBefore(partition, offset)
   };
 
-  /** One record at a time. Throws KafkaError, and InvalidRecordError where a codec fails. */
+  /** Iterates over records one at a time. Throws KafkaError, or InvalidRecordError if a codec fails. */
   [Symbol.asyncIterator](): AsyncIterator<ConsumerRecord<Key, Value, Header>, undefined> {
     return this.#iterator((chunk) => {
       const record = this.#decoder.decode(chunk, recordAt(chunk, this.#processed))
-      this.#inWork = 1
+      this.#inFlight = 1
       return record
     })
   }
 
   /**
-   * Calls `work` with each record, for up to `concurrency` partitions at once; records of one partition wait for each
-   * other. A record counts as processed when the promise of `work` resolves. Resolves once the consumer is closed.
-   * Throws the first error of `work`, when the others in work have ended; that record is the next one of its partition.
+   * Calls `work` for each record, processing up to `concurrency` partitions concurrently and each partition in order. A
+   * record is considered processed when the promise returned by `work` resolves. Resolves when the consumer is closed.
+   * If `work` throws, this method waits for the other in-flight handlers and rethrows the first error. The failed
+   * record is the next one to be delivered from its partition.
    */
   async forEach(
     work: (record: ConsumerRecord<Key, Value, Header>) => unknown,
@@ -135,7 +137,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   ): Promise<void> {
     if (!(concurrency >= 1)) throw new RangeError(`concurrency must be at least 1, not ${concurrency}.`)
     this.#assertOneLoop()
-    this.#finishWork()
+    this.#markProcessed()
     const chunk = this.#chunk
     if (chunk !== undefined && this.#held !== undefined)
       this.seek({ topic: chunk.topic, partition: chunk.partition, nextOffset: this.#held.position })
@@ -147,7 +149,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
         try {
           decoded = this.#decoder.decode(chunk, record)
         } catch (error) {
-          if (await this.#putAside(error, chunk, record)) return
+          if (await this.#handleInvalid(error, chunk, record)) return
           throw error
         }
         await work(decoded)
@@ -160,13 +162,16 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     } finally {
       this.#forEach = undefined
     }
-    // Only an abort has no caller of `close` to hear of a failure.
+    // A caller of `close` receives its error directly. After an abort there is no such caller, so rethrow here.
     await this.close().catch((error: unknown) => {
       if (this.#signal?.aborted === true) throw error
     })
   }
 
-  /** Many records of one partition at a time, as they were stored. Each batch counts as processed as a whole. */
+  /**
+   * Iterates over batches of records, each from one partition. A batch is considered processed when the loop requests
+   * the next one.
+   */
   batches(): AsyncIterable<ConsumerBatch<Key, Value, Header>> {
     const next = (chunk: RecordChunk): ConsumerBatch<Key, Value, Header> => {
       const { topic, partition, highWatermark } = chunk
@@ -175,12 +180,12 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
         try {
           records.push(this.#decoder.decode(chunk, record))
         } catch (error) {
-          // The next batch begins with this record.
+          // Return the valid records first. The next batch starts with the invalid record.
           if (records.length === 0) throw error
           break
         }
       }
-      this.#inWork = records.length
+      this.#inFlight = records.length
       const nextOffset = this.#positionInChunk(chunk, this.#processed + records.length)
       return { topic, partition, records, nextOffset, highWatermark }
     }
@@ -188,23 +193,23 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   }
 
   /**
-   * Commits all records that the loop has had, the current one included; or up to the given records and positions.
-   * Throws KafkaError.
+   * Commits the offsets of all records delivered so far, including the current one. With `upTo`, commits only up to the
+   * given records, batches or positions. Throws KafkaError.
    */
   async commit(upTo?: Committable | readonly Committable[]): Promise<void> {
     if (this.#groupId === '') throw new TypeError('Only a consumer with a groupId can commit.')
     this.#consumer.assertNotLost()
     if (upTo !== undefined)
       return this.#lifetime.during(() => this.#consumer.commitOffsets(offsetsToCommit(upTo, this.#epochBefore)))
-    this.#inWork += this.#left
-    this.#left = 0
-    this.#finishWork()
+    this.#inFlight += this.#abandoned
+    this.#abandoned = 0
+    this.#markProcessed()
     return this.#lifetime.during(() => this.#consumer.commit())
   }
 
   /**
-   * Without `topics`: chooses the partitions to read, instead of all earlier ones. Without `nextOffset` they start at
-   * the committed offset of the group, or where `autoOffsetReset` says.
+   * Assigns partitions manually, replacing the previous assignment. Use it only without the `topics` option. A
+   * partition without `nextOffset` starts at the group's committed offset, or else according to `autoOffsetReset`.
    */
   assign(partitions: readonly (TopicPartition & { readonly nextOffset?: number })[]): void {
     for (const { topic, partition, nextOffset } of partitions) {
@@ -215,33 +220,34 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     this.#consumer.assign(partitions)
   }
 
-  /** Continues elsewhere in an assigned partition. */
+  /** Sets the offset of the next record to read from an assigned partition. */
   seek(position: Position): void {
     if (this.#isCurrent(position)) this.#dropChunk()
     this.#consumer.seek(position, position.nextOffset)
   }
 
-  /** Returns no more records of these partitions until `resume`, or until they are assigned again. */
+  /** Stops delivering records from these partitions until they are resumed or reassigned. */
   pause(partitions: readonly TopicPartition[]): void {
-    for (const each of partitions) {
-      const chunk = this.#isCurrent(each) ? this.#chunk : undefined
-      this.#left = chunk === undefined ? this.#left : 0
-      const end = this.#processed + this.#inWork
+    for (const partition of partitions) {
+      const chunk = this.#isCurrent(partition) ? this.#chunk : undefined
+      this.#abandoned = chunk === undefined ? this.#abandoned : 0
+      const end = this.#processed + this.#inFlight
       const rest = chunk?.records[end]?.offset
-      this.#consumer.pause(each, rest)
+      this.#consumer.pause(partition, rest)
       if (chunk !== undefined && rest !== undefined)
         this.#chunk = { ...chunk, records: chunk.records.slice(0, end), nextOffset: rest }
     }
   }
 
-  /** Ends a pause. */
+  /** Resumes delivering records from paused partitions. */
   resume(partitions: readonly TopicPartition[]): void {
-    for (const each of partitions) this.#consumer.resume(each)
+    for (const partition of partitions) this.#consumer.resume(partition)
   }
 
   /**
-   * Commits processed records unless `autoCommit` is false, leaves the group, and ends the loop. Records that `forEach`
-   * has in work get a second to end; an aborted `signal` waits as long as they take.
+   * Commits the offsets of processed records (unless `autoCommit` is false), leaves the group and ends the loop.
+   * In-flight `forEach` handlers get one second to finish. For a graceful shutdown that waits for them without a time
+   * limit, abort the `signal` option instead.
    */
   close(): Promise<void> {
     return this.#lifetime.close()
@@ -256,8 +262,8 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
       next: async () => {
         this.#assertOneLoop()
         for (;;) {
-          this.#finishWork()
-          this.#left = 0
+          this.#markProcessed()
+          this.#abandoned = 0
           if (this.#signal?.aborted === true) await this.close()
           const chunk = this.#hasRecords() ? this.#chunk : await this.#wait()
           if (chunk === undefined) return { done: true, value: undefined }
@@ -265,15 +271,15 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
           try {
             return { done: false, value: take(chunk) }
           } catch (error) {
-            if (!(await this.#putAside(error, chunk, recordAt(chunk, this.#processed)))) throw error
-            this.#inWork = 1
+            if (!(await this.#handleInvalid(error, chunk, recordAt(chunk, this.#processed)))) throw error
+            this.#inFlight = 1
           }
         }
       },
       return: () => {
-        this.#left = this.#inWork
-        this.#inWork = 0
-        // Nothing is in work, so a rebalance need not wait.
+        this.#abandoned = this.#inFlight
+        this.#inFlight = 0
+        // No record is in flight, so a rebalance does not have to wait.
         this.#consumer.release()
         this.#onIdle?.()
         return Promise.resolve({ done: true, value: undefined })
@@ -283,7 +289,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
 
   #assertOneLoop(): void {
     if (this.#isWaiting || this.#forEach !== undefined)
-      throw new TypeError('Another loop waits for records of this consumer: each loop needs a consumer of its own.')
+      throw new TypeError('Another loop is already reading from this consumer. Use a separate consumer for each loop.')
   }
 
   #hasRecords(): boolean {
@@ -311,11 +317,11 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     return this.#chunk
   }
 
-  /** What the application had is processed. */
-  #finishWork(): void {
-    if (this.#chunk === undefined || this.#inWork === 0) return
-    this.#processed += this.#inWork
-    this.#inWork = 0
+  /** Marks the in-flight records as processed. */
+  #markProcessed(): void {
+    if (this.#chunk === undefined || this.#inFlight === 0) return
+    this.#processed += this.#inFlight
+    this.#inFlight = 0
     this.#advance(this.#positionInChunk(this.#chunk, this.#processed))
     this.#onIdle?.()
   }
@@ -324,18 +330,18 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     if (this.#held !== undefined) this.#held.position = Math.min(offset, this.#held.end)
   }
 
-  /** The offset behind the first `count` records. */
+  /** Returns the offset that follows the first `count` records of the chunk. */
   #positionInChunk({ records, nextOffset }: RecordChunk, count: number): number {
     return count === records.length ? nextOffset : (records[count - 1]?.offset ?? -1) + 1
   }
 
-  /** What the loop has not had of the chunk is not lost to the application. */
-  #truncated(
+  /** Reports a truncation, but only for records that were already delivered to the application. */
+  #reportTruncation(
     truncation: Truncation,
     { onTruncation }: Pick<ConsumerOptions<Key, Value, Header>, 'onTruncation'>,
   ): void {
     const chunk = this.#isCurrent(truncation) ? this.#chunk : undefined
-    const next = chunk?.records[this.#processed + this.#inWork + this.#left]
+    const next = chunk?.records[this.#processed + this.#inFlight + this.#abandoned]
     const from = Math.min(next?.offset ?? Infinity, truncation.from)
     if (from > truncation.to) onTruncation?.({ ...truncation, from })
   }
@@ -344,15 +350,15 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     this.#chunk = undefined
     this.#held = undefined
     this.#processed = 0
-    this.#inWork = 0
-    this.#left = 0
+    this.#inFlight = 0
+    this.#abandoned = 0
     this.#consumer.release()
     this.#onIdle?.()
   }
 
   #idle(): Promise<void> {
     if (this.#forEach !== undefined) return this.#forEach.idle()
-    return this.#inWork === 0 ? Promise.resolve() : new Promise((resolve) => (this.#onIdle = resolve))
+    return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => (this.#onIdle = resolve))
   }
 
   #isCurrent({ topic, partition }: TopicPartition): boolean {
@@ -360,41 +366,41 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   }
 
   #seekToStarts(partitions: readonly TopicPartition[]): void {
-    for (const each of partitions) {
-      const key = partitionKey(each)
+    for (const partition of partitions) {
+      const key = partitionKey(partition)
       const start = this.#starts.get(key)
-      if (start !== undefined) this.#consumer.seek(each, start)
+      if (start !== undefined) this.#consumer.seek(partition, start)
       this.#starts.delete(key)
     }
   }
 
-  /** Whether `onInvalid` took a record that could not be decoded. */
-  async #putAside(error: unknown, chunk: RecordChunk, record: ConsumedRecord): Promise<boolean> {
+  /** Passes an undecodable record to `onInvalid`. Returns false if the caller must throw the error instead. */
+  async #handleInvalid(error: unknown, chunk: RecordChunk, record: ConsumedRecord): Promise<boolean> {
     if (this.#onInvalid === undefined || !(error instanceof InvalidRecordError)) return false
     await this.#onInvalid(error, rawRecords.decode(chunk, record))
     return true
   }
 }
 
-function recordAt({ records }: RecordChunk, at: number): ConsumedRecord {
-  return records[at] as ConsumedRecord
+function recordAt({ records }: RecordChunk, index: number): ConsumedRecord {
+  return records[index] as ConsumedRecord
 }
 
-/** A record or batch that is processed, or a position. `metadata` is stored with the offset. */
+/** A processed record or batch, or a position, whose offset can be committed. `metadata` is stored with the offset. */
 export type Committable = TopicPartition &
   ({ readonly offset: number } | { readonly nextOffset: number }) & { readonly metadata?: string }
 
-/** The offsets behind what is processed, with what tells whether a log still has these records. */
+/** Returns the offsets to commit, each with the leader epoch that lets a later consumer detect truncation. */
 function offsetsToCommit(upTo: Committable | readonly Committable[], epochBefore: EpochBefore) {
-  return [upTo].flat().map((each) => {
-    const { topic, partition, metadata } = each
-    const offset = 'nextOffset' in each ? each.nextOffset : each.offset + 1
+  return [upTo].flat().map((committable) => {
+    const { topic, partition, metadata } = committable
+    const offset = 'nextOffset' in committable ? committable.nextOffset : committable.offset + 1
     const leaderEpoch = epochBefore({ topic, partition }, offset)
     return { topic, partition, offset, leaderEpoch, ...(metadata === undefined ? undefined : { metadata }) }
   })
 }
 
-/** As a transaction commits them for a consumer with this `groupMetadata`. */
+/** Returns the offsets that a transaction commits for the consumer that `group` came from. */
 export function offsetsInTransaction(upTo: Committable | readonly Committable[], group: GroupMetadata) {
   return offsetsToCommit(upTo, epochsByGroup.get(group) ?? (() => -1))
 }

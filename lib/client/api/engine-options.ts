@@ -1,17 +1,17 @@
-/** Translates the options of the public clients for what is behind them. */
+/** Translates the options of the public clients into the options of their internal implementations. */
 import type { GroupConsumerOptions } from '../consumer/group-options.ts'
 import type { ProducerOptions as EngineOptions } from '../producer/producer.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
-import { given } from './open-cluster.ts'
+import { omitUndefined } from './open-cluster.ts'
 import type { ProducerOptions } from './producer-options.ts'
 
-/** The options of the producer behind this one. */
+/** Returns the options for the internal producer. */
 export function producerEngineOptions<Key, Value, Header>(
   options: ProducerOptions<Key, Value, Header>,
 ): Partial<EngineOptions> {
   const { acks, idempotence, compression, compressionLevel, lingerMs, batchSize, bufferMemory } = options
   const { maxRequestSize, maxInFlightRequests, deliveryTimeoutMs, requestTimeoutMs } = options
-  return given({
+  return omitUndefined({
     acks: acks === 'all' ? -1 : acks,
     idempotent: idempotence,
     codec: compression,
@@ -26,21 +26,21 @@ export function producerEngineOptions<Key, Value, Header>(
   })
 }
 
-/** The protocol has 32 bits for it. */
+/** The protocol encodes the rebalance timeout as a signed 32-bit integer. */
 const longestRebalanceMs = 0x7fffffff
 
-/** The options of the consumer behind this one. */
+/** Returns the options for the internal group consumer. */
 export function consumerEngineOptions<Key, Value, Header>(
   options: ConsumerOptions<Key, Value, Header>,
 ): Omit<GroupConsumerOptions, 'groupId'> {
   const { autoCommit = true, autoCommitIntervalMs = 5000, isolation, groupId, groupProtocol, topics } = options
   const { fetchMinBytes, fetchMaxWaitMs, fetchMaxBytes, maxPartitionFetchBytes } = options
   const isMember = groupId !== undefined && topics !== undefined
-  if (topics instanceof RegExp && !isMember) throw new TypeError('topics: an expression needs a groupId.')
+  if (topics instanceof RegExp && !isMember) throw new TypeError('topics: a regular expression requires a groupId.')
   const { maxPollIntervalMs = 300_000 } = options
-  return given({
+  return omitUndefined({
     topics: topics instanceof RegExp ? [] : (topics ?? []),
-    topicRegex: topics instanceof RegExp ? wholeExpression(topics) : undefined,
+    topicRegex: topics instanceof RegExp ? toBrokerPattern(topics) : undefined,
     protocol: isMember ? (groupProtocol ?? 'newest') : 'manual',
     offsetReset: options.autoOffsetReset,
     commits: autoCommit ? 'automatic' : 'manual',
@@ -53,7 +53,7 @@ export function consumerEngineOptions<Key, Value, Header>(
     maxPollIntervalMs: isMember ? maxPollIntervalMs : undefined,
     rebalanceTimeoutMs: options.rebalanceTimeoutMs ?? Math.min(maxPollIntervalMs, longestRebalanceMs),
     onRevoked: options.onRevoked,
-    consumer: given({
+    consumer: omitUndefined({
       isolation: isolation === 'read-committed' ? 'readCommitted' : undefined,
       minBytes: fetchMinBytes,
       maxWaitMs: fetchMaxWaitMs,
@@ -63,7 +63,7 @@ export function consumerEngineOptions<Key, Value, Header>(
   })
 }
 
-/** Brokers compare expressions with whole names, in RE2's syntax. */
-function wholeExpression({ source, flags }: RegExp): string {
+/** Converts a RegExp to an RE2 pattern. Brokers match the whole topic name, whereas a RegExp can match any part. */
+function toBrokerPattern({ source, flags }: RegExp): string {
   return `${flags.includes('i') ? '(?i)' : ''}.*(?:${source}).*`
 }

@@ -1,23 +1,23 @@
-/** Works on the records of several partitions at once, and on those of each partition in order. */
+/** Processes several partitions concurrently, and the records of each partition in order. */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
-import type { ChunkInWork } from '../consumer/chunk-in-work.ts'
+import type { InFlightChunk } from '../consumer/in-flight-chunks.ts'
 import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts'
 import type { GroupConsumer } from '../consumer/group-consumer.ts'
 import { withTimeLimit } from '../time-limit.ts'
 
-/** How long closing waits for records in work. Not without end, since their work may itself wait for the closing. */
+/** How long `close` waits for in-flight handlers. The wait is bounded because a handler may itself await `close`. */
 const closeWaitMs: Millis = 1000
 
-/** Works on a record; after an error no further ones are begun. */
+/** Processes one record. If it throws, no further records are started. */
 export type RecordWork = (chunk: RecordChunk, record: ConsumedRecord) => Promise<void>
 
-/** One call of `Consumer.forEach`. */
+/** The state of one `Consumer.forEach` call. */
 export class ForEach {
   readonly #consumer: GroupConsumer
   readonly #work: RecordWork
   readonly #signal: AbortSignal | undefined
-  /** What is done for a chunk each. */
+  /** One pending promise for each chunk that is being processed. */
   readonly #lanes = new Set<Promise<void>>()
   #failure: { readonly error: unknown } | undefined
   #isStopped = false
@@ -28,12 +28,12 @@ export class ForEach {
     this.#signal = signal
   }
 
-  /** Until the consumer is closed. Throws the first error, after the work on other records has ended. */
+  /** Runs until the consumer is closed. Rethrows the first handler error after the other handlers have finished. */
   async run(concurrency: number): Promise<void> {
     const isOver = (): boolean => this.#isOver
     try {
       while (!isOver()) {
-        const next = await this.#consumer.nextBeside(isOver)
+        const next = await this.#consumer.nextConcurrent(isOver)
         if (next === undefined) break
         const lane: Promise<void> = this.#workOn(next).finally(() => this.#lanes.delete(lane))
         this.#lanes.add(lane)
@@ -45,12 +45,12 @@ export class ForEach {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  /** Resolves when no record is in work. */
+  /** Resolves when no handler is in flight. */
   async idle(): Promise<void> {
     await Promise.all(this.#lanes)
   }
 
-  /** Begins no more records, and gives those in work a moment to end before others get their partitions. */
+  /** Stops starting records, and briefly waits for in-flight handlers before their partitions are released. */
   async stop(clock: Clock): Promise<void> {
     this.#isStopped = true
     await withTimeLimit(clock, closeWaitMs, '', this.idle()).catch(() => undefined)
@@ -60,7 +60,7 @@ export class ForEach {
     return this.#isStopped || this.#failure !== undefined || this.#signal?.aborted === true
   }
 
-  async #workOn(next: ChunkInWork): Promise<void> {
+  async #workOn(next: InFlightChunk): Promise<void> {
     try {
       for (const record of next.records()) {
         if (this.#isOver) break
@@ -70,7 +70,7 @@ export class ForEach {
     } catch (error) {
       this.#failure ??= { error }
     } finally {
-      this.#consumer.releaseBeside(next)
+      this.#consumer.releaseConcurrent(next)
     }
   }
 }

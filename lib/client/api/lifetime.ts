@@ -1,32 +1,32 @@
 /**
- * What all clients have in common: they close once, and may be aborted. They keep the process alive only while the
- * application waits for them. One that it has not closed closes itself before the process ends.
+ * Lifecycle shared by all clients. A client closes once, either explicitly or through an abort signal. It keeps the
+ * process alive only while the application is awaiting it, and closes automatically before the process exits.
  */
 import { beforeProcessEnds, keepProcessAlive } from '../../common/system-ports.ts'
 import { ClientError } from '../errors.ts'
 
-/** From the construction of a client to its `close`. */
+/** Tracks a client from its construction until it is closed. */
 export class Lifetime {
   readonly #end: () => Promise<void>
   readonly #signal: AbortSignal | undefined
   readonly #forget: () => void
   readonly #onAbort: () => void
-  /** What the application waits for. */
+  /** Number of calls that the application is awaiting. */
   #pending = 0
   #letProcessEnd = (): void => undefined
   #closing: Promise<void> | undefined
 
-  /** `end` runs once, on `close`, or when the signal is aborted and `idle` has resolved. */
+  /** `end` runs once: on `close`, or after the signal is aborted and `idle` has resolved. */
   constructor(
     signal: AbortSignal | undefined,
     end: () => Promise<void>,
     idle = (): Promise<void> => Promise.resolve(),
   ) {
     this.#end = end
-    // `close` returns the same promise to the application, which hears of a failure there.
+    // The error is not lost: a later `close` call returns the same rejected promise.
     this.#onAbort = () => void idle().then(() => this.close().catch(() => undefined))
     this.#signal = signal
-    // If that fails, the rejection is not handled yet, and ends the process with an error.
+    // A failure here is deliberately left unhandled, so that the process exits with an error.
     this.#forget = beforeProcessEnds(() => void this.close())
     if (signal?.aborted === true) this.#onAbort()
     else signal?.addEventListener('abort', this.#onAbort, { once: true })
@@ -36,12 +36,12 @@ export class Lifetime {
     return this.#closing !== undefined
   }
 
-  /** Throws ClientError after `close`. */
+  /** Throws ClientError if the client is closed. */
   assertOpen(): void {
     if (this.#closing !== undefined) throw new ClientError('stopped', 'The client is closed.')
   }
 
-  /** Keeps the process alive until the promise of `work` has settled. */
+  /** Keeps the process alive until `work` has settled. */
   async during<T>(work: () => Promise<T>): Promise<T> {
     if (this.#pending++ === 0) this.#letProcessEnd = keepProcessAlive()
     try {
@@ -51,7 +51,7 @@ export class Lifetime {
     }
   }
 
-  /** Every call returns the same promise. */
+  /** Closes the client. Repeated calls return the same promise. */
   close(): Promise<void> {
     return (this.#closing ??= this.during(() => this.#close()))
   }

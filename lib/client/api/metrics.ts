@@ -1,40 +1,40 @@
 /**
- * What clients publish on channels of node:diagnostics_channel, for metrics and traces. Nothing is made while nobody
- * subscribes.
+ * Events that clients publish through node:diagnostics_channel for metrics and tracing. Events are created only while a
+ * channel has subscribers.
  */
 
-/** On `samsa:request`, for each request to a broker. */
+/** Published on `samsa:request` for each request to a broker. */
 export interface RequestEvent {
   readonly clientId: string
   /** Address of the broker. */
   readonly broker: string
-  /** Such as `Produce` or `Fetch`, which waits for records. */
+  /** The API name, such as `Produce` or `Fetch`. The duration of a fetch includes its wait for records. */
   readonly api: string
   readonly durationMs: number
-  /** If there was no response. */
+  /** Set if the request failed without a response. */
   readonly error: Error | undefined
 }
 
-/** On `samsa:produce`, for each batch that was stored or has failed for good. */
+/** Published on `samsa:produce` for each batch that was acknowledged or failed permanently. */
 export interface ProduceEvent {
   readonly clientId: string
   readonly topic: string
   readonly partition: number
   readonly records: number
-  /** Before compression. */
+  /** Size of the batch before compression. */
   readonly bytes: number
-  /** From the first record of the batch on. */
+  /** Time since the first record was added to the batch. */
   readonly durationMs: number
   readonly error: Error | undefined
 }
 
-/** On `samsa:fetch`, for each partition from which records arrive. */
+/** Published on `samsa:fetch` for each partition that returned records. */
 export interface FetchEvent {
   readonly clientId: string
   readonly topic: string
   readonly partition: number
-  /** Size as stored, in bytes. */
+  /** Size of the fetched batches as stored on the broker. */
   readonly bytes: number
-  /** Records that this consumer has not fetched yet. */
+  /** Number of records in the partition that this consumer has not fetched yet. */
   readonly lag: number
 }

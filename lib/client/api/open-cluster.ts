@@ -1,4 +1,4 @@
-/** Makes connections from the options of a client. */
+/** Creates a `Cluster` from the options of a public client. */
 import { systemClock, systemRandom } from '../../common/system-ports.ts'
 import { parseBootstrap } from '../bootstrap.ts'
 import { Cluster } from '../cluster.ts'
@@ -7,17 +7,20 @@ import type { ClientPorts, Connect } from '../ports.ts'
 import { connectorWithTls, connectTcp } from '../tcp.ts'
 import type { ClientOptions } from './client-options.ts'
 
-/** How connections are protected. */
+/** TLS and SASL options. */
 export type SecurityOptions = Pick<ClientOptions, 'ssl' | 'sasl'>
 
-/** The real connections. Throws an error of Node.js for invalid keys or certificates. */
+/** Returns the production dependencies of a client. Throws a Node.js error if a key or certificate is invalid. */
 export function clientPorts({ ssl = false, sasl }: SecurityOptions = {}): ClientPorts {
   const connect = ssl === false ? connectTcp : connectorWithTls(ssl === true ? {} : ssl)
   const login = sasl === undefined ? undefined : loginOf(sasl, systemRandom)
   return { connect, clock: systemClock, random: systemRandom, login }
 }
 
-/** Its connections do not keep the process alive: `Lifetime.during` does. Throws TypeError for invalid addresses. */
+/**
+ * Creates a cluster whose connections do not keep the process alive; `Lifetime.during` does that when needed. Throws
+ * TypeError if an address is invalid.
+ */
 export function openCluster(options: ClientOptions, allowAutoTopicCreation = false): Cluster {
   const { bootstrapServers } = options
   const bootstrap = parseBootstrap(typeof bootstrapServers === 'string' ? bootstrapServers : bootstrapServers.join(','))
@@ -28,11 +31,11 @@ export function openCluster(options: ClientOptions, allowAutoTopicCreation = fal
     channel.unref?.()
     return channel
   }
-  return new Cluster({ ...given(options), bootstrap, allowAutoTopicCreation }, { ...ports, connect })
+  return new Cluster({ ...omitUndefined(options), bootstrap, allowAutoTopicCreation }, { ...ports, connect })
 }
 
-/** Without those that are undefined, so that defaults apply. */
-export function given<T extends object>(options: T): { [Name in keyof T]: Exclude<T[Name], undefined> } {
+/** Removes properties whose value is undefined, so that they do not override defaults. */
+export function omitUndefined<T extends object>(options: T): { [Name in keyof T]: Exclude<T[Name], undefined> } {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as {
     [Name in keyof T]: Exclude<T[Name], undefined>
   }

@@ -2,44 +2,52 @@
 import type { ClientOptions } from './client-options.ts'
 import type { Encoder } from './codecs.ts'
 
-/** Options of a producer. Kafka's name stands in brackets where it is not the same. */
+/** Options for a producer. Where Kafka's name for an option differs, it is given in parentheses. */
 export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
-  /** By default bytes or text. */
+  /** Encoder for keys. Defaults to `bytes`, which also accepts strings. */
   readonly key?: Encoder<Key>
-  /** By default bytes or text. */
+  /** Encoder for values. Defaults to `bytes`, which also accepts strings. */
   readonly value?: Encoder<Value>
-  /** By default text. */
+  /** Encoder for header values. Defaults to `text`. */
   readonly headers?: Encoder<Header>
-  /** Replicas that must store a record before it counts as sent: all in-sync ones (the default), the leader, none. */
+  /**
+   * The replicas that must acknowledge a record: all in-sync replicas (the default), only the leader (1), or none (0).
+   */
   readonly acks?: 'all' | 1 | 0
-  /** Retries store no record twice and keep the order; by default true (`enable.idempotence`). Needs `acks: 'all'`. */
+  /**
+   * Prevents retries from duplicating or reordering records. Requires `acks: 'all'`. Defaults to true
+   * (`enable.idempotence`).
+   */
   readonly idempotence?: boolean
-  /** By default `none` (`compression.type`). */
+  /** The compression codec. Defaults to `none` (`compression.type`). */
   readonly compression?: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
-  /** Level for gzip and zstd. */
+  /** The compression level for gzip and zstd. */
   readonly compressionLevel?: number
   /**
-   * How long a batch waits for more records, by default 0; Kafka's default is 5. While requests are in flight, records
-   * are collected in any case.
+   * How long a batch waits for more records before it is sent. Records are also batched while earlier requests are in
+   * flight. Defaults to 0; Kafka's default is 5.
    */
   readonly lingerMs?: number
-  /** A batch of this size is sent at once, by default 262 144 bytes; Kafka's default is 16 384. */
+  /** Size in bytes at which a batch is sent immediately. Defaults to 262,144; Kafka's default is 16,384. */
   readonly batchSize?: number
-  /** `send` and `enqueue` wait while more than this is not acknowledged, by default 33 554 432 bytes. */
+  /** `send` and `enqueue` wait while more than this many bytes are unacknowledged. Defaults to 33,554,432. */
   readonly bufferMemory?: number
-  /** By default 1 048 576 bytes. */
+  /** Maximum size of a request in bytes. Defaults to 1,048,576. */
   readonly maxRequestSize?: number
-  /** To one broker, by default 5 (`max.in.flight.requests.per.connection`). */
+  /** Maximum number of unacknowledged requests per broker. Defaults to 5 (`max.in.flight.requests.per.connection`). */
   readonly maxInFlightRequests?: number
-  /** Limit for a record, and for the begin of a transaction, retries included, by default 120 000. */
+  /** Timeout for delivering a record or beginning a transaction, including retries. Defaults to 120,000. */
   readonly deliveryTimeoutMs?: number
-  /** Whether sending creates a missing topic, if the brokers allow that; by default false. */
+  /** Whether sending to a missing topic creates it, if the brokers allow that. Defaults to false. */
   readonly allowAutoTopicCreation?: boolean
   /**
-   * Makes the producer transactional: records are sent in a transaction. Each running instance needs an id of its own,
-   * and keeps it over restarts: a new one with the same id ends what the old one has left open.
+   * Makes the producer transactional, so that records can be sent only inside a transaction. Each running instance
+   * needs a unique id that is stable across restarts. A new producer with the same id aborts the transaction that its
+   * predecessor left open.
    */
   readonly transactionalId?: string
-  /** The cluster aborts a transaction that is open for so long, by default 60 000 (`transaction.timeout.ms`). */
+  /**
+   * How long a transaction may stay open before the cluster aborts it. Defaults to 60,000 (`transaction.timeout.ms`).
+   */
   readonly transactionTimeoutMs?: number
 }

@@ -13,32 +13,33 @@ import { Transaction, type TransactionControl } from './transaction.ts'
 
 const defaultTransactionTimeoutMs = 60_000
 
-/** Options of `send`. */
+/** Options for `Producer.send`. */
 export interface SendOptions {
-  /** Ends the wait. Records that are in a batch already are sent all the same. */
+  /** Aborting this signal stops waiting for the result. Records that are already in a batch are still sent. */
   readonly signal?: AbortSignal
 }
 
 /**
- * Sends records. They are collected into a batch per partition, so do not wait for each before you send the next.
- * Close it, or declare it with `await using`: that sends what is left.
+ * Sends records to topics. Records are batched per partition, so for high throughput, do not await each `send` before
+ * you start the next one. Close the producer when you are done, or declare it with `await using`. Closing flushes all
+ * buffered records.
  */
 export class Producer<
   Key = Uint8Array | string,
   Value = Uint8Array | string,
   Header = string,
 > implements AsyncDisposable {
-  /** With transactions, that of the last one. */
+  /** The internal producer. A transactional producer replaces it at the start of each transaction. */
   #producer: BatchingProducer | undefined
   readonly #transactions: TransactionalProducer | undefined
   readonly #lifetime: Lifetime
   readonly #key: Encoder<Key>
   readonly #value: Encoder<Value>
   readonly #headers: Encoder<Header>
-  /** The first failure of an enqueued record that `flush` has not thrown yet. */
+  /** The first delivery error of an enqueued record, until `flush` throws it. */
   #failure: Error | undefined
 
-  /** Connects with the first record. */
+  /** Creates the producer. It connects when the first record is sent. */
   constructor(options: ProducerOptions<Key, Value, Header>) {
     checkOptions(options)
     const cluster = openCluster(options, options.allowAutoTopicCreation)
@@ -54,7 +55,7 @@ export class Producer<
     }
     if (transactionalId === undefined) this.#producer = new BatchingProducer(cluster, engine)
     else {
-      // The limit is for the work of the application, and not for a coordinator that moves.
+      // A short transaction timeout must not cut short the retries during a coordinator failover.
       const retryMs = Math.max(transactionTimeoutMs, defaultTransactionTimeoutMs)
       this.#transactions = new TransactionalProducer(cluster, transactionalId, transactionTimeoutMs, engine, retryMs)
     }
@@ -68,13 +69,12 @@ export class Producer<
   }
 
   /**
-   * Begins a transaction; the last one must have ended. Aborts what an earlier instance with the same `transactionalId`
-   * has left open. Throws TransactionError.
+   * Begins a transaction. The previous transaction must have been committed or aborted. Any transaction left open by an
+   * earlier instance with the same `transactionalId` is aborted. Throws TransactionError.
    */
   async beginTransaction(): Promise<Transaction<Key, Value, Header>> {
     this.#lifetime.assertOpen()
-    if (this.#transactions === undefined)
-      throw new TypeError('Only a producer with a transactionalId has transactions.')
+    if (this.#transactions === undefined) throw new TypeError('Transactions require a producer with a transactionalId.')
     const transactions = this.#transactions
     this.#producer = await this.#lifetime.during(() => transactions.begin())
     this.#failure = undefined
@@ -87,8 +87,8 @@ export class Producer<
   }
 
   /**
-   * Begins a transaction, commits it when the promise of `work` resolves, and returns its result. If anything fails, it
-   * aborts the transaction and throws that error.
+   * Runs `work` in a new transaction, commits the transaction, and returns the result of `work`. If `work` or the
+   * commit fails, the transaction is aborted and the error is rethrown.
    */
   async transaction<T>(work: (transaction: Transaction<Key, Value, Header>) => T | Promise<T>): Promise<T> {
     const transaction = await this.beginTransaction()
@@ -102,11 +102,11 @@ export class Producer<
     }
   }
 
-  /** Resolves once the record is stored as `acks` demands. Throws KafkaError. */
+  /** Sends a record, or an array of records, and resolves when it has been acknowledged. Throws KafkaError. */
   send(topic: string, record: ProducerRecord<Key, Value, Header>, options?: SendOptions): Promise<RecordMetadata>
   /**
-   * Resolves once all records are stored, with their places in the same order. Throws the first KafkaError; other
-   * records may be stored then.
+   * Sends several records, and resolves with their offsets in the same order when all have been acknowledged. Throws
+   * the first KafkaError; some of the other records may have been written in that case.
    */
   send(
     topic: string,
@@ -131,15 +131,19 @@ export class Producer<
   }
 
   /**
-   * The fastest way to send many records. Resolves as soon as there is room for the next one, so await it. `flush` and
-   * `close` throw if a record could not be stored.
+   * Adds a record to the send buffer without waiting for its acknowledgement, which is the fastest way to send many
+   * records. Await the result for backpressure: it resolves when the buffer has space for the next record. Delivery
+   * errors are thrown by `flush` and `close`.
    */
   async enqueue(topic: string, record: ProducerRecord<Key, Value, Header>): Promise<void> {
     const room = this.#openProducer().append(topic, this.#encode(record))
     if (room !== undefined) await this.#lifetime.during(() => room)
   }
 
-  /** Sends all batches now, and resolves once they are stored. Throws the first KafkaError of an enqueued record. */
+  /**
+   * Sends all buffered records immediately, and resolves when they have been acknowledged. Throws the first KafkaError
+   * of an enqueued record.
+   */
   async flush(): Promise<void> {
     await this.#lifetime.during(async () => this.#producer?.flush())
     const failure = this.#failure
@@ -147,7 +151,7 @@ export class Producer<
     if (failure !== undefined) throw failure
   }
 
-  /** Sends what is left, and disconnects. Throws as `flush` does. */
+  /** Flushes all buffered records and disconnects. Throws the same errors as `flush`. */
   close(): Promise<void> {
     return this.#lifetime.close()
   }
@@ -159,7 +163,7 @@ export class Producer<
   #openProducer(): BatchingProducer {
     this.#lifetime.assertOpen()
     if (this.#producer === undefined || this.#transactions?.isOpen === false)
-      throw new TypeError('This producer sends only in transactions: call beginTransaction first.')
+      throw new TypeError('A transactional producer can send only inside a transaction: call beginTransaction first.')
     return this.#producer
   }
 

@@ -1,4 +1,4 @@
-/** Turns stored records into those of the application. */
+/** Decodes fetched records with the application's codecs. */
 import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts'
 import { InvalidRecordError } from '../errors.ts'
 import { bytes, type Decoder, text } from './codecs.ts'
@@ -13,7 +13,7 @@ export interface Decoders<Key, Value, Header> {
 
 const noHeaders: readonly [] = []
 
-/** One per consumer. */
+/** Applies a consumer's codecs to its records. */
 export class RecordDecoder<Key, Value, Header> {
   readonly #key: Decoder<Key>
   readonly #value: Decoder<Value>
@@ -25,7 +25,7 @@ export class RecordDecoder<Key, Value, Header> {
     this.#headers = decoders.headers ?? (text as Decoder<unknown> as Decoder<Header>)
   }
 
-  /** Throws InvalidRecordError. */
+  /** Throws InvalidRecordError if a codec fails. */
   decode({ topic, partition }: RecordChunk, record: ConsumedRecord): ConsumerRecord<Key, Value, Header> {
     const { offset, timestamp, key, value, headers } = record
     try {
@@ -47,5 +47,5 @@ export class RecordDecoder<Key, Value, Header> {
   }
 }
 
-/** For records that other codecs cannot read. */
+/** A decoder that leaves all fields as bytes, used for the records passed to `onInvalid`. */
 export const rawRecords = new RecordDecoder<Buffer, Buffer, Buffer>({ headers: bytes })

@@ -1,4 +1,4 @@
-/** Records and positions, as applications see them. */
+/** Record and position types of the public API. */
 
 /** A partition of a topic. */
 export interface TopicPartition {
@@ -8,74 +8,82 @@ export interface TopicPartition {
 
 /** A record to send. */
 export interface ProducerRecord<Key, Value, Header> {
-  /** Records with the same key go to the same partition, and so keep their order. */
+  /** Records with the same key are sent to the same partition, which preserves their order. */
   readonly key?: Key | null
-  /** null deletes the key from a compacted topic. */
+  /** A null value is a tombstone, which deletes the key from a compacted topic. */
   readonly value: Value | null
-  /** An object, a Map, or a list of pairs, which may repeat names. */
+  /** Headers as an object, a Map, or a list of name-value pairs. Names can repeat in a list. */
   readonly headers?: Readonly<Record<string, Header | null>> | Iterable<readonly [string, Header | null]>
-  /** In ms since 1970; by default now. */
+  /** Milliseconds since the Unix epoch. Defaults to the current time. */
   readonly timestamp?: number
-  /** By default chosen by the hash of the key; without a key, each batch goes to another partition. */
+  /** Defaults to a partition chosen by the key's hash. Records without a key switch partitions with each batch. */
   readonly partition?: number
 }
 
-/** Where a record was stored. */
+/** The partition, offset and timestamp of an acknowledged record. */
 export interface RecordMetadata extends TopicPartition {
-  /** -1 with `acks: 0`. */
+  /** The record's offset, or -1 with `acks: 0`. */
   readonly offset: number
-  /** In ms since 1970; -1 with `acks: 0`. */
+  /** Milliseconds since the Unix epoch, or -1 with `acks: 0`. */
   readonly timestamp: number
 }
 
-/** A record that was read. */
+/** A record returned by a consumer. */
 export interface ConsumerRecord<Key, Value, Header> extends TopicPartition {
   readonly offset: number
-  /** In ms since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly timestamp: number
   readonly key: Key | null
-  /** null: the key was deleted. */
+  /** The value, or null for a tombstone. */
   readonly value: Value | null
-  /** In order, names may repeat. `new Map(headers)` and `Object.fromEntries(headers)` give access by name. */
+  /**
+   * Name-value pairs in their original order; names can repeat. To look up a header by name, use `new Map(headers)` or
+   * `Object.fromEntries(headers)`.
+   */
   readonly headers: readonly (readonly [string, Header | null])[]
 }
 
-/** Records of one partition, in order. */
+/** Consecutive records from one partition. */
 export interface ConsumerBatch<Key, Value, Header> extends TopicPartition {
   readonly records: readonly ConsumerRecord<Key, Value, Header>[]
-  /** Offset after the batch. */
+  /** The offset that follows the last record of the batch. */
   readonly nextOffset: number
-  /** End of the partition when the batch was fetched: the difference to `nextOffset` is the lag. */
+  /** The partition's high watermark at the time of the fetch. The consumer lag is `highWatermark - nextOffset`. */
   readonly highWatermark: number
 }
 
-/** Where to continue in a partition. */
+/** A read position in a partition. */
 export interface Position extends TopicPartition {
   /** Offset of the next record to read. */
   readonly nextOffset: number
 }
 
-/** Records that a consumer has had are no longer in the log, and new ones may have their offsets. */
+/**
+ * Describes a log truncation: records that a consumer already received were removed, and their offsets may be reused
+ * for new records.
+ */
 export interface Truncation extends TopicPartition {
-  /** Where the consumer was. */
+  /** The consumer's position before the truncation. */
   readonly from: number
-  /** Where it continues, below `from`: what follows is new to it. */
+  /** The offset at which the consumer resumes. It is lower than `from`. */
   readonly to: number
-  /** True: the topic was deleted and created again. False: a replica without these records was elected. */
+  /** True if the topic was deleted and recreated. False if a replica that did not have the records became leader. */
   readonly isNewTopic: boolean
 }
 
-/** A record on its way to another topic or file, with the place where it was. */
+/** A record that is being dumped, restored or mirrored, with its source topic, partition and offset. */
 export type MovedRecord = ConsumerRecord<Buffer, Buffer, Buffer>
 
-/** What becomes of a moved record; it keeps its partition, and its timestamp unless there is another one. */
+/**
+ * A record returned by a `RecordMap`. It keeps the original partition, and the original timestamp unless it sets one.
+ */
 export type ChangedRecord = Omit<
   ProducerRecord<Uint8Array | string, Uint8Array | string, Uint8Array | string>,
   'partition'
 >
 
 /**
- * The default export of a file for `--map` of `samsa dump`, `restore` and `mirror`: returns the record, a changed one,
- * several, or null to drop it.
+ * The default export of a module passed to `--map` of `samsa dump`, `restore` or `mirror`. It returns the same record,
+ * a modified record, an array of records, or null to drop the record.
  */
 export type RecordMap = (record: MovedRecord) => ChangedRecord | readonly ChangedRecord[] | null

@@ -10,7 +10,7 @@ export interface TransactionSender<Key, Value, Header> {
   enqueue(topic: string, record: ProducerRecord<Key, Value, Header>): Promise<void>
 }
 
-/** What a transaction needs of the producer behind `Producer`. */
+/** The operations that a `Transaction` delegates to the internal transactional producer. */
 export interface TransactionControl {
   sendOffsets(offsets: ReturnType<typeof offsetsInTransaction>, group: GroupMetadata): Promise<void>
   commit(): Promise<void>
@@ -18,18 +18,19 @@ export interface TransactionControl {
 }
 
 /**
- * Records and offsets that become valid together, for consumers with `isolation: 'read-committed'`. Declared with
- * `await using`, it is aborted unless it was committed. Errors are TransactionErrors, whose `remedy` says what to do.
+ * A set of records and consumer offsets that are committed atomically. Consumers with `isolation: 'read-committed'` see
+ * the records only after the commit. If the transaction is declared with `await using`, it is aborted at the end of the
+ * block unless it was committed. Methods throw TransactionError, whose `remedy` tells you how to recover.
  */
 export class Transaction<Key, Value, Header> implements AsyncDisposable {
-  /** As in `Producer`. `commit` fails if a record could not be stored. */
+  /** Sends records in this transaction, like `Producer.send`. If a record cannot be delivered, `commit` fails. */
   readonly send: TransactionSender<Key, Value, Header>['send']
-  /** As in `Producer`. */
+  /** Enqueues a record in this transaction, like `Producer.enqueue`. */
   readonly enqueue: TransactionSender<Key, Value, Header>['enqueue']
   readonly #transactions: TransactionControl
   #hasEnded = false
 
-  /** Made by `Producer.beginTransaction`. */
+  /** Do not call this directly. Use `Producer.beginTransaction` or `Producer.transaction`. */
   constructor(transactions: TransactionControl, sender: TransactionSender<Key, Value, Header>) {
     this.#transactions = transactions
     // `bind` would keep only one of the overloads.
@@ -38,26 +39,29 @@ export class Transaction<Key, Value, Header> implements AsyncDisposable {
   }
 
   /**
-   * Commits how far a group has read with the transaction, instead of `consumer.commit`: pass `consumer.groupMetadata`,
-   * and set `autoCommit: false` there.
+   * Commits consumer offsets as part of this transaction. Use it instead of `consumer.commit`: create the consumer with
+   * `autoCommit: false`, and pass `consumer.groupMetadata` as `group`.
    */
   sendOffsets(upTo: Committable | readonly Committable[], group: GroupMetadata): Promise<void> {
     return this.#transactions.sendOffsets(offsetsInTransaction(upTo, group), group)
   }
 
-  /** Resolves once the transaction is committed. After an error with remedy `abort`, abort it. */
+  /** Commits the transaction. If it throws an error whose `remedy` is `abort`, call `abort`. */
   async commit(): Promise<void> {
     await this.#transactions.commit()
     this.#hasEnded = true
   }
 
-  /** Resolves once the transaction is aborted. */
+  /** Aborts the transaction. */
   async abort(): Promise<void> {
     this.#hasEnded = true
     await this.#transactions.abort()
   }
 
-  /** Does not throw, which would hide the error that has ended the block: `beginTransaction` does. */
+  /**
+   * Aborts the transaction if it is still open. A TransactionError is suppressed so that it does not hide the error
+   * that exited the block; the next `beginTransaction` throws it.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.#hasEnded)
       await this.abort().catch((error: unknown) => {

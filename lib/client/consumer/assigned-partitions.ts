@@ -1,5 +1,5 @@
 /**
- * The assigned partitions of a group member, with their positions. Commits run one after another, so that an older one
+ * The assigned partitions of a group member, with their positions. Commits run sequentially, so that an older one
  * cannot overwrite a newer one.
  */
 import { type Millis, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
@@ -11,15 +11,15 @@ import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { isTransientForMember } from './member-retries.ts'
 
-/** An assigned partition. */
+/** An assigned partition and the application's progress in it. */
 export interface AssignedPartition extends NamedPartition {
-  /** All records below it are processed. It is never above `end`. */
+  /** All records below this offset have been processed. It never exceeds `end`. */
   position: Offset
-  /** Behind the last record that was returned and is still in the log. */
+  /** The offset after the last delivered record that is still in the log. */
   end: Offset
   /** Leader epochs of the records below `end`. */
   readonly epochs: LeaderEpochs
-  /** Last committed offset; -1: none. */
+  /** The last committed offset, or -1 if there is none. */
   committed: Offset
   isPaused: boolean
   /** Whether the partition is being revoked or is lost: no more of its records should be processed. */
@@ -28,12 +28,12 @@ export interface AssignedPartition extends NamedPartition {
 
 const topicIsGone: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 
-/** Changes with each rebalance. */
+/** The current assignment of a member, which changes with each rebalance. */
 export class AssignedPartitions {
   readonly #cluster: Cluster
   readonly #coordinator: GroupCoordinator
   readonly #partitions = new Map<string, AssignedPartition>()
-  /** Topics whose records were read before their partitions were removed. */
+  /** The ids of the topics that were read from partitions that have since been removed, keyed by name. */
   readonly #topicsBefore = new Map<string, TopicId>()
   #committing: Promise<unknown> = Promise.resolve()
 
@@ -46,7 +46,7 @@ export class AssignedPartitions {
     return [...this.#partitions.values()]
   }
 
-  /** undefined if it is not assigned. */
+  /** Returns a partition's state, or undefined if it is not assigned. */
   get(partition: NamedPartition): AssignedPartition | undefined {
     return this.#partitions.get(partitionKey(partition))
   }
@@ -56,16 +56,16 @@ export class AssignedPartitions {
   }
 
   remove(partitions: readonly NamedPartition[]): void {
-    for (const each of partitions) {
-      const held = this.get(each)
+    for (const partition of partitions) {
+      const held = this.get(partition)
       if (held !== undefined) held.isRevoked = true
       if (held !== undefined && held.epochs.topicId !== zeroUuid)
-        this.#topicsBefore.set(each.topic, held.epochs.topicId)
-      this.#partitions.delete(partitionKey(each))
+        this.#topicsBefore.set(partition.topic, held.epochs.topicId)
+      this.#partitions.delete(partitionKey(partition))
     }
   }
 
-  /** The topic of this name when its partitions were assigned last, if its records were read. */
+  /** Returns the id that a topic had during its previous assignment, if any of its records were read. */
   topicBefore(name: string): TopicId | undefined {
     return this.#topicsBefore.get(name)
   }
@@ -77,8 +77,8 @@ export class AssignedPartitions {
   }
 
   /**
-   * Waits for earlier commits, then commits the positions of those partitions that are still assigned. `member` returns
-   * the membership at that time. Throws AnswerError and ClientError.
+   * Waits for earlier commits, then commits the positions of the partitions that are still assigned. `member` is called
+   * for the current membership before each attempt. Throws AnswerError and ClientError.
    */
   commit(
     partitions: readonly AssignedPartition[],
@@ -87,12 +87,12 @@ export class AssignedPartitions {
   ): Promise<void> {
     const changed = (): readonly NewOffset[] =>
       partitions
-        .filter((each) => this.get(each) === each && each.position !== each.committed)
+        .filter((assigned) => this.get(assigned) === assigned && assigned.position !== assigned.committed)
         .map(({ topic, partition, position }) => ({ topic, partition, offset: position }))
     return this.commitOffsets(changed, member, timeoutMs)
   }
 
-  /** As `commit`, with the offsets that `offsets` returns, again for each attempt. */
+  /** Like `commit`, but commits the result of `offsets`, which is called again for each attempt. */
   commitOffsets(
     offsets: () => readonly NewOffset[],
     member: () => Membership | undefined,
@@ -103,7 +103,7 @@ export class AssignedPartitions {
     return committing
   }
 
-  /** So that the offset counts neither for another topic of that name, nor for a log that has lost the records. */
+  /** Adds the topic id and leader epoch, so that the offset is not applied to a recreated topic or a truncated log. */
   #withOrigin(offset: NewOffset): NewOffset {
     const epochs = this.get(offset)?.epochs
     return epochs === undefined
@@ -121,23 +121,28 @@ export class AssignedPartitions {
     const done = new Set<string>()
     for (;;) {
       const due = offsets()
-        .filter((each) => !done.has(partitionKey(each)))
-        .map((each) => this.#withOrigin(each))
-      const as = member()
-      if (due.length === 0 || as === undefined) return
-      const outcomes = await commitOffsets(this.#coordinator, due, Math.max(1, deadline - clock.monotonic()), as)
-      const errors = new Map(outcomes.map((each) => [partitionKey(each), each.error]))
+        .filter((offset) => !done.has(partitionKey(offset)))
+        .map((offset) => this.#withOrigin(offset))
+      const membership = member()
+      if (due.length === 0 || membership === undefined) return
+      const outcomes = await commitOffsets(
+        this.#coordinator,
+        due,
+        Math.max(1, deadline - clock.monotonic()),
+        membership,
+      )
+      const errors = new Map(outcomes.map((outcome) => [partitionKey(outcome), outcome.error]))
       const failures: AnswerError[] = []
-      for (const each of due) {
-        const error = errors.get(partitionKey(each))
+      for (const offset of due) {
+        const error = errors.get(partitionKey(offset))
         // If the topic was deleted, its offset is no longer needed.
         if (error !== undefined && !topicIsGone.has(error.error)) {
           failures.push(error)
           continue
         }
-        done.add(partitionKey(each))
-        const held = this.get(each)
-        if (error === undefined && held !== undefined) held.committed = each.offset
+        done.add(partitionKey(offset))
+        const held = this.get(offset)
+        if (error === undefined && held !== undefined) held.committed = offset.offset
       }
       const fatal = failures.find((error) => !isTransientForMember(error) || clock.monotonic() >= deadline)
       if (fatal !== undefined) throw fatal

@@ -18,7 +18,7 @@ import {
   writeSubscription,
 } from './consumer-protocol.ts'
 import { AnswerError, ClientError, isTransient } from '../errors.ts'
-import type { GroupMember, MemberPorts } from './group-member.ts'
+import type { GroupMember, MemberDeps } from './group-member.ts'
 import type { Membership } from '../admin/group-offsets.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { InterruptibleDelay } from '../interruptible-delay.ts'
@@ -31,7 +31,7 @@ type GenerationEnd = 'rebalance' | 'lost'
 
 /** Uses JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
 export class ClassicMember implements GroupMember {
-  readonly #ports: MemberPorts
+  readonly #deps: MemberDeps
   readonly #delay: InterruptibleDelay
   #memberId = ''
   #generation = -1
@@ -42,13 +42,13 @@ export class ClassicMember implements GroupMember {
   #isJoining = false
   #running: Promise<void> | undefined
 
-  constructor(ports: MemberPorts) {
-    this.#ports = ports
+  constructor(ports: MemberDeps) {
+    this.#deps = ports
     this.#delay = new InterruptibleDelay(ports.cluster.ports.clock)
   }
 
   get membership(): Membership {
-    return { memberId: this.#memberId, instanceId: this.#ports.options.instanceId ?? null, epoch: this.#generation }
+    return { memberId: this.#memberId, instanceId: this.#deps.options.instanceId ?? null, epoch: this.#generation }
   }
 
   start(): void {
@@ -58,22 +58,23 @@ export class ClassicMember implements GroupMember {
   async leave(reason: string): Promise<void> {
     this.#ended = true
     this.#delay.wake()
-    const { cluster, coordinator: joining, options } = this.#ports
-    // A static member may come back within its session timeout.
+    const { cluster, coordinator: joining, options } = this.#deps
+    // A static member does not send LeaveGroup, because it may return within its session timeout.
     if (this.#memberId === '' || options.instanceId !== undefined) return
-    // On the same connection, the broker would answer the pending JoinGroup first, which can take minutes.
+    // Use another connection: on this one, the broker would respond to the pending JoinGroup first, which can take
+    // minutes.
     const coordinator = this.#isJoining ? new GroupCoordinator(cluster, joining.groupId) : joining
     const member = { memberId: this.#memberId, groupInstanceId: null, reason }
     const input = { groupId: coordinator.groupId, memberId: this.#memberId, members: [member] }
     try {
-      await coordinator.request({ api: leaveGroupApi, input, errorOf: (answer) => ({ code: answer.errorCode }) })
+      await coordinator.request({ api: leaveGroupApi, input, errorOf: (response) => ({ code: response.errorCode }) })
     } catch {
       // The session timeout will remove the member.
     }
   }
 
   async #run(): Promise<void> {
-    const { cluster, listener } = this.#ports
+    const { cluster, listener } = this.#deps
     let failures = 0
     while (!this.#ended) {
       try {
@@ -99,7 +100,7 @@ export class ClassicMember implements GroupMember {
 
   /** Joins the next generation; resolves with this member's assignment. */
   async #join(): Promise<readonly NamedPartitions[]> {
-    const { coordinator, options } = this.#ports
+    const { coordinator, options } = this.#deps
     const joined = await this.#requestJoin()
     if (joined.errorCode === memberIdRequired) {
       this.#memberId = joined.memberId
@@ -121,7 +122,7 @@ export class ClassicMember implements GroupMember {
         assignments,
       },
       maxWaitMs: options.rebalanceTimeoutMs,
-      errorOf: (answer) => ({ code: answer.errorCode }),
+      errorOf: (response) => ({ code: response.errorCode }),
     })
     const read = readAssignment(assignment)
     if (read === undefined)
@@ -130,7 +131,7 @@ export class ClassicMember implements GroupMember {
   }
 
   #requestJoin(): Promise<ResponseOf<typeof joinGroupApi>> {
-    const { coordinator, options } = this.#ports
+    const { coordinator, options } = this.#deps
     const { sessionTimeoutMs, rebalanceTimeoutMs } = options
     return coordinator.request({
       api: joinGroupApi,
@@ -144,8 +145,8 @@ export class ClassicMember implements GroupMember {
         protocols: [{ name: options.classicAssignor.name, metadata: writeSubscription(options.topics) }],
       },
       maxWaitMs: rebalanceTimeoutMs,
-      errorOf: (answer) => ({
-        code: answer.errorCode === memberIdRequired && this.#memberId === '' ? 0 : answer.errorCode,
+      errorOf: (response) => ({
+        code: response.errorCode === memberIdRequired && this.#memberId === '' ? 0 : response.errorCode,
       }),
     })
   }
@@ -157,19 +158,19 @@ export class ClassicMember implements GroupMember {
       topics: readSubscription(metadata)?.topics ?? [],
     }))
     this.#assignedCounts = await this.#partitionCounts([...new Set(subscribed.flatMap(({ topics }) => topics))])
-    const assigned = this.#ports.options.classicAssignor.assign(subscribed, this.#assignedCounts)
+    const assigned = this.#deps.options.classicAssignor.assign(subscribed, this.#assignedCounts)
     return members.map(({ memberId }) => ({ memberId, assignment: writeAssignment(assigned.get(memberId) ?? []) }))
   }
 
   async #partitionCounts(names: readonly string[]): Promise<Map<string, number>> {
-    const { topics } = await this.#ports.cluster.metadata(names)
-    // A topic that does not exist counts too, so that its creation is noticed.
+    const { topics } = await this.#deps.cluster.metadata(names)
+    // Include missing topics with a count of 0, so that their creation triggers a rebalance.
     return new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
   }
 
   /** Consumes the assigned partitions until the generation ends; resolves once all are revoked or lost. */
   async #participate(assigned: readonly NamedPartitions[]): Promise<void> {
-    const { listener } = this.#ports
+    const { listener } = this.#deps
     const flat = assigned.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
     const ending = this.#sendHeartbeats(() => false)
     // Reconciling may wait for the application; losing the member ends that wait.
@@ -188,9 +189,12 @@ export class ClassicMember implements GroupMember {
     if (still === 'lost') await listener.lost()
   }
 
-  /** Sends heartbeats until the generation ends; with `isRebalancing`, until `done` or the member is lost. */
+  /**
+   * Sends heartbeats until the generation ends. With `isRebalancing`, continues until `done` returns true or the member
+   * is lost.
+   */
   async #sendHeartbeats(done: () => boolean, isRebalancing = false): Promise<GenerationEnd> {
-    const { coordinator, options, listener } = this.#ports
+    const { coordinator, options, listener } = this.#deps
     for (;;) {
       await this.#delay.wait(options.heartbeatIntervalMs)
       if (this.#ended || done()) return 'rebalance'
@@ -201,7 +205,7 @@ export class ClassicMember implements GroupMember {
           memberId: this.#memberId,
           groupInstanceId: options.instanceId ?? null,
         }
-        await coordinator.request({ api: heartbeatApi, input, errorOf: (answer) => ({ code: answer.errorCode }) })
+        await coordinator.request({ api: heartbeatApi, input, errorOf: (response) => ({ code: response.errorCode }) })
         if (!isRebalancing && (await this.#topicsChanged())) return 'rebalance'
       } catch (error) {
         if (this.#ended) return 'rebalance'
@@ -223,16 +227,16 @@ export class ClassicMember implements GroupMember {
     if (!this.#isLeader) return false
     for (const [name, count] of this.#assignedCounts) {
       try {
-        if ((await this.#ports.cluster.topic(name)).partitions.length !== count) return true
+        if ((await this.#deps.cluster.topic(name)).partitions.length !== count) return true
       } catch {
-        // Deleted, or no broker answers; try again with the next heartbeat.
+        // The topic was deleted or no broker responded. Check again after the next heartbeat.
       }
     }
     return false
   }
 }
 
-/** undefined if rejoining does not help. */
+/** Returns how to rejoin the group after an error, or undefined if rejoining would not help. */
 function rejoinAfter({ error }: AnswerError): 'as same member' | 'as new member' | undefined {
   switch (error) {
     case 'UNKNOWN_MEMBER_ID':
@@ -245,7 +249,9 @@ function rejoinAfter({ error }: AnswerError): 'as same member' | 'as new member'
   }
 }
 
-/** A third of the session timeout, as Kafka recommends, so that single heartbeats may be lost. */
+/**
+ * Returns a third of the session timeout, as Kafka recommends, so that a lost heartbeat does not expire the session.
+ */
 export function heartbeatInterval(sessionTimeoutMs: Millis): Millis {
   return Math.max(1, Math.floor(sessionTimeoutMs / 3))
 }

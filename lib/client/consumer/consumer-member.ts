@@ -8,12 +8,12 @@ import type { Millis, TopicId } from '../../common/ids.ts'
 import type { RequestInput, ResponseOf } from '../../protocol/schema.ts'
 import { consumerGroupHeartbeat } from '../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import { AnswerError, isTransient } from '../errors.ts'
-import type { GroupMember, MemberPorts } from './group-member.ts'
+import type { GroupMember, MemberDeps } from './group-member.ts'
 import type { Membership } from '../admin/group-offsets.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 import { InterruptibleDelay } from '../interruptible-delay.ts'
 
-/** Member epochs that mean leaving, for good or as a static member. */
+/** Special member epochs for leaving the group, either permanently or temporarily as a static member. */
 const leaveEpoch = -1
 const leaveStaticEpoch = -2
 
@@ -21,14 +21,14 @@ type Assigned = readonly { readonly topicId: TopicId; readonly partitions: reado
 
 /** Uses ConsumerGroupHeartbeat. */
 export class ConsumerMember implements GroupMember {
-  readonly #ports: MemberPorts
+  readonly #deps: MemberDeps
   readonly #memberId: string
   readonly #delay: InterruptibleDelay
   #epoch = 0
   #intervalMs: Millis = 5000
-  /** The partitions that the member has taken over. */
+  /** The partitions that the member currently owns. */
   #owned: Assigned = []
-  /** The assignment to reconcile with; undefined: none, or done. */
+  /** The assignment to reconcile with, or undefined if there is nothing to reconcile. */
   #target: Assigned | undefined
   #reconciling = false
   /** The next heartbeat must contain `#owned`. */
@@ -40,14 +40,14 @@ export class ConsumerMember implements GroupMember {
   #ended = false
   #running: Promise<void> | undefined
 
-  constructor(ports: MemberPorts) {
-    this.#ports = ports
+  constructor(ports: MemberDeps) {
+    this.#deps = ports
     this.#memberId = ports.cluster.ports.random.uuid()
     this.#delay = new InterruptibleDelay(ports.cluster.ports.clock)
   }
 
   get membership(): Membership {
-    return { memberId: this.#memberId, instanceId: this.#ports.options.instanceId ?? null, epoch: this.#epoch }
+    return { memberId: this.#memberId, instanceId: this.#deps.options.instanceId ?? null, epoch: this.#epoch }
   }
 
   start(): void {
@@ -59,7 +59,7 @@ export class ConsumerMember implements GroupMember {
     this.#ended = true
     this.#delay.wake()
     if (!wasMember) return
-    const { coordinator, options } = this.#ports
+    const { coordinator, options } = this.#deps
     const memberEpoch = options.instanceId === undefined ? leaveEpoch : leaveStaticEpoch
     const input = {
       groupId: coordinator.groupId,
@@ -91,40 +91,40 @@ export class ConsumerMember implements GroupMember {
   }
 
   async #sendHeartbeat(): Promise<void> {
-    const { coordinator } = this.#ports
-    const life = this.#incarnation
+    const { coordinator } = this.#deps
+    const incarnation = this.#incarnation
     const acknowledges = this.#mustAcknowledge
     const isFull = this.#mustSendFull
     this.#mustAcknowledge = false
     const input = isFull
       ? this.#fullRequest()
       : { ...this.#identity(), ...(acknowledges ? { topicPartitions: this.#ownedFields() } : {}) }
-    const answer = await coordinator
+    const response = await coordinator
       .request({ api: consumerGroupHeartbeat, input, errorOf: failureOf })
       .catch((error: unknown) => {
         this.#mustAcknowledge ||= acknowledges
         throw error
       })
-    if (this.#ended || life !== this.#incarnation) return
+    if (this.#ended || incarnation !== this.#incarnation) return
     this.#mustSendFull = false
-    this.#epoch = answer.memberEpoch
-    this.#intervalMs = Math.max(1, answer.heartbeatIntervalMs)
-    if (answer.assignment === null) return
-    this.#target = answer.assignment.topicPartitions
+    this.#epoch = response.memberEpoch
+    this.#intervalMs = Math.max(1, response.heartbeatIntervalMs)
+    if (response.assignment === null) return
+    this.#target = response.assignment.topicPartitions
     void this.#reconcile()
   }
 
   #identity() {
     return {
-      groupId: this.#ports.coordinator.groupId,
+      groupId: this.#deps.coordinator.groupId,
       memberId: this.#memberId,
       memberEpoch: this.#epoch,
-      instanceId: this.#ports.options.instanceId ?? null,
+      instanceId: this.#deps.options.instanceId ?? null,
     }
   }
 
   #fullRequest(): RequestInput<typeof consumerGroupHeartbeat> {
-    const { topics, topicRegex, rackId, rebalanceTimeoutMs, assignor } = this.#ports.options
+    const { topics, topicRegex, rackId, rebalanceTimeoutMs, assignor } = this.#deps.options
     return {
       ...this.#identity(),
       rackId: rackId ?? null,
@@ -144,42 +144,42 @@ export class ConsumerMember implements GroupMember {
   async #reconcile(): Promise<void> {
     if (this.#reconciling) return
     this.#reconciling = true
-    const life = this.#incarnation
+    const incarnation = this.#incarnation
     try {
-      while (this.#target !== undefined && life === this.#incarnation && !this.#ended) {
+      while (this.#target !== undefined && incarnation === this.#incarnation && !this.#ended) {
         const target = this.#target
-        const { known, isComplete } = await this.#resolveTopics(target)
-        if (life !== this.#incarnation || target !== this.#target || this.#ended) continue
-        await this.#ports.listener.reconcile(
-          known.flatMap(({ topic, partitions }) =>
+        const { resolved, isComplete } = await this.#resolveTopics(target)
+        if (incarnation !== this.#incarnation || target !== this.#target || this.#ended) continue
+        await this.#deps.listener.reconcile(
+          resolved.flatMap(({ topic, partitions }) =>
             partitions.map((partition): NamedPartition => ({ topic, partition })),
           ),
         )
-        if (life !== this.#incarnation) break
-        this.#owned = known.map(({ topicId, partitions }) => ({ topicId, partitions }))
+        if (incarnation !== this.#incarnation) break
+        this.#owned = resolved.map(({ topicId, partitions }) => ({ topicId, partitions }))
         this.#mustAcknowledge = true
         this.#delay.wake()
         if (target !== this.#target) continue
         if (isComplete) this.#target = undefined
-        else await this.#ports.cluster.delay(this.#ports.cluster.options.retryBackoffMaxMs)
+        else await this.#deps.cluster.delay(this.#deps.cluster.options.retryBackoffMaxMs)
       }
     } catch (error) {
       this.#fail(error)
     } finally {
       this.#reconciling = false
       // The member has rejoined in the meantime and has a new target.
-      if (this.#target !== undefined && life !== this.#incarnation && !this.#ended) void this.#reconcile()
+      if (this.#target !== undefined && incarnation !== this.#incarnation && !this.#ended) void this.#reconcile()
     }
   }
 
-  /** Finds the topics' names. Incomplete if a broker does not know a new topic yet. */
+  /** Resolves topic ids to names. The result is incomplete if a broker does not know a new topic yet. */
   async #resolveTopics(assigned: Assigned) {
-    const { cluster, options, listener } = this.#ports
+    const { cluster, options, listener } = this.#deps
     const names = new Map<TopicId, string>()
     const missing = (): boolean => assigned.some(({ topicId }) => !names.has(topicId))
     for (const name of options.topics) {
-      const known = cluster.knownTopic(name)
-      if (known !== undefined) names.set(known.id, name)
+      const cached = cluster.knownTopic(name)
+      if (cached !== undefined) names.set(cached.id, name)
     }
     try {
       if (missing())
@@ -190,18 +190,16 @@ export class ConsumerMember implements GroupMember {
       if (!isTransient(error)) throw error
       listener.retrying(error instanceof Error ? error : new Error(String(error)))
     }
-    const known = assigned.flatMap(({ topicId, partitions }) => {
+    const resolved = assigned.flatMap(({ topicId, partitions }) => {
       const topic = names.get(topicId)
       return topic === undefined ? [] : [{ topicId, topic, partitions }]
     })
-    return { known, isComplete: !missing() }
+    return { resolved, isComplete: !missing() }
   }
 
-  /**
-   * Backs off after a failure. Resolves with the number of failures in a row, or undefined if the member has ended.
-   */
+  /** Backs off after a failure. Returns the number of consecutive failures, or undefined if the member has stopped. */
   async #backOff(error: unknown, failures: number): Promise<number | undefined> {
-    const { cluster, listener } = this.#ports
+    const { cluster, listener } = this.#deps
     const delayMs = backoffMs(failures, cluster.options.retryBackoffMs, cluster.options.retryBackoffMaxMs)
     this.#mustSendFull = true
     if (
@@ -232,7 +230,7 @@ export class ConsumerMember implements GroupMember {
     if (this.#ended) return
     this.#ended = true
     this.#delay.wake()
-    this.#ports.listener.failed(error instanceof Error ? error : new Error(String(error)))
+    this.#deps.listener.failed(error instanceof Error ? error : new Error(String(error)))
   }
 }
 

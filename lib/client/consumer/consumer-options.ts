@@ -1,10 +1,10 @@
-/** Options of a consumer without a group, and what it reports. */
+/** Options and callbacks of a consumer without a group. */
 import type { Millis } from '../../common/ids.ts'
 import type { Isolation } from '../admin/offsets.ts'
 import type { Truncation } from '../api/records.ts'
 import type { Assignment } from './position.ts'
 
-/** See `defaultConsumerOptions`. */
+/** Fetch settings and callbacks. See `defaultConsumerOptions` for the defaults. */
 export interface ConsumerOptions {
   readonly isolation: Isolation
   /** How long a broker may wait for `minBytes`. */
@@ -15,7 +15,7 @@ export interface ConsumerOptions {
   readonly partitionMaxBytes: number
   /** Fetching stops while this much is buffered. */
   readonly maxBufferedBytes: number
-  /** Where this consumer is: it reads from replicas there if the cluster allows that (KIP-392). '': from leaders. */
+  /** The consumer's rack, for fetching from a nearby replica (KIP-392). If it is empty, only leaders are used. */
   readonly rackId: string
   /** How long transient errors of a partition are retried before `next` throws them. */
   readonly retryTimeoutMs: Millis
@@ -24,13 +24,13 @@ export interface ConsumerOptions {
    * OFFSET_OUT_OF_RANGE.
    */
   readonly onOutOfRange?: (assignment: Assignment) => void
-  /** Called before records from `to` on are returned. By default, `onRetry` is. */
+  /** Called after a log truncation, before the records from `to` onward are returned. Defaults to calling `onRetry`. */
   readonly onTruncation?: (truncation: Truncation) => void
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
 }
 
-/** Tuned for throughput at low latency. */
+/** The defaults, tuned for high throughput at low latency. */
 export const defaultConsumerOptions: ConsumerOptions = {
   isolation: 'readUncommitted',
   maxWaitMs: 500,
@@ -43,10 +43,10 @@ export const defaultConsumerOptions: ConsumerOptions = {
   onRetry: () => {},
 }
 
-/** For people. */
+/** Describes a truncation for an error message. */
 export function truncationText({ topic, partition, from, to, isNewTopic }: Truncation): string {
   const where = `Partition ${partition} of "${topic}"`
   return isNewTopic
-    ? `${where} continues at offset ${to} instead of ${from}: the topic was deleted and created again.`
-    : `${where} continues at offset ${to} instead of ${from}: an election has cut the log there.`
+    ? `${where} continues at offset ${to} instead of ${from}: the topic was deleted and recreated.`
+    : `${where} continues at offset ${to} instead of ${from}: the log was truncated after a leader election.`
 }

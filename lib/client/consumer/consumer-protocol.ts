@@ -14,7 +14,7 @@ export interface NamedPartitions {
   readonly partitions: readonly number[]
 }
 
-/** undefined if the bytes cannot be decoded. */
+/** Decodes a subscription, or returns undefined if it is invalid. */
 export function readSubscription(
   bytes: Buffer,
 ): { readonly topics: readonly string[]; readonly owned: readonly NamedPartitions[] } | undefined {
@@ -22,23 +22,26 @@ export function readSubscription(
   return read === undefined ? undefined : { topics: read.topics, owned: read.ownedPartitions }
 }
 
-/** Empty bytes are an empty assignment; undefined if the bytes cannot be decoded. */
+/** Decodes an assignment, or returns undefined if it is invalid. An empty buffer is an empty assignment. */
 export function readAssignment(bytes: Buffer): readonly NamedPartitions[] | undefined {
   return bytes.length === 0 ? [] : readVersioned(consumerProtocolAssignment, bytes)?.assignedPartitions
 }
 
-/** In version 1. */
+/** Encodes a subscription in version 1. */
 export function writeSubscription(topics: readonly string[]): Buffer {
   return writeVersioned(consumerProtocolSubscription, 1, { topics: [...topics], ownedPartitions: [] })
 }
 
-/** In version 1. */
+/** Encodes an assignment in version 1. */
 export function writeAssignment(partitions: readonly NamedPartitions[]): Buffer {
-  const assignedPartitions = partitions.map(({ topic, partitions: each }) => ({ topic, partitions: [...each] }))
+  const assignedPartitions = partitions.map(({ topic, partitions: numbers }) => ({ topic, partitions: [...numbers] }))
   return writeVersioned(consumerProtocolAssignment, 1, { assignedPartitions })
 }
 
-/** Other clients wrote these bytes, perhaps in a newer version. That starts with the fields of the newest known one. */
+/**
+ * Decodes a message that another client wrote. A newer version is read as the newest known one, because new versions
+ * only append fields.
+ */
 function readVersioned<F extends Fields>(schema: MessageSchema<F>, bytes: Buffer): Decoded<F> | undefined {
   try {
     const reader = new Reader(bytes, bytes.length)

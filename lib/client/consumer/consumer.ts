@@ -1,8 +1,7 @@
 /**
  * Reads assigned partitions from given offsets, with one long poll per broker at a time. The next fetch is sent while
- * the application processes records, unless enough is buffered. After each election, and before a committed offset is
- * used, the leader is asked whether it has the records before the position (KIP-320). group-consumer.ts adds the group
- * protocol.
+ * the application processes records, unless the buffer is full. After each leader change, and before a committed offset
+ * is used, the position is validated against the leader's log (KIP-320). group-consumer.ts adds the group protocol.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import { errorName } from '../../common/errors.ts'
@@ -18,7 +17,7 @@ import { fetched } from '../channels.ts'
 import type { Cluster } from '../cluster.ts'
 import { AnswerError, isTransient, refusedTo } from '../errors.ts'
 import { type ConsumerOptions, defaultConsumerOptions, truncationText } from './consumer-options.ts'
-import { epochEnds, tellsEpochEnds } from './epoch-ends.ts'
+import { epochEnds, supportsEpochEnds } from './epoch-ends.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
 import { FetchSession } from './fetch-session.ts'
 import {
@@ -43,9 +42,9 @@ const fetchByName = 12
 /** How long partitions are read from their leaders after a nearby replica has failed. */
 const nearbyRetryMs: Millis = 30_000
 
-type PartitionAnswer = ResponseOf<typeof fetchApi>['responses'][number]['partitions'][number]
+type PartitionResponse = ResponseOf<typeof fetchApi>['responses'][number]['partitions'][number]
 
-/** Partitions of which an application wants records now. */
+/** Restricts `next` to the partitions that the application can process now, and lets it cancel the wait. */
 export interface Choice {
   readonly accepts: (partition: NamedPartition) => boolean
   readonly isOver: () => boolean
@@ -59,10 +58,10 @@ export class Consumer {
   readonly #sessions = new Map<NodeId, FetchSession<Fetch>>()
   readonly #fetching = new Set<NodeId>()
   readonly #buffer = new FetchBuffer()
-  /** Monotonic time from which on nearby replicas are used. */
+  /** Monotonic time before which nearby replicas are not used. */
   #nearbyAfter: Millis = 0
   #hasCodecs = false
-  /** Whether the application reads several partitions at once: then none may fill the buffer alone. */
+  /** Whether the application reads partitions concurrently, in which case each gets only its share of the buffer. */
   #isShared = false
   #isStarting = false
   #startAgain = false
@@ -80,12 +79,12 @@ export class Consumer {
   assign(assignments: readonly Assignment[]): void {
     for (const assignment of assignments) {
       const { topic, partition, offset, epochs } = assignment
-      const known = this.#positions.get(partitionKey({ topic, partition }))
+      const existing = this.#positions.get(partitionKey({ topic, partition }))
       this.unassign(topic, partition)
-      if (known === undefined) this.#position(startOf(assignment))
+      if (existing === undefined) this.#setPosition(startOf(assignment))
       else {
-        const validIn = offset <= known.offset ? known.validIn : -1
-        this.#position({ ...known, offset, epochs: epochs ?? known.epochs, validIn, cutFrom: undefined })
+        const validIn = offset <= existing.offset ? existing.validIn : -1
+        this.#setPosition({ ...existing, offset, epochs: epochs ?? existing.epochs, validIn, truncatedFrom: undefined })
       }
     }
     this.#fetchMore()
@@ -96,23 +95,20 @@ export class Consumer {
     if (this.#positions.has(partitionKey({ topic, partition }))) this.assign([{ topic, partition, offset }])
   }
 
-  /** Also drops its buffered records. */
+  /** Removes a partition and drops its buffered records. */
   unassign(topic: string, partition: number): void {
     if (this.#positions.delete(partitionKey({ topic, partition }))) this.#buffer.drop({ topic, partition })
   }
 
-  /**
-   * Returns no records of a partition until `resume`. Those that are buffered are fetched again then, and all from
-   * `offset` on if that is given.
-   */
+  /** Pauses a partition and drops its buffer. Fetching resumes at `offset`, or else at the first dropped record. */
   pause(partition: NamedPartition, offset?: Offset): void {
     const position = this.#positions.get(partitionKey(partition))
     if (position === undefined) return
-    this.#position({ ...position, offset: offset ?? this.#returnedOf(position), isPaused: true })
+    this.#setPosition({ ...position, offset: offset ?? this.#returnedOf(position), isPaused: true })
     this.#buffer.drop(partition)
   }
 
-  /** Ends a pause. */
+  /** Resumes fetching from a paused partition. */
   resume(partition: NamedPartition): void {
     const position = this.#positions.get(partitionKey(partition))
     if (position === undefined) return
@@ -120,20 +116,20 @@ export class Consumer {
     this.#fetchMore()
   }
 
-  /** A new object, so that responses to earlier fetches are ignored. */
-  #position(start: Position): void {
+  /** Stores a position as a new object, so that responses to earlier fetches are recognized as stale. */
+  #setPosition(start: Position): void {
     const fresh = { isChecking: false, lastFetch: undefined, notBefore: 0, failures: 0, failingSince: undefined }
     this.#positions.set(start.key, { ...start, ...fresh })
   }
 
-  /** Behind the records that `next` has returned. */
+  /** Returns the offset after the last record that `next` has returned. */
   #returnedOf(position: Position): Offset {
     return this.#buffer.startOf(position) ?? position.offset
   }
 
   /**
-   * Waits for records; undefined once the consumer is closed. Throws AnswerError, such as OFFSET_OUT_OF_RANGE, and
-   * ClientError. With a `choice`, only those of partitions that it accepts now; undefined, too, once that is over.
+   * Waits for the next chunk, from a partition that `choice` accepts if it is given. Returns undefined if the consumer
+   * is closed or `choice.isOver()`. Throws AnswerError, such as OFFSET_OUT_OF_RANGE, and ClientError.
    */
   async next(choice?: Choice): Promise<RecordChunk | undefined> {
     this.#isShared = choice !== undefined
@@ -141,24 +137,24 @@ export class Consumer {
     return batch === undefined ? undefined : decodeBatch(batch)
   }
 
-  /** A `choice` has changed. */
+  /** Wakes a pending `next` call so that it re-evaluates its `choice`. */
   chooseAgain(): void {
     this.#wake()
   }
 
-  /** As `next`, but records are decoded one by one, where errors of a batch are thrown then. */
+  /** Like `next`, but decodes records lazily, so errors in a batch are thrown during iteration. */
   async nextStream(): Promise<RecordStream | undefined> {
     const batch = await this.#nextReadable()
     return batch === undefined ? undefined : streamBatch(batch)
   }
 
-  /** The next batch, once its codec is loaded. */
+  /** Returns the next batch, after loading its codec if necessary. */
   async #nextReadable(choice?: Choice): Promise<FetchedBatch | undefined> {
     while (!this.#closed && choice?.isOver() !== true) {
       const first = this.#buffer.first(choice?.accepts)
       if (first === undefined) await this.#waitForMore()
       else if (needsCodecs(first) && !this.#hasCodecs) {
-        // Meanwhile it stays in the buffer, which it leaves if its partition moves.
+        // Leave the batch in the buffer while loading, so that a seek or unassign can still drop it.
         await loadCodecs()
         this.#hasCodecs = true
       } else {
@@ -170,7 +166,7 @@ export class Consumer {
     return undefined
   }
 
-  /** As `next`, but the batch is not decoded. */
+  /** Like `next`, but does not decode the batch. */
   async nextBatch(): Promise<FetchedBatch | undefined> {
     while (!this.#closed) {
       const batch = this.#buffer.first()
@@ -190,7 +186,7 @@ export class Consumer {
     await new Promise<void>((resolve) => (this.#waiting = resolve))
   }
 
-  /** `next` returns undefined from now on. The cluster's connections stay open. */
+  /** Stops fetching and makes `next` return undefined. The cluster's connections stay open. */
   close(): void {
     this.#closed = true
     this.#timer?.cancel()
@@ -237,7 +233,7 @@ export class Consumer {
         const { topic, partition } = position
         const info = this.#cluster.freshTopic(topic) ?? (await this.#cluster.topic(topic))
         const { leader, leaderEpoch } = this.#cluster.ledPartition(info, partition)
-        // This runs often, and most of the time all brokers are busy.
+        // Exit early: this runs often, and most of the time every broker already has a fetch in flight.
         if (position.validIn === leaderEpoch && this.#fetching.has(position.nearby?.replica ?? leader)) continue
         const fetch = fetchOf(position, info.id, leaderEpoch)
         const isValid = position.validIn === leaderEpoch || fetch.lastEpoch < 0 || leaderEpoch < 0
@@ -248,12 +244,12 @@ export class Consumer {
         next = Math.min(next, position.notBefore)
       }
     }
-    for (const [leader, each] of checks) void this.#check(leader, each)
-    for (const [replica, each] of fetches) {
+    for (const [leader, batch] of checks) void this.#check(leader, batch)
+    for (const [replica, batch] of fetches) {
       if (this.#fetching.has(replica)) continue
       this.#fetching.add(replica)
-      void this.#fetch(replica, each)
-        .catch((error: unknown) => this.#fetchFailed(replica, each, error))
+      void this.#fetch(replica, batch)
+        .catch((error: unknown) => this.#fetchFailed(replica, batch, error))
         .finally(() => {
           this.#fetching.delete(replica)
           this.#fetchMore()
@@ -262,13 +258,15 @@ export class Consumer {
     if (next < Infinity) this.#fetchLater(next - now)
   }
 
-  /** Whether so much of a partition is buffered that the others would have too little. */
+  /** Returns whether a partition has used up its share of the buffer. */
   #hasShare(position: Position): boolean {
     const bytes = this.#buffer.bytesOf(position)
     return bytes > 0 && bytes >= this.#options.maxBufferedBytes / this.#positions.size
   }
 
-  /** The leader, or the replica that it has named, until there is another leader. */
+  /**
+   * Returns the replica to fetch from: the preferred read replica that the current leader chose, or else the leader.
+   */
   #replicaFor(position: Position, leader: NodeId, leaderEpoch: LeaderEpoch, now: Millis): NodeId {
     const { nearby } = position
     if (nearby !== undefined && position.validIn === leaderEpoch && now < nearby.until) return nearby.replica
@@ -277,14 +275,14 @@ export class Consumer {
     return leader
   }
 
-  /** Asks a leader whether it has the records before these positions. Does not throw. */
+  /** Validates positions against a leader's log with OffsetForLeaderEpoch. Does not throw. */
   async #check(leader: NodeId, checks: readonly Fetch[]): Promise<void> {
     const positions = checks.map(({ position }) => position)
     for (const position of positions) position.isChecking = true
     try {
       const connection = await this.#cluster.broker(leader)
-      const giveUp = (): void => connection.abandon('and other brokers name another leader')
-      const ends = tellsEpochEnds(connection)
+      const giveUp = (): void => connection.abandon('and other brokers report a new leader')
+      const ends = supportsEpochEnds(connection)
         ? await withLeaderWatch(this.#cluster, leader, positions, leaderCheckMs, epochEnds(connection, checks), giveUp)
         : undefined
       for (const { position, key, leaderEpoch, offset } of checks) {
@@ -302,7 +300,7 @@ export class Consumer {
     this.#fetchMore()
   }
 
-  /** `end` is that of the epoch of the last record in the leader's log. Goes back to where both may still agree. */
+  /** Rewinds a position that has diverged from the leader's log. `end` is the leader's end of its last epoch. */
   #compare(position: Position, leaderEpoch: LeaderEpoch, end: EpochEnd): void {
     if (end.epoch < 0 || end.endOffset < 0) return this.#outOfRange(position, '')
     const { epochs, offset } = position
@@ -311,27 +309,27 @@ export class Consumer {
     position.failingSince = undefined
     if (shared === offset) {
       position.validIn = leaderEpoch
-      return this.#reportCut(position)
+      return this.#reportTruncation(position)
     }
-    this.#goBack(position, shared)
-    // An earlier epoch may have ended differently, too.
+    this.#rewind(position, shared)
+    // The logs may also diverge in an earlier epoch, so validate again if there is one.
     position.validIn = epochs.before(position.offset) < 0 ? leaderEpoch : -1
-    if (position.validIn === leaderEpoch) this.#reportCut(position)
+    if (position.validIn === leaderEpoch) this.#reportTruncation(position)
   }
 
-  /** Drops the buffered records of a partition, and those read that are gone. */
-  #goBack(position: Position, to: Offset): void {
+  /** Rewinds a position after a truncation, dropping its buffered records and the epochs of the removed records. */
+  #rewind(position: Position, to: Offset): void {
     const returned = this.#returnedOf(position)
-    position.cutFrom ??= returned
+    position.truncatedFrom ??= returned
     position.offset = Math.min(returned, to)
     position.epochs.cut(position.offset)
     this.#buffer.drop(position)
   }
 
-  /** Unless the application had none of the records that are gone. */
-  #reportCut(position: Position, isNewTopic = false): void {
-    const { topic, partition, cutFrom: from, offset: to } = position
-    position.cutFrom = undefined
+  /** Reports a pending truncation, unless none of the removed records had been delivered. */
+  #reportTruncation(position: Position, isNewTopic = false): void {
+    const { topic, partition, truncatedFrom: from, offset: to } = position
+    position.truncatedFrom = undefined
     if (from === undefined || from <= to || this.#closed) return
     const truncation = { topic, partition, from, to, isNewTopic }
     const { onTruncation, onRetry } = this.#options
@@ -349,7 +347,7 @@ export class Consumer {
       connection.supports(fetchApi, fetchByName + 1) && fetches.every(({ topicId }) => topicId !== zeroUuid)
     let session = this.#sessions.get(replica)
     if (session === undefined) this.#sessions.set(replica, (session = new FetchSession(partitionMaxBytes)))
-    const asking = connection.request(
+    const request = connection.request(
       fetchApi,
       {
         maxWaitMs,
@@ -364,39 +362,39 @@ export class Consumer {
         timeoutMs: maxWaitMs + this.#cluster.options.requestTimeoutMs,
       },
     )
-    const giveUp = (): void => connection.abandon('and other brokers name another leader')
-    const answer = await withLeaderWatch(this.#cluster, replica, fetches, maxWaitMs + leaderCheckMs, asking, giveUp)
-    if (!session.accepts(answer)) {
-      // The ids of topics may be outdated.
+    const giveUp = (): void => connection.abandon('and other brokers report a new leader')
+    const reply = await withLeaderWatch(this.#cluster, replica, fetches, maxWaitMs + leaderCheckMs, request, giveUp)
+    if (!session.accepts(reply)) {
+      // The session error may be caused by outdated topic ids.
       for (const { topic } of fetches) this.#cluster.markStale(topic)
       return
     }
-    if (answer.errorCode !== 0) throw new AnswerError(errorName(answer.errorCode), connection.address)
-    for (const response of answer.responses) {
+    if (reply.errorCode !== 0) throw new AnswerError(errorName(reply.errorCode), connection.address)
+    for (const response of reply.responses) {
       const topic = session.nameOf(response)
-      for (const each of response.partitions) {
-        const fetch = session.asked(partitionKey({ topic, partition: each.partitionIndex }))
-        // Otherwise the partition was unassigned or moved in the meantime.
+      for (const partitionData of response.partitions) {
+        const fetch = session.asked(partitionKey({ topic, partition: partitionData.partitionIndex }))
+        // Ignore the response if the partition was unassigned or repositioned in the meantime.
         if (fetch !== undefined && this.#positions.get(fetch.key) === fetch.position)
-          this.#received(fetch, each, connection.address, replica)
+          this.#handlePartition(fetch, partitionData, connection.address, replica)
       }
     }
     this.#wake()
   }
 
-  #received(fetch: Fetch, answer: PartitionAnswer, broker: string, replica: NodeId): void {
+  #handlePartition(fetch: Fetch, response: PartitionResponse, broker: string, replica: NodeId): void {
     const { position, topic, partition, offset: from, topicId, leaderEpoch } = fetch
-    const error = errorName(answer.errorCode)
+    const error = errorName(response.errorCode)
     const isNewTopic = topicId !== position.epochs.topicId
     if (!isNewTopic && position.offset !== from) return
-    const diverges = answer.divergingEpoch.endOffset >= 0
+    const diverges = response.divergingEpoch.endOffset >= 0
     if (position.nearby?.replica === replica && (error !== 'NONE' || diverges)) return this.#returnToLeader(position)
     if (isNewTopic && (error === 'NONE' || error === 'OFFSET_OUT_OF_RANGE')) {
-      this.#goBack(position, 0)
+      this.#rewind(position, 0)
       position.epochs.topicId = topicId
       position.validIn = leaderEpoch
       position.nearby = undefined
-      this.#reportCut(position, true)
+      this.#reportTruncation(position, true)
       if (this.#positions.get(fetch.key) !== position || position.offset !== from) return
     }
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(position, broker)
@@ -404,16 +402,16 @@ export class Consumer {
       const where = `Partition ${partition} of "${topic}" at offset ${from}: ${error}.`
       return this.#postpone([position], new AnswerError(error, broker, where, { topic, partition, operation: 'read' }))
     }
-    if (diverges) return this.#compare(position, leaderEpoch, answer.divergingEpoch)
-    if (answer.preferredReadReplica >= 0) {
+    if (diverges) return this.#compare(position, leaderEpoch, response.divergingEpoch)
+    if (response.preferredReadReplica >= 0) {
       const until = this.#now() + this.#cluster.options.metadataMaxAgeMs
-      position.nearby = { replica: answer.preferredReadReplica, until }
+      position.nearby = { replica: response.preferredReadReplica, until }
     }
     position.failingSince = undefined
     position.failures = 0
-    const { highWatermark } = answer
-    const aborted = answer.abortedTransactions ?? []
-    const records = answer.records ?? Buffer.alloc(0)
+    const { highWatermark } = response
+    const aborted = response.abortedTransactions ?? []
+    const records = response.records ?? Buffer.alloc(0)
     const batches = fetchedBatches({ topic, topicId, partition, records, from, highWatermark, aborted })
     if (batches.length === 0) return
     for (const batch of batches) {
@@ -422,7 +420,7 @@ export class Consumer {
       position.epochs.add(partitionLeaderEpoch(batch.bytes), position.offset, end)
       position.offset = end
     }
-    // The next full request begins with the others, so that a byte limit does not starve them.
+    // Move this partition to the end of the fetch order, so that the size limit does not starve the others.
     this.#positions.delete(position.key)
     this.#positions.set(position.key, position)
     if (!fetched.hasSubscribers) return
@@ -432,7 +430,7 @@ export class Consumer {
     fetched.publish(event)
   }
 
-  /** The offset is not in the leader's log. */
+  /** Handles a position that is outside the leader's log. */
   #outOfRange(position: Position, broker: string): void {
     const { topic, partition, offset } = position
     const error = new AnswerError(
@@ -440,7 +438,7 @@ export class Consumer {
       broker,
       `Partition ${partition} of "${topic}" at offset ${offset}.`,
     )
-    // The application gets what was read before.
+    // Deliver the buffered records before reporting the error.
     if (this.#buffer.startOf(position) !== undefined) {
       position.notBefore = this.#now() + this.#cluster.options.retryBackoffMaxMs
       return
@@ -464,13 +462,13 @@ export class Consumer {
     this.#nearbyAfter = this.#now() + nearbyRetryMs
   }
 
-  /** Backs off after a transient error; any other error, or one that lasts too long, ends the consumer. */
+  /** Backs off after a transient error. Any other error, or one that persists for too long, fails the consumer. */
   #postpone(positions: readonly Position[], error: unknown): void {
     const now = this.#now()
     const failure = error instanceof Error ? error : new Error(String(error))
     for (const position of positions) {
       position.failingSince ??= now
-      if (!mayEnd(error) || now - position.failingSince >= this.#options.retryTimeoutMs) return this.#fail(failure)
+      if (!isRetriable(error) || now - position.failingSince >= this.#options.retryTimeoutMs) return this.#fail(failure)
       const { retryBackoffMs, retryBackoffMaxMs } = this.#cluster.options
       position.notBefore = now + backoffMs(++position.failures, retryBackoffMs, retryBackoffMaxMs)
       this.#cluster.markStale(position.topic)
@@ -494,7 +492,7 @@ export class Consumer {
   }
 }
 
-/** Whether a fetch may succeed later. */
-function mayEnd(error: unknown): boolean {
+/** Returns whether a failed fetch should be retried. */
+function isRetriable(error: unknown): boolean {
   return isTransient(error) || (error instanceof AnswerError && error.error === 'UNKNOWN_SERVER_ERROR')
 }

@@ -7,15 +7,15 @@ import { groupByTopic, partitionKey } from '../topic-partition.ts'
 import type { PartitionFetch } from './fetch-session.ts'
 import type { EpochEnd } from './leader-epochs.ts'
 
-/** Older versions need rights that consumers lack. */
+/** Older versions of the API require the ClusterAction permission, which consumers do not have. */
 const firstForConsumers = 3
 
-/** Whether the broker tells consumers the ends of epochs. */
-export function tellsEpochEnds(connection: Connection): boolean {
+/** Returns whether the broker supports OffsetForLeaderEpoch for consumers. */
+export function supportsEpochEnds(connection: Connection): boolean {
   return connection.supports(offsetForLeaderEpoch, firstForConsumers)
 }
 
-/** The ends of the epochs `lastEpoch`, by partition. Throws ClientError. */
+/** Returns the end offset of each partition's `lastEpoch`, keyed by partition. Throws ClientError. */
 export async function epochEnds(
   connection: Connection,
   partitions: readonly PartitionFetch[],
@@ -28,9 +28,9 @@ export async function epochEnds(
       leaderEpoch: lastEpoch,
     })),
   }))
-  const answer = await connection.request(offsetForLeaderEpoch, { replicaId: -1, topics })
+  const response = await connection.request(offsetForLeaderEpoch, { replicaId: -1, topics })
   const ends = new Map<string, EpochEnd | AnswerError>()
-  for (const { topic, partitions: answered } of answer.topics)
+  for (const { topic, partitions: answered } of response.topics)
     for (const { partition, errorCode, leaderEpoch, endOffset } of answered)
       ends.set(
         partitionKey({ topic, partition }),

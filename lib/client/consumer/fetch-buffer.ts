@@ -1,10 +1,10 @@
-/** Batches that were fetched, until the application takes them. */
+/** Buffers fetched batches until the application takes them. */
 import type { Offset } from '../../common/ids.ts'
 import { baseOffset } from '../../common/record-batch.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { FetchedBatch } from './fetched-batches.ts'
 
-/** After so much of one partition, it is the turn of the next. */
+/** Number of bytes to deliver from one partition before moving on to the next. */
 const turnBytes = 1 << 20
 
 /** The batches of a partition. */
@@ -12,10 +12,10 @@ class PartitionQueue {
   #batches: FetchedBatch[] = []
   #takenCount = 0
   bytes = 0
-  /** How much was taken since its turn began. */
+  /** Bytes taken during this partition's current turn. */
   takenBytes = 0
 
-  /** Invariant: a queue in the buffer has one. */
+  /** The next batch. A queue in the buffer is never empty. */
   get first(): FetchedBatch {
     return this.#batches[this.#takenCount] as FetchedBatch
   }
@@ -30,16 +30,16 @@ class PartitionQueue {
     this.bytes -= length
     this.takenBytes += length
     this.#takenCount++
-    // While the application is behind, the queue is never empty: it must not keep what was taken.
+    // Release consumed batches periodically, because the queue never drains while the application lags.
     if (2 * this.#takenCount < this.#batches.length) return
     this.#batches = this.#batches.slice(this.#takenCount)
     this.#takenCount = 0
   }
 }
 
-/** Partitions take turns, so that none waits for long behind others. */
+/** Delivers partitions in round-robin order, so that no partition is starved. */
 export class FetchBuffer {
-  /** By partition, in the order of their turns. */
+  /** Queues keyed by partition, in round-robin order. */
   readonly #queues = new Map<string, PartitionQueue>()
   #bytes = 0
 
@@ -59,7 +59,7 @@ export class FetchBuffer {
     this.#bytes += batch.bytes.length
   }
 
-  /** The next batch, of the partitions that `isWanted` accepts. */
+  /** Returns the next batch from a partition that `isWanted` accepts, without removing it. */
   first(isWanted?: (partition: NamedPartition) => boolean): FetchedBatch | undefined {
     for (const { first } of this.#queues.values()) if (isWanted === undefined || isWanted(first)) return first
     return undefined
@@ -77,7 +77,7 @@ export class FetchBuffer {
     if (queue.bytes > 0) this.#queues.set(key, queue)
   }
 
-  /** Where the partition's batches begin; undefined if there are none. */
+  /** Returns the first buffered offset of a partition, or undefined if nothing is buffered. */
   startOf(partition: NamedPartition): Offset | undefined {
     const first = this.#queues.get(partitionKey(partition))?.first
     return first === undefined ? undefined : Math.max(first.from, baseOffset(first.bytes))

@@ -1,6 +1,6 @@
 /**
- * The client's side of a fetch session (KIP-227): after a full request, requests to the same broker name only the
- * partitions that have changed, and so do its responses.
+ * The client side of a fetch session (KIP-227). After one full request, requests and responses list only the partitions
+ * that have changed.
  */
 import type { LeaderEpoch, Offset, TopicId } from '../../common/ids.ts'
 import { errorName } from '../../common/errors.ts'
@@ -13,31 +13,31 @@ import type { NamedPartition } from '../topic-partition.ts'
 const newSession = 0
 const maxEpoch = 0x7fffffff
 
-/** What is asked of a partition. */
+/** The fetch parameters of one partition. */
 export interface PartitionFetch extends NamedPartition {
   /** The partition's `partitionKey`. */
   readonly key: string
   readonly topicId: TopicId
   readonly offset: Offset
-  /** -1: not known. */
+  /** The current leader epoch, or -1 if it is unknown. */
   readonly leaderEpoch: LeaderEpoch
-  /** Leader epoch of the record before `offset`; -1: not known. */
+  /** Leader epoch of the record before `offset`, or -1 if it is unknown. */
   readonly lastEpoch: LeaderEpoch
 }
 
 type Request = RequestInput<typeof fetchApi>
 type SessionFields = Pick<Request, 'sessionId' | 'sessionEpoch' | 'topics' | 'forgottenTopicsData'>
 
-interface Asked<F> {
+interface SessionEntry<F> {
   fetch: F
   round: number
 }
 
-/** One for each broker, with one request at a time. */
+/** The fetch session with one broker. Only one request can be in flight at a time. */
 export class FetchSession<F extends PartitionFetch> {
   readonly #partitionMaxBytes: number
-  /** What the broker knows, or will with the request in flight. By the names of partitions. */
-  readonly #asked = new Map<string, Asked<F>>()
+  /** The session's partitions as the broker will know them after the current request, keyed by partition. */
+  readonly #entries = new Map<string, SessionEntry<F>>()
   readonly #names = new Map<TopicId, string>()
   #id = 0
   #epoch = newSession
@@ -48,84 +48,86 @@ export class FetchSession<F extends PartitionFetch> {
     this.#partitionMaxBytes = partitionMaxBytes
   }
 
-  /** The fields of the next request, which fetches exactly these partitions. */
-  next(wanted: readonly F[], usesIds: boolean): SessionFields {
+  /** Returns the session fields of the next request, so that it fetches exactly the given partitions. */
+  next(fetches: readonly F[], usesIds: boolean): SessionFields {
     if (usesIds !== this.#usesIds) this.reset()
     this.#usesIds = usesIds
     const sessionEpoch = this.#epoch
     if (sessionEpoch === newSession) {
-      this.#asked.clear()
+      this.#entries.clear()
       this.#names.clear()
     }
     this.#round++
     const changed: F[] = []
     const forgotten: F[] = []
-    for (const fetch of wanted) {
-      const asked = this.#asked.get(fetch.key)
-      if (asked === undefined || !isSame(asked.fetch, fetch)) {
+    for (const fetch of fetches) {
+      const entry = this.#entries.get(fetch.key)
+      if (entry === undefined || !isSame(entry.fetch, fetch)) {
         changed.push(fetch)
         this.#names.set(fetch.topicId, fetch.topic)
       }
-      if (asked === undefined) {
-        this.#asked.set(fetch.key, { fetch, round: this.#round })
+      if (entry === undefined) {
+        this.#entries.set(fetch.key, { fetch, round: this.#round })
         continue
       }
-      if (usesIds && asked.fetch.topicId !== fetch.topicId) forgotten.push(asked.fetch)
-      asked.fetch = fetch
-      asked.round = this.#round
+      if (usesIds && entry.fetch.topicId !== fetch.topicId) forgotten.push(entry.fetch)
+      entry.fetch = fetch
+      entry.round = this.#round
     }
-    if (this.#asked.size > wanted.length) {
-      for (const [key, { fetch, round }] of this.#asked) {
+    if (this.#entries.size > fetches.length) {
+      for (const [key, { fetch, round }] of this.#entries) {
         if (round === this.#round) continue
-        this.#asked.delete(key)
+        this.#entries.delete(key)
         forgotten.push(fetch)
       }
     }
     return {
       sessionId: this.#id,
       sessionEpoch,
-      topics: this.#byTopic(changed, (each) => ({
-        partition: each.partition,
-        currentLeaderEpoch: each.leaderEpoch,
-        fetchOffset: each.offset,
-        lastFetchedEpoch: each.lastEpoch,
+      topics: this.#byTopic(changed, (fetch) => ({
+        partition: fetch.partition,
+        currentLeaderEpoch: fetch.leaderEpoch,
+        fetchOffset: fetch.offset,
+        lastFetchedEpoch: fetch.lastEpoch,
         partitionMaxBytes: this.#partitionMaxBytes,
       })),
       forgottenTopicsData: this.#byTopic(forgotten, ({ partition }) => partition),
     }
   }
 
-  /** Whether the response can be used. Otherwise the next request is a full one. */
+  /**
+   * Updates the session from a response. Returns false after a session error, and the next request is then a full one.
+   */
   accepts({ errorCode, sessionId }: ResponseOf<typeof fetchApi>): boolean {
     if (sessionErrors.has(errorName(errorCode))) {
       this.reset()
       return false
     }
-    // A broker without room for the session names none.
+    // A session id of 0 means that the broker's session cache is full.
     this.#epoch = sessionId === 0 ? newSession : this.#epoch === maxEpoch ? 1 : this.#epoch + 1
     this.#id = sessionId
     return true
   }
 
-  /** What the last request asked of the partition. */
+  /** Returns the parameters with which a partition was last requested. */
   asked(key: string): F | undefined {
-    return this.#asked.get(key)?.fetch
+    return this.#entries.get(key)?.fetch
   }
 
-  /** The name of a topic in a response. */
+  /** Returns the name of a topic in a response, which may identify it only by id. */
   nameOf({ topic, topicId }: { readonly topic: string; readonly topicId: TopicId }): string {
     return this.#usesIds ? (this.#names.get(topicId) ?? '') : topic
   }
 
-  /** The broker may lack the last request: the next one is full, and ends this session. */
+  /** Replaces the session with the next request, for example because the broker may have missed the last one. */
   reset(): void {
     this.#epoch = newSession
   }
 
-  /** A topic that was created again has two ids. */
+  /** Groups fetches by topic id where possible, because a recreated topic has two ids for one name. */
   #byTopic<T>(fetches: readonly PartitionFetch[], entry: (fetch: PartitionFetch) => T) {
     const topics = new Map<string, PartitionFetch[]>()
-    for (const each of fetches) addTo(topics, this.#usesIds ? each.topicId : each.topic, each)
+    for (const fetch of fetches) addTo(topics, this.#usesIds ? fetch.topicId : fetch.topic, fetch)
     return Array.from(topics.values(), (ofTopic) => ({
       topic: (ofTopic[0] as PartitionFetch).topic,
       topicId: (ofTopic[0] as PartitionFetch).topicId,

@@ -21,7 +21,7 @@ import { splitBatches } from '../../protocol/records/split.ts'
 import { ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 
-/** Key, value and headers are views of the response's buffer. */
+/** A fetched record. Its key, value and headers are views into the response buffer. */
 export type ConsumedRecord = LogRecord
 
 /** The records of one batch, in order. */
@@ -31,16 +31,16 @@ export interface RecordChunk {
   readonly records: readonly ConsumedRecord[]
   /** Where to continue. Not always the last record's offset + 1, since compaction and control records leave gaps. */
   readonly nextOffset: Offset
-  /** When the chunk was fetched. */
+  /** The partition's high watermark at the time of the fetch. */
   readonly highWatermark: Offset
-  /** Epoch of the leader that has stored the records. */
+  /** Epoch of the leader that appended the records. */
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** As RecordChunk, but records are decoded when they are asked for, one at a time, which takes less memory. */
+/** Like RecordChunk, but records are decoded lazily during iteration, which uses less memory. */
 export interface RecordStream extends Omit<RecordChunk, 'records' | 'leaderEpoch'> {
   readonly records: Iterable<ConsumedRecord>
-  /** Number of records, perhaps with some that are dropped. */
+  /** Number of records in the batch, including any that are outside the requested range. */
   readonly count: number
 }
 
@@ -52,14 +52,14 @@ export interface FetchedBatch {
   readonly bytes: Buffer
   /** Requested offset; earlier records of the batch are dropped. */
   readonly from: Offset
-  /** Records from here on are dropped, too. */
+  /** Records at or after this offset are also dropped. */
   readonly to: Offset
   readonly highWatermark: Offset
   /** A control batch, or one of an aborted transaction: it only advances the offset. */
   readonly skipped: boolean
 }
 
-/** As listed in a fetch response with `readCommitted`. */
+/** An aborted transaction, as listed in a read-committed fetch response. */
 export interface AbortedTransaction {
   readonly producerId: ProducerId
   readonly firstOffset: Offset
@@ -76,17 +76,17 @@ export interface FetchedPartition {
   readonly aborted: readonly AbortedTransaction[]
 }
 
-/** Nodes accept no batch that decompresses to more. */
+/** Nodes reject batches whose decompressed size exceeds this. */
 const maxSectionBytes = 512 * 1024 * 1024
 
-/** Throws ClientError `corrupt` for a wrong CRC or length. */
+/** Splits a partition's fetch response into batches. Throws ClientError `corrupt` if a CRC or length is invalid. */
 export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch[] {
   const { topic, topicId, partition, from, highWatermark } = fetched
   const { batches, corrupt } = splitBatches(fetched.records)
   if (corrupt) throw corruption(fetched, from, 'a batch with an impossible length')
   const waiting = [...fetched.aborted].sort((a, b) => a.firstOffset - b.firstOffset)
   const aborted = new Set<ProducerId>()
-  const found: FetchedBatch[] = []
+  const result: FetchedBatch[] = []
   for (const bytes of batches) {
     checkBatch(fetched, bytes)
     if (nextOffset(bytes) <= from) continue
@@ -95,9 +95,9 @@ export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch
     const ofAborted = isTransactional(bytes) && aborted.has(producerId(bytes))
     if (isControl(bytes) && isAbortMarker(bytes)) aborted.delete(producerId(bytes))
     const skipped = isControl(bytes) || ofAborted
-    found.push({ topic, topicId, partition, bytes, from, to: Infinity, highWatermark, skipped })
+    result.push({ topic, topicId, partition, bytes, from, to: Infinity, highWatermark, skipped })
   }
-  return found
+  return result
 }
 
 function checkBatch(fetched: FetchedPartition, bytes: Buffer): void {
@@ -136,32 +136,32 @@ export async function decodedBatch(batch: FetchedBatch): Promise<RecordChunk> {
   return decodeBatch(batch)
 }
 
-/** A batch from elsewhere than a fetch, with all its records. */
+/** Wraps a batch that did not come from a fetch, so that all of its records are decoded. */
 export function wholeBatch({ topic, partition }: NamedPartition, bytes: Buffer): FetchedBatch {
   return { topic, partition, bytes, from: 0, to: Infinity, highWatermark: -1, skipped: false }
 }
 
-/** Whether none of its records are dropped. */
+/** Returns whether all records of the batch are within the requested range. */
 export function isWhole({ bytes, from, to }: FetchedBatch): boolean {
   return baseOffset(bytes) >= from && nextOffset(bytes) <= to
 }
 
-/** Throws ClientError `corrupt`. */
+/** Decodes the records of a batch that are within the requested range. Throws ClientError `corrupt`. */
 export function decodeBatch(batch: FetchedBatch): RecordChunk {
   const { bytes, from, to } = batch
-  if (batch.skipped) return { ...placeOf(batch), records: [] }
+  if (batch.skipped) return { ...chunkMetadata(batch), records: [] }
   try {
     const all = readRecords(bytes, maxSectionBytes)
     const records = isWhole(batch) ? all : all.filter(({ offset }) => offset >= from && offset < to)
-    return { ...placeOf(batch), records }
+    return { ...chunkMetadata(batch), records }
   } catch (error) {
     throw unreadable(batch, error)
   }
 }
 
-/** As `decodeBatch`; errors are thrown where the records are read. */
+/** Like `decodeBatch`, but decodes lazily, so errors are thrown during iteration. */
 export function streamBatch(batch: FetchedBatch): RecordStream {
-  return { ...placeOf(batch), records: decodeEach(batch), count: batch.skipped ? 0 : recordCount(batch.bytes) }
+  return { ...chunkMetadata(batch), records: decodeEach(batch), count: batch.skipped ? 0 : recordCount(batch.bytes) }
 }
 
 function* decodeEach(batch: FetchedBatch): Generator<ConsumedRecord, void> {
@@ -174,7 +174,7 @@ function* decodeEach(batch: FetchedBatch): Generator<ConsumedRecord, void> {
   }
 }
 
-function placeOf({ topic, partition, bytes, highWatermark }: FetchedBatch): Omit<RecordChunk, 'records'> {
+function chunkMetadata({ topic, partition, bytes, highWatermark }: FetchedBatch): Omit<RecordChunk, 'records'> {
   const leaderEpoch = partitionLeaderEpoch(bytes)
   return { topic, partition, nextOffset: nextOffset(bytes), highWatermark, leaderEpoch }
 }

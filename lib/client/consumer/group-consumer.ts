@@ -12,7 +12,7 @@ import { AnswerError, lostPartitions, named, refusedTo } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { type AssignedPartition, AssignedPartitions } from './assigned-partitions.ts'
-import { ChunkInWork, Work } from './chunk-in-work.ts'
+import { InFlightChunk, InFlightChunks } from './in-flight-chunks.ts'
 import { type Choice, Consumer } from './consumer.ts'
 import { truncationText } from './consumer-options.ts'
 import type { RecordChunk } from './fetched-batches.ts'
@@ -20,7 +20,7 @@ import type { GroupMember, MemberListener } from './group-member.ts'
 import { defaultGroupOptions, type GroupConsumerOptions, type GroupOptions, memberOptions } from './group-options.ts'
 import { groupProtocol } from './group-protocol.ts'
 import { ManualMember } from './manual-member.ts'
-import { retriedForMember } from './member-retries.ts'
+import { retryForMember } from './member-retries.ts'
 import { reportMissingTopics } from './missing-topics.ts'
 import { PollLimit } from './poll-limit.ts'
 import { withTimeLimit } from '../time-limit.ts'
@@ -28,10 +28,10 @@ import { resetOffsets, startPositions } from './start-positions.ts'
 
 let consumers = 0
 
-/** The least time for leaving the group, whatever the last commit has left. */
+/** Minimum time allowed for leaving the group, even if the final commit used up the whole timeout. */
 const leaveMs: Millis = 1000
 
-/** Joins the group on construction; must be closed. */
+/** A consumer that joins its group on construction. The caller must close it. */
 export class GroupConsumer {
   readonly #cluster: Cluster
   readonly #options: GroupOptions
@@ -41,11 +41,11 @@ export class GroupConsumer {
   readonly #polls: PollLimit
   #newMember: (() => GroupMember) | undefined
   #member: GroupMember | undefined
-  /** Whether the consumer has left the group until the application asks for records again. */
+  /** Whether the consumer has left the group after a poll timeout. It rejoins when the application polls again. */
   #isAway = false
-  /** Why the application cannot commit what it has had; until it asks for more. */
+  /** The error that `commit` throws after partitions were lost. It is cleared when the application polls again. */
   #loss: AnswerError | undefined
-  readonly #work = new Work()
+  readonly #inFlight = new InFlightChunks()
   /** Increases whenever all partitions are lost; work that began earlier is dropped. */
   #lossCount = 0
   #timer: Timer | undefined
@@ -64,7 +64,7 @@ export class GroupConsumer {
       ...(options.rackId !== undefined && { rackId: options.rackId }),
       ...options.consumer,
       onOutOfRange,
-      onTruncation: (truncation) => this.#truncated(truncation),
+      onTruncation: (truncation) => this.#handleTruncation(truncation),
     })
     const { maxPollIntervalMs } = this.#options
     this.#polls = new PollLimit(cluster.ports.clock, maxPollIntervalMs, () => void this.#leaveUntilNext())
@@ -78,7 +78,7 @@ export class GroupConsumer {
 
   /** Whether all returned records are processed and `next` is waiting for more. */
   get isIdle(): boolean {
-    return this.#work.last === undefined && this.#polls.isWaiting
+    return this.#inFlight.last === undefined && this.#polls.isWaiting
   }
 
   /** Whether `close` was called or the consumer has failed. */
@@ -86,7 +86,7 @@ export class GroupConsumer {
     return this.#closing !== undefined || this.#failure !== undefined
   }
 
-  /** '' before the group has assigned one. */
+  /** The member id, or an empty string until the group has assigned one. */
   get memberId(): string {
     return this.#member?.membership.memberId ?? ''
   }
@@ -106,23 +106,26 @@ export class GroupConsumer {
     if (this.#isAway && !this.isClosed) this.#join()
     this.#polls.wait()
     const next = await this.#take().finally(() => this.#polls.restart())
-    this.#work.last = next?.chunk
+    this.#inFlight.last = next?.chunk
     return next?.chunk
   }
 
   /**
-   * Waits for a chunk of a partition of which none is in work; undefined, too, once `isOver`. Until the application
-   * calls `release` with it, a revocation of the partition waits.
+   * Waits for a chunk from a partition that has none in flight. Returns undefined if the consumer is closed or
+   * `isOver()` returns true. The partition cannot be revoked until the chunk is passed to `releaseConcurrent`.
    */
-  async nextBeside(isOver: () => boolean): Promise<ChunkInWork | undefined> {
+  async nextConcurrent(isOver: () => boolean): Promise<InFlightChunk | undefined> {
     this.#polls.wait()
-    this.#comeBack()
-    const next = await this.#take({ accepts: (each) => !this.#work.beside.has(partitionKey(each)), isOver })
-    if (next !== undefined) this.#work.beside.set(partitionKey(next.chunk), next)
+    this.#rejoinAfterPollTimeout()
+    const next = await this.#take({
+      accepts: (partition) => !this.#inFlight.concurrent.has(partitionKey(partition)),
+      isOver,
+    })
+    if (next !== undefined) this.#inFlight.concurrent.set(partitionKey(next.chunk), next)
     return next
   }
 
-  async #take(choice?: Choice): Promise<ChunkInWork | undefined> {
+  async #take(choice?: Choice): Promise<InFlightChunk | undefined> {
     for (;;) {
       if (this.#failure !== undefined) throw this.#failure
       const chunk = await this.#consumer.next(choice)
@@ -134,12 +137,12 @@ export class GroupConsumer {
       // The partition may have been revoked, and even reassigned, while the chunk was decoded.
       if (held === undefined || chunk.nextOffset <= held.position) continue
       held.end = chunk.nextOffset
-      return new ChunkInWork(chunk, held)
+      return new InFlightChunk(chunk, held)
     }
   }
 
-  /** The application begins with the next record of a chunk of `nextBeside`. */
-  progress(work: ChunkInWork): void {
+  /** Restarts the poll timer when the application starts the next record of a chunk from `nextConcurrent`. */
+  progress(work: InFlightChunk): void {
     this.#polls.restart(work)
   }
 
@@ -153,42 +156,42 @@ export class GroupConsumer {
    * stop when `isRevoked` is set, and call `release` instead of leaving both to `next`.
    */
   get processing(): AssignedPartition | undefined {
-    return this.#work.last === undefined ? undefined : this.#assigned.get(this.#work.last)
+    return this.#inFlight.last === undefined ? undefined : this.#assigned.get(this.#inFlight.last)
   }
 
-  /** The last chunk is no longer processed. Only records that were marked count as processed. */
+  /** Releases the last chunk. Only the records that were explicitly marked are considered processed. */
   release(): void {
     this.#stopProcessing()
   }
 
-  /** The application has ended its work on a chunk of `nextBeside`. The records that it has left come again. */
-  releaseBeside(work: ChunkInWork): void {
+  /** Releases a chunk from `nextConcurrent`. Its unprocessed records will be delivered again. */
+  releaseConcurrent(work: InFlightChunk): void {
     const { chunk, held, isDropped } = work
-    this.#work.beside.delete(partitionKey(chunk))
+    this.#inFlight.concurrent.delete(partitionKey(chunk))
     this.#polls.wait(work)
-    if (this.#work.beside.size === 0) this.#loss = undefined
+    if (this.#inFlight.concurrent.size === 0) this.#loss = undefined
     const isLeft = held.position < held.end && !isDropped && !held.isRevoked
     if (isLeft && held.isPaused) this.#consumer.pause(held, held.position)
     else if (isLeft) this.#consumer.seek(held, held.position)
-    this.#comeBack()
-    this.#work.changed()
+    this.#rejoinAfterPollTimeout()
+    this.#inFlight.changed()
     this.#consumer.chooseAgain()
   }
 
-  /** `nextBeside` looks again whether it is over. */
+  /** Wakes a pending `nextConcurrent` call so that it checks `isOver` again. */
   chooseAgain(): void {
     this.#consumer.chooseAgain()
   }
 
-  /** Joins again after the application has worked too long. */
-  #comeBack(): void {
+  /** Rejoins the group once the application has recovered from a poll timeout. */
+  #rejoinAfterPollTimeout(): void {
     if (this.#isAway && !this.isClosed && !this.#polls.isExceeded) this.#join()
   }
 
-  /** The application continues with the last chunk, also after a `release`: a revocation of its partition waits. */
+  /** Marks a chunk as in flight, even after `release`, so that its partition cannot be revoked yet. */
   hold(chunk: RecordChunk): void {
     this.#polls.restart()
-    this.#work.last = chunk
+    this.#inFlight.last = chunk
   }
 
   /** Continues at `offset`, which the next commit may commit. Has no effect on partitions that are not assigned. */
@@ -196,14 +199,14 @@ export class GroupConsumer {
     const held = this.#assigned.get(partition)
     if (held === undefined || held.isRevoked) return
     if (this.processing === held) this.#stopProcessing()
-    const beside = this.#work.beside.get(partitionKey(partition))
-    if (beside !== undefined) beside.isDropped = true
+    const concurrent = this.#inFlight.concurrent.get(partitionKey(partition))
+    if (concurrent !== undefined) concurrent.isDropped = true
     held.position = offset
     held.end = offset
     this.#consumer.seek(partition, offset)
   }
 
-  /** Until `resume`, or until the partition is assigned again. `offset` is where to continue; see Consumer. */
+  /** Pauses a partition until it is resumed or reassigned. Fetching later resumes at `offset`, if it is given. */
   pause(partition: NamedPartition, offset?: Offset): void {
     const held = this.#assigned.get(partition)
     if (held === undefined) return
@@ -211,7 +214,7 @@ export class GroupConsumer {
     this.#consumer.pause(partition, offset)
   }
 
-  /** Ends a pause. */
+  /** Resumes a paused partition. */
   resume(partition: NamedPartition): void {
     const held = this.#assigned.get(partition)
     if (held === undefined) return
@@ -235,12 +238,12 @@ export class GroupConsumer {
     await this.#commit(this.#assigned.all)
   }
 
-  /** Leader epoch of the last record read before `offset`; -1: not known. */
+  /** Returns the leader epoch of the last record read before `offset`, or -1 if it is unknown. */
   epochBefore(partition: NamedPartition, offset: Offset): LeaderEpoch {
     return this.#assigned.get(partition)?.epochs.before(offset) ?? -1
   }
 
-  /** Commits exactly these offsets. Throws as `commit` does. */
+  /** Commits exactly these offsets. Throws the same errors as `commit`. */
   commitOffsets(offsets: readonly NewOffset[]): Promise<void> {
     const { commitTimeoutMs } = this.#options
     return this.#assigned.commitOffsets(
@@ -251,7 +254,8 @@ export class GroupConsumer {
   }
 
   /**
-   * Commits processed records and leaves the group. Of the last chunk, only records marked with `markProcessed` count.
+   * Commits processed records and leaves the group. In the last chunk, only records marked with `markProcessed` are
+   * committed.
    */
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
@@ -265,16 +269,16 @@ export class GroupConsumer {
     const held = this.#assigned.all
     const { clock } = this.#cluster.ports
     const deadline = clock.monotonic() + this.#options.commitTimeoutMs
-    // Without it, the session timeout removes the member.
+    // Errors are ignored: if the member cannot leave, its session will expire.
     const limited = (work: Promise<void>): Promise<void> =>
       withTimeLimit(clock, Math.max(leaveMs, deadline - clock.monotonic()), '', work).catch(() => undefined)
     try {
       if (this.#failure === undefined && held.length > 0) {
-        await limited(this.#commitUnasked(held))
+        await limited(this.#autoCommit(held))
         await this.#notify(this.#options.onRevoked, held)
       }
     } finally {
-      // Also if the callback fails, since others wait for the partitions.
+      // Leave even if the callback throws, because other members are waiting for the partitions.
       this.#assigned.remove(held)
       if (!this.#isAway && this.#member !== undefined) await limited(this.#member.leave('the consumer was closed'))
       this.#coordinator.close()
@@ -287,7 +291,7 @@ export class GroupConsumer {
       const Member =
         this.#options.protocol === 'manual'
           ? ManualMember
-          : await this.#retried(
+          : await this.#retry(
               () => this.isClosed,
               () => groupProtocol(cluster, this.#options),
             )
@@ -304,9 +308,9 @@ export class GroupConsumer {
     }
   }
 
-  /** Retries as long as it takes, or until `isOver`. */
-  #retried<T>(isOver: () => boolean, work: () => Promise<T>): Promise<T | undefined> {
-    return retriedForMember(this.#cluster, isOver, (error) => this.#reportRetry(error), work)
+  /** Retries transient errors indefinitely, until `isOver` returns true. */
+  #retry<T>(isOver: () => boolean, work: () => Promise<T>): Promise<T | undefined> {
+    return retryForMember(this.#cluster, isOver, (error) => this.#reportRetry(error), work)
   }
 
   #join(): void {
@@ -316,19 +320,19 @@ export class GroupConsumer {
   }
 
   /**
-   * The application works too long, or hangs: others get its partitions, and read from the last commit on. As in
-   * Kafka's clients, a static member only stops its heartbeats.
+   * Leaves the group after a poll timeout, so that other members can take over from the last committed offsets. As in
+   * Kafka's clients, a static member only stops sending heartbeats.
    */
   async #leaveUntilNext(): Promise<void> {
     if (this.#member === undefined) return this.#polls.restart()
-    const held = this.#work.last
-    await this.#commitUnasked(this.#assigned.all)
+    const held = this.#inFlight.last
+    await this.#autoCommit(this.#assigned.all)
     if (!this.#polls.isExceeded || this.isClosed) return
     this.#isAway = true
     const { groupId, maxPollIntervalMs } = this.#options
-    const loss = lostPartitions(groupId, { maxPollIntervalMs, inWork: held && this.#assigned.get(held) })
+    const loss = lostPartitions(groupId, { maxPollIntervalMs, inFlight: held && this.#assigned.get(held) })
     this.#reportRetry(loss)
-    void this.#member.leave('the application did not ask for records within maxPollIntervalMs')
+    void this.#member.leave('the application did not poll within maxPollIntervalMs')
     await this.#loseAll(loss)
   }
 
@@ -344,23 +348,23 @@ export class GroupConsumer {
   async #reconcile(target: readonly NamedPartition[]): Promise<void> {
     if (this.#closing !== undefined) return
     const losses = this.#lossCount
-    const wanted = new Set(target.map(partitionKey))
-    const revoked = this.#assigned.all.filter((each) => !wanted.has(partitionKey(each)))
+    const targetKeys = new Set(target.map(partitionKey))
+    const revoked = this.#assigned.all.filter((held) => !targetKeys.has(partitionKey(held)))
     if (revoked.length > 0) await this.#revoke(revoked)
     if (losses !== this.#lossCount || this.#closing !== undefined) return
-    const added = target.filter((each) => this.#assigned.get(each) === undefined)
+    const added = target.filter((partition) => this.#assigned.get(partition) === undefined)
     if (added.length > 0) await this.#addPartitions(added)
   }
 
   async #revoke(partitions: readonly AssignedPartition[]): Promise<void> {
     const losses = this.#lossCount
-    for (const each of partitions) {
-      each.isRevoked = true
-      this.#consumer.unassign(each.topic, each.partition)
+    for (const partition of partitions) {
+      partition.isRevoked = true
+      this.#consumer.unassign(partition.topic, partition.partition)
     }
     await this.#waitUntilProcessed(partitions)
     if (losses !== this.#lossCount || this.#closing !== undefined) return
-    await this.#commitUnasked(partitions)
+    await this.#autoCommit(partitions)
     if (losses !== this.#lossCount || this.#closing !== undefined) return
     this.#assigned.remove(partitions)
     await this.#notify(this.#options.onRevoked, partitions)
@@ -369,31 +373,31 @@ export class GroupConsumer {
   async #addPartitions(partitions: readonly NamedPartition[]): Promise<void> {
     const losses = this.#lossCount
     const isOver = (): boolean => losses !== this.#lossCount || this.#closing !== undefined
-    const starts = await this.#retried(isOver, () =>
+    const starts = await this.#retry(isOver, () =>
       startPositions(this.#cluster, this.#coordinator, this.#options, partitions, this.membership, (name) =>
         this.#assigned.topicBefore(name),
       ),
     )
     if (starts === undefined || isOver()) return
-    for (const each of starts) this.#assigned.add(each)
+    for (const start of starts) this.#assigned.add(start)
     // The application may seek and pause in its callback.
     await this.#notify(this.#options.onAssigned, partitions)
     if (isOver()) return
     this.#consumer.assign(
       starts.map(({ topic, partition, position, epochs }) => ({ topic, partition, offset: position, epochs })),
     )
-    for (const each of starts) if (each.isPaused) this.#consumer.pause(each)
+    for (const start of starts) if (start.isPaused) this.#consumer.pause(start)
   }
 
-  /** The position is not in the log: retention deleted it, or it never existed. */
+  /** Applies the offset reset policy to a position that was deleted by retention or never existed. */
   async #resetOffset(partition: NamedPartition): Promise<void> {
     const held = this.#assigned.get(partition)
     const end = held?.end
     const isOver = (): boolean => this.#closing !== undefined || this.#assigned.get(partition) !== held
-    const [found] = (await this.#retried(isOver, () => resetOffsets(this.#cluster, this.#options, [partition]))) ?? []
-    if (found === undefined || held === undefined || isOver()) return
-    // The application may have chosen another position meanwhile.
-    const move = { ...partition, from: held.position, to: held.end === end ? found.offset : held.end }
+    const [reset] = (await this.#retry(isOver, () => resetOffsets(this.#cluster, this.#options, [partition]))) ?? []
+    if (reset === undefined || held === undefined || isOver()) return
+    // If the application called `seek` in the meantime, keep its position.
+    const move = { ...partition, from: held.position, to: held.end === end ? reset.offset : held.end }
     held.position = move.to
     held.end = move.to
     held.committed = -1
@@ -406,14 +410,14 @@ export class GroupConsumer {
     else this.#reportRetry(new AnswerError('OFFSET_OUT_OF_RANGE', '', text))
   }
 
-  /** Without a callback, the application must want a reset for this to be right. */
-  #truncated(truncation: Truncation): void {
+  /** Handles a log truncation. Without a callback, the consumer continues only if it has an offset reset policy. */
+  #handleTruncation(truncation: Truncation): void {
     const held = this.#assigned.get(truncation)
     const { onTruncation, offsetReset } = this.#options
     if (held === undefined) return
     const error = new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
     if (onTruncation === undefined && offsetReset === 'none') return this.#fail(error)
-    // The chunk in work may end behind the cut: what is processed of it counts only up to there.
+    // The chunk in flight may extend past the truncation point. Do not commit beyond that point.
     held.end = truncation.to
     held.position = Math.min(held.position, held.end)
     held.committed = -1
@@ -433,22 +437,26 @@ export class GroupConsumer {
     await this.#notify((partitions) => onLost?.(partitions, loss), held).catch((error: unknown) => this.#fail(error))
   }
 
-  /** Resolves once the application has processed what it has of these partitions. */
+  /** Resolves once the application has finished the in-flight chunks of these partitions. */
   async #waitUntilProcessed(partitions: readonly NamedPartition[]): Promise<void> {
     const losses = this.#lossCount
-    while (losses === this.#lossCount && !this.isClosed && partitions.some((each) => this.#work.includes(each)))
-      await this.#work.change()
+    while (
+      losses === this.#lossCount &&
+      !this.isClosed &&
+      partitions.some((partition) => this.#inFlight.includes(partition))
+    )
+      await this.#inFlight.change()
   }
 
   #finishProcessing(): void {
-    if (this.#work.last !== undefined)
-      this.markProcessed(this.#work.last.topic, this.#work.last.partition, this.#work.last.nextOffset)
+    if (this.#inFlight.last !== undefined)
+      this.markProcessed(this.#inFlight.last.topic, this.#inFlight.last.partition, this.#inFlight.last.nextOffset)
     this.#stopProcessing()
   }
 
   #stopProcessing(): void {
-    this.#work.last = undefined
-    this.#work.changed()
+    this.#inFlight.last = undefined
+    this.#inFlight.changed()
   }
 
   async #commit(partitions: readonly AssignedPartition[]): Promise<void> {
@@ -456,7 +464,7 @@ export class GroupConsumer {
     await this.#assigned.commit(partitions, () => this.#member?.membership, this.#options.commitTimeoutMs)
   }
 
-  async #commitUnasked(partitions: readonly AssignedPartition[]): Promise<void> {
+  async #autoCommit(partitions: readonly AssignedPartition[]): Promise<void> {
     if (this.#options.commits === 'manual') return
     await this.#commit(partitions).catch((error: unknown) => this.#reportRetry(error))
   }
@@ -465,7 +473,7 @@ export class GroupConsumer {
     const { autoCommitMs } = this.#options
     if (autoCommitMs === undefined || this.isClosed) return
     this.#timer = this.#cluster.ports.clock.after(autoCommitMs, () => {
-      void this.#commitUnasked(this.#assigned.all).finally(() => this.#commitLater())
+      void this.#autoCommit(this.#assigned.all).finally(() => this.#commitLater())
     })
   }
 

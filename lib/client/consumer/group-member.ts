@@ -9,23 +9,23 @@ import type { GroupAssignor } from './range-assignor.ts'
 /** A member's subscription and timeouts. */
 export interface MemberOptions {
   readonly topics: readonly string[]
-  /** RE2 expression for further topics; only with the consumer protocol. */
+  /** An RE2 pattern for additional topics. Consumer protocol only. */
   readonly topicRegex: string | undefined
   /** Makes the member static: it keeps its partitions if it rejoins within the session timeout. */
   readonly instanceId: string | undefined
   readonly rackId: string | undefined
   /** How long this member may take to revoke partitions in a rebalance. */
   readonly rebalanceTimeoutMs: Millis
-  /** Only with the classic protocol; in the consumer protocol the coordinator decides. */
+  /** Used only with the classic protocol. With the consumer protocol, the coordinator sets the timeout. */
   readonly sessionTimeoutMs: Millis
   readonly heartbeatIntervalMs: Millis
-  /** Server-side assignor, by default the coordinator's. Only with the consumer protocol. */
+  /** The server-side assignor, or undefined for the coordinator's default. Consumer protocol only. */
   readonly assignor: string | undefined
-  /** By default ranges. Only with the classic protocol. */
+  /** The client-side assignor, by default the range assignor. Classic protocol only. */
   readonly classicAssignor: GroupAssignor
 }
 
-/** Implemented by the group consumer. */
+/** Callbacks through which a member notifies its group consumer. */
 export interface MemberListener {
   /** Revokes partitions that are not in this assignment, then adds new ones. Resolves once both are done. */
   reconcile(partitions: readonly NamedPartition[]): Promise<void>
@@ -37,8 +37,8 @@ export interface MemberListener {
   retrying(error: Error): void
 }
 
-/** What a member works with. */
-export interface MemberPorts {
+/** Dependencies of a group member. */
+export interface MemberDeps {
   readonly cluster: Cluster
   readonly coordinator: GroupCoordinator
   readonly options: MemberOptions
@@ -51,6 +51,9 @@ export interface GroupMember {
   readonly membership: Membership
   /** Joins the group and rejoins when necessary. */
   start(): void
-  /** A static member leaves only temporarily. Does not revoke partitions; never rejects. Brokers log the reason. */
+  /**
+   * Leaves the group without revoking partitions. A static member leaves only temporarily. Brokers log the reason.
+   * Never rejects.
+   */
   leave(reason: string): Promise<void>
 }

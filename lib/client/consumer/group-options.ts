@@ -7,14 +7,14 @@ import type { ConsumerOptions } from './consumer-options.ts'
 import type { MemberOptions } from './group-member.ts'
 import { rangeAssignor } from './range-assignor.ts'
 
-/** See `defaultGroupOptions`. */
+/** Group settings and callbacks. See `defaultGroupOptions` for the defaults. */
 export interface GroupConsumerOptions extends Partial<Omit<MemberOptions, 'topics'>> {
-  /** '' with the protocol `manual`: nothing is committed. */
+  /** The group id. With the `manual` protocol it may be empty, in which case nothing is committed. */
   readonly groupId: string
   readonly topics: readonly string[]
   /**
-   * `newest`: the consumer protocol (KIP-848) if the cluster supports it, else the classic one. `manual`: does not join
-   * the group; see `assign`.
+   * `newest` uses the consumer protocol (KIP-848) if the cluster supports it, and the classic protocol otherwise.
+   * `manual` does not join the group; see `assign`.
    */
   readonly protocol?: 'newest' | 'consumer' | 'classic' | 'manual'
   /**
@@ -22,15 +22,15 @@ export interface GroupConsumerOptions extends Partial<Omit<MemberOptions, 'topic
    * OFFSET_OUT_OF_RANGE.
    */
   readonly offsetReset?: 'earliest' | 'latest' | 'none'
-  /** undefined: not at intervals. */
+  /** Interval between automatic commits, or undefined to disable periodic commits. */
   readonly autoCommitMs?: Millis | undefined
-  /** `manual`: only `commit` and `commitOffsets` commit, not revocations and `close`. */
+  /** With `manual`, offsets are committed only by `commit` and `commitOffsets`, not on revocation or `close`. */
   readonly commits?: 'automatic' | 'manual'
-  /** Limit for the retries of a commit, also on `close`. */
+  /** Timeout for a commit including its retries. It also applies to `close`. */
   readonly commitTimeoutMs?: Millis
   /**
-   * How long the application may take until it asks for records again; then the member leaves the group until it does.
-   * Not for applications that process records apart from `next`.
+   * Maximum time between polls, after which the member leaves the group until the next poll. Do not set it if the
+   * application processes records independently of its calls to `next`.
    */
   readonly maxPollIntervalMs?: Millis
   readonly consumer?: Partial<ConsumerOptions>
@@ -38,11 +38,11 @@ export interface GroupConsumerOptions extends Partial<Omit<MemberOptions, 'topic
   readonly onAssigned?: (partitions: readonly NamedPartition[]) => void | Promise<void>
   /** Called after the last commit, before the partitions are assigned to other members. */
   readonly onRevoked?: (partitions: readonly NamedPartition[]) => void | Promise<void>
-  /** Called when other members may already read these partitions; `reason` says why, for people. */
+  /** Called when partitions were lost and other members may already own them. `reason` describes the cause. */
   readonly onLost?: (partitions: readonly NamedPartition[], reason: Error) => void | Promise<void>
   /**
-   * Called when processed records are gone from the log, before those that took their offsets are returned. By default,
-   * `offsetReset` decides: `none` throws OFFSET_OUT_OF_RANGE, others go on.
+   * Called when log truncation has removed processed records, before their replacements are returned. Without a
+   * callback, the consumer continues, or throws OFFSET_OUT_OF_RANGE if `offsetReset` is `none`.
    */
   readonly onTruncation?: (truncation: Truncation) => void
   /** Called with each error that is retried. */
@@ -61,11 +61,11 @@ export const defaultGroupOptions = {
   classicAssignor: rangeAssignor,
 } as const satisfies Partial<GroupConsumerOptions>
 
-/** With the defaults. */
+/** Group options with the defaults applied. */
 export type GroupOptions = GroupConsumerOptions &
   Required<Pick<GroupConsumerOptions, Exclude<keyof typeof defaultGroupOptions, 'autoCommitMs'>>>
 
-/** The part that the member needs. */
+/** Extracts the options that a group member needs. */
 export function memberOptions(options: GroupOptions): MemberOptions {
   const { topics, topicRegex, instanceId, rackId, rebalanceTimeoutMs, sessionTimeoutMs, assignor, classicAssignor } =
     options

@@ -8,8 +8,8 @@ import { ConsumerMember } from './consumer-member.ts'
 import type { GroupOptions } from './group-options.ts'
 
 /**
- * The protocol of the options, or the newest one that the cluster supports. Throws ClientError `unsupported` if it
- * cannot serve the options, and other errors if no broker answers.
+ * Returns the member class for the configured protocol, or for the newest one that the cluster supports. Throws
+ * ClientError `unsupported` if the cluster cannot satisfy the options, and other errors if no broker responds.
  */
 export async function groupProtocol(
   cluster: Cluster,

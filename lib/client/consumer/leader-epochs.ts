@@ -1,10 +1,10 @@
 /**
- * The leader epochs of the records that were read from a partition. Two logs with a record of the same epoch at an
- * offset are equal below it, so the epochs tell what another leader has of these records (KIP-320).
+ * Tracks the leader epochs of the records read from a partition. If two logs have the same epoch at an offset, they are
+ * identical up to that offset, so the epochs show which of these records a new leader has (KIP-320).
  */
 import { type LeaderEpoch, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
 
-/** The largest epoch up to the requested one that a leader's log has, and its end (exclusive). */
+/** The largest epoch in the leader's log that does not exceed the requested one, and its exclusive end offset. */
 export interface EpochEnd {
   readonly epoch: LeaderEpoch
   readonly endOffset: Offset
@@ -15,18 +15,20 @@ interface Run {
   readonly from: Offset
 }
 
-/** More elections than that are forgotten, the oldest first. */
+/** Maximum number of epochs to track. The oldest are evicted first. */
 const maxRuns = 100
 
-/** Covers one stretch of offsets without gaps. */
+/** The leader epochs of one contiguous range of offsets. */
 export class LeaderEpochs {
-  /** The topic of these records. Zero: the one that has the name, whichever that is. */
+  /** The id of the topic that the records came from, or the zero UUID if it is unknown. */
   topicId: TopicId = zeroUuid
-  /** In order. Each ends where the next one begins. */
+  /** Runs in offset order. Each run ends where the next one starts. */
   #runs: Run[] = []
   #end: Offset = -1
 
-  /** The epochs before a committed offset: that of the previous record is known, if it is not -1. */
+  /**
+   * Creates the history for a committed offset. `epoch` belongs to the preceding record, and is -1 if it is unknown.
+   */
   static committed(offset: Offset, epoch: LeaderEpoch, topicId: TopicId = zeroUuid): LeaderEpochs {
     const epochs = new LeaderEpochs()
     epochs.topicId = topicId
@@ -37,14 +39,14 @@ export class LeaderEpochs {
   /** The epoch of the record before `offset`; -1 if it is not known. */
   before(offset: Offset): LeaderEpoch {
     if (offset > this.#end) return -1
-    for (let at = this.#runs.length - 1; at >= 0; at--) {
-      const run = this.#runs[at] as Run
+    for (let index = this.#runs.length - 1; index >= 0; index--) {
+      const run = this.#runs[index] as Run
       if (run.from < offset) return run.epoch
     }
     return -1
   }
 
-  /** Records of this epoch were read. After a seek, those elsewhere are forgotten. */
+  /** Records that the range [from, to) was read in this epoch. A gap, as after a seek, discards the earlier history. */
   add(epoch: LeaderEpoch, from: Offset, to: Offset): void {
     if (from < this.#end) this.cut(from)
     if (from !== this.#end) this.#runs = []
@@ -54,13 +56,16 @@ export class LeaderEpochs {
     if (this.#runs.length > maxRuns) this.#runs.shift()
   }
 
-  /** Forgets the records from `offset` on. */
+  /** Discards the history at and after `offset`. */
   cut(offset: Offset): void {
     this.#runs = this.#runs.filter(({ from }) => from < offset)
     this.#end = Math.min(this.#end, offset)
   }
 
-  /** Up to where a leader may have the records that were read below `offset`; `end` is its end of `before(offset)`. */
+  /**
+   * Returns the highest offset, at most `offset`, up to which the leader's log may match the records that were read.
+   * `end` is the leader's response for the epoch `before(offset)`.
+   */
   sharedWith(end: EpochEnd, offset: Offset): Offset {
     const foreign = this.#runs.find(({ epoch }) => epoch > end.epoch)
     return Math.min(offset, end.endOffset, foreign?.from ?? Infinity)

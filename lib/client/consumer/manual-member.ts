@@ -1,24 +1,24 @@
 /**
- * Stands in for a group member where the application assigns partitions itself. The coordinator does not know it: it
- * may commit while the group has no members, but nothing keeps others from reading the same partitions.
+ * Replaces the group member when the application assigns partitions manually. The coordinator does not know about it.
+ * It can commit while the group has no members, but nothing prevents other consumers from reading the same partitions.
  */
 import { type Membership, noMember } from '../admin/group-offsets.ts'
 import type { NamedPartition } from '../topic-partition.ts'
-import type { GroupMember, MemberPorts } from './group-member.ts'
+import type { GroupMember, MemberDeps } from './group-member.ts'
 
-/** By default, all partitions that the topics have at the start. */
+/** A member that initially assigns itself all existing partitions of its topics, until `assign` is called. */
 export class ManualMember implements GroupMember {
   readonly membership: Membership = noMember
-  readonly #ports: MemberPorts
-  /** Reconciliations run one after another. */
+  readonly #deps: MemberDeps
+  /** Reconciliations run sequentially. */
   #reconciling: Promise<void> = Promise.resolve()
 
-  constructor(ports: MemberPorts) {
-    this.#ports = ports
+  constructor(ports: MemberDeps) {
+    this.#deps = ports
   }
 
   start(): void {
-    if (this.#ports.options.topics.length > 0) this.#reconcile(() => this.#allPartitions())
+    if (this.#deps.options.topics.length > 0) this.#reconcile(() => this.#allPartitions())
   }
 
   /** Replaces the assignment. */
@@ -31,14 +31,14 @@ export class ManualMember implements GroupMember {
   }
 
   #reconcile(target: () => Promise<readonly NamedPartition[]>): void {
-    const { listener } = this.#ports
+    const { listener } = this.#deps
     this.#reconciling = this.#reconciling
       .then(async () => listener.reconcile(await target()))
       .catch((error: unknown) => listener.failed(error instanceof Error ? error : new Error(String(error))))
   }
 
   async #allPartitions(): Promise<readonly NamedPartition[]> {
-    const { cluster, options } = this.#ports
+    const { cluster, options } = this.#deps
     const topics = await Promise.all(
       options.topics.map((name) => cluster.retryTopic(options.rebalanceTimeoutMs, () => cluster.topic(name))),
     )

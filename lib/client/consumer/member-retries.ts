@@ -1,4 +1,4 @@
-/** What a member of a group tries again. */
+/** The retry policy of group members. */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { isTransient } from '../errors.ts'
@@ -6,13 +6,13 @@ import { isTransient } from '../errors.ts'
 /** Errors of a member that has not learned its new epoch yet. */
 const epochErrors: ReadonlySet<string> = new Set(['STALE_MEMBER_EPOCH', 'REBALANCE_IN_PROGRESS'])
 
-/** As `isTransient`, but also true for errors that end with the next heartbeat. */
+/** Like `isTransient`, but also true for errors that the next heartbeat resolves. */
 export function isTransientForMember(error: unknown): boolean {
   return isTransient(error) || (error instanceof Error && 'error' in error && epochErrors.has(String(error.error)))
 }
 
-/** Retries as long as it takes, or until `isOver`. */
-export async function retriedForMember<T>(
+/** Retries transient errors indefinitely. Returns undefined once `isOver` returns true. */
+export async function retryForMember<T>(
   cluster: Cluster,
   isOver: () => boolean,
   report: (error: unknown) => void,

@@ -1,11 +1,11 @@
-/** Groups say nothing about topics that do not exist: their members wait for them in silence. */
+/** Warns about subscribed topics that do not exist. The group protocol reports no error for them. */
 import type { Millis } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'
 import { AnswerError, isTransient } from '../errors.ts'
 
 const checkMs: Millis = 3000
 
-/** Reports each missing topic again and again, until it is there or `isOver`. */
+/** Reports each missing topic periodically, until it exists or `isOver` returns true. */
 export async function reportMissingTopics(
   cluster: Cluster,
   topics: readonly string[],

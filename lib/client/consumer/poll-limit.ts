@@ -1,17 +1,17 @@
 /**
- * Notices an application that does not come back for records, because its work takes too long or hangs. It may work on
- * several things at once.
+ * Enforces `maxPollIntervalMs`: detects an application that stops polling because it is slow or hung. The application
+ * may be processing several tasks concurrently.
  */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/ports.ts'
 
-/** Starts with the construction. */
+/** The poll timer. It starts running on construction. */
 export class PollLimit {
   readonly #clock: Clock
   readonly #limitMs: Millis
   readonly #onExceeded: () => void
-  /** Since when the application works on what, the longest first. */
-  readonly #works = new Map<object, Millis>()
+  /** The start time of each task in progress, oldest first. */
+  readonly #startTimes = new Map<object, Millis>()
   #isStopped = false
   #timer: Timer | undefined
 
@@ -19,38 +19,38 @@ export class PollLimit {
     this.#clock = clock
     this.#limitMs = limitMs
     this.#onExceeded = onExceeded
-    this.#works.set(this, clock.monotonic())
+    this.#startTimes.set(this, clock.monotonic())
     this.#check()
   }
 
-  /** Whether the application waits for records. */
+  /** Whether the application is waiting for records rather than processing them. */
   get isWaiting(): boolean {
-    return this.#works.size === 0
+    return this.#startTimes.size === 0
   }
 
   get isExceeded(): boolean {
     return this.#leftMs() <= 0
   }
 
-  /** The application has ended a work, and may wait for records as long as it takes. */
-  wait(work: object = this): void {
-    this.#works.delete(work)
+  /** Marks a task as finished. Time spent waiting for records does not count toward the limit. */
+  wait(task: object = this): void {
+    this.#startTimes.delete(task)
   }
 
-  /** The application has come, or has its records: the time begins anew. */
-  restart(work: object = this): void {
-    this.#works.delete(work)
-    this.#works.set(work, this.#clock.monotonic())
+  /** Restarts a task's timer, when the application polls or receives records. */
+  restart(task: object = this): void {
+    this.#startTimes.delete(task)
+    this.#startTimes.set(task, this.#clock.monotonic())
     if (this.#timer === undefined) this.#check()
   }
 
-  /** For good. */
+  /** Stops the timer permanently. */
   stop(): void {
     this.#isStopped = true
     this.#timer?.cancel()
   }
 
-  /** One timer for many records: it looks again when the time of the last one is over. */
+  /** Checks the oldest task and reschedules itself for that task's deadline, which avoids one timer per record. */
   #check(): void {
     this.#timer = undefined
     if (this.isWaiting || this.#isStopped || this.#limitMs === Infinity) return
@@ -60,7 +60,7 @@ export class PollLimit {
   }
 
   #leftMs(): Millis {
-    const [longest = Infinity] = this.#works.values()
+    const [longest = Infinity] = this.#startTimes.values()
     return longest + this.#limitMs - this.#clock.monotonic()
   }
 }

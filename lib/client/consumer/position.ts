@@ -1,4 +1,4 @@
-/** How far a consumer has fetched a partition, and from whom. */
+/** The fetch position of a partition, and the replica that it is fetched from. */
 import { type LeaderEpoch, type Millis, type NodeId, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { PartitionFetch } from './fetch-session.ts'
@@ -17,24 +17,24 @@ export interface Position extends NamedPartition {
   /** Offset of the next fetch; buffered records are below. */
   offset: Offset
   readonly epochs: LeaderEpochs
-  /** The leader of this epoch has all records below `offset` that were read. -1: not known. */
+  /** The leader epoch in which this position was validated, or -1 if it has not been validated. */
   validIn: LeaderEpoch
   isChecking: boolean
-  /** Where the application was when the log turned out to be cut, until that is reported. */
-  cutFrom: Offset | undefined
-  /** Another replica than the leader to read from, and until when. */
+  /** The application's position when a truncation was detected. It is cleared once the truncation is reported. */
+  truncatedFrom: Offset | undefined
+  /** The preferred read replica, and the time at which that preference expires. */
   nearby: { readonly replica: NodeId; readonly until: Millis } | undefined
   lastFetch: Fetch | undefined
   isPaused: boolean
   /** Backoff: monotonic time of the next attempt. */
   notBefore: Millis
-  /** In a row. */
+  /** Number of consecutive failures. */
   failures: number
   /** Monotonic time of the first of these failures. */
   failingSince: Millis | undefined
 }
 
-/** A request for it. */
+/** A partition's fetch parameters and the position that they were derived from. */
 export interface Fetch extends PartitionFetch {
   readonly position: Position
 }
@@ -49,7 +49,7 @@ export function startOf({ topic, partition, offset, epochs = new LeaderEpochs() 
     epochs,
     validIn: -1,
     isChecking: false,
-    cutFrom: undefined,
+    truncatedFrom: undefined,
     nearby: undefined,
     lastFetch: undefined,
     isPaused: false,
@@ -59,14 +59,14 @@ export function startOf({ topic, partition, offset, epochs = new LeaderEpochs() 
   }
 }
 
-/** The next request. A topic that was created again is read from its start: everything in it is new. */
+/** Returns the next fetch for a position. A recreated topic is read from its start, because all its records are new. */
 export function fetchOf(position: Position, topicId: TopicId, leaderEpoch: LeaderEpoch): Fetch {
-  // Brokers before 2.8 have no ids.
+  // Brokers older than Kafka 2.8 have no topic ids.
   const { topic, partition, key, epochs, lastFetch } = position
   if (epochs.topicId === zeroUuid || topicId === zeroUuid) epochs.topicId = topicId
   const isNewTopic = topicId !== epochs.topicId
   const offset = isNewTopic ? 0 : position.offset
-  // Of many partitions, few have changed.
+  // Reuse the previous object, since most partitions do not change between fetches.
   if (lastFetch?.offset === offset && lastFetch.topicId === topicId && lastFetch.leaderEpoch === leaderEpoch)
     return lastFetch
   const lastEpoch = isNewTopic ? -1 : epochs.before(offset)

@@ -11,7 +11,7 @@ export interface Subscriber {
   readonly topics: readonly string[]
 }
 
-/** Computes the assignment in a classic group. All members must have one of the same name. */
+/** Computes the assignment in a classic group. All members must support an assignor with the same name. */
 export interface GroupAssignor {
   readonly name: string
   /** Returns partitions by member id. */
@@ -33,8 +33,8 @@ export function assignRanges(
   for (const [topic, count] of [...partitionCounts].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const subscribers = ordered.filter(({ topics }) => topics.includes(topic))
     let next = 0
-    subscribers.forEach(({ memberId }, at) => {
-      const size = Math.floor(count / subscribers.length) + (at < count % subscribers.length ? 1 : 0)
+    subscribers.forEach(({ memberId }, rank) => {
+      const size = Math.floor(count / subscribers.length) + (rank < count % subscribers.length ? 1 : 0)
       if (size > 0)
         assigned.get(memberId)?.push({ topic, partitions: Array.from({ length: size }, (_, index) => next + index) })
       next += size
@@ -43,7 +43,7 @@ export function assignRanges(
   return assigned
 }
 
-/** Static members first, ordered by instance id, so that a restarted one gets its old place. */
+/** Sorts static members first, by instance id, so that a restarted member gets the same partitions. */
 export function byInstance(a: Subscriber, b: Subscriber): number {
   if ((a.instanceId === null) !== (b.instanceId === null)) return a.instanceId === null ? 1 : -1
   const [first, second] =
@@ -51,5 +51,5 @@ export function byInstance(a: Subscriber, b: Subscriber): number {
   return first < second ? -1 : first > second ? 1 : 0
 }
 
-/** The default. */
+/** The default assignor for classic groups. */
 export const rangeAssignor: GroupAssignor = { name: 'range', assign: assignRanges }

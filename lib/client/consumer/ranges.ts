@@ -1,4 +1,4 @@
-/** Parts of topics: from a place to the current end, or on from there. */
+/** Reads offset ranges of partitions, either up to their current end or continuously. */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
 import { baseOffset, nextOffset } from '../../common/record-batch.ts'
@@ -18,10 +18,13 @@ export type Start =
   | { readonly kind: 'offset'; readonly offset: Offset }
   | { readonly kind: 'time'; readonly timestamp: Timestamp }
 
-/** Whole numbers from here on are times (September 2001 in milliseconds); no log has such offsets. */
+/** Integers from this value on are timestamps (September 2001 in milliseconds). No log has offsets this large. */
 const firstTimestamp = 1e12
 
-/** Parses `beginning`, `end`, `-10` for the last ten of each partition, an offset, or a time; undefined for others. */
+/**
+ * Parses `beginning`, `end`, `-10` (the last ten records of each partition), an offset, or a time. Returns undefined
+ * for anything else.
+ */
 export function parseStart(text: string, nowMs: Timestamp): Start | undefined {
   if (['beginning', 'start', 'earliest'].includes(text)) return { kind: 'beginning' }
   if (['end', 'latest'].includes(text)) return { kind: 'last', count: 0 }
@@ -31,13 +34,16 @@ export function parseStart(text: string, nowMs: Timestamp): Start | undefined {
   return timestamp === undefined || Number.isNaN(timestamp) ? undefined : { kind: 'time', timestamp }
 }
 
-/** A part of a partition, half-open. */
+/** The offset range [from, to) of a partition. */
 export interface Range extends NamedPartition {
   readonly from: Offset
   readonly to: Offset
 }
 
-/** Whole partitions, up to their current ends. Waits for their leaders. Throws AnswerError and ClientError. */
+/**
+ * Returns the full current range of each partition, waiting for leaders if necessary. Throws AnswerError and
+ * ClientError.
+ */
 export async function wholeRanges(
   cluster: Cluster,
   partitions: readonly NamedPartition[],
@@ -52,15 +58,15 @@ export async function wholeRanges(
       isolation,
     )
   const [starts, ends] = await Promise.all([listAll(earliestTimestamp), listAll(latestTimestamp)])
-  return starts.map(({ topic, partition, offset }, at) => ({
+  return starts.map(({ topic, partition, offset }, index) => ({
     topic,
     partition,
     from: offset,
-    to: ends[at]?.offset ?? offset,
+    to: ends[index]?.offset ?? offset,
   }))
 }
 
-/** The part of each range from the start on; it may be empty. Throws AnswerError and ClientError. */
+/** Moves the start of each range to `start`, which may leave the range empty. Throws AnswerError and ClientError. */
 export async function rangesFrom(
   cluster: Cluster,
   ranges: readonly Range[],
@@ -75,8 +81,8 @@ export async function rangesFrom(
           timeoutMs,
         )
       : []
-  return ranges.map((range, at) => {
-    const from = startIn(range, start, times[at]?.offset ?? -1)
+  return ranges.map((range, index) => {
+    const from = startIn(range, start, times[index]?.offset ?? -1)
     return { ...range, from: Math.min(Math.max(from, range.from), range.to) }
   })
 }
@@ -94,18 +100,21 @@ function startIn({ from, to }: Range, start: Start, atTime: Offset): Offset {
   }
 }
 
-/** Reads with an end report a missing broker. */
+/** How long to retry before reporting an unavailable broker. */
 const retryTimeoutMs: Millis = 60_000
-/** Requests for many partitions are large, so idle ones wait longer: this for each partition, within these limits. */
+/**
+ * Fetches for many partitions are expensive, so the long-poll time grows by this much per partition, within the bounds
+ * below.
+ */
 const waitEachMs: Millis = 2
 const leastWaitMs: Millis = 500
 const mostWaitMs: Millis = 5000
-/** Work between two pauses for others. */
+/** How long to run before yielding to the event loop. */
 const sliceMs: Millis = 10
 
 /**
- * Yields batches up to the ends of the ranges, or for ever with `follow`. Returns when `ended` is aborted. The cluster
- * should have no other work: brokers answer in order, so others would wait for these long polls.
+ * Yields batches up to the end of each range, or indefinitely with `follow`, until `ended` is aborted. Use a dedicated
+ * `Cluster`: brokers respond in order, so other fetches would wait behind these long polls.
  */
 export async function* readBatches(
   cluster: Cluster,
@@ -114,14 +123,14 @@ export async function* readBatches(
   ended?: AbortSignal,
   isolation: Isolation = 'readCommitted',
 ): AsyncGenerator<FetchedBatch> {
-  const wanted = follow ? ranges : ranges.filter(({ from, to }) => from < to)
-  const ends = new Map(wanted.map((range) => [partitionKey(range), follow ? Infinity : range.to]))
+  const active = follow ? ranges : ranges.filter(({ from, to }) => from < to)
+  const ends = new Map(active.map((range) => [partitionKey(range), follow ? Infinity : range.to]))
   const consumer = new Consumer(cluster, {
     isolation,
     retryTimeoutMs,
-    maxWaitMs: follow ? Math.min(mostWaitMs, Math.max(leastWaitMs, wanted.length * waitEachMs)) : leastWaitMs,
+    maxWaitMs: follow ? Math.min(mostWaitMs, Math.max(leastWaitMs, active.length * waitEachMs)) : leastWaitMs,
     onTruncation: (truncation) => {
-      // The end of a range was that of another log.
+      // After a truncation, the end of the range no longer refers to the same log.
       if (!follow) throw new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
     },
   })
@@ -129,14 +138,14 @@ export async function* readBatches(
   ended?.addEventListener('abort', close)
   try {
     if (ended?.aborted === true) return
-    consumer.assign(wanted.map(({ topic, partition, from }) => ({ topic, partition, offset: from })))
+    consumer.assign(active.map(({ topic, partition, from }) => ({ topic, partition, offset: from })))
     const { clock } = cluster.ports
     let pausedAt = clock.monotonic()
     while (ends.size > 0) {
       const batch = await consumer.nextBatch()
       if (batch === undefined) return
       const to = ends.get(partitionKey(batch)) ?? 0
-      // After compaction, the next batch may begin behind the end.
+      // After compaction, the next batch may start beyond the end of the range.
       if (baseOffset(batch.bytes) < to) yield { ...batch, to }
       if (nextOffset(batch.bytes) >= to) {
         ends.delete(partitionKey(batch))
@@ -152,7 +161,7 @@ export async function* readBatches(
   }
 }
 
-/** As `readBatches`, decoded. */
+/** Like `readBatches`, but yields decoded records. */
 export async function* readRanges(...args: Parameters<typeof readBatches>): AsyncGenerator<RecordChunk> {
   for await (const batch of readBatches(...args)) yield await decodedBatch(batch)
 }

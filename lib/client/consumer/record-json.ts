@@ -1,11 +1,11 @@
-/** Records as JSON, for people and programs: `samsa consume --json` and HTTP. */
+/** The JSON representation of records, used by `samsa consume --json` and the HTTP API. */
 import type { Offset, Timestamp } from '../../common/ids.ts'
 import type { ConsumedRecord } from './fetched-batches.ts'
 
-/** Bytes as text, or in base64 if they are not UTF-8. */
+/** Bytes as a string, or in base64 if they are not valid UTF-8. */
 export type BytesJson = string | null | { readonly base64: string }
 
-/** A record; `samsa produce --format json` reads it again. */
+/** A record in JSON form. `samsa produce --format json` accepts the same format. */
 export interface RecordJson {
   readonly topic: string
   readonly partition: number
@@ -16,25 +16,25 @@ export interface RecordJson {
   readonly headers: readonly { readonly key: string; readonly value: BytesJson }[]
 }
 
-/** Converts a record. */
+/** Converts a record to its JSON form. */
 export function recordJson(topic: string, partition: number, record: ConsumedRecord): RecordJson {
   const { offset, timestamp, key, value } = record
-  const headers = record.headers.map((each) => ({ key: each.key, value: bytesJson(each.value) }))
+  const headers = record.headers.map((header) => ({ key: header.key, value: bytesJson(header.value) }))
   return { topic, partition, offset, timestamp, key: bytesJson(key), value: bytesJson(value), headers }
 }
 
-/** The record that `recordJson` has converted. */
+/** The inverse of `recordJson`. */
 export function recordOfJson({ offset, timestamp, key, value, headers }: RecordJson): ConsumedRecord {
   return {
     offset,
     timestamp,
     key: bytesOfJson(key),
     value: bytesOfJson(value),
-    headers: headers.map((each) => ({ key: each.key, value: bytesOfJson(each.value) })),
+    headers: headers.map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
   }
 }
 
-/** The bytes that `BytesJson` stands for. */
+/** The inverse of `bytesJson`. */
 export function bytesOfJson(json: BytesJson): Buffer | null {
   if (json === null) return null
   return typeof json === 'string' ? Buffer.from(json) : Buffer.from(json.base64, 'base64')
@@ -42,7 +42,7 @@ export function bytesOfJson(json: BytesJson): Buffer | null {
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** Converts bytes. */
+/** Converts bytes to a string if they are valid UTF-8, and to base64 otherwise. */
 export function bytesJson(bytes: Buffer | null): BytesJson {
   if (bytes === null) return null
   try {

@@ -11,8 +11,9 @@ import type { GroupOptions } from './group-options.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 
 /**
- * Committed offsets, or those of `offsetReset`. A topic that was created again while its consumer was running is read
- * from its beginning. `topicBefore` is the topic that had the name then. Throws AnswerError and ClientError.
+ * Returns the committed offset of each partition, or else the offset given by `offsetReset`. A topic that was recreated
+ * while this consumer was running is read from its start; `topicBefore` returns its previous id. Throws AnswerError and
+ * ClientError.
  */
 export async function startPositions(
   cluster: Cluster,
@@ -24,45 +25,47 @@ export async function startPositions(
 ): Promise<readonly AssignedPartition[]> {
   const offsets =
     options.groupId === '' ? [] : await fetchOffsets(coordinator, partitions, options.commitTimeoutMs, membership)
-  const committed = new Map(offsets.map((each) => [partitionKey(each), each]))
-  const uncommitted = partitions.filter((each) => !committed.has(partitionKey(each)))
-  const again = await createdAgain(cluster, new Set(uncommitted.map(({ topic }) => topic)), topicBefore)
-  const fresh = uncommitted.filter(({ topic }) => !again.has(topic))
-  const reset = new Map((await resetOffsets(cluster, options, fresh)).map((each) => [partitionKey(each), each.offset]))
+  const committed = new Map(offsets.map((offset) => [partitionKey(offset), offset]))
+  const uncommitted = partitions.filter((partition) => !committed.has(partitionKey(partition)))
+  const recreated = await recreatedTopics(cluster, new Set(uncommitted.map(({ topic }) => topic)), topicBefore)
+  const fresh = uncommitted.filter(({ topic }) => !recreated.has(topic))
+  const reset = new Map(
+    (await resetOffsets(cluster, options, fresh)).map((result) => [partitionKey(result), result.offset]),
+  )
   return partitions.map(({ topic, partition }) => {
     const key = partitionKey({ topic, partition })
-    const known = committed.get(key)
-    const start = known?.offset ?? reset.get(key) ?? 0
+    const commit = committed.get(key)
+    const start = commit?.offset ?? reset.get(key) ?? 0
     return {
       topic,
       partition,
       position: start,
       end: start,
-      epochs: LeaderEpochs.committed(start, known?.leaderEpoch ?? -1),
-      committed: known?.offset ?? -1,
+      epochs: LeaderEpochs.committed(start, commit?.leaderEpoch ?? -1),
+      committed: commit?.offset ?? -1,
       isPaused: false,
       isRevoked: false,
     }
   })
 }
 
-async function createdAgain(
+async function recreatedTopics(
   cluster: Cluster,
   names: ReadonlySet<string>,
   topicBefore: (name: string) => TopicId | undefined,
 ): Promise<ReadonlySet<string>> {
-  const found = new Set<string>()
+  const recreated = new Set<string>()
   for (const name of names) {
     const before = topicBefore(name)
     if (before === undefined) continue
     cluster.markStale(name)
     const { id } = await cluster.topic(name)
-    if (id !== zeroUuid && id !== before) found.add(name)
+    if (id !== zeroUuid && id !== before) recreated.add(name)
   }
-  return found
+  return recreated
 }
 
-/** The offsets that `offsetReset` demands. Throws as `startPositions` does. */
+/** Looks up the offsets given by the `offsetReset` policy. Throws AnswerError and ClientError. */
 export async function resetOffsets(
   cluster: Cluster,
   { groupId, offsetReset, commitTimeoutMs, consumer }: GroupOptions,

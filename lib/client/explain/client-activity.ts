@@ -1,4 +1,4 @@
-/** What Samsa's nodes remember of the clients of a group. Other brokers know nothing of this. */
+/** Queries Samsa's nodes for the recent activity of a group's clients. Other Kafka brokers do not track it. */
 import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { describeGroupActivity } from '../../protocol/schemas/10005-describe-group-activity.ts'
 import type { GroupDescription } from '../admin/groups.ts'
@@ -6,31 +6,31 @@ import type { Cluster } from '../cluster.ts'
 import { AnswerError, ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 
-/** A client, as DescribeGroups shows it. */
+/** A client's id and host, as reported by DescribeGroups. */
 export interface ClientName {
   readonly clientId: string
   readonly clientHost: string
 }
 
-/** A member that the coordinator has heard of. */
+/** A member and the time of its last request to the coordinator. */
 export interface SeenMember extends ClientName {
   readonly memberId: string
   readonly at: Timestamp
   readonly isConnected: boolean
 }
 
-/** A member that is gone. */
+/** A member that has left, disconnected or expired. */
 export interface EndedMember extends ClientName {
   readonly memberId: string
   readonly at: Timestamp
   readonly livedMs: Millis
-  /** left, disconnected, expired */
+  /** One of `left`, `disconnected` or `expired`. */
   readonly how: string
   readonly reason: string | null
 }
 
-/** A request that was refused for lack of rights. */
-export interface Refusal extends ClientName {
+/** A request that was denied by ACLs. */
+export interface DeniedRequest extends ClientName {
   readonly at: Timestamp
   readonly principal: string
   readonly operation: string
@@ -38,58 +38,64 @@ export interface Refusal extends ClientName {
   readonly resourceName: string
 }
 
-/** The last fetch of a connection, and where its first one began. */
-export interface Fetching extends ClientName {
+/** The time of a connection's latest fetch, and the offsets of its first fetch. */
+export interface FetchActivity extends ClientName {
   readonly at: Timestamp
   readonly positions: readonly (NamedPartition & { readonly offset: Offset })[]
 }
 
-/** The clients of a group. */
+/** The recent activity of a group's clients. */
 export interface ClientActivity {
   readonly members: readonly SeenMember[]
   /** Oldest first. */
   readonly ended: readonly EndedMember[]
-  readonly fetches: readonly Fetching[]
-  readonly refusals: readonly Refusal[]
+  readonly fetches: readonly FetchActivity[]
+  readonly refusals: readonly DeniedRequest[]
 }
 
 const maxWaitMs: Millis = 2000
 
-/** undefined if the coordinator is none of Samsa's nodes, or does not answer. Other nodes may be silent. */
+/**
+ * Collects client activity from all nodes. Returns undefined if the coordinator is not a Samsa node or does not
+ * respond. Other nodes that do not respond are skipped.
+ */
 export async function clientActivity(
   cluster: Cluster,
   groupId: string,
   group: Pick<GroupDescription, 'coordinator' | 'members'> | undefined,
 ): Promise<ClientActivity | undefined> {
-  const ask = async (id: NodeId, clients: readonly ClientName[]) => {
+  const query = async (id: NodeId, clients: readonly ClientName[]) => {
     try {
-      // Apache Kafka closes the connection.
+      // Use a spare connection, because Apache Kafka closes the connection on an unknown API key.
       const connection = await cluster.broker(id, 'spare')
       const settings = { unadvertised: true, timeoutMs: maxWaitMs } as const
-      const answer = await connection.request(describeGroupActivity, { groupId, clients }, settings)
-      return answer.errorCode === 0 ? answer : undefined
+      const response = await connection.request(describeGroupActivity, { groupId, clients }, settings)
+      return response.errorCode === 0 ? response : undefined
     } catch (error) {
       if (error instanceof ClientError || error instanceof AnswerError) return undefined
       throw error
     }
   }
   const { brokers } = await cluster.metadata([])
-  const known = group?.members ?? []
-  const first = group === undefined ? undefined : await ask(group.coordinator, known.map(nameOf))
+  const members = group?.members ?? []
+  const first = group === undefined ? undefined : await query(group.coordinator, members.map(nameOf))
   if (group !== undefined && first === undefined) return undefined
-  const clients = [...known, ...(first?.ended ?? [])].map(nameOf)
+  const clients = [...members, ...(first?.ended ?? [])].map(nameOf)
   const others = await Promise.all(
-    brokers.filter(({ id }) => id !== group?.coordinator).map(({ id }) => ask(id, clients)),
+    brokers.filter(({ id }) => id !== group?.coordinator).map(({ id }) => query(id, clients)),
   )
-  const answers = [first, ...others].filter((answer) => answer !== undefined)
-  if (answers.length === 0) return undefined
+  const responses = [first, ...others].filter((response) => response !== undefined)
+  if (responses.length === 0) return undefined
   const now = cluster.ports.clock.now()
-  const dated = <T extends { readonly agoMs: Millis }>({ agoMs, ...each }: T) => ({ ...each, at: now - agoMs })
+  const withTimestamp = <T extends { readonly agoMs: Millis }>({ agoMs, ...entry }: T) => ({
+    ...entry,
+    at: now - agoMs,
+  })
   return {
-    members: (first?.members ?? []).map(dated),
-    ended: (first?.ended ?? []).map(dated),
-    fetches: answers.flatMap(({ fetches }) => fetches.map(dated)),
-    refusals: answers.flatMap(({ refusals }) => refusals.map(dated)).sort((a, b) => b.at - a.at),
+    members: (first?.members ?? []).map(withTimestamp),
+    ended: (first?.ended ?? []).map(withTimestamp),
+    fetches: responses.flatMap(({ fetches }) => fetches.map(withTimestamp)),
+    refusals: responses.flatMap(({ refusals }) => refusals.map(withTimestamp)).sort((a, b) => b.at - a.at),
   }
 }
 

@@ -1,4 +1,4 @@
-/** Says why a group stands still, on any Kafka cluster: gathers evidence, and asks each rule what it shows. */
+/** Diagnoses why a consumer group is stuck, on any Kafka cluster, by gathering evidence and applying rules to it. */
 import type { Millis } from '../../common/ids.ts'
 import { plural } from '../../common/quantities.ts'
 import { committedOffsets } from '../admin/group-offsets.ts'
@@ -7,20 +7,20 @@ import { AnswerError } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { clientActivity } from './client-activity.ts'
-import { type Finding, placesText, type Stalled, stalledPartitions } from './finding.ts'
+import { type Finding, formatPartitions, type Stalled, stalledPartitions } from './finding.ts'
 import { gatherEvidence, type GroupEvidence } from './group-evidence.ts'
 import { rules, symptoms } from './rules/all.ts'
 import type { Case } from './rules/rule.ts'
-import { maybeAtEnd } from './rules/start.ts'
+import { startedAtEndHint } from './rules/start.ts'
 import { refusalFinding } from './rules/waiting.ts'
 
-/** Longer than consumers take between two commits by default. */
+/** How long to watch a group for commits. It exceeds the default auto-commit interval of 5 seconds. */
 export const watchMs: Millis = 6000
 
 /**
- * The causes found, the main one first; without a cause, a finding says so. `onWatch` is called before the group is
- * watched for some seconds, which only happens if it may stand still. Throws AnswerError, such as GROUP_ID_NOT_FOUND,
- * and ClientError.
+ * Returns the findings for a group, most important first, or a single finding with cause `none`. If the group appears
+ * to be stuck, calls `onWatch` and then watches it for a few seconds to confirm. Throws AnswerError, such as
+ * GROUP_ID_NOT_FOUND, and ClientError.
  */
 export async function explainGroup(
   cluster: Cluster,
@@ -32,7 +32,7 @@ export async function explainGroup(
   try {
     evidence = await gatherEvidence(cluster, groupId, timeoutMs)
   } catch (error) {
-    return [await refusedBefore(cluster, groupId, error)]
+    return [await explainMissingGroup(cluster, groupId, error)]
   }
   const stalled = stalledPartitions(evidence)
   if (stalled.length === 0 || evidence.group.members.length === 0 || evidence.areOffsetsHeld)
@@ -40,15 +40,15 @@ export async function explainGroup(
   onWatch()
   await new Promise<void>((resolve) => void cluster.ports.clock.after(watchMs, resolve))
   const now = await committedOffsets(new GroupCoordinator(cluster, groupId), timeoutMs)
-  const offsets = new Map(now.map((each) => [partitionKey(each), each.offset]))
-  const still = stalled.filter(
+  const offsets = new Map(now.map((commit) => [partitionKey(commit), commit.offset]))
+  const stillStalled = stalled.filter(
     ({ partition }) => (offsets.get(partitionKey(partition)) ?? null) === partition.committed,
   )
-  return findingsOf(evidence, still)
+  return findingsOf(evidence, stillStalled)
 }
 
-/** A client without the right to join leaves no group behind. Throws `error` if that is not the reason. */
-async function refusedBefore(cluster: Cluster, groupId: string, error: unknown): Promise<Finding> {
+/** Explains a group that does not exist because ACLs denied its clients. Rethrows `error` in any other case. */
+async function explainMissingGroup(cluster: Cluster, groupId: string, error: unknown): Promise<Finding> {
   const isMissing = error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND'
   const clients = isMissing ? await clientActivity(cluster, groupId, undefined) : undefined
   const who = `${groupId} does not exist, and a client`
@@ -57,13 +57,13 @@ async function refusedBefore(cluster: Cluster, groupId: string, error: unknown):
   return finding
 }
 
-/** What the rules find, each for the partitions that earlier ones have not explained. */
+/** Applies the rules in order. Each rule sees only the stalled partitions that earlier rules have not explained. */
 export function findingsOf(evidence: GroupEvidence, stalled: readonly Stalled[]): readonly Finding[] {
   const findings: Finding[] = []
   const explained = new Set<string>()
   for (const rule of rules) {
-    const left = stalled.filter(({ partition }) => !explained.has(partitionKey(partition)))
-    const group: Case = { ...evidence, name: evidence.group.groupId, stalled: left, explained }
+    const unexplained = stalled.filter(({ partition }) => !explained.has(partitionKey(partition)))
+    const group: Case = { ...evidence, name: evidence.group.groupId, stalled: unexplained, explained }
     const finding = rule(group)
     if (finding === undefined || (findings.length > 0 && symptoms.has(finding.cause))) continue
     findings.push(finding)
@@ -77,27 +77,24 @@ function nothingFound(evidence: GroupEvidence, stalled: readonly Stalled[]): Fin
   const { groupId } = group
   const none = { cause: 'none', remedies: [], partitions: [] } as const
   if (stalled.length > 0) {
-    const places = stalled.map(({ partition }) => partition)
-    const looked = 'members, commits, transactions, leaders, quotas and the next records'
+    const stuck = stalled.map(({ partition }) => partition)
+    const checked = 'members, commits, transactions, leaders, quotas and the next records'
     return {
       ...none,
-      sentences: [
-        `${groupId} does not read on in ${placesText(places)}, and nothing shows why.`,
-        `Looked at: ${looked}.`,
-      ],
+      sentences: [`${groupId} is stuck on ${formatPartitions(stuck)}, but no cause was found.`, `Checked: ${checked}.`],
     }
   }
-  const behind = partitions.filter(({ unread }) => unread.length > 0)
-  const all = `${groupId} is well: `
+  const lagging = partitions.filter(({ unread }) => unread.length > 0)
+  const healthy = `${groupId} is healthy: `
   return {
     ...none,
     sentences: [
       partitions.length === 0
-        ? `${groupId} has read nothing yet, and has no members.`
-        : behind.length === 0
-          ? `${all}it has read everything in its ${plural(partitions.length, 'partition')}.`
-          : `${all}it works on records that have just arrived in ${placesText(behind)}.`,
-      ...maybeAtEnd(evidence),
+        ? `${groupId} has no members and has not consumed any records yet.`
+        : lagging.length === 0
+          ? `${healthy}it has consumed all records in its ${plural(partitions.length, 'partition')}.`
+          : `${healthy}it is processing recent records in ${formatPartitions(lagging)}.`,
+      ...startedAtEndHint(evidence),
     ],
   }
 }

@@ -1,11 +1,11 @@
-/** What may be wrong with a group, and the evidence in a form that the rules can use. */
+/** The result types of a group diagnosis, and helpers for detecting and describing stalled partitions. */
 import type { Timestamp } from '../../common/ids.ts'
 import { clockTime, plural } from '../../common/quantities.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { ClientName } from './client-activity.ts'
 import type { GroupEvidence, PartitionEvidence } from './group-evidence.ts'
 
-/** Causes by name, for `--json`. */
+/** Identifies the cause of a finding. The values appear in `--json` output and must not change. */
 export type Cause =
   | 'offsets held by a transaction'
   | 'no leader'
@@ -26,33 +26,33 @@ export type Cause =
   | 'began at the end'
   | 'none'
 
-/** A command, and what it is for: `To look`. */
+/** A suggested command and its purpose, such as `To inspect the record`. */
 export interface Remedy {
   readonly purpose: string
   readonly command: string
 }
 
-/** One cause, in sentences. */
+/** A diagnosed cause, with its explanation and suggested commands. */
 export interface Finding {
   readonly cause: Cause
-  /** The first one names the cause. */
+  /** The explanation. The first sentence states the cause. */
   readonly sentences: readonly string[]
   readonly remedies: readonly Remedy[]
-  /** Partitions that it explains. */
+  /** The partitions that this finding explains. */
   readonly partitions: readonly NamedPartition[]
 }
 
-/** A partition whose unread records the group leaves alone. */
+/** A partition that has unconsumed records but whose committed offset is not advancing. */
 export interface Stalled {
   readonly partition: PartitionEvidence
-  /** Since then it could have read on. */
+  /** The time since which the group could have made progress. */
   readonly since: Timestamp
 }
 
-/** Commits come every five seconds by default. */
-const usualPauseMs = 12_000
+/** How long without progress is still normal, given the default commit interval of five seconds. */
+const stallThresholdMs = 12_000
 
-/** Partitions with unread records that have not moved for a while. */
+/** Returns the partitions that have unconsumed records and no recent progress. */
 export function stalledPartitions({ at, partitions, log }: GroupEvidence): readonly Stalled[] {
   return partitions.flatMap((partition) => {
     const [first] = partition.unread
@@ -62,11 +62,11 @@ export function stalledPartitions({ at, partitions, log }: GroupEvidence): reado
         ? (log?.lives.find(({ partitions: own }) => own.includes(partitionKey(partition)))?.from ?? 0)
         : lastMove(partition, log?.commits.get(partitionKey(partition)))
     const since = Math.max(moved, first.timestamp)
-    return at - since < usualPauseMs ? [] : [{ partition, since }]
+    return at - since < stallThresholdMs ? [] : [{ partition, since }]
   })
 }
 
-/** When the committed offset became what it is; 0 if that is long ago. */
+/** Returns when the committed offset last changed, or 0 if the log no longer has that commit. */
 function lastMove({ committed }: PartitionEvidence, commits: readonly { at: Timestamp; offset: number }[] = []) {
   let since = 0
   for (const commit of [...commits].reverse()) {
@@ -76,22 +76,22 @@ function lastMove({ committed }: PartitionEvidence, commits: readonly { at: Time
   return since
 }
 
-/** `orders/3`; `orders/0 and 2 other partitions`. */
-export function placesText(partitions: readonly NamedPartition[]): string {
+/** Formats partitions as `orders/3` or `orders/0 and 2 other partitions`. */
+export function formatPartitions(partitions: readonly NamedPartition[]): string {
   const [first] = partitions
   if (first === undefined) return 'no partition'
   const others = partitions.length - 1
   return `${first.topic}/${first.partition}${others === 0 ? '' : ` and ${plural(others, 'other partition')}`}`
 }
 
-/** `worker-2 (10.0.0.7)` */
-export function clientText({ clientId, clientHost }: ClientName): string {
+/** Formats a client as `worker-2 (10.0.0.7)`. */
+export function formatClient({ clientId, clientHost }: ClientName): string {
   const host = clientHost.replace(/^\//, '')
   return clientId === '' ? host : `${clientId} (${host})`
 }
 
-/** `14:02:31`, with the date if that is another day. */
-export function timeText(time: Timestamp, now: Timestamp): string {
+/** Formats a time as `14:02:31`, and adds the date if it is 12 or more hours ago. */
+export function formatTime(time: Timestamp, now: Timestamp): string {
   const text = clockTime(time).slice(0, 8)
   return now - time < 12 * 3_600_000 ? text : `${new Date(time).toISOString().slice(0, 10)} ${text}`
 }

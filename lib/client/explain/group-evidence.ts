@@ -1,4 +1,4 @@
-/** Gathers what may explain why a group stands still, with the requests that any Kafka cluster answers. */
+/** Gathers the evidence for diagnosing a group, using standard Kafka requests wherever possible. */
 import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { partitionOfKey } from '../../common/partition-of-key.ts'
@@ -16,27 +16,30 @@ import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { type ClientActivity, clientActivity } from './client-activity.ts'
 import { type GroupLog, readGroupLog } from './group-log.ts'
 
-/** A partition that the group reads, or has an offset for. */
+/** A partition that the group subscribes to or has a committed offset for. */
 export interface PartitionEvidence extends NamedPartition {
-  /** -1: none. */
+  /** The id of the leader, or -1 if there is none. */
   readonly leader: NodeId
-  /** Bounds are null if the leader does not answer. */
+  /** The log start offset. It is null, like `end` and `lastStable`, if the leader does not respond. */
   readonly start: Offset | null
   readonly end: Offset | null
-  /** Readers of committed records get no further. */
+  /** The last stable offset, at which read-committed consumers stop. */
   readonly lastStable: Offset | null
-  /** null: none. */
+  /** The committed offset, or null if there is none. */
   readonly committed: Offset | null
   readonly member: GroupMember | undefined
-  /** The next records for the group, in order; without an offset, those at the start. Empty if it has read all. */
+  /**
+   * A sample of the next records that the group will consume, from the log start if it has no committed offset. Empty
+   * if the group has no lag.
+   */
   readonly unread: readonly ConsumedRecord[]
-  /** Records just before them. */
+  /** A sample of the records that precede the group's position. */
   readonly before: readonly ConsumedRecord[]
-  /** Records that arrived in the last minute; null: not known. */
+  /** Number of records produced in the last minute, or null if it is unknown. */
   readonly producedPerMinute: number | null
 }
 
-/** What is known of a group at one moment. */
+/** A snapshot of a group and its partitions. */
 export interface GroupEvidence {
   readonly at: Timestamp
   readonly group: GroupDescription
@@ -44,46 +47,46 @@ export interface GroupEvidence {
   /** Topics that members subscribe to, but that do not exist. */
   readonly missingTopics: readonly string[]
   readonly topicNames: readonly string[]
-  /** Whether a transaction holds the group's offsets back. */
+  /** Whether an open transaction has pending offset commits for the group. */
   readonly areOffsetsHeld: boolean
-  /** The partition of the offsets topic that has them. */
+  /** The partition of `__consumer_offsets` that stores the group. */
   readonly offsetsPartition: number
   readonly transactions: readonly TransactionInfo[]
-  /** undefined: the offsets topic cannot be read. */
+  /** The group's history, or undefined if `__consumer_offsets` cannot be read. */
   readonly log: GroupLog | undefined
   readonly quotas: readonly EntityQuotas[]
-  /** undefined unless the cluster is Samsa's. */
+  /** Recent client activity, or undefined if the cluster is not a Samsa cluster. */
   readonly clients: ClientActivity | undefined
 }
 
-/** Records that are looked at in each partition, before and after the group's position. */
+/** Number of records to sample per partition, on each side of the group's position. */
 const sampleSize = 200
-/** Partitions whose records are looked at, those with the most unread records first. */
+/** Maximum number of partitions to sample, in order of descending lag. */
 const maxSampled = 8
 const sampleTimeoutMs: Millis = 3000
 const offsetsTopic = '__consumer_offsets'
 
-/** Throws AnswerError, such as GROUP_ID_NOT_FOUND, and ClientError. */
+/** Takes a snapshot of a group. Throws AnswerError, such as GROUP_ID_NOT_FOUND, and ClientError. */
 export async function gatherEvidence(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupEvidence> {
   const coordinator = new GroupCoordinator(cluster, groupId)
   const group = await describeGroup(cluster, groupId, timeoutMs)
   const committed = await committedOffsets(coordinator, timeoutMs)
-  const at = cluster.ports.clock.now()
+  const now = cluster.ports.clock.now()
   const { topics } = await cluster.metadata(null)
-  const known = new Map(topics.map((topic) => [topic.name, topic]))
+  const topicsByName = new Map(topics.map((topic) => [topic.name, topic]))
   const subscribed = new Set(group.members.flatMap(({ subscribedTopics }) => subscribedTopics))
-  const offsets = new Map(committed.map((each) => [partitionKey(each), each.offset]))
+  const offsets = new Map(committed.map((commit) => [partitionKey(commit), commit.offset]))
   const names = new Map(topics.map(({ id, name }) => [id, name]))
-  const log = await unlessRefused(readGroupLog(cluster, groupId, names, timeoutMs))
-  const places = placesOf(group, [...committed, ...(log?.places ?? [])], subscribed, known)
+  const log = await optional(readGroupLog(cluster, groupId, names, timeoutMs))
+  const places = groupPartitions(group, [...committed, ...(log?.places ?? [])], subscribed, topicsByName)
   const led = places.filter(({ leader }) => leader >= 0)
   const [starts, ends, stable, minuteAgo, transactions, quotas, held, clients] = await Promise.all([
     offsetsAt(cluster, led, earliestTimestamp, timeoutMs),
     offsetsAt(cluster, led, latestTimestamp, timeoutMs),
     offsetsAt(cluster, led, latestTimestamp, timeoutMs, 'readCommitted'),
-    offsetsAt(cluster, led, at - 60_000, timeoutMs),
-    unlessRefused(listTransactions(cluster, timeoutMs, [...new Set(places.map(({ topic }) => topic)), offsetsTopic])),
-    unlessRefused(listQuotas(cluster, timeoutMs)),
+    offsetsAt(cluster, led, now - 60_000, timeoutMs),
+    optional(listTransactions(cluster, timeoutMs, [...new Set(places.map(({ topic }) => topic)), offsetsTopic])),
+    optional(listQuotas(cluster, timeoutMs)),
     unstablePartitions(coordinator, places, timeoutMs),
     clientActivity(cluster, groupId, group),
   ])
@@ -103,13 +106,13 @@ export async function gatherEvidence(cluster: Cluster, groupId: string, timeoutM
     }
   })
   return {
-    at,
+    at: now,
     group,
-    partitions: await sampled(cluster, partitions),
-    missingTopics: [...subscribed].filter((name) => !known.has(name)).sort(),
+    partitions: await addSamples(cluster, partitions),
+    missingTopics: [...subscribed].filter((name) => !topicsByName.has(name)).sort(),
     topicNames: topics.filter(({ internal }) => !internal).map(({ name }) => name),
     areOffsetsHeld: held.length > 0,
-    offsetsPartition: partitionOfKey(groupId, known.get(offsetsTopic)?.partitions.length ?? 1),
+    offsetsPartition: partitionOfKey(groupId, topicsByName.get(offsetsTopic)?.partitions.length ?? 1),
     transactions: (transactions ?? []).filter(isOpenTransaction),
     log,
     quotas: quotas ?? [],
@@ -117,14 +120,14 @@ export async function gatherEvidence(cluster: Cluster, groupId: string, timeoutM
   }
 }
 
-type Place = Pick<PartitionEvidence, 'topic' | 'partition' | 'leader' | 'member'>
+type GroupPartition = Pick<PartitionEvidence, 'topic' | 'partition' | 'leader' | 'member'>
 
-function placesOf(
+function groupPartitions(
   { members }: GroupDescription,
   committed: readonly NamedPartition[],
   subscribed: ReadonlySet<string>,
-  known: ReadonlyMap<string, TopicInfo>,
-): readonly Place[] {
+  topicsByName: ReadonlyMap<string, TopicInfo>,
+): readonly GroupPartition[] {
   const readers = new Map<string, GroupMember>()
   for (const member of members)
     for (const { topic, partitions } of member.assignment)
@@ -132,7 +135,7 @@ function placesOf(
   const hasOffset = new Set(committed.map(partitionKey))
   const read = new Set([...subscribed, ...committed.map(({ topic }) => topic)])
   return [...read].sort().flatMap((topic) =>
-    (known.get(topic)?.partitions ?? []).flatMap(({ partition, leader }) => {
+    (topicsByName.get(topic)?.partitions ?? []).flatMap(({ partition, leader }) => {
       const key = partitionKey({ topic, partition })
       if (!subscribed.has(topic) && !hasOffset.has(key)) return []
       return [{ topic, partition, leader, member: readers.get(key) }]
@@ -140,49 +143,51 @@ function placesOf(
   )
 }
 
-/** Without partitions whose leader does not answer. */
+/** Looks up offsets by timestamp, omitting partitions whose leader does not respond. */
 async function offsetsAt(
   cluster: Cluster,
-  places: readonly Place[],
+  places: readonly GroupPartition[],
   timestamp: Timestamp,
   timeoutMs: Millis,
   isolation: Isolation = 'readUncommitted',
 ): Promise<ReadonlyMap<string, Offset>> {
-  const byLeader = new Map<NodeId, Place[]>()
+  const byLeader = new Map<NodeId, GroupPartition[]>()
   for (const place of places) addTo(byLeader, place.leader, place)
-  const answers = await Promise.all(
-    Array.from(byLeader.values(), async (each) => {
-      const queries = each.map(({ topic, partition }) => ({ topic, partition, timestamp }))
-      return (await unlessRefused(listOffsets(cluster, queries, Math.min(timeoutMs, sampleTimeoutMs), isolation))) ?? []
+  const results = await Promise.all(
+    Array.from(byLeader.values(), async (ledPartitions) => {
+      const queries = ledPartitions.map(({ topic, partition }) => ({ topic, partition, timestamp }))
+      return (await optional(listOffsets(cluster, queries, Math.min(timeoutMs, sampleTimeoutMs), isolation))) ?? []
     }),
   )
-  return new Map(answers.flat().map((each) => [partitionKey(each), each.offset]))
+  return new Map(results.flat().map((result) => [partitionKey(result), result.offset]))
 }
 
-/** undefined if the cluster does not allow it, or does not answer. */
-async function unlessRefused<T>(answer: Promise<T>): Promise<T | undefined> {
+/** Resolves to undefined if the request is rejected or the cluster does not respond. */
+async function optional<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer
+    return await request
   } catch (error) {
     if (error instanceof AnswerError || error instanceof ClientError) return undefined
     throw error
   }
 }
 
-/** Adds the records around the group's position in the partitions with the most unread offsets. */
-async function sampled(
+/** Adds sample records around the group's position to the partitions with the highest lag. */
+async function addSamples(
   cluster: Cluster,
   partitions: readonly PartitionEvidence[],
 ): Promise<readonly PartitionEvidence[]> {
-  const behind = partitions
-    // Without an offset, a member may read from the start.
+  const lagging = partitions
+    // Without a committed offset, a member may be reading from the log start.
     .filter(({ committed, start, end }) => end !== null && (committed ?? start ?? end) < end)
     .sort((a, b) => unreadOffsets(b) - unreadOffsets(a))
     .slice(0, maxSampled)
   const samples = new Map(
-    await Promise.all(behind.map(async (each) => [partitionKey(each), await sample(cluster, each)] as const)),
+    await Promise.all(
+      lagging.map(async (partition) => [partitionKey(partition), await sample(cluster, partition)] as const),
+    ),
   )
-  return partitions.map((each) => ({ ...each, ...samples.get(partitionKey(each)) }))
+  return partitions.map((partition) => ({ ...partition, ...samples.get(partitionKey(partition)) }))
 }
 
 function unreadOffsets({ committed, end }: PartitionEvidence): number {
@@ -198,7 +203,7 @@ async function sample(
     topic,
     partition,
     from: Math.max(start ?? 0, position - sampleSize),
-    // Control records take offsets too, so there may be none for the reader.
+    // Control records also occupy offsets, so this range may contain no visible records.
     to: lastStable ?? position,
   }
   const [unread, before]: [ConsumedRecord[], ConsumedRecord[]] = [[], []]

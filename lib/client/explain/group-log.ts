@@ -1,6 +1,6 @@
 /**
- * The history of a group in `__consumer_offsets`, which clients may read like any topic: its members and its
- * committed offsets, with their times. Compaction removes older records, so it may reach back a few minutes only.
+ * Reads a group's history of members and offset commits from `__consumer_offsets`, which clients can consume like any
+ * other topic. Compaction removes older records, so the history may cover only a few minutes.
  */
 import type { Millis, Offset, Timestamp, TopicId } from '../../common/ids.ts'
 import { codec } from '../../protocol/codec.ts'
@@ -22,44 +22,47 @@ import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { readRanges, wholeRanges } from '../consumer/ranges.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 
-/** An offset that was committed. */
+/** An offset commit and its time. */
 export interface Commit {
   readonly at: Timestamp
   readonly offset: Offset
 }
 
-/** A member from its first assignment to its end. */
+/** The lifetime of a group member, from its first assignment until its removal. */
 export interface MemberLife {
   readonly memberId: string
   readonly clientId: string
-  /** With a leading slash. */
+  /** The client's address, with a leading slash as in Kafka. */
   readonly clientHost: string
   readonly from: Timestamp
-  /** null: still a member. */
+  /** When the member was removed, or null if it is still a member. */
   to: Timestamp | null
   readonly rebalanceTimeoutMs: Millis
-  /** Keys of its partitions, as last assigned. */
+  /** The partition keys of the member's latest assignment. */
   partitions: readonly string[]
 }
 
-/** What is left of a group's history. */
+/** The part of a group's history that compaction has not removed yet. */
 export interface GroupLog {
-  /** By partition, oldest first; also those of transactions that are open or were aborted. */
+  /** Commits by partition key, oldest first. Includes commits of open and aborted transactions. */
   readonly commits: ReadonlyMap<string, readonly Commit[]>
-  /** Partitions that had a commit or a member. */
+  /** Partitions that have had a commit or an assigned member. */
   readonly places: readonly NamedPartition[]
-  /** In the order they began. */
+  /** The members, in the order in which they joined. */
   readonly lives: readonly MemberLife[]
-  /** When assignments changed: generations of a classic group, members of a consumer group. */
+  /** Times of assignment changes: one per generation in a classic group, and one per member in a consumer group. */
   readonly rebalances: readonly Timestamp[]
 }
 
 const offsetsTopic = '__consumer_offsets'
-/** The newest part, some megabytes. */
+/** Only this many of the latest records are read, which amounts to a few megabytes. */
 const maxOffsets = 50_000
 const types = { offsetCommit: 1, groupMetadata: 2, consumerMember: 5, currentAssignment: 8 } as const
 
-/** `topics`: names by id. Throws AnswerError, such as TOPIC_AUTHORIZATION_FAILED, and ClientError. */
+/**
+ * Reads a group's history. `topics` maps topic ids to names. Throws AnswerError, such as TOPIC_AUTHORIZATION_FAILED,
+ * and ClientError.
+ */
 export async function readGroupLog(
   cluster: Cluster,
   groupId: string,
@@ -72,10 +75,10 @@ export async function readGroupLog(
   const reader = new GroupLogReader(groupId, topics)
   if (range === undefined) return reader
   const newest = { ...range, from: Math.max(range.from, range.to - maxOffsets) }
-  const late = new AbortController()
-  const timer = cluster.ports.clock.after(timeoutMs, () => late.abort())
+  const timeout = new AbortController()
+  const timer = cluster.ports.clock.after(timeoutMs, () => timeout.abort())
   try {
-    for await (const { records } of readRanges(cluster, [newest], false, late.signal, 'readUncommitted'))
+    for await (const { records } of readRanges(cluster, [newest], false, timeout.signal, 'readUncommitted'))
       for (const record of records) reader.add(record)
   } finally {
     timer.cancel()
@@ -83,7 +86,7 @@ export async function readGroupLog(
   return reader
 }
 
-/** Collects the records of one group. */
+/** Builds the history of one group from the records of `__consumer_offsets`. */
 export class GroupLogReader implements GroupLog {
   readonly commits = new Map<string, Commit[]>()
   readonly lives: MemberLife[] = []
@@ -102,7 +105,7 @@ export class GroupLogReader implements GroupLog {
     return [...this.#places.values()]
   }
 
-  /** Records of other groups, and those that cannot be read, are passed over. */
+  /** Adds a record. Records of other groups and undecodable records are skipped. */
   add({ key, value, timestamp }: ConsumedRecord): void {
     if (key === null) return
     try {
@@ -130,7 +133,7 @@ export class GroupLogReader implements GroupLog {
         for (const { rebalanceTimeout, sessionTimeout, assignment, ...member } of members) {
           const rebalanceTimeoutMs = rebalanceTimeout < 0 ? sessionTimeout : rebalanceTimeout
           const life = this.#begin({ ...member, rebalanceTimeoutMs }, at)
-          life.partitions = (readAssignment(assignment) ?? []).flatMap((each) => this.#placesOf(each))
+          life.partitions = (readAssignment(assignment) ?? []).flatMap((assigned) => this.#keysOf(assigned))
         }
         return
       }
@@ -147,7 +150,7 @@ export class GroupLogReader implements GroupLog {
           const owned = readVersioned(currentAssignmentValue, value, (current) => current.assignedPartitions) ?? []
           if (life === undefined) return
           life.partitions = owned.flatMap(({ topicId, partitions }) =>
-            this.#placesOf({ topic: this.#topics.get(topicId) ?? topicId, partitions }),
+            this.#keysOf({ topic: this.#topics.get(topicId) ?? topicId, partitions }),
           )
         }
       }
@@ -160,7 +163,7 @@ export class GroupLogReader implements GroupLog {
     this.commits.set(this.#keyOf(place), [commit])
   }
 
-  #placesOf({ topic, partitions }: NamedPartitions): readonly string[] {
+  #keysOf({ topic, partitions }: NamedPartitions): readonly string[] {
     return partitions.map((partition) => this.#keyOf({ topic, partition }))
   }
 
@@ -171,8 +174,8 @@ export class GroupLogReader implements GroupLog {
   }
 
   #begin(member: Pick<MemberLife, 'memberId' | 'clientId' | 'clientHost' | 'rebalanceTimeoutMs'>, at: Timestamp) {
-    const known = this.#alive.get(member.memberId)
-    if (known !== undefined) return known
+    const existing = this.#alive.get(member.memberId)
+    if (existing !== undefined) return existing
     const { memberId, clientId, clientHost, rebalanceTimeoutMs } = member
     const life: MemberLife = { memberId, clientId, clientHost, rebalanceTimeoutMs, from: at, to: null, partitions: [] }
     this.lives.push(life)

@@ -1,35 +1,35 @@
-/** Finds a record that differs from those before it, and says how. */
+/** Finds a record whose format differs from the preceding records, and describes the difference. */
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 
-/** Fewer records before it show no habit. */
-const minHabit = 3
+/** Minimum number of records needed to establish a baseline. */
+const minBaseline = 3
 
-/** A record, and what is unusual about it: `its value is empty`. */
+/** A record and a description of what is unusual about it, such as `its value is empty`. */
 export interface UnusualRecord {
   readonly record: ConsumedRecord
   readonly difference: string
 }
 
-/** The first of `next` that differs from all of `before`; undefined if none does, or if those differ too. */
+/** Returns the first record of `next` whose format or size is unlike every record of `before`, if there is one. */
 export function unusualRecord(
   before: readonly ConsumedRecord[],
   next: readonly ConsumedRecord[],
 ): UnusualRecord | undefined {
-  // What comes before the first record of a partition is not known, so that most of those after it count.
-  const habit = before.length >= minHabit ? before : next.slice(1)
-  if (habit.length < minHabit) return undefined
-  const usual = habit.map(formOf)
+  // Near the start of a partition there are too few preceding records, so use the following ones as the baseline.
+  const baseline = before.length >= minBaseline ? before : next.slice(1)
+  if (baseline.length < minBaseline) return undefined
+  const usual = baseline.map(formOf)
   const isUsual = (form: string): boolean => usual.includes(form)
-  const candidates = before.length >= minHabit ? next : next.slice(0, 1)
-  const sizes = habit.map(sizeOf)
+  const candidates = before.length >= minBaseline ? next : next.slice(0, 1)
+  const sizes = baseline.map(sizeOf)
   const largest = Math.max(...sizes)
   for (const record of candidates) {
     const form = formOf(record)
-    if (!isUsual(form)) return { record, difference: differenceOf(form, usual, habit, record) }
+    if (!isUsual(form)) return { record, difference: differenceOf(form, usual, baseline, record) }
     if (sizeOf(record) > Math.max(1000, 10 * largest))
       return {
         record,
-        difference: `its value has ${sizeOf(record)} bytes, and none before it has more than ${largest}`,
+        difference: `its value has ${sizeOf(record)} bytes, and no preceding value has more than ${largest}`,
       }
   }
   return undefined
@@ -39,12 +39,12 @@ function sizeOf({ value }: ConsumedRecord): number {
   return value?.length ?? 0
 }
 
-/** A short name of the value's form; for JSON objects with their fields and types. */
+/** Classifies a record's value. The result for a JSON object includes its field names and types. */
 function formOf({ value }: ConsumedRecord): string {
   if (value === null) return 'null'
   if (value.length === 0) return 'empty'
   const first = value[0] ?? 0
-  if (first === 0 && value.length > 5) return 'registry' // a schema registry's serializers begin so
+  if (first === 0 && value.length > 5) return 'registry' // the magic byte of the Schema Registry wire format
   const parsed = parseJson(value)
   if (parsed === undefined) return isText(value) ? 'text' : 'bytes'
   if (parsed === null || typeof parsed !== 'object') return 'json'
@@ -76,23 +76,23 @@ function isText(value: Buffer): boolean {
 const names: Readonly<Record<string, string>> = {
   null: 'it has no value (a tombstone)',
   empty: 'its value is empty',
-  registry: "its value has a schema registry's format",
-  text: 'its value is no valid JSON',
-  bytes: 'its value is no text',
-  json: 'its value is no JSON object',
-  list: 'its value is a JSON list',
+  registry: 'its value is in Schema Registry format',
+  text: 'its value is not valid JSON',
+  bytes: 'its value is not valid UTF-8',
+  json: 'its value is not a JSON object',
+  list: 'its value is a JSON array',
 }
 
 function differenceOf(
   form: string,
   usual: readonly string[],
-  habit: readonly ConsumedRecord[],
+  baseline: readonly ConsumedRecord[],
   record: ConsumedRecord,
 ): string {
-  const objects = usual.filter((each) => each.startsWith('object '))
+  const objects = usual.filter((shape) => shape.startsWith('object '))
   if (!form.startsWith('object ')) {
     if (form === 'text' && objects.length === 0) return 'its value is plain text'
-    return names[form] ?? 'its value has another form'
+    return names[form] ?? 'its value has a different format'
   }
   if (objects.length === 0) return 'its value is a JSON object'
   const fieldsOf = ({ value }: ConsumedRecord): Record<string, unknown> => {
@@ -100,19 +100,20 @@ function differenceOf(
     return typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : {}
   }
   const own = fieldsOf(record)
-  const others = habit.map(fieldsOf)
+  const others = baseline.map(fieldsOf)
   for (const name of Object.keys(others[0] ?? {}))
-    if (!Object.hasOwn(own, name) && others.every((each) => Object.hasOwn(each, name)))
+    if (!Object.hasOwn(own, name) && others.every((fields) => Object.hasOwn(fields, name)))
       return `it has no field "${name}"`
   for (const [name, value] of Object.entries(own)) {
-    const types = new Set(others.filter((each) => Object.hasOwn(each, name)).map((each) => typeOf(each[name])))
+    const types = new Set(others.filter((fields) => Object.hasOwn(fields, name)).map((fields) => typeOf(fields[name])))
     const [type] = types
-    if (type === undefined) return `it has a field "${name}", and those before it do not`
-    if (!types.has(typeOf(value))) return `its field "${name}" is ${aType(typeOf(value))}, and otherwise ${aType(type)}`
+    if (type === undefined) return `it has a field "${name}", which they do not have`
+    if (!types.has(typeOf(value)))
+      return `its field "${name}" is ${withArticle(typeOf(value))} instead of ${withArticle(type)}`
   }
-  return 'its fields are others'
+  return 'it has different fields'
 }
 
-function aType(type: string): string {
+function withArticle(type: string): string {
   return type === 'null' ? 'null' : type === 'object' ? 'an object' : `a ${type}`
 }

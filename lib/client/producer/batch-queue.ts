@@ -2,9 +2,9 @@
  * A producer's batches for one partition; `batch-sender.ts` sends them.
  *
  * With idempotence, batches have consecutive sequence numbers, and the leader accepts them only in order (KIP-98). A
- * batch that may be stored keeps its number until its outcome is known: with another one it could be stored twice. If a
- * batch is missing for good, the ones behind it can no longer be stored with their numbers. They are renumbered from 0
- * in the next producer epoch (KIP-360), which also fences requests in flight.
+ * batch that may have been written keeps its sequence number until its outcome is known, because resending it with a
+ * new number could duplicate it. If a batch fails permanently, the later batches can no longer be written with their
+ * numbers. They are renumbered from 0 in the next producer epoch (KIP-360), which also fences requests in flight.
  */
 import type { Millis, Offset, ProducerId, Timestamp } from '../../common/ids.ts'
 import { baseSequence, producerEpoch, producerId, rewriteCrc, setProducer } from '../../common/record-batch.ts'
@@ -16,7 +16,7 @@ import type { Connection } from '../connection.ts'
 export interface Delivery {
   readonly topic: string
   readonly partition: number
-  /** -1 with acks=0. */
+  /** The record's offset, or -1 with acks=0. */
   readonly offset: Offset
   /** Timestamp of the stored record; -1 with acks=0. */
   readonly timestamp: Timestamp
@@ -29,32 +29,32 @@ export interface BatchOutcome {
   readonly records: number
   /** Bytes before compression. */
   readonly bytes: number
-  /** -1: not known. */
+  /** The offset of the first record, or -1 if it is unknown. */
   readonly baseOffset: Offset
-  /** -1 unless the topic uses LogAppendTime. */
+  /** The broker's timestamp if the topic uses LogAppendTime, and -1 otherwise. */
   readonly logAppendTime: Timestamp
-  /** undefined: stored. */
+  /** The delivery error, or undefined if the batch was acknowledged. */
   readonly error: Error | undefined
   /** The batch failed, but its records may be in the log. */
   readonly mayBeStored: boolean
-  /** False if the batch has records from `append`: nobody else hears of their failure. */
+  /** False if the batch contains records from `append`, whose failure is reported only through this outcome. */
   readonly isObserved: boolean
 }
 
-/** What a batch is made of. */
+/** The records of a batch, before they are encoded. */
 export interface BatchContent {
   /** Number of records. */
   readonly count: number
   readonly sizeBytes: number
-  /** The batch; called once. */
+  /** Encodes the batch. It is called only once. */
   build(options: BatchOptions): Buffer
 }
 
-/** A batch on its way. */
+/** A batch that has not been acknowledged yet. */
 export interface Batch {
   readonly builder: BatchContent
   readonly openedAt: Millis
-  /** Monotonic time at which it fails. */
+  /** Monotonic time at which the delivery times out. */
   readonly deadline: Millis
   /** Position in its queue. */
   readonly order: number
@@ -67,17 +67,17 @@ export interface Batch {
   /** Error of the last attempt. */
   lastError: Error | undefined
   isObserved: boolean
-  /** Whether the batch has waited long enough for more records. It still takes them until it can be sent. */
+  /** Whether the linger time has passed. The batch still accepts records until it can be sent. */
   isDue: boolean
   readonly callbacks: ((outcome: BatchOutcome) => void)[]
 }
 
-/** Accepts records. */
+/** A batch that still accepts records. */
 export interface OpenBatch extends Batch {
   readonly builder: BatchBuilder
 }
 
-/** In order: batches in flight, ready ones, the open one. */
+/** A partition's batches in send order: first `inFlight`, then `ready`, then `open`. */
 export interface BatchQueue {
   readonly topic: string
   readonly partition: number
@@ -91,11 +91,11 @@ export interface BatchQueue {
   /** Initial size of the next batch's buffer: a little more than the last batch needed. */
   sizeHint: number
   /**
-   * `order` of the first batch that needs a new sequence number, because an earlier one is, or may be, missing;
-   * Infinity: none.
+   * The `order` of the first batch that needs a new sequence number because an earlier batch is, or may be, missing
+   * from the log. It is Infinity if there is no such batch.
    */
   renumberFrom: number
-  /** Used by the batches in flight. */
+  /** The connection on which the in-flight batches were sent. */
   connection: Connection | undefined
   /** The last response on `connection` was a success. */
   lastSucceeded: boolean
@@ -111,7 +111,7 @@ export interface ProducerIdentity {
 
 const lastEpoch = 0x7fff
 
-/** For producers without idempotence. */
+/** The identity of a producer without idempotence. */
 export const noIdentity: ProducerIdentity = { id: -1, epoch: -1 }
 
 /** Creates an empty queue. */
@@ -135,7 +135,7 @@ export function openBatch(queue: BatchQueue, now: Millis, deadline: Millis): Ope
   return (queue.open = newBatch(queue, new BatchBuilder(queue.sizeHint), now, deadline))
 }
 
-/** Adds a complete batch behind the open one, which becomes ready too. */
+/** Closes the open batch and queues a prebuilt batch after it. */
 export function addBatch(queue: BatchQueue, content: BatchContent, now: Millis, deadline: Millis): Batch {
   closeBatch(queue)
   const batch = newBatch(queue, content, now, deadline)
@@ -150,8 +150,8 @@ function newBatch<Content extends BatchContent>(
   deadline: Millis,
 ): Batch & { readonly builder: Content } {
   const order = queue.nextOrder++
-  const fate = { sequence: -1, mayBeStored: false, attempts: 0, lastError: undefined, isObserved: true, isDue: false }
-  return { builder, openedAt: now, deadline, order, bytes: undefined, ...fate, callbacks: [] }
+  const state = { sequence: -1, mayBeStored: false, attempts: 0, lastError: undefined, isObserved: true, isDue: false }
+  return { builder, openedAt: now, deadline, order, bytes: undefined, ...state, callbacks: [] }
 }
 
 /** Makes the open batch ready. */
@@ -215,12 +215,12 @@ function stampIdentity(bytes: Buffer, identity: ProducerIdentity, sequence: numb
 
 /** Moves a failed batch back to its position among the ready ones. */
 export function requeue(queue: BatchQueue, batch: Batch): void {
-  queue.inFlight = queue.inFlight.filter((each) => each !== batch)
+  queue.inFlight = queue.inFlight.filter((other) => other !== batch)
   queue.ready.push(batch)
   queue.ready.sort((a, b) => a.order - b.order)
 }
 
-/** Whether a failed batch may be in the log. Behind a missing one it cannot be. */
+/** Returns whether a failed batch may be in the log. A batch that follows a sequence gap cannot be. */
 export function mayBeInLog(queue: BatchQueue, batch: Batch): boolean {
   return batch.mayBeStored && batch.order < queue.renumberFrom
 }
@@ -228,7 +228,7 @@ export function mayBeInLog(queue: BatchQueue, batch: Batch): boolean {
 /** Records that a batch will not be sent again with its sequence number. */
 export function abandonSequence(queue: BatchQueue, batch: Batch): void {
   if (batch.sequence < 0) return
-  // If the batch may be stored, so may those behind it that were sent.
+  // If this batch may have been written, so may the later batches that were already sent.
   const from = mayBeInLog(queue, batch)
     ? (queue.ready.find(({ sequence }) => sequence < 0)?.order ?? queue.open?.order ?? queue.nextOrder)
     : batch.order

@@ -1,10 +1,10 @@
 /**
  * Sends a producer's batches to the partition leaders, with up to five requests in flight per broker.
  *
- * With idempotence, a partition can have as many batches in flight, all on one connection: batches that a hung leader
- * has not acknowledged go to the next leader before any others. If a batch fails and is retried, the ones behind it are
- * refused as out of order and are retried too, in order. Without idempotence, a partition has one batch in flight, so
- * that a retry cannot change the order.
+ * With idempotence, a partition can also have five batches in flight, all on one connection. Batches that a hung leader
+ * has not acknowledged are resent to the next leader before any others. If a batch fails and is retried, the later ones
+ * are rejected as out of order and are also retried, in order. Without idempotence, a partition has only one batch in
+ * flight, so that a retry cannot reorder records.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import { type ErrorName, errorName } from '../../common/errors.ts'
@@ -56,17 +56,17 @@ const sequenceErrors: ReadonlySet<ErrorName> = new Set([
 export interface SenderTransaction {
   readonly transactionalId: string
   readonly identity: ProducerIdentity
-  /** Newest version of Produce, if partitions must join before it. */
+  /** The highest usable Produce version, if the client must add partitions to the transaction itself. */
   readonly maxVersion: number | undefined
   includes(partition: NamedPartition): boolean
   /** Makes partitions part of the transaction. Throws AnswerError and ClientError. */
   join(partitions: readonly NamedPartition[]): Promise<void>
 }
 
-/** The producer's options for sending. */
+/** The producer options that affect sending. */
 export interface SenderOptions {
   readonly transaction: SenderTransaction | undefined
-  /** Required acknowledgements: 0 none, 1 the leader's, -1 those of all in-sync replicas. */
+  /** Required acknowledgements: 0 for none, 1 for the leader, or -1 for all in-sync replicas. */
   readonly acks: 0 | 1 | -1
   readonly idempotent: boolean
   readonly codec: CodecName
@@ -79,7 +79,7 @@ export interface SenderOptions {
   readonly requestTimeoutMs: Millis
   /** Extra time for the response after `requestTimeoutMs`. */
   readonly answerGraceMs: Millis
-  /** Called once for every batch, which then no longer needs memory. */
+  /** Called once for every batch when it is acknowledged or fails, after which its memory can be released. */
   readonly onOutcome: (outcome: BatchOutcome) => void
   /** Makes the open batch ready. */
   readonly closeBatch: (queue: BatchQueue) => void
@@ -101,11 +101,11 @@ export class BatchSender {
   readonly #preparing = new Set<string>()
   #identity: ProducerIdentity | undefined
   #codecsLoaded: boolean
-  /** Set by `stop`: why no batch is sent any more. */
+  /** The error passed to `stop`. Once it is set, no more batches are sent. */
   #stopped: Error | undefined
-  /** When the last batch was stored; later while a quota pauses this client. */
+  /** When the last batch was acknowledged, or the end of the current throttle time if that is later. */
   #progressAt: Millis = 0
-  /** End of the last pause that a quota has demanded. */
+  /** When the most recent quota throttle ends. */
   #throttledUntil: Millis = -Infinity
   #wakeUp: { readonly timer: Timer; readonly at: Millis } | undefined
 
@@ -132,7 +132,7 @@ export class BatchSender {
     }
   }
 
-  /** Fails all batches that are not in flight, now and later. */
+  /** Fails all current and future batches that are not in flight. */
   stop(error: Error): void {
     this.#stopped = error
     this.drain()
@@ -155,9 +155,12 @@ export class BatchSender {
 
   async #requestIdentity(): Promise<ProducerIdentity> {
     const connection = await this.#cluster.anyBroker()
-    const answer = await connection.request(initProducerId, { transactionalId: null, transactionTimeoutMs: 0x7fffffff })
-    checkCode(answer.errorCode, connection.address, null, { operation: 'idempotentWrite' })
-    return { id: answer.producerId, epoch: answer.producerEpoch }
+    const response = await connection.request(initProducerId, {
+      transactionalId: null,
+      transactionTimeoutMs: 0x7fffffff,
+    })
+    checkCode(response.errorCode, connection.address, null, { operation: 'idempotentWrite' })
+    return { id: response.producerId, epoch: response.producerEpoch }
   }
 
   #sendableByLeader(): Map<NodeId, BatchQueue[]> {
@@ -187,7 +190,7 @@ export class BatchSender {
     return byLeader
   }
 
-  /** Whether another batch could be sent at once. If not, larger batches later are better than many small ones. */
+  /** Returns whether another batch could be sent immediately. If not, the open batch should keep growing. */
   #hasRoom({ topic, partition, ready, inFlight, lastSucceeded }: BatchQueue): boolean {
     const { acks, idempotent, maxInFlight } = this.#options
     const leader = this.#cluster.knownTopic(topic)?.partitions[partition]?.leader ?? -1
@@ -198,7 +201,7 @@ export class BatchSender {
 
   #renumber(queue: BatchQueue): void {
     const [first] = queue.ready
-    // Only the coordinator raises the epoch of a transaction.
+    // In a transaction, only the coordinator can bump the epoch, so the batches cannot be renumbered.
     if (this.#options.transaction !== undefined)
       return this.#failReady(queue, first?.lastError ?? new AnswerError('OUT_OF_ORDER_SEQUENCE_NUMBER', ''))
     renumber(queue)
@@ -271,7 +274,7 @@ export class BatchSender {
   #expire(queue: BatchQueue, now: Millis): void {
     if (this.#stopped !== undefined) this.#failReady(queue, this.#stopped)
     const isOver = (batch: Batch): boolean => this.#deadlineOf(batch) <= now
-    // A broker that hangs may still store them.
+    // Expired in-flight batches may still be written by a hung broker.
     while (queue.inFlight[0] !== undefined && isOver(queue.inFlight[0])) {
       const batch = queue.inFlight.shift() as Batch
       batch.mayBeStored = true
@@ -316,14 +319,14 @@ export class BatchSender {
   }
 
   async #send(leader: NodeId, connection: Connection, sentEntries: readonly Entry[]): Promise<void> {
-    // The others have reached their deadline meanwhile.
+    // Batches that are no longer in flight have expired in the meantime.
     const pending = (): readonly Entry[] => sentEntries.filter(({ queue, batch }) => queue.inFlight.includes(batch))
     this.#requestsInFlight.set(leader, (this.#requestsInFlight.get(leader) ?? 0) + 1)
     try {
       const { acks, requestTimeoutMs, answerGraceMs, transaction } = this.#options
       const transactionalId = transaction?.transactionalId ?? null
       const input = { transactionalId, acks, timeoutMs: requestTimeoutMs, topicData: topicData(sentEntries) }
-      // The broker times out after requestTimeoutMs and says so, which is more useful than a timeout here.
+      // Wait a little longer than the broker's own timeout, because its error is more informative.
       const settings = {
         maxVersion: transaction?.maxVersion ?? produceByName,
         timeoutMs: requestTimeoutMs + answerGraceMs,
@@ -331,11 +334,11 @@ export class BatchSender {
       const sent =
         acks === 0 ? connection.sendOnly(produce, input, settings) : connection.request(produce, input, settings)
       const queues = sentEntries.map(({ queue }) => queue)
-      const answer = await withLeaderWatch(this.#cluster, leader, queues, leaderCheckMs, sent, () =>
-        connection.abandon('and other brokers name another leader'),
+      const response = await withLeaderWatch(this.#cluster, leader, queues, leaderCheckMs, sent, () =>
+        connection.abandon('and other brokers report a new leader'),
       )
-      if (answer === undefined) for (const { queue, batch } of pending()) this.#succeed(queue, batch, -1, -1)
-      else this.#handleResponse(connection, pending(), answer)
+      if (response === undefined) for (const { queue, batch } of pending()) this.#succeed(queue, batch, -1, -1)
+      else this.#handleResponse(connection, pending(), response)
     } catch (error) {
       for (const { queue, batch } of pending())
         this.#handleFailure(queue, batch, error instanceof Error ? error : new Error(String(error)))
@@ -345,24 +348,24 @@ export class BatchSender {
     }
   }
 
-  /** When to give up on a batch. */
+  /** Returns the time at which a batch expires. */
   #deadlineOf({ deadline }: Batch): Millis {
     const { waitsForProgress, deliveryTimeoutMs } = this.#options
     return waitsForProgress ? Math.max(deadline, this.#progressAt + deliveryTimeoutMs) : deadline
   }
 
-  #handleResponse(connection: Connection, entries: readonly Entry[], answer: ResponseOf<typeof produce>): void {
-    if (answer.throttleTimeMs > 0) {
-      this.#progressAt = this.#throttledUntil = this.#now() + answer.throttleTimeMs
-      this.#options.onThrottle(answer.throttleTimeMs)
+  #handleResponse(connection: Connection, entries: readonly Entry[], response: ResponseOf<typeof produce>): void {
+    if (response.throttleTimeMs > 0) {
+      this.#progressAt = this.#throttledUntil = this.#now() + response.throttleTimeMs
+      this.#options.onThrottle(response.throttleTimeMs)
     }
-    const results = new Map<string, (typeof answer.responses)[number]['partitionResponses'][number]>()
-    for (const topic of answer.responses)
-      for (const each of topic.partitionResponses) results.set(`${topic.name} ${each.index}`, each)
+    const results = new Map<string, (typeof response.responses)[number]['partitionResponses'][number]>()
+    for (const topic of response.responses)
+      for (const result of topic.partitionResponses) results.set(`${topic.name} ${result.index}`, result)
     for (const { queue, batch } of entries) {
       const result = results.get(`${queue.topic} ${queue.partition}`)
       const error: ErrorName = result === undefined ? 'UNKNOWN_SERVER_ERROR' : errorName(result.errorCode)
-      // An earlier attempt was stored, so long ago that the broker no longer knows the offset.
+      // DUPLICATE_SEQUENCE_NUMBER means that an earlier attempt succeeded, but the broker no longer knows its offset.
       if (result !== undefined && (error === 'NONE' || error === 'DUPLICATE_SEQUENCE_NUMBER')) {
         this.#succeed(queue, batch, result.baseOffset, result.logAppendTimeMs)
         continue
@@ -376,7 +379,7 @@ export class BatchSender {
 
   #succeed(queue: BatchQueue, batch: Batch, baseOffset: number, logAppendTime: number): void {
     this.#progressAt = Math.max(this.#progressAt, this.#now())
-    queue.inFlight = queue.inFlight.filter((each) => each !== batch)
+    queue.inFlight = queue.inFlight.filter((other) => other !== batch)
     // An earlier batch that must be retried is sent alone.
     queue.lastSucceeded = queue.ready[0] === undefined || queue.ready[0].order > batch.order
     this.#finish(queue, batch, { error: undefined, mayBeStored: false, baseOffset, logAppendTime })
@@ -397,12 +400,15 @@ export class BatchSender {
       batch.lastError = error
       requeue(queue, batch)
     } else {
-      queue.inFlight = queue.inFlight.filter((each) => each !== batch)
+      queue.inFlight = queue.inFlight.filter((other) => other !== batch)
       this.#fail(queue, batch, error)
     }
   }
 
-  /** Whether a batch with a sequence error can be retried: behind earlier ones, or with another sequence number. */
+  /**
+   * Returns whether a batch with a sequence error can be retried, either after earlier batches or with a new sequence
+   * number.
+   */
   #mayRenumber(queue: BatchQueue, batch: Batch): boolean {
     if (batch.order >= queue.renumberFrom || (queue.ready[0] !== undefined && queue.ready[0].order < batch.order))
       return true
@@ -442,14 +448,14 @@ export class BatchSender {
     return backoffMs(Math.max(1, attempts), retryBackoffMs, retryBackoffMaxMs)
   }
 
-  #wakeAt(at: Millis): void {
-    if (this.#wakeUp !== undefined && this.#wakeUp.at <= at) return
+  #wakeAt(time: Millis): void {
+    if (this.#wakeUp !== undefined && this.#wakeUp.at <= time) return
     this.#wakeUp?.timer.cancel()
-    const timer = this.#cluster.ports.clock.after(Math.max(0, at - this.#now()), () => {
+    const timer = this.#cluster.ports.clock.after(Math.max(0, time - this.#now()), () => {
       this.#wakeUp = undefined
       this.drain()
     })
-    this.#wakeUp = { timer, at }
+    this.#wakeUp = { timer, at: time }
   }
 
   #now(): Millis {
@@ -459,12 +465,12 @@ export class BatchSender {
 
 function notDelivered({ topic, partition }: BatchQueue, batch: Batch, throttledUntil: Millis): AnswerError {
   const { openedAt, deadline } = batch
-  const quota = throttledUntil > openedAt ? ' A quota slows this client down: "samsa quota list" shows it.' : ''
+  const quota = throttledUntil > openedAt ? ' This client is throttled by a quota; see "samsa quota list".' : ''
   const reason = `Partition ${partition} of "${topic}" has not acknowledged the records within ${Math.round(deadline - openedAt)} ms.${quota}`
   return new AnswerError('REQUEST_TIMED_OUT', '', reason)
 }
 
-/** Whether batches may be in the log, now or later, after this error. */
+/** Returns whether a batch that failed with this error may have been written, or may still be. */
 function mayHaveStored(error: Error): boolean {
   if (error instanceof AnswerError)
     return error.error === 'UNKNOWN_SERVER_ERROR' || (isTransient(error) && error.error !== 'NOT_ENOUGH_REPLICAS')

@@ -1,4 +1,4 @@
-/** Record batches of another log, which a producer can send without decoding their records. */
+/** Lets a producer send record batches from another log without decoding their records. */
 import {
   attributes,
   batchHeaderBytes,
@@ -11,11 +11,13 @@ import {
 } from '../../common/record-batch.ts'
 import type { BatchContent } from './batch-queue.ts'
 
-/** LogAppendTime, control records, and a delete horizon: batches that only brokers write. */
+/** Attribute bits that only brokers may set: LogAppendTime, control batch, and delete horizon. */
 const brokersOnly = 8 | 32 | 64
 const transactional = 16
 
-/** Whether brokers accept the batch from a producer: its offsets have no gaps, and its timestamps are a producer's. */
+/**
+ * Returns whether brokers would accept the batch from a producer: it has no offset gaps and no broker-only attributes.
+ */
 export function isCopyable(batch: Buffer): boolean {
   return (
     batch.length > batchHeaderBytes &&

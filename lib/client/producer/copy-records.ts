@@ -1,4 +1,4 @@
-/** Copies records from one log to another, and says which offsets they had and have. */
+/** Copies records from one log to another, and reports how source offsets map to target offsets. */
 import type { Offset } from '../../common/ids.ts'
 import { baseOffset, recordCount } from '../../common/record-batch.ts'
 import { BatchBuilder } from '../../protocol/records/batch-builder.ts'
@@ -7,22 +7,22 @@ import type { NamedPartition } from '../topic-partition.ts'
 import { copiedBatch, isCopyable } from './copied-batch.ts'
 import type { Producer } from './producer.ts'
 
-/** Records with consecutive offsets, both where they come from and where they went. */
+/** A run of records whose offsets are consecutive in both the source and the target. */
 export interface CopiedRun {
   readonly source: Offset
   readonly target: Offset
   readonly length: number
 }
 
-/** Changes a record on its way, drops it, or makes several of it. They get the offset of the first. */
+/** Transforms a record into zero or more records, all of which keep the source offset. */
 export type RecordChange = (record: ConsumedRecord, from: NamedPartition) => readonly ConsumedRecord[]
 
-/** Called in order for each partition. */
+/** Receives the copied runs of each partition, in order. */
 export type OnCopied = (run: CopiedRun) => void
 
 /**
- * Writes the records of a batch, without decoding them if possible. Resolves as soon as there is room for the next;
- * failures are outcomes of the producer. The batch must not be used afterwards.
+ * Writes the records of a batch, without decoding them if possible. Resolves as soon as the producer has buffer space;
+ * failures are reported to its `onOutcome`. The batch must not be used afterwards.
  */
 export async function copyBatch(
   producer: Producer,
@@ -61,14 +61,14 @@ export async function copyRecords(
   })
 }
 
-/** Runs of consecutive offsets; `target` is the place of the first record. */
+/** Splits records into runs of consecutive source offsets. `target` is the index of a run's first record. */
 function runsOf(records: readonly ConsumedRecord[]): readonly CopiedRun[] {
   const runs: { source: Offset; target: number; length: number }[] = []
   for (const [target, { offset }] of records.entries()) {
     const last = runs.at(-1)
     if (last !== undefined && offset === last.source + last.length && target === last.target + last.length)
       last.length++
-    // Several records made of one: a group that has not read it continues with the first.
+    // If one source record produced several, its offset maps to the first of them.
     else if (last === undefined || offset >= last.source + last.length) runs.push({ source: offset, target, length: 1 })
   }
   return runs

@@ -1,12 +1,13 @@
 /**
- * Chooses partitions like Kafka's clients: by the hash of the key, or without a key the sticky one, which changes with
- * each batch (KIP-480). That makes batches large and still uses all partitions.
+ * Chooses partitions like Kafka's clients. Records with a key are partitioned by its hash. Records without a key go to
+ * a sticky partition that changes with each batch (KIP-480), which produces large batches and still uses all
+ * partitions.
  */
 import type { Random } from '../../common/ports.ts'
 import { partitionForKey } from '../../protocol/murmur2.ts'
 import type { TopicInfo } from '../cluster.ts'
 
-/** Remembers the sticky partition of each topic. */
+/** Tracks the sticky partition of each topic. */
 export class Partitioner {
   readonly #random: Random
   readonly #sticky = new Map<string, number>()
@@ -15,7 +16,7 @@ export class Partitioner {
     this.#random = random
   }
 
-  /** For a record with this key or without one. */
+  /** Returns the partition for a record. */
   partition(topic: TopicInfo, key: Uint8Array | null | undefined): number {
     if (key !== null && key !== undefined) return partitionForKey(key, topic.partitions.length)
     const sticky = this.#sticky.get(topic.name)
@@ -23,16 +24,16 @@ export class Partitioner {
     return this.#choose(topic, undefined)
   }
 
-  /** Records without a key now go to another partition. */
+  /** Switches to a new sticky partition if the closed batch belonged to the current one. */
   batchClosed(topic: TopicInfo, partition: number): void {
     if (this.#sticky.get(topic.name) === partition) this.#choose(topic, partition)
   }
 
-  #choose(topic: TopicInfo, not: number | undefined): number {
-    const led = topic.partitions.filter(({ leader, partition }) => leader >= 0 && partition !== not)
+  #choose(topic: TopicInfo, previous: number | undefined): number {
+    const led = topic.partitions.filter(({ leader, partition }) => leader >= 0 && partition !== previous)
     const chosen =
       led.length === 0
-        ? (not ?? this.#random.below(topic.partitions.length))
+        ? (previous ?? this.#random.below(topic.partitions.length))
         : (led[this.#random.below(led.length)]?.partition ?? 0)
     this.#sticky.set(topic.name, chosen)
     return chosen

@@ -1,6 +1,6 @@
 /**
- * Writes records together with the positions that they lead to. With transactions both are stored or neither is;
- * without them, records may be stored twice after a failure.
+ * Writes records together with the source offsets that they were derived from. With transactions, both are committed
+ * atomically. Without transactions, records may be duplicated after a failure.
  */
 import type { Millis } from '../../common/ids.ts'
 import { commitOffsets, type Membership, type NewOffset, noMember } from '../admin/group-offsets.ts'
@@ -10,19 +10,19 @@ import type { BatchOutcome } from './batch-queue.ts'
 import { Producer } from './producer.ts'
 import { TransactionalProducer } from './transactional-producer.ts'
 
-/** Works in steps. */
+/** Writes in steps, each of which is committed or aborted as a unit. */
 export interface PositionWriter {
   /** Begins a step, and returns the producer for its records. */
   begin(): Promise<Producer>
-  /** Stores the records of this step and the positions, if the member still belongs to its group. */
+  /** Flushes this step's records and commits the offsets, provided that the member still belongs to its group. */
   commit(positions: readonly NewOffset[], member?: Membership): Promise<void>
-  /** Gives the step up. Does not throw. */
+  /** Abandons the step. Does not throw. */
   abort(): Promise<void>
 }
 
 /** Options of a writer. */
 export interface WriterOptions {
-  /** Limit for a step. */
+  /** Timeout for one step. */
   readonly timeoutMs?: Millis
   /** Called for every batch. */
   readonly onOutcome?: (outcome: BatchOutcome) => void
@@ -30,7 +30,7 @@ export interface WriterOptions {
 
 const defaultTimeoutMs = 60_000
 
-/** A newer writer with the same id fences this one. */
+/** A writer that uses one transaction per step. A newer writer with the same id fences it. */
 export class TransactionalWriter implements PositionWriter {
   readonly #transactions: TransactionalProducer
   readonly #groupId: string
@@ -56,7 +56,7 @@ export class TransactionalWriter implements PositionWriter {
   }
 }
 
-/** For clusters without transactions. */
+/** An at-least-once writer for clusters that do not support transactions. */
 export class PlainWriter implements PositionWriter {
   readonly #cluster: Cluster
   readonly #coordinator: GroupCoordinator

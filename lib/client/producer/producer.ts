@@ -24,50 +24,50 @@ import type { Cluster, TopicInfo } from '../cluster.ts'
 import { AnswerError, ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 import { Partitioner } from './partitioner.ts'
-import { TopicSearch } from './topic-search.ts'
+import { TopicLookup } from './topic-lookup.ts'
 
 /** A record to send. */
 export interface ProducerRecord extends RecordInput {
-  /** By default, chosen by the key's hash, or sticky without a key. */
+  /** Defaults to the hash of the key, or to the sticky partition if there is no key. */
   readonly partition?: number
 }
 
 /** Codec for batches. */
 export type Compression = CodecName
 
-/** See `defaultProducerOptions`. */
+/** Producer settings. See `defaultProducerOptions` for the defaults. */
 export interface ProducerOptions {
-  /** Required acknowledgements: 0 none, 1 the leader's, -1 those of all in-sync replicas. */
+  /** Required acknowledgements: 0 for none, 1 for the leader, or -1 for all in-sync replicas. */
   readonly acks: 0 | 1 | -1
   /** Ignored unless acks is -1. */
   readonly idempotent: boolean
   readonly codec: Compression
-  /** For gzip and zstd; undefined: the codec's default. */
+  /** The compression level for gzip and zstd, or undefined for the codec's default. */
   readonly codecLevel: number | undefined
-  /** A batch of this size is sent; a single record may be larger. */
+  /** A batch is sent when it reaches this size. A single record may be larger. */
   readonly batchBytes: number
   readonly lingerMs: Millis
-  /** Above this, `append` returns a promise. */
+  /** When more than this is buffered, `append` returns a promise to apply backpressure. */
   readonly maxBufferedBytes: number
   readonly maxRequestBytes: number
-  /** Per broker; at most 5 with idempotence. */
+  /** Maximum number of in-flight requests per broker. Idempotence allows at most 5. */
   readonly maxInFlight: number
-  /** Limit from `append` to the acknowledgement, including retries and the search for the topic. */
+  /** Timeout from `append` to the acknowledgement, including retries and the metadata lookup. */
   readonly deliveryTimeoutMs: Millis
-  /** Counts it from the last batch that was stored: a slow cluster gets the time that it needs. */
+  /** Restarts the delivery timeout with each acknowledged batch, so that a slow cluster does not cause failures. */
   readonly waitsForProgress: boolean
-  /** Called when a broker pauses this client because of a quota. */
+  /** Called when a broker throttles this client because of a quota. */
   readonly onThrottle: (ms: Millis) => void
   readonly requestTimeoutMs: Millis
   /** Extra time for the response, since the broker itself times out after `requestTimeoutMs`. */
   readonly answerGraceMs: Millis
-  /** Called for every batch, stored or failed. */
+  /** Called for every batch when it is acknowledged or fails. */
   readonly onOutcome: (outcome: BatchOutcome) => void
-  /** Needs idempotence. */
+  /** The transaction to send in, if any. It requires idempotence. */
   readonly transaction: SenderTransaction | undefined
 }
 
-/** Tuned for throughput at low latency. */
+/** The defaults, tuned for high throughput at low latency. */
 export const defaultProducerOptions: ProducerOptions = {
   acks: -1,
   idempotent: true,
@@ -87,17 +87,17 @@ export const defaultProducerOptions: ProducerOptions = {
   transaction: undefined,
 }
 
-/** Call `flush` before the process exits: records that are still buffered are lost. */
+/** A batching producer. Call `flush` before the process exits, or buffered records are lost. */
 export class Producer {
   readonly #cluster: Cluster
   readonly #options: ProducerOptions
   readonly #queues: BatchQueue[] = []
   readonly #byTopic = new Map<string, BatchQueue[]>()
-  readonly #topics: TopicSearch
+  readonly #topics: TopicLookup
   readonly #partitioner: Partitioner
   readonly #sender: BatchSender
   #bufferedBytes = 0
-  /** Batches without an outcome. */
+  /** Number of batches that have been neither acknowledged nor failed. */
   #unfinished = 0
   #lingering: Timer | undefined
   #isDrainScheduled = false
@@ -108,7 +108,7 @@ export class Producer {
     this.#cluster = cluster
     const merged = { ...defaultProducerOptions, ...options }
     this.#options = { ...merged, idempotent: merged.idempotent && merged.acks === -1 }
-    this.#topics = new TopicSearch(cluster, Math.min(merged.deliveryTimeoutMs, merged.requestTimeoutMs))
+    this.#topics = new TopicLookup(cluster, Math.min(merged.deliveryTimeoutMs, merged.requestTimeoutMs))
     this.#partitioner = new Partitioner(cluster.ports.random)
     this.#sender = new BatchSender(
       cluster,
@@ -122,9 +122,9 @@ export class Producer {
   }
 
   /**
-   * Adds a record to a batch; `onOutcome` reports the result. If it returns a promise, wait for that before the next
-   * record: the buffer is full, or the topic's metadata is not known yet. Then it may throw AnswerError, for example
-   * for an unknown topic, and ClientError.
+   * Adds a record to a batch; `onOutcome` reports the result. Returns a promise if the buffer is full or the topic's
+   * metadata is not known yet, and the caller must await it before appending more. The promise can reject with
+   * AnswerError, for example for an unknown topic, or with ClientError.
    */
   append(topic: string, record: ProducerRecord): Promise<void> | undefined {
     const info = this.#topics.known(topic)
@@ -135,10 +135,10 @@ export class Producer {
 
   /** Resolves once the record is acknowledged. Throws AnswerError and ClientError. */
   async send(topic: string, record: ProducerRecord): Promise<Delivery> {
-    const known = this.#topics.known(topic)
-    const mustWait = known === undefined || this.#bufferedBytes > this.#options.maxBufferedBytes
+    const cached = this.#topics.known(topic)
+    const mustWait = cached === undefined || this.#bufferedBytes > this.#options.maxBufferedBytes
     const deadline = mustWait ? this.#deadline() : undefined
-    const info = known ?? (await this.#topics.find(topic))
+    const info = cached ?? (await this.#topics.find(topic))
     if (this.#bufferedBytes > this.#options.maxBufferedBytes) await this.#waitForMemory()
     const timestamp = record.timestamp ?? this.#cluster.ports.clock.now()
     const batch = this.#add(topic, info, record, timestamp, deadline)
@@ -152,8 +152,8 @@ export class Producer {
   }
 
   /**
-   * Resolves once all records are acknowledged, in their order. Throws the first error; other records may be stored
-   * then.
+   * Resolves with the deliveries in input order once all records are acknowledged. Throws the first error, in which
+   * case some of the other records may have been written.
    */
   async sendAll(topic: string, records: readonly ProducerRecord[]): Promise<Delivery[]> {
     const deadline = this.#deadline()
@@ -161,22 +161,22 @@ export class Producer {
     const deliveries: Delivery[] = []
     const batches: Promise<void>[] = []
     const now = this.#cluster.ports.clock.now()
-    for (let at = 0; at < records.length;) {
+    for (let next = 0; next < records.length;) {
       if (this.#bufferedBytes > this.#options.maxBufferedBytes) await this.#waitForMemory()
-      // Until the next wait no other records come between these, so those of one batch have consecutive offsets.
-      const parts = new Map<Batch, { readonly first: number; readonly places: number[] }>()
+      // This loop does not yield, so the records that it adds to one batch get consecutive offsets.
+      const parts = new Map<Batch, { readonly first: number; readonly indexes: number[] }>()
       do {
-        const record = records[at] as ProducerRecord
+        const record = records[next] as ProducerRecord
         const batch = this.#add(topic, info, record, record.timestamp ?? now, deadline)
         const part = parts.get(batch)
-        if (part === undefined) parts.set(batch, { first: batch.builder.count - 1, places: [at] })
-        else part.places.push(at)
-      } while (++at < records.length && this.#bufferedBytes <= this.#options.maxBufferedBytes)
-      for (const [batch, { first, places }] of parts) {
+        if (part === undefined) parts.set(batch, { first: batch.builder.count - 1, indexes: [next] })
+        else part.indexes.push(next)
+      } while (++next < records.length && this.#bufferedBytes <= this.#options.maxBufferedBytes)
+      for (const [batch, { first, indexes }] of parts) {
         const done = new Promise<void>((resolve, reject) => {
           batch.callbacks.push((outcome) => {
-            places.forEach((place, index) => {
-              deliveries[place] = deliveryOf(outcome, first + index, records[place]?.timestamp ?? now)
+            indexes.forEach((recordIndex, index) => {
+              deliveries[recordIndex] = deliveryOf(outcome, first + index, records[recordIndex]?.timestamp ?? now)
             })
             if (outcome.error === undefined) resolve()
             else reject(outcome.error)
@@ -192,8 +192,8 @@ export class Producer {
   }
 
   /**
-   * Adds a complete batch, and resolves as soon as there is room for more. `stored` gets the offset of its first
-   * record. Throws as `append` does.
+   * Adds a prebuilt batch, and resolves as soon as the buffer has space. `stored` is later called with the batch's base
+   * offset. Throws the same errors as `append`.
    */
   async appendBatch(
     { topic, partition }: NamedPartition,
@@ -220,7 +220,7 @@ export class Producer {
     await flushed
   }
 
-  /** Fails what is not sent yet, and resolves once nothing is in flight. No record can follow. */
+  /** Fails all unsent batches, and resolves once nothing is in flight. The producer cannot be used afterwards. */
   async discard(): Promise<void> {
     this.#sender.stop(new ClientError('stopped', 'The transaction was aborted.'))
     await this.flush()
@@ -231,7 +231,7 @@ export class Producer {
     this.#add(topic, await this.#topics.find(topic), record, undefined, deadline).isObserved = false
   }
 
-  /** Deadline of a record that comes now. */
+  /** Returns the delivery deadline for a record that is appended now. */
   #deadline(): Millis {
     return this.#cluster.ports.clock.monotonic() + this.#options.deliveryTimeoutMs
   }
@@ -306,7 +306,7 @@ export class Producer {
     if (info !== undefined) this.#partitioner.batchClosed(info, queue.partition)
   }
 
-  /** Once for all records that are appended in this turn of the event loop. */
+  /** Schedules a single drain for all records that are appended in the current tick. */
   #drainSoon(): void {
     if (this.#isDrainScheduled) return
     this.#isDrainScheduled = true
@@ -336,8 +336,9 @@ export class Producer {
     this.#bufferedBytes -= outcome.bytes
     this.#unfinished--
     this.#options.onOutcome(outcome)
-    if (this.#bufferedBytes <= this.#options.maxBufferedBytes) for (const go of this.#waitingForMemory.splice(0)) go()
-    if (this.#unfinished === 0) for (const go of this.#waitingForFlush.splice(0)) go()
+    if (this.#bufferedBytes <= this.#options.maxBufferedBytes)
+      for (const resume of this.#waitingForMemory.splice(0)) resume()
+    if (this.#unfinished === 0) for (const resume of this.#waitingForFlush.splice(0)) resume()
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * The transactions of one transactional id, one after the other (KIP-98). With `transaction.version` 2 of the cluster,
- * each has a producer epoch of its own, and leaders add their partitions to it (KIP-890). Without it, this client adds
- * them, and gets a new epoch after each abort, so that late batches are refused.
+ * Runs the transactions of one transactional id sequentially (KIP-98). If the cluster has `transaction.version` 2, each
+ * transaction gets a new producer epoch, and leaders add partitions to it implicitly (KIP-890). Otherwise this client
+ * adds the partitions, and bumps the epoch after each abort so that late batches are rejected.
  */
 import { errorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -21,12 +21,12 @@ import { Producer, type ProducerOptions } from './producer.ts'
 /** An offset that a transaction commits. */
 export interface OffsetInTransaction extends NamedPartition {
   readonly offset: number
-  /** Leader epoch of the previous record; -1: not known. */
+  /** Leader epoch of the previous record, or -1 if it is unknown. */
   readonly leaderEpoch?: number
   readonly metadata?: string
 }
 
-/** The member that has consumed what the transaction processes; it is checked against its group. */
+/** The consumer whose offsets a transaction commits. The group coordinator verifies its membership. */
 export interface GroupMember {
   readonly groupId: string
   readonly memberId: string
@@ -34,12 +34,12 @@ export interface GroupMember {
   readonly generationId: number
 }
 
-/** From then on the leaders add partitions, and EndTxn returns the next epoch. */
+/** The first API versions in which leaders add partitions implicitly and EndTxn returns the next epoch. */
 const ownEpochs = { offsetCommit: 5, endTxn: 5 } as const
-/** The newest versions of clients that add partitions themselves. */
+/** The last API versions in which the client adds partitions itself. */
 const sharedEpochs = { produce: 11, addPartitions: 3, offsetCommit: 4, endTxn: 4 } as const
 
-const closing: ReadonlySet<KafkaError['code']> = new Set([
+const fatalErrors: ReadonlySet<KafkaError['code']> = new Set([
   'PRODUCER_FENCED',
   'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
   'INVALID_PRODUCER_ID_MAPPING',
@@ -56,7 +56,7 @@ export async function hasTransactions(cluster: Cluster): Promise<boolean> {
   return (await cluster.anyBroker()).supports(txnOffsetCommit, 0)
 }
 
-/** Created once for each transactional id; a newer one with the same id fences it. */
+/** A transactional producer. A newer instance with the same transactional id fences it. */
 export class TransactionalProducer {
   readonly #cluster: Cluster
   readonly #transactionalId: string
@@ -65,9 +65,11 @@ export class TransactionalProducer {
   readonly #options: Partial<ProducerOptions>
   readonly #coordinator: GroupCoordinator
   #identity: ProducerIdentity | undefined
-  /** Whether the next transaction has to get an epoch. */
+  /** Whether InitProducerId must be sent before the next transaction. */
   #needsEpoch = true
-  /** Settles with the last request for an epoch. One that came after a newer one would fence this producer. */
+  /**
+   * Serializes InitProducerId requests, because a delayed one that arrived after a newer one would fence this producer.
+   */
   #gettingEpoch: Promise<void> = Promise.resolve()
   #hasOwnEpochs = false
   #producer: Producer | undefined
@@ -76,7 +78,7 @@ export class TransactionalProducer {
   readonly #joined = new Set<string>()
   /** Failure of a record or request in the open transaction, which then cannot be committed. */
   #failure: Error | undefined
-  /** There can be no further transaction: the outcome of a commit is unknown, or the id has another producer. */
+  /** Set when no more transactions are possible, because a commit's outcome is unknown or the producer was fenced. */
   #fatal: TransactionError | undefined
   readonly #groups = new Map<string, GroupCoordinator>()
 
@@ -104,7 +106,7 @@ export class TransactionalProducer {
   /** Begins a transaction, and returns the producer for its records. Throws TransactionError. */
   async begin(): Promise<Producer> {
     if (this.#fatal !== undefined) throw this.#fatal
-    if (this.#isOpen) throw new TypeError('The last transaction is still open: commit or abort it first.')
+    if (this.#isOpen) throw new TypeError('The previous transaction is still open: commit or abort it first.')
     this.#isOpen = true
     try {
       if (this.#needsEpoch) await this.#getEpoch()
@@ -141,12 +143,12 @@ export class TransactionalProducer {
           api: txnOffsetCommit,
           input: { ...producer, groupId, memberId, groupInstanceId, generationId, topics },
           maxVersion: this.#hasOwnEpochs ? ownEpochs.offsetCommit : sharedEpochs.offsetCommit,
-          errorOf: (answer) => {
-            const errors = answer.topics.flatMap(({ name: topic, partitions }) =>
+          errorOf: (response) => {
+            const errors = response.topics.flatMap(({ name: topic, partitions }) =>
               partitions.map(({ errorCode: code }) => ({ code, refused: { topic, operation: 'read' as const } })),
             )
-            const code = groupErrorOf(errors.map((each) => each.code))
-            return code === 0 ? (errors.find((each) => each.code !== 0) ?? { code }) : { code }
+            const code = groupErrorOf(errors.map((error) => error.code))
+            return code === 0 ? (errors.find((error) => error.code !== 0) ?? { code }) : { code }
           },
         },
         this.#retryMs,
@@ -161,8 +163,8 @@ export class TransactionalProducer {
   }
 
   /**
-   * Sends what is left, and commits. Throws TransactionError: with remedy `abort` the transaction is still open; with
-   * `close` it may be committed or not.
+   * Flushes and commits. Throws TransactionError: with remedy `abort`, the transaction is still open; with `close`, it
+   * may or may not have been committed.
    */
   async commit(): Promise<void> {
     await this.#inTransaction(async () => {
@@ -172,7 +174,7 @@ export class TransactionalProducer {
         await this.#end(true)
       } catch (error) {
         if (!(error instanceof KafkaError) || notCommittedErrors.has(error.code)) throw error
-        if (await this.#wasOnlySlow(error)) throw new TransactionError(error, 'abort')
+        if (await this.#wasAbortedByTimeout(error)) throw new TransactionError(error, 'abort')
         this.#isOpen = false
         throw (this.#fatal = new TransactionError(error, 'close'))
       }
@@ -181,10 +183,10 @@ export class TransactionalProducer {
   }
 
   /**
-   * Whether the coordinator has aborted the transaction because of its timeout. It says the same if there is a newer
-   * producer, but only then refuses an abort too.
+   * Returns whether the coordinator aborted the transaction because it timed out. A timeout and a newer producer both
+   * cause PRODUCER_FENCED, but only a newer producer also makes an abort fail.
    */
-  async #wasOnlySlow({ code }: KafkaError): Promise<boolean> {
+  async #wasAbortedByTimeout({ code }: KafkaError): Promise<boolean> {
     if (code !== 'PRODUCER_FENCED' || !this.#hasOwnEpochs) return false
     return this.#end(false).then(
       () => true,
@@ -192,14 +194,14 @@ export class TransactionalProducer {
     )
   }
 
-  /** Ends an open transaction as far as that is still possible; the coordinator aborts the rest. */
+  /** Tries to abort an open transaction. If that fails, the coordinator aborts it after its timeout. */
   async close(): Promise<void> {
     await this.abort().catch((error: unknown) => {
       if (!(error instanceof TransactionError)) throw error
     })
   }
 
-  /** Drops what is not sent, and aborts. Throws TransactionError with remedy `close`. */
+  /** Discards unsent records and aborts the transaction. Throws TransactionError with remedy `close`. */
   async abort(): Promise<void> {
     if (!this.#isOpen) return
     await this.#producer?.discard()
@@ -208,7 +210,7 @@ export class TransactionalProducer {
     try {
       await this.#end(false)
     } catch (error) {
-      // The coordinator has aborted it already, or does so when the next transaction gets its epoch.
+      // Other errors are harmless: the coordinator has already aborted the transaction, or will at the next epoch bump.
       const failure = transactionError(error)
       if (failure.remedy === 'close') throw (this.#fatal = failure)
     } finally {
@@ -225,7 +227,7 @@ export class TransactionalProducer {
     }
   }
 
-  /** Brokers that hang do not take longer than the limits of the producer. */
+  /** Requests a producer epoch, within the producer's timeouts even if a broker hangs. */
   #getEpoch(): Promise<void> {
     const limitMs = Math.min(this.#retryMs, this.#options.deliveryTimeoutMs ?? Infinity)
     const getting = this.#gettingEpoch.then(() => (this.#needsEpoch ? this.#requestEpoch() : undefined))
@@ -234,7 +236,7 @@ export class TransactionalProducer {
     return withTimeLimit(this.#cluster.ports.clock, limitMs, message, getting)
   }
 
-  /** Also aborts a transaction that this id has left open. */
+  /** Sends InitProducerId, which also aborts any transaction that this id has left open. */
   async #requestEpoch(): Promise<void> {
     const { id: producerId, epoch: producerEpoch } = this.#identity ?? { id: -1, epoch: -1 }
     const input = {
@@ -243,9 +245,9 @@ export class TransactionalProducer {
       producerId,
       producerEpoch,
     }
-    const answer = await this.#request({ api: initProducerId, input, errorOf: codeOf })
+    const response = await this.#request({ api: initProducerId, input, errorOf: codeOf })
     const connection = await this.#coordinator.connection()
-    this.#identity = { id: answer.producerId, epoch: answer.producerEpoch }
+    this.#identity = { id: response.producerId, epoch: response.producerEpoch }
     this.#hasOwnEpochs =
       connection.finalizedLevel('transaction.version') >= 2 && connection.supports(endTxn, ownEpochs.endTxn)
     this.#needsEpoch = false
@@ -262,9 +264,9 @@ export class TransactionalProducer {
       committed,
     }
     const maxVersion = this.#hasOwnEpochs ? ownEpochs.endTxn : sharedEpochs.endTxn
-    const answer = await this.#request({ api: endTxn, input, maxVersion, errorOf: codeOf })
+    const response = await this.#request({ api: endTxn, input, maxVersion, errorOf: codeOf })
     if (!this.#hasOwnEpochs) return
-    this.#identity = { id: answer.producerId, epoch: answer.producerEpoch }
+    this.#identity = { id: response.producerId, epoch: response.producerEpoch }
     this.#needsEpoch = false
     this.#producer = undefined
   }
@@ -315,7 +317,7 @@ export class TransactionalProducer {
               refused: { topic, operation: 'write' as const },
             })),
           )
-          // The others only say that nothing was added.
+          // OPERATION_NOT_ATTEMPTED only means that another partition failed.
           const isCause = (code: number): boolean => code !== 0 && errorName(code) !== 'OPERATION_NOT_ATTEMPTED'
           return errors.find(({ code }) => isCause(code)) ?? { code: 0 }
         },
@@ -331,6 +333,6 @@ function codeOf({ errorCode }: { readonly errorCode: number }): { readonly code:
 function transactionError(error: unknown): TransactionError {
   if (error instanceof TransactionError) return error
   if (!(error instanceof KafkaError)) throw error
-  const remedy: TransactionRemedy = closing.has(error.code) ? 'close' : 'abort'
+  const remedy: TransactionRemedy = fatalErrors.has(error.code) ? 'close' : 'abort'
   return new TransactionError(error, remedy)
 }

@@ -14,7 +14,7 @@ import { type CodecName, codecNumber, compress } from './codecs.ts'
 export interface RecordInput {
   readonly key?: Uint8Array | null
   readonly value: Uint8Array | null
-  /** By default that of the batch's first record, or 0. */
+  /** Defaults to the timestamp of the batch's first record, or 0. */
   readonly timestamp?: Timestamp
   readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | null }[]
 }
@@ -24,7 +24,7 @@ export interface BatchOptions {
   readonly codec?: CodecName
   /** Compression level of gzip and zstd. */
   readonly level?: number | undefined
-  /** 0 in batches from producers; the leader sets it. */
+  /** The base offset, which is 0 in batches from producers because the leader assigns it. */
   readonly baseOffset?: Offset
   readonly leaderEpoch?: LeaderEpoch
   readonly producerId?: ProducerId
@@ -32,7 +32,7 @@ export interface BatchOptions {
   readonly baseSequence?: number
   readonly transactional?: boolean
   readonly control?: boolean
-  /** The broker set the timestamps: all records have the batch's maximum. */
+  /** Marks the batch as LogAppendTime, so that all records take the batch's maximum timestamp. */
   readonly logAppendTime?: boolean
 }
 
@@ -44,7 +44,7 @@ export class BatchBuilder {
   #baseTimestamp: Timestamp = 0
   #maxTimestamp: Timestamp = -1
 
-  /** `sizeHint`: initial size of the buffer. */
+  /** `sizeHint` is the initial size of the buffer. */
   constructor(sizeHint = 1024) {
     this.#bytes = Buffer.allocUnsafe(Math.max(sizeHint, batchHeaderBytes))
   }
@@ -60,8 +60,8 @@ export class BatchBuilder {
   }
 
   /**
-   * Appends a copy of the record, with another timestamp if one is given, and returns its offset delta. An invalid one
-   * throws TypeError, and changes nothing.
+   * Appends a copy of a record, optionally overriding its timestamp, and returns its offset delta. An invalid record
+   * throws TypeError and leaves the batch unchanged.
    */
   append(record: RecordInput, timestamp: Timestamp = record.timestamp ?? this.#baseTimestamp): number {
     const key = record.key ?? null
@@ -100,7 +100,10 @@ export class BatchBuilder {
     return offsetDelta
   }
 
-  /** The batch. The builder must not be used afterwards, because an uncompressed batch is its buffer. */
+  /**
+   * Returns the encoded batch. The builder must not be used afterwards, because an uncompressed batch shares its
+   * buffer.
+   */
   build(options: BatchOptions = {}): Buffer {
     const codec = options.codec ?? 'none'
     assert(this.#count > 0, 'a batch needs at least one record')

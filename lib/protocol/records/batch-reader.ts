@@ -1,10 +1,10 @@
-/** Decompresses the records of a batch, and reads all of them; see record-cursor.ts to read them one by one. */
+/** Decompresses and decodes all records of a batch. record-cursor.ts iterates over them without allocating. */
 import { attributes, batchHeaderBytes, codecOf } from '../../common/record-batch.ts'
 import type { Offset, Timestamp } from '../../common/ids.ts'
 import { codecName, decompress } from './codecs.ts'
 import { RecordCursor, type RecordHeader } from './record-cursor.ts'
 
-/** A record for consumers. Key and values are views of the batch. */
+/** A decoded record. Its key, value and header values are views into the batch. */
 export interface LogRecord {
   readonly offset: Offset
   readonly timestamp: Timestamp
@@ -14,15 +14,15 @@ export interface LogRecord {
 }
 
 /**
- * Limit for the decompressed records of any batch, whatever `max.message.bytes` is. Uncompressed, no more can arrive
- * either: it is the default of `socket.request.max.bytes`. 100 KB can expand to this, which takes a node 250 MB and
- * 0.2 s.
+ * Hard limit on the decompressed size of a batch, regardless of `max.message.bytes`. It equals the default
+ * `socket.request.max.bytes`, so no uncompressed batch can be larger either. 100 KB of input can expand to this size,
+ * which costs a node 250 MB of memory and 0.2 s.
  */
 export const largestSectionBytes = 100 * 1024 * 1024
 
 /**
- * The decompressed records of a batch, which must be complete and of magic 2. Raises CodecError for an unknown codec,
- * invalid data, and more than `maxBytes`.
+ * Returns the decompressed records section of a complete magic 2 batch. Throws CodecError if the codec is unknown, the
+ * data is invalid, or the output exceeds `maxBytes`.
  */
 export function recordsSection(batch: Buffer, maxBytes: number = largestSectionBytes): Buffer {
   const section = batch.subarray(batchHeaderBytes)
@@ -31,7 +31,7 @@ export function recordsSection(batch: Buffer, maxBytes: number = largestSectionB
 }
 
 /**
- * All records of a batch. Does not check the CRC, and returns control records as well: see `isControl`. Raises
+ * Decodes all records of a batch, including control records (see `isControl`), without checking the CRC. Throws
  * DecodeError and CodecError.
  */
 export function readRecords(batch: Buffer, maxBytes: number = largestSectionBytes): LogRecord[] {
@@ -41,7 +41,7 @@ export function readRecords(batch: Buffer, maxBytes: number = largestSectionByte
   return records
 }
 
-/** As `readRecords`, but reads each record when it is asked for. */
+/** Like `readRecords`, but decodes each record lazily. */
 export function* eachRecord(batch: Buffer, maxBytes: number = largestSectionBytes): Generator<LogRecord, void> {
   const cursor = new RecordCursor(batch, recordsSection(batch, maxBytes))
   while (cursor.next()) yield recordAt(cursor)

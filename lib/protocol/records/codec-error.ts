@@ -1,6 +1,6 @@
-/** The error of all codecs. */
+/** The error type shared by all compression codecs. */
 
-/** An unknown or missing codec, data in another format, or output over the limit. */
+/** Why decompression failed: the codec is unknown or not loaded, the data is invalid, or the output is too large. */
 export type CodecErrorKind = 'unknown' | 'garbage' | 'tooLarge'
 
 /** The records of a batch cannot be decompressed. */

@@ -11,19 +11,19 @@ import { lz4OutputBytes, requireLz4Frame } from './lz4-bytes.ts'
 import { snappyBlocks } from './snappy-blocks.ts'
 import { loadZstd, type Zstd, zstdCompress, zstdDecompress } from './zstd.ts'
 
-/** Compression of a batch. */
+/** The name of a compression codec. */
 export type CodecName = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
 const names: readonly CodecName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
-/** The codec with a number in a batch's attributes. Raises CodecError for 5–7. */
+/** Returns the name for a codec id from a batch's attributes. Throws CodecError for the unassigned ids 5–7. */
 export function codecName(number: number): CodecName {
   const name = names[number]
   if (name === undefined) throw new CodecError('unknown', `unknown codec ${number}`)
   return name
 }
 
-/** The number of a codec in a batch's attributes. */
+/** Returns the id of a codec, as stored in a batch's attributes. */
 export function codecNumber(name: CodecName): number {
   return names.indexOf(name)
 }
@@ -64,8 +64,8 @@ function requireLz4(): typeof import('lz4-napi') {
 }
 
 /**
- * Compresses the records of a batch; `level` is for gzip and zstd. Snappy has the framing of the Java client, which all
- * clients can read.
+ * Compresses the records of a batch. `level` applies to gzip and zstd. Snappy uses the framing of the Java client,
+ * which all clients can read.
  */
 export function compress(codec: CodecName, bytes: Buffer, level?: number): Buffer {
   switch (codec) {
@@ -84,7 +84,7 @@ export function compress(codec: CodecName, bytes: Buffer, level?: number): Buffe
   }
 }
 
-/** Decompresses the records of a batch. Raises CodecError for invalid data, and before exceeding `maxOutputBytes`. */
+/** Decompresses the records of a batch. Throws CodecError if the data is invalid or would exceed `maxOutputBytes`. */
 export function decompress(codec: CodecName, bytes: Buffer, maxOutputBytes: number): Buffer {
   try {
     switch (codec) {
@@ -95,7 +95,8 @@ export function decompress(codec: CodecName, bytes: Buffer, maxOutputBytes: numb
       case 'snappy':
         return snappyDecompress(bytes, maxOutputBytes)
       case 'lz4':
-        // The scan takes half as long as the decompression. Small input cannot exceed the limit and is not scanned.
+        // The size scan costs half as much as decompression, so skip it for input that is too small to exceed the
+        // limit.
         if (bytes.length * 255 > maxOutputBytes) lz4OutputBytes(bytes, maxOutputBytes)
         else requireLz4Frame(bytes)
         return requireLz4().decompressFrameSync(bytes)
@@ -124,8 +125,8 @@ const snappyHeader = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0
 function snappyCompress(bytes: Buffer): Buffer {
   const snappyPackage = requireSnappy()
   const pieces: Buffer[] = [snappyHeader]
-  for (let at = 0; at < bytes.length; at += snappyBlockBytes) {
-    const block = snappyPackage.compressSync(bytes.subarray(at, at + snappyBlockBytes), copyOptions)
+  for (let position = 0; position < bytes.length; position += snappyBlockBytes) {
+    const block = snappyPackage.compressSync(bytes.subarray(position, position + snappyBlockBytes), copyOptions)
     const length = Buffer.allocUnsafe(4)
     length.writeInt32BE(block.length, 0)
     pieces.push(length, block)

@@ -1,8 +1,8 @@
 /**
- * Steps through the records of a batch without an object for each: brokers look at every record that is produced, and
- * compaction twice at every record of a log. A record is: varint length, int8 attributes, varlong timestamp delta,
- * varint offset delta, varint key length (-1 null) and key, varint value length and value, varint number of headers,
- * and per header a key and a value likewise.
+ * Iterates over the records of a batch without allocating an object for each, because brokers inspect every produced
+ * record and compaction visits every record twice. A record consists of: varint length, int8 attributes, varlong
+ * timestamp delta, varint offset delta, varint key length (-1 for null) and key, varint value length and value, varint
+ * header count, and a length-prefixed key and value for each header.
  */
 import { baseOffset, baseTimestamp, isLogAppendTime, maxTimestamp, recordCount } from '../../common/record-batch.ts'
 import type { Offset, Timestamp } from '../../common/ids.ts'
@@ -14,10 +14,10 @@ export interface RecordHeader {
   readonly value: Buffer | null
 }
 
-/** Attributes, two deltas, two lengths, number of headers. */
+/** One byte each for the attributes, the two deltas, the two lengths and the header count. */
 const minRecordBytes = 6
 
-/** Its fields describe the record that `next` went to last; positions are in the section. */
+/** A cursor whose fields describe the current record. Positions are relative to the records section. */
 export class RecordCursor {
   readonly #bytes: Buffer
   readonly #batch: Buffer
@@ -27,7 +27,7 @@ export class RecordCursor {
 
   /** Index in the batch. */
   index = -1
-  /** Range of the record in the section, with its length; `end` is exclusive. */
+  /** The byte range of the record, including its length prefix. `end` is exclusive. */
   start = 0
   end = 0
   /** Where the timestamp delta starts, after the attributes. */
@@ -35,16 +35,16 @@ export class RecordCursor {
   /** Where the offset delta starts. */
   offsetAt = 0
   timestampDelta = 0
-  /** Equals `index` until compaction has removed records. */
+  /** The offset delta, which equals `index` unless compaction has removed records. */
   offsetDelta = 0
   keyAt = 0
-  /** -1 for null. */
+  /** The length of the key, or -1 if it is null. */
   keyLength = -1
   valueAt = 0
-  /** -1 for null: a tombstone. */
+  /** The length of the value, or -1 for a tombstone. */
   valueLength = -1
 
-  /** `section`: the result of `recordsSection` for `batch`. */
+  /** `section` is the result of `recordsSection` for `batch`. */
   constructor(batch: Buffer, section: Buffer) {
     this.#bytes = section
     this.#batch = batch
@@ -52,7 +52,7 @@ export class RecordCursor {
     this.#remaining = recordCount(batch)
   }
 
-  /** Goes to the next record; false after the last. Raises DecodeError. */
+  /** Advances to the next record, or returns false after the last one. Throws DecodeError. */
   next(): boolean {
     if (this.#remaining <= 0) return false
     this.#remaining--
@@ -71,7 +71,7 @@ export class RecordCursor {
     this.valueLength = this.#varint()
     this.valueAt = this.#at
     if (this.valueLength > 0) this.#at += this.valueLength
-    // The number of headers follows.
+    // The header count must follow the value.
     if (this.#at >= this.end) throw this.#malformed()
     return true
   }
@@ -84,17 +84,17 @@ export class RecordCursor {
     return isLogAppendTime(this.#batch) ? maxTimestamp(this.#batch) : baseTimestamp(this.#batch) + this.timestampDelta
   }
 
-  /** A view. */
+  /** The current record's key, as a view into the section. */
   get key(): Buffer | null {
     return this.#view(this.keyAt, this.keyLength)
   }
 
-  /** A view. */
+  /** The current record's value, as a view into the section. */
   get value(): Buffer | null {
     return this.#view(this.valueAt, this.valueLength)
   }
 
-  /** The headers of this record, the values as views. Raises DecodeError. */
+  /** Decodes the current record's headers. Their values are views into the section. Throws DecodeError. */
   headers(): readonly RecordHeader[] {
     const headers: RecordHeader[] = []
     const headersAt = this.#at
@@ -111,7 +111,7 @@ export class RecordCursor {
     return headers
   }
 
-  /** Raises DecodeError unless the record ends where its headers do. */
+  /** Throws DecodeError unless the record ends where its headers do. */
   checkHeaders(): void {
     for (let left = this.#headerCount(); left > 0; left--) {
       const keyLength = this.#varint()
@@ -124,27 +124,27 @@ export class RecordCursor {
 
   #headerCount(): number {
     const count = this.#varint()
-    // Every header takes two bytes at least.
+    // Every header takes at least two bytes.
     if (count < 0 || count > this.end - this.#at) throw this.#malformed()
     return count
   }
 
-  #view(at: number, length: number): Buffer | null {
-    return length < 0 ? null : this.#bytes.subarray(at, at + length)
+  #view(position: number, length: number): Buffer | null {
+    return length < 0 ? null : this.#bytes.subarray(position, position + length)
   }
 
-  /** Passes `length` bytes, none for null, and returns where they start. */
+  /** Skips `length` bytes (none for null), and returns their start position. */
   #skip(length: number): number {
-    const at = this.#at
+    const position = this.#at
     if (length > 0) this.#at += length
-    return at
+    return position
   }
 
   #malformed(): DecodeError {
     return new DecodeError(`malformed record at index ${this.index} of the batch at offset ${this.#baseOffset}`)
   }
 
-  /** Zigzag, at most 5 bytes. */
+  /** Reads a zigzag varint of at most 5 bytes. */
   #varint(): number {
     const bytes = this.#bytes
     let byte = bytes[this.#at++]
@@ -160,7 +160,7 @@ export class RecordCursor {
     throw this.#malformed()
   }
 
-  /** Zigzag, at most 10 bytes, exact up to 2^53. */
+  /** Reads a zigzag varlong of at most 10 bytes. Values beyond 2^53 are rounded. */
   #varlong(): number {
     const bytes = this.#bytes
     let low = 0

@@ -11,7 +11,7 @@ const headerBytes = 16
 /** A copy instruction of 3 bytes yields at most 64. */
 const maxExpansion = 22
 
-/** The raw blocks, as views. Raises CodecError for invalid sizes and for more than `maxOutputBytes` of output. */
+/** Returns the raw blocks as views. Throws CodecError if a size is invalid or the output exceeds `maxOutputBytes`. */
 export function snappyBlocks(bytes: Buffer, maxOutputBytes: number): Buffer[] {
   const blocks = isFramed(bytes, 0) ? framed(bytes) : [bytes]
   let total = 0
@@ -25,27 +25,29 @@ export function snappyBlocks(bytes: Buffer, maxOutputBytes: number): Buffer[] {
   return blocks
 }
 
-function isFramed(bytes: Buffer, at: number): boolean {
+function isFramed(bytes: Buffer, position: number): boolean {
   return (
-    bytes.length - at >= headerBytes && bytes.readUInt32BE(at) === magic && bytes.readUInt32BE(at + 4) === magicRest
+    bytes.length - position >= headerBytes &&
+    bytes.readUInt32BE(position) === magic &&
+    bytes.readUInt32BE(position + 4) === magicRest
   )
 }
 
 function framed(bytes: Buffer): Buffer[] {
   const blocks: Buffer[] = []
-  let at = headerBytes
-  while (at < bytes.length) {
-    if (isFramed(bytes, at)) {
-      at += headerBytes // Concatenated streams have a header each.
+  let position = headerBytes
+  while (position < bytes.length) {
+    if (isFramed(bytes, position)) {
+      position += headerBytes // Concatenated streams have a header each.
       continue
     }
-    if (bytes.length - at < 4) throw new CodecError('garbage', 'snappy: truncated block length')
-    const length = bytes.readInt32BE(at)
-    at += 4
-    if (length <= 0 || length > bytes.length - at)
-      throw new CodecError('garbage', `snappy: block of ${length} bytes, but only ${bytes.length - at} remain`)
-    blocks.push(bytes.subarray(at, at + length))
-    at += length
+    if (bytes.length - position < 4) throw new CodecError('garbage', 'snappy: truncated block length')
+    const length = bytes.readInt32BE(position)
+    position += 4
+    if (length <= 0 || length > bytes.length - position)
+      throw new CodecError('garbage', `snappy: block of ${length} bytes, but only ${bytes.length - position} remain`)
+    blocks.push(bytes.subarray(position, position + length))
+    position += length
   }
   return blocks
 }

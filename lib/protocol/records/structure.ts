@@ -3,12 +3,12 @@ import { recordCount } from '../../common/record-batch.ts'
 import { DecodeError } from '../reader.ts'
 import { RecordCursor } from './record-cursor.ts'
 
-/** What is wrong with the records of a batch. */
+/** A structural error in the records of a batch. */
 export type RecordsFault =
   | 'none'
-  /** The length of a record is not a varint of 32 bits. */
+  /** A record's length is not a valid 32-bit varint. */
   | 'length'
-  /** A length or count reaches beyond what holds it, or a record does not end where its length says. */
+  /** A length or count exceeds its enclosing structure, or a record's fields do not match its length. */
   | 'malformed'
   /** There are fewer records than the header's count, or bytes after them. */
   | 'count'
@@ -20,7 +20,7 @@ export interface RecordsStructure {
   readonly fault: RecordsFault
   /** Index of the record at fault, or -1. */
   readonly faultAt: number
-  /** Relative to the batch's base timestamp. */
+  /** The largest timestamp, relative to the batch's base timestamp. */
   readonly maxTimestampDelta: number
   readonly minTimestampDelta: number
   /** Index of the first record that has `maxTimestampDelta`. */
@@ -29,7 +29,7 @@ export interface RecordsStructure {
   readonly firstNullKeyAt: number
 }
 
-/** `section`: the result of `recordsSection` for `batch`. Takes about 15 ns per record. */
+/** Validates the records of a batch in about 15 ns per record. `section` is the result of `recordsSection`. */
 export function checkStructure(batch: Buffer, section: Buffer): RecordsStructure {
   const cursor = new RecordCursor(batch, section)
   const count = recordCount(batch)
@@ -69,7 +69,7 @@ export function checkStructure(batch: Buffer, section: Buffer): RecordsStructure
   }
 }
 
-/** False if more than 5 bytes belong to the varint at `at`. */
-function isVarint(section: Buffer, at: number): boolean {
-  return section.length <= at + 5 || section.subarray(at, at + 5).some((byte) => byte < 0x80)
+/** Returns false if the varint at `position` is longer than 5 bytes. */
+function isVarint(section: Buffer, position: number): boolean {
+  return section.length <= position + 5 || section.subarray(position, position + 5).some((byte) => byte < 0x80)
 }

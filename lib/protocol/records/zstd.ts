@@ -12,12 +12,12 @@ export interface Zstd {
   decompressFrame(frame: Buffer, maxBytes: number): Buffer
 }
 
-/** As in Kafka. */
+/** The default compression level, as in Kafka. */
 const defaultLevel = 3
 
 /**
- * Functions of node:zlib from 22.15. The types of Node 20 lack them; `gunzipSync` makes `zlib` assignable to a type
- * with them.
+ * The zstd functions of node:zlib, which exist from Node.js 22.15 and are missing from the Node.js 20 types.
+ * `gunzipSync` is added where this type is used, so that `zlib` is assignable to it.
  */
 interface NodeZstd {
   zstdCompressSync(bytes: Buffer, options: { params: Record<number, number> }): Buffer
@@ -36,7 +36,7 @@ function nodeZstd(): Zstd | undefined {
   }
 }
 
-/** Node's implementation if there is one, else WebAssembly. */
+/** Loads the Node.js implementation if it is available, and the WebAssembly one otherwise. */
 export async function loadZstd(): Promise<Zstd> {
   return nodeZstd() ?? (await loadWasmZstd())
 }
@@ -69,34 +69,40 @@ export function zstdCompress(zstd: Zstd, bytes: Buffer, level: number = defaultL
   return zstd.compress(bytes, level)
 }
 
-/** Decompresses all frames. Raises CodecError for invalid sizes and for more than `maxOutputBytes`. */
+/** Decompresses all frames. Throws CodecError if a size is invalid or the output exceeds `maxOutputBytes`. */
 export function zstdDecompress(zstd: Zstd, bytes: Buffer, maxOutputBytes: number): Buffer {
   const outputs: Buffer[] = []
   let remaining = maxOutputBytes
-  for (let at = 0; at < bytes.length;) {
-    const frame = scanFrame(bytes, at)
+  for (let position = 0; position < bytes.length;) {
+    const frame = scanFrame(bytes, position)
     if (!frame.skippable) {
-      const most = Math.min(frame.contentBytes ?? Infinity, frame.boundBytes)
+      const boundBytes = Math.min(frame.contentBytes ?? Infinity, frame.boundBytes)
       if (frame.contentBytes !== undefined && frame.contentBytes > remaining) throw tooLarge(maxOutputBytes)
       if (frame.contentBytes !== undefined && frame.contentBytes > frame.boundBytes)
         throw garbage('content size exceeds the size of the blocks')
-      outputs.push(decompressScanned(zstd, bytes.subarray(at, frame.end), most, remaining, maxOutputBytes))
+      outputs.push(decompressScanned(zstd, bytes.subarray(position, frame.end), boundBytes, remaining, maxOutputBytes))
       remaining -= outputs.at(-1)?.length ?? 0
     }
-    at = frame.end
+    position = frame.end
   }
   if (outputs.length === 0) throw garbage('no data frame')
   return outputs.length === 1 ? (outputs[0] as Buffer) : Buffer.concat(outputs)
 }
 
-function decompressScanned(zstd: Zstd, frame: Buffer, most: number, left: number, maxOutputBytes: number): Buffer {
+function decompressScanned(
+  zstd: Zstd,
+  frame: Buffer,
+  boundBytes: number,
+  left: number,
+  maxOutputBytes: number,
+): Buffer {
   try {
-    const output = zstd.decompressFrame(frame, Math.min(most, left))
+    const output = zstd.decompressFrame(frame, Math.min(boundBytes, left))
     if (output.length <= left) return output
   } catch (error) {
-    // If the estimate is within the limit, the data is invalid. Otherwise it may also be too large; the packages do not
-    // tell which.
-    if (most <= left) throw error
+    // If the estimate is within the limit, the data must be invalid. Otherwise it may be too large instead; the
+    // libraries report both cases alike.
+    if (boundBytes <= left) throw error
   }
   throw tooLarge(maxOutputBytes)
 }
@@ -104,9 +110,9 @@ function decompressScanned(zstd: Zstd, frame: Buffer, most: number, left: number
 interface ScannedFrame {
   readonly end: number
   readonly skippable: boolean
-  /** From the header. */
+  /** The decompressed size, if the frame header declares it. */
   readonly contentBytes: number | undefined
-  /** The maximum output of the blocks. */
+  /** An upper bound on the decompressed size, computed from the blocks. */
   readonly boundBytes: number
 }
 
@@ -126,36 +132,36 @@ function scanFrame(bytes: Buffer, start: number): ScannedFrame {
   const dictionaryBytes = [0, 1, 2, 4][descriptor & 3] as number
   const sizeBytes = [singleSegment ? 1 : 0, 2, 4, 8][descriptor >>> 6] as number
   const sizeAt = start + 5 + (singleSegment ? 0 : 1) + dictionaryBytes
-  let at = sizeAt + sizeBytes
-  if (at > bytes.length) throw garbage('truncated frame header')
+  let position = sizeAt + sizeBytes
+  if (position > bytes.length) throw garbage('truncated frame header')
   const contentBytes = contentSize(bytes, sizeAt, sizeBytes)
   let bound = 0
   for (let last = false; !last;) {
-    if (bytes.length - at < 3) throw garbage('truncated block header')
-    const header = bytes.readUIntLE(at, 3)
+    if (bytes.length - position < 3) throw garbage('truncated block header')
+    const header = bytes.readUIntLE(position, 3)
     const size = header >>> 3
     const kind = (header >>> 1) & 3
     last = (header & 1) !== 0
-    at += 3 + (kind === 1 ? 1 : size)
+    position += 3 + (kind === 1 ? 1 : size)
     bound += kind === 2 ? largestBlockBytes : size
   }
-  if ((descriptor & 4) !== 0) at += 4
-  if (at > bytes.length) throw garbage('truncated frame')
-  return { end: at, skippable: false, contentBytes, boundBytes: bound }
+  if ((descriptor & 4) !== 0) position += 4
+  if (position > bytes.length) throw garbage('truncated frame')
+  return { end: position, skippable: false, contentBytes, boundBytes: bound }
 }
 
-function contentSize(bytes: Buffer, at: number, sizeBytes: number): number | undefined {
+function contentSize(bytes: Buffer, position: number, sizeBytes: number): number | undefined {
   switch (sizeBytes) {
     case 0:
       return undefined
     case 1:
-      return bytes.readUInt8(at)
+      return bytes.readUInt8(position)
     case 2:
-      return bytes.readUInt16LE(at) + 256
+      return bytes.readUInt16LE(position) + 256
     case 4:
-      return bytes.readUInt32LE(at)
+      return bytes.readUInt32LE(position)
     default:
-      return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 4294967296
+      return bytes.readUInt32LE(position) + bytes.readUInt32LE(position + 4) * 4294967296
   }
 }
 

@@ -1,12 +1,12 @@
 /**
- * DescribePartitionHistory (10002), version 0, Samsa's own: events in the metadata log that led to the current state of
- * a topic's partitions. The log may not reach back far enough: then nodes are -2, lists null and offsets -1. Timestamps
- * of -1 were not recorded.
+ * DescribePartitionHistory (10002), version 0, a Samsa extension: returns the events in the metadata log that led to
+ * the current state of a topic's partitions. Values that predate the log are unknown: node ids are then -2, lists are
+ * null, and offsets are -1. A timestamp of -1 was not recorded.
  */
 import { api, array, bool, int16, int32, int64, listOf, string, struct, uuid } from '../schema.ts'
 
 const state = {
-  /** -1 for none. */
+  /** The id of the leader, or -1 if there is none. */
   leader: int32('0+'),
   replicas: listOf('0+', int32, { nullable: '0+' }),
   isr: listOf('0+', int32, { nullable: '0+' }),
@@ -24,13 +24,13 @@ const position = {
 export const describePartitionHistory = api(10002, 'DescribePartitionHistory', '0', '0+', {
   request: {
     topic: string('0+'),
-    /** -1 for all. */
+    /** The partition, or -1 for all partitions. */
     partition: int32('0+', { default: -1 }),
-    /** Only events since this time; -1 for all. */
+    /** Returns only events since this time. -1 means no limit. */
     sinceMs: int64('0+', { default: -1 }),
-    /** Only events before this offset of the metadata log; -1 for all. */
+    /** Returns only events before this offset of the metadata log. -1 means no limit. */
     beforeOffset: int64('0+', { default: -1 }),
-    /** The newest events are returned; nodes may have a lower limit. */
+    /** Maximum number of events, of which the newest are returned. Nodes may apply a lower limit. */
     maxEvents: int32('0+', { default: 1000 }),
   },
   response: {
@@ -39,7 +39,7 @@ export const describePartitionHistory = api(10002, 'DescribePartitionHistory', '
     errorMessage: string('0+', { nullable: '0+', default: null }),
     events: array('0+', {
       ...position,
-      /** created, changed, deleted, configured. The last two concern the whole topic, without a partition. */
+      /** One of created, changed, deleted or configured. The last two apply to the whole topic. */
       kind: string('0+'),
       topicId: uuid('0+'),
       partition: int32('0+', { default: -1 }),
@@ -51,12 +51,12 @@ export const describePartitionHistory = api(10002, 'DescribePartitionHistory', '
       because: int32('0+', { default: -1 }),
       fencing: string('0+', { nullable: '0+', default: null }),
       election: string('0+', { nullable: '0+', default: null }),
-      /** topic, cluster */
+      /** Either topic or cluster. */
       configScope: string('0+', { nullable: '0+', default: null }),
       configName: string('0+', { nullable: '0+', default: null }),
       configValue: string('0+', { nullable: '0+', default: null }),
     }),
-    /** There are older events: request those before the first offset. */
+    /** True if there are older events. Request them with `beforeOffset` set to the first event's offset. */
     isCutOff: bool('0+', { default: false }),
     logStart: struct('0+', position, { nullable: '0+', default: null }),
     /** The current partitions; empty for a deleted topic. */
@@ -69,10 +69,10 @@ export const describePartitionHistory = api(10002, 'DescribePartitionHistory', '
       isrSince: struct('0+', position),
     }),
     minInsyncReplicas: int32('0+', { default: -1 }),
-    /** The brokers of their replicas. */
+    /** The brokers that host replicas of these partitions. */
     brokers: array('0+', {
       brokerId: int32('0+'),
-      /** alive, fenced, unregistered */
+      /** One of alive, fenced or unregistered. */
       state: string('0+'),
       reason: string('0+', { nullable: '0+' }),
       since: struct('0+', position),

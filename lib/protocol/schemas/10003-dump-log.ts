@@ -1,5 +1,5 @@
 /**
- * DumpLog (10003), version 0, Samsa's own: batches stored by one replica of a partition, leader or follower, including
+ * DumpLog (10003), version 0, a Samsa extension: batches stored by one replica of a partition, leader or follower, including
  * uncommitted ones.
  */
 import { api, array, bool, int16, int32, int64, records, string } from '../schema.ts'
@@ -8,9 +8,9 @@ export const dumpLog = api(10003, 'DumpLog', '0', '0+', {
   request: {
     topic: string('0+'),
     partition: int32('0+'),
-    /** -1 for the log start offset. */
+    /** The first offset to return, or -1 for the log start offset. */
     fromOffset: int64('0+', { default: -1 }),
-    /** Nodes may have a lower limit; at least one batch is returned. */
+    /** The size limit. Nodes may apply a lower one, but always return at least one batch. */
     maxBytes: int32('0+', { default: 1048576 }),
   },
   response: {
@@ -19,7 +19,7 @@ export const dumpLog = api(10003, 'DumpLog', '0', '0+', {
     errorMessage: string('0+', { nullable: '0+', default: null }),
     nodeId: int32('0+', { default: -1 }),
     logStartOffset: int64('0+', { default: -1 }),
-    /** Known to this replica. */
+    /** The high watermark as known to this replica. */
     highWatermark: int64('0+', { default: -1 }),
     storedEndOffset: int64('0+', { default: -1 }),
     logEndOffset: int64('0+', { default: -1 }),
@@ -32,7 +32,7 @@ export const dumpLog = api(10003, 'DumpLog', '0', '0+', {
       firstTimestamp: int64('0+'),
       maxTimestamp: int64('0+'),
     }),
-    /** Offset for the next request; the stored end offset after the last batch. */
+    /** The offset for the next request. After the last batch, it equals the stored end offset. */
     nextOffset: int64('0+', { default: -1 }),
     batches: records('0+'),
   },

@@ -1,5 +1,5 @@
 /**
- * VerifyLog (10004), version 0, Samsa's own: a node reads its whole replica of a partition from disk and reports
+ * VerifyLog (10004), version 0, a Samsa extension: a node reads its whole replica of a partition from disk and reports
  * corruption. This may take minutes.
  */
 import { api, array, int16, int32, int64, string } from '../schema.ts'
@@ -16,7 +16,7 @@ export const verifyLog = api(10004, 'VerifyLog', '0', '0+', {
     nodeId: int32('0+', { default: -1 }),
     bytes: int64('0+', { default: 0 }),
     faults: array('0+', {
-      /** Range of offsets, `to` exclusive; both -1 if unknown. */
+      /** The affected offset range [from, to). Both are -1 if it is unknown. */
       from: int64('0+'),
       to: int64('0+'),
       fault: string('0+'),

@@ -1,6 +1,6 @@
 /**
- * DescribeThrottledClients (10006), version 0, Samsa's own: clients that the node that is asked holds back because of a
- * quota.
+ * DescribeThrottledClients (10006), version 0, a Samsa extension: lists the clients that the receiving node is
+ * throttling because of a quota.
  */
 import { api, array, int16, int32, int64, string } from '../schema.ts'
 
@@ -15,7 +15,7 @@ export const describeThrottledClients = api(10006, 'DescribeThrottledClients', '
       clientId: string('0+'),
       /** Kafka's name of the quota. */
       quota: string('0+'),
-      /** Since when, as the time until now. */
+      /** Time since the throttling started. */
       agoMs: int64('0+'),
     }),
   },

@@ -1,4 +1,4 @@
-/** AddPartitionsToTxn (24), versions 0–5: one transaction up to 3, several from 4, which only brokers use. */
+/** AddPartitionsToTxn (24), versions 0–5. Version 4 adds batching of transactions, which only brokers use. */
 import { api, array, bool, int16, int32, int64, listOf, string } from '../schema.ts'
 
 const topic = {

@@ -1,4 +1,4 @@
-/** SaslAuthenticate (36), versions 0–2: the lifetime of the login from version 1 (KIP-368). */
+/** SaslAuthenticate (36), versions 0–2. Version 1 adds the session lifetime (KIP-368). */
 import { api, bytes, int16, int64, string } from '../schema.ts'
 
 export const saslAuthenticate = api(36, 'SaslAuthenticate', '0-2', '2+', {

@@ -1,7 +1,7 @@
 /** Exit codes, and errors as messages for users: what happened, then what to do. */
 import { type Address, formatAddress } from '../../common/address.ts'
 import { errorCode, type ErrorName, messageOf } from '../../common/errors.ts'
-import { errorText } from '../../client/error-texts.ts'
+import { errorText } from '../../client/error-messages.ts'
 import { aclRefusal, AnswerError, ClientError, KafkaError } from '../../client/errors.ts'
 import { nearest } from '../../common/nearest.ts'
 import { systemRefusal } from '../../node/start/system-refusal.ts'

@@ -1,4 +1,7 @@
-/** Commits the offsets of the source's groups in the target, so that their members can move there at any time. */
+/**
+ * Translates the offsets of the source's groups and commits them in the target, so that consumers can switch at any
+ * time.
+ */
 import type { Offset } from '../../common/ids.ts'
 import { commitOffsets, fetchOffsets, type NewOffset } from '../../client/admin/group-offsets.ts'
 import { eachGroup } from '../../client/admin/groups.ts'
@@ -7,7 +10,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { GroupCoordinator } from '../../client/group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 
-/** See MirrorOptions. */
+/** The subset of `MirrorOptions` that offset translation needs. */
 interface TranslatorOptions {
   readonly source: Cluster
   readonly target: Cluster
@@ -19,27 +22,30 @@ interface TranslatorOptions {
 
 const timeoutMs = 10_000
 
-/** Only moves offsets forward: members that have moved already commit by themselves. */
+/** Translates group offsets. It only moves them forward, because consumers that have switched commit their own. */
 export class GroupTranslator {
   readonly #options: TranslatorOptions
   readonly #topics: ReadonlySet<string>
-  /** Offsets in the target, by group and partition. */
-  readonly #known = new Map<string, ReadonlyMap<string, Offset>>()
+  /** The last known offsets in the target, keyed by group and partition. */
+  readonly #targetOffsets = new Map<string, ReadonlyMap<string, Offset>>()
 
   constructor(options: TranslatorOptions) {
     this.#options = options
     this.#topics = new Set(options.topics)
   }
 
-  /** `offsetOf` returns undefined for partitions that another process copies. Throws AnswerError and ClientError. */
+  /**
+   * Translates all groups once. `offsetOf` returns undefined for partitions that another process copies. Throws
+   * AnswerError and ClientError.
+   */
   async translate(offsetOf: (partition: NamedPartition, offset: Offset) => Offset | undefined): Promise<void> {
     const { source, rename, groupId: own, translates } = this.#options
     const groups = await offsetsByGroup(source, this.#topics, timeoutMs, (id) => id !== own && translates(id))
     await eachGroup([...groups.keys()], async (groupId) => {
-      const offsets = (groups.get(groupId) ?? []).flatMap((each): readonly NewOffset[] => {
-        const offset = offsetOf(each, each.offset)
+      const offsets = (groups.get(groupId) ?? []).flatMap((commit): readonly NewOffset[] => {
+        const offset = offsetOf(commit, commit.offset)
         if (offset === undefined) return []
-        return [{ topic: rename(each.topic), partition: each.partition, offset, metadata: each.metadata }]
+        return [{ topic: rename(commit.topic), partition: commit.partition, offset, metadata: commit.metadata }]
       })
       await this.#commit(groupId, offsets)
     })
@@ -47,18 +53,19 @@ export class GroupTranslator {
 
   async #commit(groupId: string, offsets: readonly NewOffset[]): Promise<void> {
     const coordinator = new GroupCoordinator(this.#options.target, groupId)
-    const isNews = (known: ReadonlyMap<string, Offset> | undefined) => (each: NewOffset) =>
-      each.offset > (known?.get(partitionKey(each)) ?? -1)
-    if (!offsets.some(isNews(this.#known.get(groupId)))) return
-    // Read again: in the meantime, members may have been there.
+    const isAhead = (current: ReadonlyMap<string, Offset> | undefined) => (candidate: NewOffset) =>
+      candidate.offset > (current?.get(partitionKey(candidate)) ?? -1)
+    if (!offsets.some(isAhead(this.#targetOffsets.get(groupId)))) return
+    // Fetch the offsets again, because consumers may have committed in the target since they were cached.
     const stored = await fetchOffsets(coordinator, null, timeoutMs)
-    const known = new Map(stored.map((each) => [partitionKey(each), each.offset]))
-    this.#known.set(groupId, known)
-    const ahead = offsets.filter(isNews(known))
+    const targetOffsets = new Map(stored.map((commit) => [partitionKey(commit), commit.offset]))
+    this.#targetOffsets.set(groupId, targetOffsets)
+    const ahead = offsets.filter(isAhead(targetOffsets))
     if (ahead.length === 0) return
-    // Refused while the group has members here.
+    // The commit is rejected while the group has members in the target.
     const outcomes = await commitOffsets(coordinator, ahead, timeoutMs)
-    const failed = new Set(outcomes.flatMap((each) => (each.error === undefined ? [] : [partitionKey(each)])))
-    for (const each of ahead) if (!failed.has(partitionKey(each))) known.set(partitionKey(each), each.offset)
+    const failed = new Set(outcomes.flatMap((outcome) => (outcome.error === undefined ? [] : [partitionKey(outcome)])))
+    for (const offset of ahead)
+      if (!failed.has(partitionKey(offset))) targetOffsets.set(partitionKey(offset), offset.offset)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Copies topics from one cluster to another until it is stopped. Several mirrors with the same group share the
- * partitions: they are members of that group in the source.
+ * Copies topics from one cluster to another until it is stopped. Mirrors with the same group id divide the partitions
+ * among themselves by joining that group in the source cluster.
  */
 import type { Offset } from '../../common/ids.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
@@ -14,11 +14,11 @@ import { type NamedPartition, partitionKey } from '../../client/topic-partition.
 import { GroupTranslator } from './group-translator.ts'
 import { PartitionMirror } from './partition-mirror.ts'
 
-/** What is copied, and how. */
+/** The source, target and settings of a mirror. */
 export interface MirrorOptions {
   readonly source: Cluster
   readonly target: Cluster
-  /** The mirror's own group: in the source for its members, in the target for its positions. */
+  /** The mirror's group. It coordinates the processes in the source, and stores their progress in the target. */
   readonly groupId: string
   readonly topics: readonly string[]
   readonly rename: (topic: string) => string
@@ -29,14 +29,14 @@ export interface MirrorOptions {
   readonly onRetry: (error: Error) => void
 }
 
-/** What a mirror has done, and what is left. */
+/** The progress of a mirror. */
 export interface MirrorStatus {
   readonly partitions: number
   readonly records: number
   readonly bytes: number
-  /** Offsets that are not copied yet. */
+  /** Number of offsets that have not been copied yet. */
   readonly lag: number
-  /** Whether everything is copied that existed when the partitions were assigned. */
+  /** Whether all records that existed when the partitions were assigned have been copied. */
   readonly isCaughtUp: boolean
 }
 
@@ -48,21 +48,21 @@ interface Task {
 }
 
 const timeoutMs = 30_000
-/** Fetching stops while this much waits to be written. */
+/** Fetching pauses while this many bytes are waiting to be written. */
 const maxQueuedBytes = 64 * 1024 * 1024
 const retryMs = 1000
 const translateMs = 1000
-/** Failures of one partition in a row. */
+/** The mirror fails after this many consecutive failures of one partition. */
 const maxFailures = 30
 
-/** Starts on construction. */
+/** A mirror process. It joins its group on construction. */
 export class Mirror {
   readonly #options: MirrorOptions
   readonly #consumer: Consumer
   readonly #members: GroupConsumer
   readonly #translator: GroupTranslator
   readonly #tasks = new Map<string, Task>()
-  /** The last mirror of each partition. Others, whose start took longer than a rebalance, have nothing to copy. */
+  /** The latest mirror of each partition. An older one whose startup outlasted a rebalance must not copy anything. */
   readonly #newest = new Map<string, PartitionMirror>()
   readonly #failures = new Map<string, number>()
   #records = 0
@@ -79,11 +79,11 @@ export class Mirror {
       onRetry,
       onOutOfRange: (partition) => void this.#continueAtStart(partition),
     })
-    // It only shares out the partitions, and never fetches.
+    // This consumer is used only for partition assignment, and never fetches.
     this.#members = new GroupConsumer(source, {
       groupId,
       topics,
-      // With the classic protocol the members choose how soon the others take over from one that was killed.
+      // Only the classic protocol lets the client set the session timeout, which determines the failover time.
       protocol: 'classic',
       sessionTimeoutMs: 10_000,
       offsetReset: 'earliest',
@@ -91,8 +91,8 @@ export class Mirror {
       autoCommitMs: undefined,
       onRetry,
       onAssigned: async (partitions) => {
-        for (const each of partitions) this.#members.pause(each)
-        await Promise.all(partitions.map((each) => this.#start(each)))
+        for (const partition of partitions) this.#members.pause(partition)
+        await Promise.all(partitions.map((partition) => this.#start(partition)))
       },
       onRevoked: (partitions) => this.#stop(partitions),
       onLost: (partitions) => this.#stop(partitions),
@@ -111,7 +111,7 @@ export class Mirror {
     return { partitions: tasks.length, records: this.#records, bytes: this.#bytes, lag, isCaughtUp }
   }
 
-  /** Copies until `close`. Throws KafkaError, and what the change of records throws. */
+  /** Copies records until `close` is called. Throws KafkaError, and any error that `change` throws. */
   async run(): Promise<void> {
     const members = this.#members.next().then(() => undefined)
     try {
@@ -123,7 +123,7 @@ export class Mirror {
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** Finishes what has begun, translates offsets once more, and leaves the group. */
+  /** Finishes the writes in progress, translates offsets one last time, and leaves the group. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
   }
@@ -205,16 +205,16 @@ export class Mirror {
 
   async #stop(partitions: readonly NamedPartition[]): Promise<void> {
     await Promise.all(
-      partitions.map(async (each) => {
-        this.#newest.delete(partitionKey(each))
-        this.#consumer.unassign(each.topic, each.partition)
-        await this.#tasks.get(partitionKey(each))?.mirror.stop()
-        this.#tasks.delete(partitionKey(each))
+      partitions.map(async (partition) => {
+        this.#newest.delete(partitionKey(partition))
+        this.#consumer.unassign(partition.topic, partition.partition)
+        await this.#tasks.get(partitionKey(partition))?.mirror.stop()
+        this.#tasks.delete(partitionKey(partition))
       }),
     )
   }
 
-  /** Begins again at the stored position, unless the partition has moved to another process. */
+  /** Restarts a partition from its stored position, unless it has been reassigned to another process. */
   async #retry(from: NamedPartition, error: unknown): Promise<void> {
     const key = partitionKey(from)
     const failures = (this.#failures.get(key) ?? 0) + 1
@@ -225,11 +225,11 @@ export class Mirror {
     this.#options.onRetry(error as Error)
     await this.#stop([from])
     await this.#options.target.delay(retryMs)
-    const isAssigned = this.#members.assignment.some((each) => partitionKey(each) === key)
+    const isAssigned = this.#members.assignment.some((partition) => partitionKey(partition) === key)
     if (isAssigned && !this.#isClosed && !this.#newest.has(key)) await this.#start(from)
   }
 
-  /** Records that were not copied are deleted, or the topic was created again. */
+  /** Continues at the log start after uncopied records were deleted or the topic was recreated. */
   async #continueAtStart(partition: NamedPartition): Promise<void> {
     try {
       const [start] = await listOffsets(

@@ -1,17 +1,17 @@
 /**
- * Translates offsets of a partition into those of its copy. They differ, because transactions and compaction leave gaps
- * in logs. Offsets of the last records are exact. Further back the map has gaps; there it returns an earlier offset, so
- * that a group reads some records twice, but misses none.
+ * Translates offsets of a source partition to offsets of its copy. They differ because transactions and compaction
+ * leave gaps in logs. Recent offsets are translated exactly. For older ones the map is sparse and returns an earlier
+ * offset, so a group may read some records twice but never misses any.
  */
 import type { Offset } from '../../common/ids.ts'
 import type { CopiedRun } from '../../client/producer/copy-records.ts'
 
-/** In memory. */
+/** Maximum number of runs to keep in memory. */
 const maxRuns = 1024
-/** As text, which must fit into the metadata of a committed offset: 4096 bytes by default. */
+/** Maximum number of runs to persist. They must fit in the metadata of a committed offset, 4096 bytes by default. */
 const maxStoredRuns = 64
 
-/** Immutable. */
+/** An immutable mapping from source offsets to target offsets. */
 export class OffsetMap {
   readonly #runs: readonly CopiedRun[]
 
@@ -19,7 +19,7 @@ export class OffsetMap {
     this.#runs = runs
   }
 
-  /** The map of a copy that begins at `target` with the record at `source`. */
+  /** Creates the map for a new copy, in which source offset `source` will be written at `target`. */
   static from(source: Offset, target: Offset): OffsetMap {
     return new OffsetMap([{ source, target, length: 0 }])
   }
@@ -36,13 +36,13 @@ export class OffsetMap {
     return new OffsetMap(runs)
   }
 
-  /** The map after more records were copied. */
+  /** Returns a new map that also includes the given runs. */
   with(copied: readonly CopiedRun[]): OffsetMap {
     const runs = [...this.#runs]
     for (const run of copied) {
       const last = runs.at(-1)
       const end = last === undefined ? 0 : last.source + last.length
-      // The topic was deleted, and created again.
+      // The source topic was deleted and recreated.
       if (run.source < end) runs.length = 0
       if (last !== undefined && run.source === end && run.target === last.target + last.length)
         runs[runs.length - 1] = { ...last, length: last.length + run.length }
@@ -51,28 +51,28 @@ export class OffsetMap {
     return new OffsetMap(thinned(runs, maxRuns))
   }
 
-  /** Where a group continues that has read everything before `source`. */
+  /** Returns the target offset for a group that has consumed everything before `source`. */
   translate(source: Offset): Offset {
     const next = this.#runs.findIndex((run) => run.source > source)
     const run = next === 0 ? this.#runs[0] : this.#runs.at(next < 0 ? -1 : next - 1)
     return run === undefined ? 0 : run.target + Math.min(Math.max(0, source - run.source), run.length)
   }
 
-  /** As differences, in base 36. */
+  /** Serializes the runs as deltas in base 36. */
   toString(): string {
     let last: CopiedRun = { source: 0, target: 0, length: 0 }
     const parts: string[] = []
     for (const run of thinned(this.#runs, maxStoredRuns)) {
       const { source, target, length } = last
       const numbers = [run.source - source - length, run.length, run.target - target - length]
-      parts.push(numbers.map((each) => each.toString(36)).join())
+      parts.push(numbers.map((number) => number.toString(36)).join())
       last = run
     }
     return parts.join(';')
   }
 }
 
-/** Drops every second of the older runs until there are few enough. The first one stays. */
+/** Drops every other run from the older half until at most `limit` remain. The first run is always kept. */
 function thinned(runs: readonly CopiedRun[], limit: number): readonly CopiedRun[] {
   let kept = runs
   while (kept.length > limit) {

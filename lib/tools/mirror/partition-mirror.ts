@@ -1,6 +1,6 @@
 /**
- * Copies one partition. Its position in the source is a committed offset of the mirror's group in the target, whose
- * metadata is the map of offsets. Each step stores records and position; meanwhile the next records are collected.
+ * Copies one partition. Its source position is stored as a committed offset of the mirror's group in the target, with
+ * the offset map as metadata. Each step commits records and the position together, while the next records are queued.
  */
 import { type Offset, zeroUuid } from '../../common/ids.ts'
 import { nextOffset, partitionLeaderEpoch, recordCount } from '../../common/record-batch.ts'
@@ -15,28 +15,28 @@ import type { PositionWriter } from '../../client/producer/position-writer.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import { OffsetMap } from './offset-map.ts'
 
-/** What a partition is copied with. */
+/** Settings and callbacks for mirroring one partition. */
 export interface PartitionMirrorOptions {
   readonly target: Cluster
-  /** The partition's name in the target. */
+  /** The partition in the target cluster. */
   readonly to: NamedPartition
   readonly groupId: string
   readonly writer: PositionWriter
   readonly change: RecordChange | undefined
-  /** Called once. */
+  /** Called at most once, when the copy fails. */
   readonly onFailure: (error: unknown) => void
   /** Called after each step, with the records and bytes that were read. */
   readonly onCopied: (records: number, bytes: number) => void
 }
 
 const timeoutMs = 30_000
-/** How long a step waits for more records, unless there are many. */
+/** How long a step waits for more records, unless `enoughBytes` are already queued. */
 const lingerMs = 100
 const enoughBytes = 1024 * 1024
 
-/** Call `start` first. */
+/** Mirrors one partition. Call `start` before any other method. */
 export class PartitionMirror {
-  /** Where the next step begins, with what is known of the records before it. */
+  /** The source offset at which the next step starts. `epochs` holds the leader epochs of the preceding records. */
   position: Offset = -1
   epochs = new LeaderEpochs()
   /** End of the partition when its last batch was fetched. */
@@ -53,23 +53,23 @@ export class PartitionMirror {
     this.#options = options
   }
 
-  /** Bytes that wait for a step. */
+  /** Number of bytes waiting to be written. */
   get queuedBytes(): number {
     return this.#queuedBytes
   }
 
-  /** Fences any earlier mirror of this partition, and finds its position; `first` is where a new copy begins. */
+  /** Fences any earlier mirror of this partition and loads the stored position. A new copy starts at `first`. */
   async start(first: Offset): Promise<void> {
     const { writer, target, groupId, to } = this.#options
     await writer.begin()
     await writer.abort()
     const [stored] = await fetchOffsets(new GroupCoordinator(target, groupId), [to], timeoutMs)
     this.position = stored?.offset ?? first
-    // Older mirrors have stored no id.
+    // Earlier releases did not store the topic id.
     const [offsets = '', topicId] = stored?.metadata.split('@') ?? []
     this.epochs = LeaderEpochs.committed(this.position, stored?.leaderEpoch ?? -1, topicId)
-    const known = OffsetMap.parse(offsets)
-    if (known !== undefined) this.#offsets = known
+    const storedMap = OffsetMap.parse(offsets)
+    if (storedMap !== undefined) this.#offsets = storedMap
     else {
       const [end] = await listOffsets(target, [{ ...to, timestamp: latestTimestamp }], timeoutMs)
       this.#offsets = OffsetMap.from(this.position, end?.offset ?? 0)
@@ -77,7 +77,7 @@ export class PartitionMirror {
     this.#done = this.#run()
   }
 
-  /** Where a group continues in the copy that has read the source up to `offset`. */
+  /** Returns the target offset for a group that has consumed the source up to `offset`. */
   translate(offset: Offset): Offset {
     return this.#offsets.translate(offset)
   }
@@ -89,7 +89,7 @@ export class PartitionMirror {
     this.#wake?.()
   }
 
-  /** Finishes the step that has begun. What it has not reached is not copied. */
+  /** Finishes the current step and discards the queued batches. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#queue = []
@@ -117,7 +117,7 @@ export class PartitionMirror {
     const last = batches.at(-1)
     if (last === undefined) return
     const { writer, to, change, onCopied } = this.#options
-    // Read now, because the copy takes the batches over.
+    // Read the headers now, because copying modifies the batches in place.
     const position = nextOffset(last.bytes)
     const leaderEpoch = partitionLeaderEpoch(last.bytes)
     const records = batches.reduce((sum, { bytes, skipped }) => sum + (skipped ? 0 : recordCount(bytes)), 0)

@@ -1,24 +1,24 @@
-/** `unnest`: a row for each element of an array. */
+/** Implements `unnest`, which produces one row per array element. */
 import { compile, type Compute, type Row, type Scope } from '../../sql/compile.ts'
 import type { Expression, Query } from '../../sql/syntax.ts'
 import { textOf, type Value } from '../../sql/values.ts'
 import { meaningOf } from './groups.ts'
 
-/** The elements that the rows of a query have: first those in `from`, then those in the list of columns. */
+/** Expands the `unnest` calls of a query: first the ones in `from`, then the ones in the select list. */
 export class Elements {
-  /** For what is computed from such rows. */
+  /** The scope for expressions over the expanded rows. */
   readonly scope: Scope
   readonly #from: readonly { readonly name: string; readonly of: Compute; readonly isLeft: boolean }[]
   readonly #columns: Compute[] = []
-  #noArrays = 0
-  #firstOfThem: Value = null
+  #skippedCount = 0
+  #firstSkipped: Value = null
 
-  /** Throws SqlError. */
+  /** Compiles the query's `unnest` calls. Throws SqlError. */
   constructor({ unnests, items, groupBy, orderBy }: Query, scope: Scope) {
     const names = unnests.map(({ name }) => name)
-    this.#from = unnests.map(({ of, name, isLeft }, at) => {
-      // An array can be an element of one before it.
-      return { name, isLeft, of: compile(of, { ...scope, elements: names.slice(0, at) }) }
+    this.#from = unnests.map(({ of, name, isLeft }, index) => {
+      // An `unnest` can refer to the elements of earlier ones.
+      return { name, isLeft, of: compile(of, { ...scope, elements: names.slice(0, index) }) }
     })
     const inFrom = { ...scope, elements: names }
     const meanings: string[] = []
@@ -28,51 +28,54 @@ export class Elements {
       this.#columns.push(compile(call.args[0] ?? call, inFrom))
     }
     const elementAt = (call: Expression): number | undefined => {
-      const at = meanings.indexOf(meaningOf(call))
-      return at < 0 ? undefined : names.length + at
+      const index = meanings.indexOf(meaningOf(call))
+      return index < 0 ? undefined : names.length + index
     }
     this.scope = { ...inFrom, elementAt }
   }
 
-  /** The rows that `from` makes of one. */
+  /** Expands a row by the `unnest` clauses in `from`. */
   of(row: Row): readonly Row[] {
     let rows: readonly Row[] = [row]
     for (const { of, isLeft } of this.#from)
-      rows = rows.flatMap((each) => {
-        const found = this.#arrayOf(of(each))
-        return (found.length === 0 && isLeft ? [null] : found).map((element) => withElements(each, [element]))
+      rows = rows.flatMap((partial) => {
+        const array = this.#arrayOf(of(partial))
+        return (array.length === 0 && isLeft ? [null] : array).map((element) => withElements(partial, [element]))
       })
     return rows
   }
 
-  /** The rows that the columns make of one: as in PostgreSQL, they go side by side, and short arrays end with null. */
+  /**
+   * Expands a row by the `unnest` calls in the select list. As in PostgreSQL, arrays are zipped and padded with null.
+   */
   inColumns(row: Row): readonly Row[] {
     if (this.#columns.length === 0) return [row]
     const arrays = this.#columns.map((of) => this.#arrayOf(of(row)))
-    const length = Math.max(...arrays.map((each) => each.length))
-    return Array.from({ length }, (_, at) =>
+    const length = Math.max(...arrays.map((array) => array.length))
+    return Array.from({ length }, (_, index) =>
       withElements(
         row,
-        arrays.map((each) => each[at] ?? null),
+        arrays.map((array) => array[index] ?? null),
       ),
     )
   }
 
-  /** What `*` has of them. */
+  /** Returns the elements that `*` includes, keyed by alias. */
   named({ elements = [] }: Row): Readonly<Record<string, Value>> {
-    return Object.fromEntries(this.#from.map(({ name }, at) => [name, elements[at] ?? null]))
+    return Object.fromEntries(this.#from.map(({ name }, index) => [name, elements[index] ?? null]))
   }
 
-  /** Values that were left out. */
+  /** Warnings about values that were skipped because they are not arrays. */
   get doubts(): readonly string[] {
-    if (this.#noArrays === 0) return []
-    const values = this.#noArrays === 1 ? '1 value that is' : `${this.#noArrays} values that are`
-    return [`unnest() left out ${values} no array, such as "${textOf(this.#firstOfThem)}".`]
+    if (this.#skippedCount === 0) return []
+    const values =
+      this.#skippedCount === 1 ? '1 value that is not an array' : `${this.#skippedCount} values that are not arrays`
+    return [`unnest() skipped ${values}, such as "${textOf(this.#firstSkipped)}".`]
   }
 
   #arrayOf(value: Value): readonly Value[] {
     if (Array.isArray(value)) return value as readonly Value[]
-    if (value !== null && this.#noArrays++ === 0) this.#firstOfThem = value
+    if (value !== null && this.#skippedCount++ === 0) this.#firstSkipped = value
     return []
   }
 }

@@ -1,4 +1,4 @@
-/** The groups of a query with `group by` or aggregates. */
+/** Grouping and aggregation for queries with `group by` or aggregate functions. */
 import type { WindowBounds } from '../streams/core/graph.ts'
 import { touch } from '../streams/core/windows.ts'
 import { type Aggregate, aggregates, distinct, percentiles } from '../../sql/aggregates.ts'
@@ -9,18 +9,18 @@ import { type Windows, windowsOf } from './windows.ts'
 
 interface AggregateCall {
   readonly make: () => Aggregate
-  /** undefined for `count(*)` */
+  /** The aggregate's argument, or undefined for `count(*)`. */
   readonly of: Compute | undefined
 }
 
 interface Group {
   readonly keys: readonly Value[]
   readonly states: readonly Aggregate[]
-  /** undefined without windows. */
+  /** The group's window, or undefined if the query has no windows. */
   window: WindowBounds | undefined
 }
 
-/** The same key for equivalent expressions. */
+/** Returns a key that is the same for equivalent expressions, regardless of their position in the query. */
 export function meaningOf(expression: Expression): string {
   return JSON.stringify(expression, (name, value: unknown) => (name === 'at' || name === 'end' ? undefined : value))
 }
@@ -34,36 +34,36 @@ export class Groups {
   readonly #windowAt: number
   readonly #calls: AggregateCall[] = []
   readonly #callMeanings: string[] = []
-  /** By function: how many values were no numbers, and the first of them. */
-  readonly #noNumbers = new Map<string, { count: number; readonly first: Value }>()
-  /** By keys and the start of the window; sessions of the same keys are in one list. */
+  /** The number of non-numeric arguments and the first of them, keyed by function name. */
+  readonly #nonNumeric = new Map<string, { count: number; readonly first: Value }>()
+  /** Groups keyed by window start and grouping keys. All sessions with the same keys share one list. */
   readonly #groups = new Map<string, Group[]>()
   readonly #changed = new Set<Group>()
   #closedTo = -Infinity
-  /** Records that came after their window was closed. */
+  /** Number of records that arrived after their window was closed. */
   late = 0
 
-  /** Throws SqlError. */
+  /** Compiles the `group by` clause. Throws SqlError. */
   constructor(groupBy: readonly Expression[], scope: Scope) {
     this.#scope = scope
-    const isWindow = (each: Expression) => each.kind === 'call' && windowNames.includes(each.name)
+    const isWindow = (expression: Expression) => expression.kind === 'call' && windowNames.includes(expression.name)
     const [call, another] = groupBy.filter(isWindow)
-    if (another !== undefined) throw new SqlError('A query has windows of one kind only.', another)
+    if (another !== undefined) throw new SqlError('A query can have only one window function.', another)
     this.#windows = call?.kind === 'call' ? windowsOf(call) : undefined
     this.#windowAt = call === undefined ? -1 : groupBy.indexOf(call)
     this.#keyMeanings = groupBy.map(meaningOf)
-    this.#keys = groupBy.map((each) => (isWindow(each) ? () => null : compile(each, scope)))
+    this.#keys = groupBy.map((expression) => (isWindow(expression) ? () => null : compile(expression, scope)))
   }
 
   get hasWindows(): boolean {
     return this.#windows !== undefined
   }
 
-  /** The scope of what is computed from a group. Expressions are known by their meaning; others throw SqlError. */
+  /** The scope for expressions over a group. A field that is neither grouped nor aggregated throws SqlError. */
   get resultScope(): Scope {
     return {
       ...this.#scope,
-      // Those in "group by" are keys.
+      // An `unnest` that appears in "group by" is resolved as a grouping key instead.
       elementAt: undefined,
       computedAt: (expression) => {
         const key = this.#keyMeanings.indexOf(meaningOf(expression))
@@ -71,7 +71,10 @@ export class Groups {
         if (expression.kind === 'call' && expression.name in aggregates) return this.#aggregateAt(expression)
         if (expression.kind === 'path') {
           const name = expression.parts.join('.')
-          throw new SqlError(`"${name}" has many values: put it into "group by", or write max(${name}).`, expression)
+          throw new SqlError(
+            `"${name}" must appear in "group by" or be used in an aggregate function, such as max(${name}).`,
+            expression,
+          )
         }
         return undefined
       },
@@ -80,15 +83,20 @@ export class Groups {
 
   #aggregateAt(call: Expression & { readonly kind: 'call' }): number {
     const meaning = meaningOf(call)
-    const known = this.#callMeanings.indexOf(meaning)
-    if (known >= 0) return this.#keys.length + known
+    const existing = this.#callMeanings.indexOf(meaning)
+    if (existing >= 0) return this.#keys.length + existing
     const [of, second, another] = call.args
-    const share = percentiles.has(call.name) ? shareOf(second, call) : 0
-    const isOdd = second !== undefined && !percentiles.has(call.name)
+    const fraction = percentiles.has(call.name) ? fractionOf(second, call) : 0
+    const hasExtraArgument = second !== undefined && !percentiles.has(call.name)
     const aggregate = aggregates[call.name]
-    if (aggregate === undefined || isOdd || another !== undefined || (of === undefined && call.name !== 'count'))
-      throw new SqlError(`"${call.name}" takes one value.`, call)
-    const make = (): Aggregate => aggregate(share)
+    if (
+      aggregate === undefined ||
+      hasExtraArgument ||
+      another !== undefined ||
+      (of === undefined && call.name !== 'count')
+    )
+      throw new SqlError(`"${call.name}" takes one argument.`, call)
+    const make = (): Aggregate => aggregate(fraction)
     this.#callMeanings.push(meaning)
     this.#calls.push({
       make: call.isDistinct ? () => distinct(make()) : make,
@@ -98,25 +106,25 @@ export class Groups {
     return this.#keys.length + this.#calls.length - 1
   }
 
-  /** Counts what `sum` and `avg` leave out. */
+  /** Wraps the argument of `sum` or `avg` to count the non-numeric values that they skip. */
   #argument(name: string, of: Compute): Compute {
     if (name !== 'sum' && name !== 'avg') return of
     return (row) => {
       const value = of(row)
       if (value === null || numberOf(value) !== null) return value
-      const known = this.#noNumbers.get(name)
-      if (known === undefined) this.#noNumbers.set(name, { count: 1, first: value })
-      else known.count++
+      const skipped = this.#nonNumeric.get(name)
+      if (skipped === undefined) this.#nonNumeric.set(name, { count: 1, first: value })
+      else skipped.count++
       return null
     }
   }
 
-  /** Values that did not count. */
+  /** Warnings about values that were skipped because they are not numbers. */
   get doubts(): readonly string[] {
     return Array.from(
-      this.#noNumbers,
+      this.#nonNumeric,
       ([name, { count, first }]) =>
-        `${name}() left out ${count} value${count === 1 ? '' : 's'} that ${count === 1 ? 'is' : 'are'} no number, such as "${textOf(first)}".`,
+        `${name}() skipped ${count} non-numeric value${count === 1 ? '' : 's'}, such as "${textOf(first)}".`,
     )
   }
 
@@ -135,9 +143,9 @@ export class Groups {
     if (groups === undefined) this.#groups.set(name, (groups = []))
     let group = areSessions && window !== undefined ? this.#session(groups, window) : groups[0]
     if (group === undefined) groups.push((group = this.#newGroup(keys, window)))
-    for (const [at, { of }] of this.#calls.entries()) {
+    for (const [index, { of }] of this.#calls.entries()) {
       const value = of === undefined ? true : of(row)
-      if (value !== null) group.states[at]?.add(value, time)
+      if (value !== null) group.states[index]?.add(value, time)
     }
     this.#changed.add(group)
   }
@@ -146,7 +154,7 @@ export class Groups {
     return { keys, states: this.#calls.map(({ make }) => make()), window }
   }
 
-  /** The sessions that the window touches, merged into one; undefined if it touches none. */
+  /** Merges the sessions that overlap a window into one, or returns undefined if there are none. */
   #session(groups: Group[], window: WindowBounds): Group | undefined {
     const [first, ...others] = groups.filter((group) => group.window !== undefined && touch(group.window, window))
     if (first === undefined) return undefined
@@ -156,18 +164,18 @@ export class Groups {
       end: Math.max(...all.map(({ end }) => end)),
     }
     for (const other of others) {
-      first.states.forEach((state, at) => state.merge(other.states[at] as Aggregate))
+      first.states.forEach((state, index) => state.merge(other.states[index] as Aggregate))
       groups.splice(groups.indexOf(other), 1)
       this.#changed.delete(other)
     }
     return first
   }
 
-  /** All groups, as rows for the expressions of `resultScope`. Without keys there is always one. */
+  /** Returns all groups as rows for `resultScope`. A query without grouping keys always has one group. */
   all(): Row[] {
-    const found = [...this.#groups.values()].flat()
-    if (found.length === 0 && this.#keys.length === 0) found.push(this.#newGroup([]))
-    return found.map((group) => this.#row(group))
+    const groups = [...this.#groups.values()].flat()
+    if (groups.length === 0 && this.#keys.length === 0) groups.push(this.#newGroup([]))
+    return groups.map((group) => this.#row(group))
   }
 
   /** Groups that have changed since the last call. */
@@ -177,7 +185,7 @@ export class Groups {
     return rows
   }
 
-  /** Windows that ended before `time`, and are forgotten; what still comes for them is late. */
+  /** Removes and returns the windows that ended by `time`. Later records for those windows are counted as late. */
   close(time: number): Row[] {
     this.#closedTo = Math.max(this.#closedTo, time)
     const closed: Group[] = []
@@ -193,13 +201,15 @@ export class Groups {
   }
 
   #row({ keys, states, window }: Group): Row {
-    const values = keys.map((key, at) => (at === this.#windowAt && window !== undefined ? new Date(window.start) : key))
+    const values = keys.map((key, index) =>
+      index === this.#windowAt && window !== undefined ? new Date(window.start) : key,
+    )
     return { records: [], computed: [...values, ...states.map(({ result }) => result)] }
   }
 }
 
-function shareOf(expression: Expression | undefined, call: Expression): number {
-  const share = expression?.kind === 'value' ? Number(expression.value ?? NaN) : NaN
-  if (share >= 0 && share <= 1) return share
-  throw new SqlError('Write percentile(amount, 0.95): a value, and a share from 0 to 1.', call)
+function fractionOf(expression: Expression | undefined, call: Expression): number {
+  const fraction = expression?.kind === 'value' ? Number(expression.value ?? NaN) : NaN
+  if (fraction >= 0 && fraction <= 1) return fraction
+  throw new SqlError('Write percentile(amount, 0.95): a value and a fraction from 0 to 1.', call)
 }

@@ -1,4 +1,4 @@
-/** Runs a query over records that are handed in, and returns the rows of its result. */
+/** Executes a query over the records that the caller supplies, and returns the result rows. */
 import { aggregates } from '../../sql/aggregates.ts'
 import { compile, type Compute, type FieldUse, type Row, type Scope, type SqlRecord, truth } from '../../sql/compile.ts'
 import { Elements } from './elements.ts'
@@ -8,7 +8,7 @@ import { missingFieldsText } from '../../sql/missing-fields.ts'
 import { type Expression, type Item, type Query, type Source, SqlError } from '../../sql/syntax.ts'
 import { keyOf, order, type Value } from '../../sql/values.ts'
 
-/** A row of the result: columns by name. */
+/** A result row, keyed by column name. */
 export type ResultRow = Readonly<Record<string, Value>>
 
 interface Result {
@@ -17,11 +17,11 @@ interface Result {
   readonly sort: readonly Value[]
 }
 
-/** While rows are sorted with a limit, so many times the limit are kept. */
+/** A sorted query with a limit buffers up to this many times the limit before it discards rows. */
 const keptPerLimit = 4
 const leastKept = 1000
 
-/** One run of a query. */
+/** The state of one query execution. */
 export class QueryRun {
   readonly #query: Query
   readonly #follows: boolean
@@ -38,7 +38,7 @@ export class QueryRun {
   #results: Result[] = []
   #taken = 0
 
-  /** `follows`: the query has no end. Throws SqlError. */
+  /** Compiles a query. `follows` is true for a continuous query. Throws SqlError. */
   constructor(query: Query, follows: boolean, nowMs: number) {
     const { source, join, where, groupBy, having, items, orderBy } = query
     this.#query = query
@@ -50,34 +50,37 @@ export class QueryRun {
     const scope = this.#elements.scope
     const [firstOrder] = orderBy
     if (follows && firstOrder !== undefined)
-      throw new SqlError('A query that goes on has no order: the next row may belong anywhere.', firstOrder.of)
+      throw new SqlError(
+        'A continuous query cannot use "order by", because its result is never complete.',
+        firstOrder.of,
+      )
     this.#where = where === undefined ? () => true : truth(compile(where, { ...scope, elementAt: undefined }))
-    const meant = (each: Expression): Expression => itemFor(each, items) ?? each
+    const resolve = (expression: Expression): Expression => itemFor(expression, items) ?? expression
     const results = [...items.flatMap(({ of }) => of ?? []), ...orderBy.map(({ of }) => of)]
     const isGrouped = groupBy.length > 0 || having !== undefined || results.some(hasAggregate)
-    this.#groups = isGrouped ? new Groups(groupBy.map(meant), scope) : undefined
+    this.#groups = isGrouped ? new Groups(groupBy.map(resolve), scope) : undefined
     const resultScope = this.#groups?.resultScope ?? scope
     if (isGrouped && items.some(({ of }) => of === undefined))
-      throw new SqlError('Name the columns: "*" has no meaning in a group.', source)
+      throw new SqlError('"*" cannot be used in a grouped query: list the columns instead.', source)
     this.#columns = items.map(({ name, of }) => ({ name, of: of && compile(of, resultScope) }))
     this.#having = having === undefined ? () => true : truth(compile(withItems(having, items), resultScope))
-    this.#sort = orderBy.map(({ of }) => compile(meant(of), resultScope))
+    this.#sort = orderBy.map(({ of }) => compile(resolve(of), resultScope))
   }
 
-  /** Whether no more rows are wanted. */
+  /** Whether the query has reached its limit. */
   get isDone(): boolean {
     const limit = this.#limit
-    return this.#taken >= limit || (this.#isOpen && this.#taken + this.#results.length >= limit)
+    return this.#taken >= limit || (this.#isStreaming && this.#taken + this.#results.length >= limit)
   }
 
-  /** Rows to find, with those that `offset` leaves out. */
+  /** Number of rows to produce, including the ones that `offset` skips. */
   get #limit(): number {
     const { limit = Infinity, offset } = this.#query
     return limit + offset
   }
 
-  /** Rows can be passed on as they come. */
-  get #isOpen(): boolean {
+  /** Whether rows can be emitted immediately, because the query neither groups nor sorts. */
+  get #isStreaming(): boolean {
     return this.#groups === undefined && this.#sort.length === 0
   }
 
@@ -85,18 +88,18 @@ export class QueryRun {
     return this.#groups?.hasWindows === true
   }
 
-  /** Records that came after their window was closed. */
+  /** Number of records that arrived after their window was closed. */
   get late(): number {
     return this.#groups?.late ?? 0
   }
 
-  /** What may be wrong with the query, or with the data. */
+  /** Warnings about possible mistakes in the query or the data. */
   get doubts(): readonly string[] {
     const missing = missingFieldsText(this.#fields, this.#lastValue) ?? []
     return [missing, this.#elements.doubts, this.#groups?.doubts ?? []].flat()
   }
 
-  /** A record of the joined topic. */
+  /** Adds a record of the joined topic. */
   addJoined(record: SqlRecord): void {
     this.#joined?.add(record)
   }
@@ -105,9 +108,9 @@ export class QueryRun {
     if (record.value !== null) this.#lastValue = record.value
     for (const other of this.#joined?.matches(record) ?? [undefined]) {
       const joined: Row = { records: other === undefined ? [record] : [record, other] }
-      for (const each of this.#elements.of(joined)) {
-        if (this.#where(each) !== true) continue
-        for (const row of this.#elements.inColumns(each))
+      for (const expanded of this.#elements.of(joined)) {
+        if (this.#where(expanded) !== true) continue
+        for (const row of this.#elements.inColumns(expanded))
           if (this.#groups === undefined) this.#result(row)
           else this.#groups.add(row, record.time)
       }
@@ -121,7 +124,7 @@ export class QueryRun {
         ? Object.entries({ ...allFields(row), ...this.#elements.named(row) })
         : [[name, of(row)] as const],
     )
-    const result = { row: Object.fromEntries(columns), sort: this.#sort.map((each) => each(row)) }
+    const result = { row: Object.fromEntries(columns), sort: this.#sort.map((compute) => compute(row)) }
     if (this.#query.isDistinct) {
       const key = keyOf(result.row)
       if (this.#seen.has(key)) return
@@ -135,8 +138,8 @@ export class QueryRun {
   #cut(limit: number): void {
     const { orderBy } = this.#query
     this.#results.sort((a, b) => {
-      for (const [at, { isDescending }] of orderBy.entries()) {
-        const difference = order(a.sort[at] ?? null, b.sort[at] ?? null)
+      for (const [index, { isDescending }] of orderBy.entries()) {
+        const difference = order(a.sort[index] ?? null, b.sort[index] ?? null)
         if (difference !== 0) return isDescending ? -difference : difference
       }
       return 0
@@ -144,9 +147,9 @@ export class QueryRun {
     if (this.#results.length > limit) this.#results.length = limit
   }
 
-  /** Rows that are complete; of a query that goes on, also groups that have changed. */
+  /** Returns the rows that are complete. A continuous query also returns the groups that have changed. */
   take(): readonly ResultRow[] {
-    if (!this.#isOpen && !this.#follows) return []
+    if (!this.#isStreaming && !this.#follows) return []
     if (this.#groups !== undefined && !this.hasWindows) for (const row of this.#groups.changed()) this.#result(row)
     return this.#takeResults()
   }
@@ -157,7 +160,7 @@ export class QueryRun {
     return this.#takeResults()
   }
 
-  /** All other rows, once everything is read. */
+  /** Returns the remaining rows after all records have been added. */
   finish(): readonly ResultRow[] {
     for (const row of this.#groups?.all() ?? []) this.#result(row)
     if (this.#sort.length > 0) this.#cut(this.#limit)
@@ -173,7 +176,7 @@ export class QueryRun {
   }
 }
 
-/** The column that `order by 2` or `group by minute` means. */
+/** Resolves a reference to a column by position or alias, as in `order by 2` or `group by minute`. */
 function itemFor(expression: Expression, items: readonly Item[]): Expression | undefined {
   if (expression.kind === 'value' && typeof expression.value === 'number') {
     const item = items[expression.value - 1]
@@ -184,7 +187,7 @@ function itemFor(expression: Expression, items: readonly Item[]): Expression | u
   return items.find(({ name, of }) => name === expression.parts[0] && of !== undefined)?.of
 }
 
-/** With the columns that its names mean, but for what aggregates are made of. */
+/** Replaces column aliases in an expression with their definitions, except inside aggregate arguments. */
 function withItems(expression: Expression, items: readonly Item[]): Expression {
   const replaced = (part: unknown): unknown => {
     if (typeof part !== 'object' || part === null) return part
@@ -197,14 +200,14 @@ function withItems(expression: Expression, items: readonly Item[]): Expression {
   return replaced(expression) as Expression
 }
 
-/** Looks at an expression and all parts of it. */
+/** Returns whether an expression contains an aggregate function. */
 function hasAggregate(part: unknown): boolean {
   if (typeof part !== 'object' || part === null) return false
   const { kind, name = '' } = part as { readonly kind?: string; readonly name?: string }
   return (kind === 'call' && name in aggregates) || Object.values(part).some(hasAggregate)
 }
 
-/** What `*` stands for: the fields of the value, or the value itself if it has none. */
+/** Expands `*` to the fields of the value, or to the value itself if it is not an object. */
 function allFields({ records }: Row): ResultRow {
   const [first, second] = records.map((record): ResultRow => {
     const value = record?.value ?? null

@@ -1,13 +1,13 @@
-/** Windows of time: `tumble(1m)`, `tumble(1d, 'Europe/Copenhagen')`, `hop(10m, 1m)` and `session(30m)`. */
+/** Time windows: `tumble(1m)`, `tumble(1d, 'Europe/Copenhagen')`, `hop(10m, 1m)` and `session(30m)`. */
 import type { WindowBounds } from '../streams/core/graph.ts'
 import { windowFault, windowGrid } from '../streams/core/window-grid.ts'
 import { type Expression, SqlError } from '../../sql/syntax.ts'
 
 /** The windows of a query. */
 export interface Windows {
-  /** The windows to which a record of this time belongs; for sessions, the one that it begins. */
+  /** Returns the windows that contain this timestamp. For sessions, returns the window that it would start. */
   of(time: number): readonly WindowBounds[]
-  /** Whether windows that touch become one. */
+  /** Whether overlapping windows are merged. */
   readonly areSessions: boolean
 }
 
@@ -16,17 +16,17 @@ type Call = Expression & { readonly kind: 'call' }
 const weekMs = 7 * 86_400_000
 
 const forms: Readonly<Record<string, string>> = {
-  tumble: "Write tumble(10m), or tumble(1d, 'Europe/Copenhagen', 5h): days there, from 5 o'clock on.",
-  hop: 'Write hop(10m, 1m): windows of 10 minutes, a new one each minute.',
+  tumble: "Write tumble(10m), or tumble(1d, 'Europe/Copenhagen', 5h) for days that start at 05:00 in that time zone.",
+  hop: 'Write hop(10m, 1m) for 10-minute windows that advance every minute.',
   session: 'Write session(10m).',
 }
 
-/** Throws SqlError. */
+/** Parses a window function call. Throws SqlError. */
 export function windowsOf(call: Call): Windows {
-  const isZone = (each: Expression): boolean => each.kind === 'value' && typeof each.value === 'string'
+  const isZone = (arg: Expression): boolean => arg.kind === 'value' && typeof arg.value === 'string'
   const zone = call.name === 'session' ? undefined : call.args.find(isZone)
-  const [sizeMs = 0, second = sizeMs] = call.args.filter((each) => each !== zone).map(durationOf)
-  const { length } = call.args.filter((each) => each !== zone)
+  const [sizeMs = 0, second = sizeMs] = call.args.filter((arg) => arg !== zone).map(durationOf)
+  const { length } = call.args.filter((arg) => arg !== zone)
   if (call.name === 'hop' ? length !== 2 : length !== 1 && (call.name === 'session' || length !== 2))
     throw new SqlError(forms[call.name] ?? '', call)
   if (call.name === 'session') return { areSessions: true, of: (time) => [{ start: time, end: time + sizeMs }] }
@@ -35,7 +35,7 @@ export function windowsOf(call: Call): Windows {
     sizeMs,
     everyMs,
     offsetMs: call.name === 'tumble' && length === 2 ? second : 0,
-    // Weeks begin on Monday in any zone.
+    // Weeks start on Monday, even if no time zone is given.
     zone: zone?.kind === 'value' ? String(zone.value) : everyMs % weekMs === 0 ? 'UTC' : undefined,
   }
   const fault = windowFault(windows)

@@ -1,4 +1,4 @@
-/** `chaos()` of a test cluster: what `samsa chaos` does to nodes, as far as they need no process of their own. */
+/** Implements `chaos()` of a test cluster: the faults of `samsa chaos` that work on in-process nodes. */
 import { defaultDiskDelayMs, parseDelay, parseLoss, parseSides, parseSkew } from '../chaos/fault-values.ts'
 import { usageFailure } from '../common/failure.ts'
 import { enumeration } from '../../common/enumeration.ts'
@@ -14,21 +14,21 @@ interface FaultOptions {
   readonly by?: string
 }
 
-const deeds = 'kill pause resume stop start isolate split slow disk-full disk-slow skew heal'.split(' ')
+const actions = 'kill pause resume stop start isolate split slow disk-full disk-slow skew heal'.split(' ')
 
-/** Does the deed. Raises Failure. */
-export async function act(nodes: TestNodes, deed: string, target: string, options: FaultOptions): Promise<void> {
-  if (!deeds.includes(deed)) {
-    const near = nearest(deed, deeds)
+/** Injects a fault into the target nodes, or undoes one. Throws Failure if an argument is invalid. */
+export async function act(nodes: TestNodes, action: string, target: string, options: FaultOptions): Promise<void> {
+  if (!actions.includes(action)) {
+    const near = nearest(action, actions)
     throw usageFailure(
       near === undefined
-        ? `"${deed}" is none of ${enumeration(deeds)}.`
-        : `"${deed}" cannot happen to nodes: did you mean "${near}"?`,
+        ? `"${action}" is not a chaos action. The actions are ${enumeration(actions)}.`
+        : `"${action}" is not a chaos action: did you mean "${near}"?`,
     )
   }
-  if (deed === 'split') return split(nodes, target)
-  const ids = targetIds(nodes, target, deed === 'start')
-  switch (deed) {
+  if (action === 'split') return split(nodes, target)
+  const ids = targetIds(nodes, target, action === 'start')
+  switch (action) {
     case 'pause':
       return nodes.pause(ids)
     case 'resume':
@@ -42,7 +42,7 @@ export async function act(nodes: TestNodes, deed: string, target: string, option
     case 'heal':
       return nodes.heal(ids)
     default: {
-      const fault = faultOf(deed, options)
+      const fault = faultOf(action, options)
       for (const id of ids) nodes.running.get(id)?.faults?.inject([fault])
     }
   }
@@ -53,14 +53,14 @@ function split(nodes: TestNodes, sides: string): void {
   const groups = parseSides(sides)
   for (const id of groups.flat()) targetIds(nodes, String(id), false)
   for (const group of groups) {
-    const peers = groups.filter((each) => each !== group).flat()
+    const peers = groups.filter((other) => other !== group).flat()
     for (const id of group) nodes.running.get(id)?.faults?.inject([{ kind: 'cut', peers, direction: 'both' }])
   }
 }
 
-function faultOf(deed: string, { delay, loss, by }: FaultOptions): Fault {
+function faultOf(action: string, { delay, loss, by }: FaultOptions): Fault {
   const links = { peers: 'all', direction: 'both' } as const
-  switch (deed) {
+  switch (action) {
     case 'isolate':
       return { kind: 'cut', ...links }
     case 'slow':
@@ -77,19 +77,21 @@ function faultOf(deed: string, { delay, loss, by }: FaultOptions): Fault {
     case 'disk-slow':
       return { kind: 'diskSlow', delayMs: delay === undefined ? defaultDiskDelayMs : parseDelay(delay) }
     case 'skew':
-      if (by === undefined) throw usageFailure("skew needs a time, such as { by: '+30s' }.")
+      if (by === undefined) throw usageFailure("skew needs a clock offset, such as { by: '+30s' }.")
       return { kind: 'skew', skewMs: parseSkew(by) }
     default:
-      throw new Error(`${deed} is no fault`)
+      throw new Error(`${action} is not a fault`)
   }
 }
 
-/** The nodes that `target` names. `random` is one that is running, or one that is down. Raises Failure. */
+/**
+ * Resolves a target to node ids. `random` picks a running node, or a stopped one if `isDown` is set. Throws Failure.
+ */
 function targetIds({ ids, running }: TestNodes, target: string, isDown: boolean): readonly NodeId[] {
   if (target === 'all') return ids
   if (target === 'random') {
-    const fitting = ids.filter((id) => running.has(id) !== isDown)
-    const id = fitting[systemRandom.below(Math.max(1, fitting.length))]
+    const candidates = ids.filter((id) => running.has(id) !== isDown)
+    const id = candidates[systemRandom.below(Math.max(1, candidates.length))]
     return id === undefined ? [] : [id]
   }
   const [newest] = [...running.values()]
@@ -104,7 +106,7 @@ function targetIds({ ids, running }: TestNodes, target: string, isDown: boolean)
         : newest?.image.topicsByName.get(topic)?.partitions[Number(partition)]?.leader
   if (id !== undefined && ids.includes(id)) return [id]
   throw usageFailure(
-    `"${target}" names no node.`,
+    `"${target}" does not match any node.`,
     `Use one of ${ids.join(', ')}, "controller", "leader:TOPIC/PARTITION", "random" or "all".`,
   )
 }

@@ -1,6 +1,6 @@
 /**
- * Sessions of group members in skipped time. Members that are connected would have sent heartbeats, so they stay. Those
- * that are gone leave their groups when their session timeout has passed.
+ * Expires group sessions when a test advances time. Connected members would have kept sending heartbeats, so they stay.
+ * Disconnected members are removed once their session timeout has passed.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
@@ -17,12 +17,12 @@ type ConsumerRequest = RequestOf<typeof consumerGroupHeartbeat>
 
 interface Member {
   readonly clientId: string | null
-  /** Aborted when it disconnects. */
+  /** Aborted when the member's connection closes. */
   readonly signal: AbortSignal
   readonly nodeId: NodeId
   readonly sessionMs: Millis
   readonly seenMs: Millis
-  /** Takes it out of its group. */
+  /** Removes the member from its group. */
   readonly leave: () => Promise<unknown>
 }
 
@@ -32,15 +32,15 @@ const classicApis = [joinGroup, heartbeat, syncGroup].map(({ key }) => key)
 export class GroupSessions {
   readonly #now: () => Millis
   readonly #members = new Map<string, Member>()
-  /** LeaveGroup of each node. */
+  /** The LeaveGroup handler of each node. */
   readonly #leaveApis = new Map<NodeId, ApiHandler>()
 
-  /** `now`: a clock that includes skipped time. */
+  /** `now` is a clock that includes skipped time. */
   constructor(now: () => Millis) {
     this.#now = now
   }
 
-  /** The same API of a node, but requests of members are noticed. */
+  /** Wraps a node's API handler to track the requests of group members. */
   watch(nodeId: NodeId, api: ApiHandler, consumerSessionMs: Millis): ApiHandler {
     const { key } = api.schema
     if (key === leaveGroup.key) this.#leaveApis.set(nodeId, api)
@@ -58,11 +58,11 @@ export class GroupSessions {
         const classic = request as ClassicRequest
         const sessionMs = classic.sessionTimeoutMs ?? this.#members.get(memberId)?.sessionMs ?? 0
         const leave = async () =>
-          this.#leaveApis.get(nodeId)?.handle(leaveRequest(classic, memberId), afterwards(context, 5))
+          this.#leaveApis.get(nodeId)?.handle(leaveRequest(classic, memberId), detachedContext(context, 5))
         this.#members.set(memberId, { ...seen, sessionMs, leave })
       } else {
         const last = { ...(request as ConsumerRequest), ...unchanged, memberId, memberEpoch: -1 }
-        const leave = async () => api.handle(last, afterwards(context))
+        const leave = async () => api.handle(last, detachedContext(context))
         this.#members.set(memberId, { ...seen, sessionMs: consumerSessionMs, leave })
       }
       return response
@@ -70,12 +70,14 @@ export class GroupSessions {
     return { ...api, handle }
   }
 
-  /** The members of the node's groups find another coordinator, and their sessions start anew. */
+  /** Forgets the members of a stopped node. They will find a new coordinator, which restarts their sessions. */
   nodeEnded(nodeId: NodeId): void {
     for (const [memberId, member] of this.#members) if (member.nodeId === nodeId) this.#members.delete(memberId)
   }
 
-  /** Ends the sessions that have timed out. Clients with the id `silentClient` have sent no heartbeats. */
+  /**
+   * Expires the sessions that have timed out. Members with the client id `silentClient` are treated as unresponsive.
+   */
   async expire(silentClient: string | undefined): Promise<void> {
     const now = this.#now()
     const leaving: Promise<unknown>[] = []
@@ -85,15 +87,15 @@ export class GroupSessions {
       if (!isSilent) this.#members.set(memberId, { ...member, seenMs: now })
       else if (now - seenMs >= sessionMs) {
         this.#members.delete(memberId)
-        leaving.push(leave().catch(unlessMoved))
+        leaving.push(leave().catch(ignoreApiError))
       }
     }
     await Promise.all(leaving)
   }
 }
 
-/** Another coordinator has the group by now, or will have it: there the session starts anew. */
-function unlessMoved(error: unknown): void {
+/** Ignores the error of a coordinator that has moved. The new coordinator restarts the session. */
+function ignoreApiError(error: unknown): void {
   if (!(error instanceof ApiError)) throw error
 }
 
@@ -110,7 +112,7 @@ function leaveRequest({ groupId, groupInstanceId }: ClassicRequest, memberId: st
   return { groupId, memberId: '', members: [{ memberId, groupInstanceId, reason: 'session timeout' }] }
 }
 
-/** The same client, although it may have disconnected. */
-function afterwards(context: RequestContext, apiVersion = context.apiVersion): RequestContext {
+/** Returns a context for a request on behalf of the same client, even if it has disconnected. */
+function detachedContext(context: RequestContext, apiVersion = context.apiVersion): RequestContext {
   return { ...context, apiVersion, signal: new AbortController().signal }
 }

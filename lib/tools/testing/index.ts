@@ -1,14 +1,14 @@
 /**
- * `samsa/testing`: Kafka clusters for test suites, with real nodes in the process of the test. The type declarations of
- * the package are made from this file alone, so it exports no types of other files.
+ * Entry point of `samsa/testing`: Kafka clusters for test suites, with real nodes that run in the test process. The
+ * package's type declarations are generated from this file alone, so it must not export types from other files.
  */
 import { Failure, usageFailure } from '../common/failure.ts'
 import { SavedNodes, TestNodes } from './nodes.ts'
 
-/** A topic, as in a topics file. What is left out is the cluster's default. */
+/** Settings of a topic, as in a topics file. Omitted settings use the cluster's defaults. */
 export interface TopicOptions {
   readonly partitions?: number
-  /** At most one per node. */
+  /** The replication factor, which cannot exceed the number of nodes. */
   readonly replicas?: number
   /** Kafka's topic configs, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
@@ -16,24 +16,24 @@ export interface TopicOptions {
 
 /** Options of a test cluster. */
 export interface ClusterOptions {
-  /** What `save()` returned: the cluster begins with that data, and has the same number of nodes. */
+  /** A snapshot from `save()`. The cluster starts with that data and the same number of nodes. */
   readonly from?: SavedCluster
-  /** Number of nodes, by default 1. With 3, records survive the loss of any node. */
+  /** Number of nodes. With 3, records survive the loss of any one node. Defaults to 1. */
   readonly nodes?: number
-  /** Port of the first node; the others have the next ones. By default free ports are chosen. */
+  /** Port of the first node; the other nodes use the following ports. By default, free ports are chosen. */
   readonly port?: number
-  /** Topics to create, by name, or the path of a topics file. Others are created when a client first uses them. */
+  /** Topics to create, keyed by name, or the path of a topics file. Other topics are created on first use. */
   readonly topics?: string | Readonly<Record<string, TopicOptions>>
   /** Kafka's broker configs, such as `{ 'num.partitions': 6 }`. */
   readonly set?: Readonly<Record<string, string | number | boolean>>
 }
 
-/** A cluster as it was when it was saved: topics, records, groups and settings. Usable in this process only. */
+/** A snapshot of a cluster's topics, records, groups and settings. It can be used only in this process. */
 export interface SavedCluster {
   readonly nodes: number
 }
 
-/** What can happen to nodes; `start`, `resume` and `heal` undo the others. */
+/** A fault to inject into nodes. `start`, `resume` and `heal` undo the other actions. */
 export type Deed =
   | 'kill'
   | 'pause'
@@ -48,57 +48,60 @@ export type Deed =
   | 'skew'
   | 'heal'
 
-/** How slow links or disks become, or how wrong a clock. */
+/** Parameters of the `slow`, `disk-slow` and `skew` faults. */
 export interface DeedOptions {
   /** Delay of each message or write, such as `200ms`. */
   readonly delay?: string
-  /** Share of the messages that are lost, such as `5%`. */
+  /** Fraction of messages to drop, such as `5%`. */
   readonly loss?: string
-  /** For `skew`, such as `+30s`; `0` corrects the clock. */
+  /** The clock offset for `skew`, such as `+30s`. `0` restores the clock. */
   readonly by?: string
 }
 
-/** An error that requests get. */
+/** An error to inject into requests. */
 export interface RequestError {
   /** Kafka's name of the API, such as `Produce`, `Fetch` or `JoinGroup`. */
   readonly api: string
-  /** Only requests that name this topic; by default all. */
+  /** Limits the error to requests for this topic. By default, it applies to all requests. */
   readonly topic?: string
   /** Kafka's name of the error, such as `NOT_LEADER_OR_FOLLOWER`. */
   readonly error: string
-  /** How many requests get it, by default 1. */
+  /** Number of requests that fail. Defaults to 1. */
   readonly times?: number
 }
 
-/** What else is different in skipped time. */
+/** Options for `advance`. */
 export interface AdvanceOptions {
-  /** The `clientId` of consumers that sent no heartbeats meanwhile, as if they hung. */
+  /** The `clientId` of consumers to treat as hung, as if they had sent no heartbeats during the skipped time. */
   readonly silent?: string
 }
 
-/** What a worker is given, and what must come out of it. */
+/** The input and expected output of a worker under test. */
 export interface VerifyOptions {
-  /** The topics that it reads. */
+  /** The topics that the worker consumes. */
   readonly in: string | readonly string[]
-  /** The topics of its results. */
+  /** The topics that the worker produces to. */
   readonly out: string | readonly string[]
-  /** What links a result with its record: `key`, a field such as `id`, `header:NAME`, or two of them: `id=order.id`. */
+  /**
+   * The field that links an output record to its input: `key`, a JSON field such as `id`, or `header:NAME`. If the
+   * input and output use different fields, give both: `id=order.id`.
+   */
   readonly match?: string
-  /** By default `exactly-once`. */
+  /** The delivery guarantee to check. Defaults to `exactly-once`. */
   readonly expect?: 'exactly-once' | 'at-least-once' | 'at-most-once'
-  /** How long faults happen, by default 10. */
+  /** How long to inject faults, in seconds. Defaults to 10. */
   readonly seconds?: number
-  /** Records per second, by default 50. */
+  /** Input records per second. Defaults to 50. */
   readonly rate?: number
-  /** The same seed gives the same faults. */
+  /** The random seed. The same seed produces the same faults. */
   readonly seed?: number
-  /** Kinds of faults, as for `samsa chaos app --faults`. */
+  /** The kinds of faults to inject, as for `samsa chaos app --faults`. */
   readonly faults?: readonly string[]
-  /** What the records are like. Each gets a value of its own where `match` looks. */
+  /** Templates for the input records. Each generated record gets a unique value in the `match` field. */
   readonly sample?: readonly object[]
 }
 
-/** What `spawn` and `fork` of Node.js return. */
+/** A child process, as returned by `spawn` or `fork`. */
 export interface WorkerProcess {
   readonly exitCode: number | null
   readonly signalCode: string | null
@@ -106,50 +109,55 @@ export interface WorkerProcess {
   once(event: 'exit', listener: (code: number | null) => void): unknown
 }
 
-/** A process, or a function that stops what was started. */
+/** A running worker: either a child process, or a function that stops an in-process worker. */
 export type Worker = WorkerProcess | (() => unknown)
 
-/** Starts the worker; it is called again after each stop. */
+/** Starts the worker. It is called again for each restart. */
 export type StartWorker = () => Worker | undefined | void | Promise<Worker | undefined | void>
 
 /** A running cluster. Its data is in memory. */
 export interface Cluster extends AsyncDisposable {
-  /** The addresses of all nodes, separated by commas: `127.0.0.1:21001`. */
+  /** The comma-separated addresses of all nodes, such as `127.0.0.1:21001`. */
   readonly bootstrap: string
-  /** The same addresses as a list, as most clients for Node.js take them. */
+  /** The addresses of all nodes as an array, which most Node.js clients expect. */
   readonly brokers: string[]
-  /** Makes the cluster as it was when created: the same addresses and topics, without records and groups. */
+  /**
+   * Restores the cluster to its initial state, with the same addresses. Later records, groups and topics are deleted.
+   */
   reset(): Promise<void>
   /**
-   * Does to nodes what `samsa chaos` does. `target` is the id of a node, `controller`, `leader:TOPIC/PARTITION`,
-   * `random` or `all`, which is the default; for `split`, the sides, such as `1,2/3`.
+   * Injects a fault, like `samsa chaos`. `target` is a node id, `controller`, `leader:TOPIC/PARTITION`, `random`, or
+   * `all` (the default). For `split`, it lists the sides of the network partition, such as `1,2/3`.
    */
-  chaos(deed: Deed, target?: string, options?: DeedOptions): Promise<void>
-  /** Lets the next requests of clients fail. They get the error for all that they ask, and nothing is done. */
+  chaos(action: Deed, target?: string, options?: DeedOptions): Promise<void>
+  /** Makes the next matching requests fail. The error applies to the whole request, which has no effect. */
   fail(error: RequestError): void
   /**
-   * Lets time pass for what is stored, such as `7d` or `45s`: old records are deleted, and members of groups whose
-   * connections are closed time out. Whoever is connected stays, and clocks that clients see do not change.
+   * Ages the stored state by a duration such as `7d` or `45s`. Expired records are deleted, and disconnected group
+   * members time out. Connected clients are unaffected, and the clocks that they see do not change.
    */
   advance(time: string, options?: AdvanceOptions): Promise<void>
   /**
-   * Sends records to a worker while it is stopped and nodes fail. Throws with the story of a record that has no result,
-   * or several.
+   * Sends records to a worker while restarting it and injecting faults into the nodes. If any output is lost or
+   * duplicated, throws an error that includes the timeline of an affected record.
    */
   verify(options: VerifyOptions, start: StartWorker): Promise<void>
-  /** Saves the cluster as it is now, for `createCluster({ from })`. It keeps running. */
+  /** Takes a snapshot for `createCluster({ from })`. The cluster keeps running. */
   save(): Promise<SavedCluster>
-  /** Ends the cluster. */
+  /** Stops the cluster. */
   stop(): Promise<void>
 }
 
-/** Starts a cluster on free ports of this machine. It is ready when the promise resolves. */
+/** Starts an in-process cluster on free local ports, and resolves when it is ready. */
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   return explained(async () => {
     const { from, nodes: count = from?.nodes ?? 1, port = 0, topics, set = {}, ...others } = options
     const [unknown] = Object.keys(others)
     if (unknown !== undefined)
-      throw usageFailure(`createCluster has no option "${unknown}".`, 'It has from, nodes, port, topics and set.')
+      throw usageFailure(
+        `createCluster has no option "${unknown}".`,
+        'Its options are from, nodes, port, topics and set.',
+      )
     const create = topics === undefined ? undefined : await (await import('./topics.ts')).prepareTopics(topics, count)
     if (from !== undefined && !(from instanceof SavedNodes && from.nodes === count))
       throw usageFailure("from must be what a cluster's save() returned, with the same number of nodes.")
@@ -168,8 +176,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       bootstrap: nodes.addresses.join(),
       brokers: [...nodes.addresses],
       reset: () => explained(() => nodes.reset().then(finish)),
-      chaos: (deed, target = 'all', deedOptions = {}) =>
-        explained(async () => (await import('./chaos.ts')).act(nodes, deed, target, deedOptions)),
+      chaos: (action, target = 'all', actionOptions = {}) =>
+        explained(async () => (await import('./chaos.ts')).act(nodes, action, target, actionOptions)),
       fail: ({ api, topic, error, times = 1 }) => {
         try {
           nodes.errors.add(api, topic, error, times)
@@ -178,7 +186,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         }
       },
       advance: (time, { silent } = {}) => explained(async () => nodes.advance(await parseDuration(time), silent)),
-      verify: (wanted, start) => explained(async () => (await import('./verify.ts')).verify(nodes, wanted, start)),
+      verify: (verifyOptions, start) =>
+        explained(async () => (await import('./verify.ts')).verify(nodes, verifyOptions, start)),
       save: () => nodes.save(),
       stop: () => nodes.kill(),
       [Symbol.asyncDispose]: () => nodes.kill(),
@@ -186,13 +195,13 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   })
 }
 
-/** Raises Failure. */
+/** Parses a duration into milliseconds. Throws Failure if it is invalid. */
 async function parseDuration(time: string): Promise<number> {
   const { durationMs } = await import('../common/values.ts')
   try {
     return durationMs(time)
   } catch {
-    throw usageFailure(`"${time}" is no time to advance by.`, 'Use a number and a unit, as in 45s, 10m, 2h or 7d.')
+    throw usageFailure(`"${time}" is not a valid duration.`, 'Use a number and a unit, as in 45s, 10m, 2h or 7d.')
   }
 }
 
@@ -204,7 +213,7 @@ async function explained<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Puts the advice of a failure into its message, which is all that test runners print. */
+/** Appends a failure's advice to its message, because test runners print only the message. */
 function withAdvice(error: unknown): unknown {
   if (!(error instanceof Failure)) return error
   return new Error([error.message, error.advice ?? []].flat().join('\n'), { cause: error })

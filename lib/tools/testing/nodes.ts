@@ -1,4 +1,4 @@
-/** The nodes of a test cluster: in this process, with their disks in memory. */
+/** The nodes of a test cluster, which run in this process and keep their data in memory. */
 import { formatAddress } from '../../common/address.ts'
 import type { Fault } from '../../common/faults.ts'
 import type { Millis, NodeId, TopicId } from '../../common/ids.ts'
@@ -28,19 +28,19 @@ import { GroupSessions } from './group-sessions.ts'
 import { Pause, withPauses } from './pause.ts'
 import { SkippedTime, TestAgingClock } from './time.ts'
 
-/** How often to start with new ports when another program takes one before the node does. */
+/** Maximum number of start attempts, in case another process takes a port before the node binds it. */
 const maxStarts = 5
 
-/** Where `samsa node start` would keep the data; nothing is written there. */
+/** A placeholder for the data directory. Nothing is written there. */
 const directory = 'memory'
 
-/** What a node that hangs has in common with one that is cut off. */
+/** To its peers, a hung node looks like an isolated one. */
 const hanging: Fault = { kind: 'cut', peers: 'all', direction: 'both' }
 
 /** Broker configs by name. */
 export type Settings = Readonly<Record<string, string | number | boolean>>
 
-/** The data of a test cluster when it was saved, and what it needs to be used again. */
+/** A snapshot of a test cluster's disks, settings and skipped time. */
 export class SavedNodes {
   readonly settings: readonly string[]
   readonly disks: ReadonlyMap<NodeId, MemoryDisk>
@@ -58,7 +58,7 @@ export class SavedNodes {
   }
 }
 
-/** Starts, kills and restarts nodes. A node that is started again finds its data. */
+/** Starts, kills and restarts nodes. A restarted node keeps its data. */
 export class TestNodes {
   readonly #plan: PlannedCluster
   readonly #saved: SavedNodes | undefined
@@ -108,7 +108,7 @@ export class TestNodes {
     return this.#running
   }
 
-  /** Starts those of the nodes that are down. If one fails, none is left running. */
+  /** Starts the given nodes unless they are already running. If one fails to start, all nodes are killed. */
   async start(ids = this.ids): Promise<void> {
     const stop = new AbortController()
     const starting = ids.filter((id) => !this.#running.has(id)).map((id) => this.#start(id, stop.signal))
@@ -122,17 +122,17 @@ export class TestNodes {
     }
   }
 
-  /** Ends nodes at once, as a crash does. */
+  /** Kills nodes immediately, as in a crash. */
   async kill(ids = this.ids): Promise<void> {
     await this.#end(ids, (node) => node.kill())
   }
 
-  /** Stops nodes cleanly: others lead their partitions before they end. */
+  /** Shuts nodes down gracefully, so that they hand over the leadership of their partitions first. */
   async stop(ids: readonly NodeId[]): Promise<void> {
     await this.#end(ids, (node) => node.stop())
   }
 
-  /** Lets nodes hang: they answer neither clients nor each other, but all connections stay open. */
+  /** Makes nodes hang. They respond to neither clients nor peers, but their connections stay open. */
   pause(ids: readonly NodeId[]): void {
     for (const id of ids) {
       const node = this.#running.get(id)
@@ -142,7 +142,7 @@ export class TestNodes {
     }
   }
 
-  /** Ends pauses, and the faults of these nodes. */
+  /** Resumes paused nodes and removes their faults. */
   resume(ids: readonly NodeId[]): void {
     for (const id of ids) {
       if (this.#paused.has(id)) this.#running.get(id)?.faults?.heal('all')
@@ -151,7 +151,7 @@ export class TestNodes {
     }
   }
 
-  /** Ends the faults of these nodes, and those of others on links to them. Pauses go on. */
+  /** Removes the faults of these nodes, and of other nodes' links to them. Paused nodes stay paused. */
   heal(ids: readonly NodeId[]): void {
     for (const [id, { faults }] of this.#running) {
       faults?.heal(ids.includes(id) ? 'all' : ids)
@@ -159,7 +159,7 @@ export class TestNodes {
     }
   }
 
-  /** Starts all nodes again, with the data that they had when the cluster was created. */
+  /** Restarts all nodes with the data that they had when the cluster was created. */
   async reset(): Promise<void> {
     await this.kill()
     this.errors.clear()
@@ -179,13 +179,13 @@ export class TestNodes {
     await this.start()
   }
 
-  /** Copies the data of all nodes at the same moment, so that all acknowledged records are there. */
+  /** Copies the disks of all nodes at the same instant, so that the snapshot includes every acknowledged record. */
   async save(): Promise<SavedNodes> {
     const copies = [...this.#disks].map(async ([id, disk]) => [id, await disk.copy()] as const)
     return new SavedNodes(this.#plan.settings, new Map(await Promise.all(copies)), new SkippedTime(this.#skipped))
   }
 
-  /** Lets time pass for records, and for members of groups that are gone or have this client id. */
+  /** Advances time for stored records, and for group members that are disconnected or have the given client id. */
   async advance(ms: Millis, silentClient: string | undefined): Promise<void> {
     const before = systemClock.now()
     while (systemClock.now() <= before) await new Promise<void>((resolve) => systemClock.after(1, resolve))
@@ -194,7 +194,7 @@ export class TestNodes {
     await this.#sessions.expire(silentClient)
   }
 
-  /** Waits until every node knows the metadata that any of them knows. */
+  /** Waits until every node has applied the latest metadata that any node has. */
   async synchronize(): Promise<void> {
     const quorums = [...this.#running.values()].map(({ quorum }) => quorum)
     const endOffset = Math.max(...quorums.map(({ image }) => image.endOffset))
@@ -218,7 +218,7 @@ export class TestNodes {
       config,
       clusterId,
       storage: disk,
-      // Further nodes join the cluster of these.
+      // Only the initial voters bootstrap the cluster. The other nodes join it.
       ...(voters.some((voter) => voter.id === id) ? { initialVoters: voters } : {}),
       logger: await loggerOf(config),
       onFailure: (error) => process.emitWarning(`Node ${id} of a test cluster failed: ${error.stack ?? error.message}`),
@@ -249,7 +249,7 @@ export class TestNodes {
   }
 
   #configOf(id: NodeId): BrokerConfig {
-    const node = this.#plan.nodes.find((each) => each.id === id)
+    const node = this.#plan.nodes.find((planned) => planned.id === id)
     if (node === undefined) throw usageFailure(`there is no node ${id}: the nodes are ${this.ids.join(', ')}.`)
     return resolveConfig(
       new Map([...configsOf(this.#plan, node)].map(([name, value]) => [name, { value, where: 'set' }])),

@@ -1,7 +1,7 @@
-/** Nodes that hang, as after SIGSTOP, although the process of the test goes on. */
+/** Simulates SIGSTOP for an in-process node, while the test process keeps running. */
 import type { ApiHandler } from '../../node/server/handler.ts'
 
-/** From `pause` to `resume` of a node. */
+/** One pause of a node, which lasts until it is resumed. */
 export class Pause {
   readonly ended: Promise<void>
   end!: () => void
@@ -11,7 +11,7 @@ export class Pause {
   }
 }
 
-/** The same API, but requests and responses wait for the end of a pause. */
+/** Wraps an API handler so that requests and responses are held while the node is paused. */
 export function withPauses(api: ApiHandler, paused: () => Promise<void> | undefined): ApiHandler {
   const afterPause = (response: unknown): unknown => paused()?.then(() => response) ?? response
   return {
@@ -19,7 +19,7 @@ export function withPauses(api: ApiHandler, paused: () => Promise<void> | undefi
     handle: (request, context) => {
       const handle = (): unknown => api.handle(request, context)
       const response = paused()?.then(handle) ?? handle()
-      return response instanceof Promise ? response.then((each: unknown) => afterPause(each)) : response
+      return response instanceof Promise ? response.then((resolved: unknown) => afterPause(resolved)) : response
     },
   }
 }

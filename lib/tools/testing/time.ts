@@ -1,15 +1,15 @@
 /**
- * Time that `advance()` skips. Only what is stored grows older by it: connections, requests and elections run on the
- * real clock, and so do the timestamps that clients see.
+ * The time that `advance()` skips. It only ages stored data; connections, requests, elections and the timestamps that
+ * clients see use the real clock.
  */
 import type { Millis, Timestamp } from '../../common/ids.ts'
 import type { AgingClock, Clock, Timer } from '../../common/ports.ts'
 
-/** All skips in the life of a cluster's data. */
+/** The history of all time skips that apply to a cluster's data. */
 export class SkippedTime {
   readonly #skips: { readonly at: Timestamp; readonly ms: Millis }[]
 
-  /** `before`: what the data skipped before it was copied. */
+  /** `before` is the history of the cluster that the data was copied from. */
   constructor(before?: SkippedTime) {
     this.#skips = before === undefined ? [] : [...before.#skips]
   }
@@ -19,12 +19,12 @@ export class SkippedTime {
     return this.#skips.reduce((sum, { ms }) => sum + ms, 0)
   }
 
-  /** `at` is later than all timestamps of earlier records. */
-  skip(at: Timestamp, ms: Millis): void {
-    this.#skips.push({ at, ms })
+  /** Records a skip. `time` must be later than the timestamps of all existing records. */
+  skip(time: Timestamp, ms: Millis): void {
+    this.#skips.push({ at: time, ms })
   }
 
-  /** The timestamp of records that are `ageMs` old. */
+  /** Returns the timestamp of a record that is `ageMs` old, taking the skips into account. */
   past(now: Timestamp, ageMs: Millis): Timestamp {
     let [time, leftMs] = [now, ageMs]
     for (const { at, ms } of this.#skips.toReversed()) {
@@ -42,14 +42,14 @@ interface AgingTimer {
   readonly run: () => void
 }
 
-/** The clock by which the data of one node grows old. Its timers are those of periodic cleanups. */
+/** The clock that ages one node's data. Its timers schedule the periodic cleanups. */
 export class TestAgingClock implements AgingClock {
   readonly #clock: Clock
   readonly #skipped: SkippedTime
   readonly #timers = new Set<AgingTimer>()
-  /** Ends `advance` once there are as many timers as before. */
+  /** Completes `advance` once every cleanup has rescheduled its timer. */
   #waiting: { readonly timers: number; readonly end: () => void } | undefined
-  /** The last `advance`. */
+  /** The most recent `advance` call, which the next one waits for. */
   #advanced: Promise<void> = Promise.resolve()
 
   constructor(clock: Clock, skipped: SkippedTime) {
@@ -86,8 +86,8 @@ export class TestAgingClock implements AgingClock {
   }
 
   /**
-   * Runs the cleanups that are due within `ms`, once each. Resolves when they are done, which is when they have set
-   * their next timers. Calls run one after another.
+   * Runs each cleanup that is due within `ms` once, and resolves when all of them have rescheduled their timers.
+   * Concurrent calls run sequentially.
    */
   advance(ms: Millis): Promise<void> {
     this.#advanced = this.#advanced.then(() => this.#runDue(ms))
@@ -103,7 +103,7 @@ export class TestAgingClock implements AgingClock {
     this.#waiting = undefined
   }
 
-  /** The node has ended. */
+  /** Releases a pending `advance` when the node stops. */
   close(): void {
     this.#waiting?.end()
   }

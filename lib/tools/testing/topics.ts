@@ -1,4 +1,4 @@
-/** The topics that a test cluster has from the start. */
+/** Creates the initial topics of a test cluster. */
 import { carryOutPlan, planFitting } from '../admin/topics-file/apply.ts'
 import { usageFailure } from '../common/failure.ts'
 import { askNodes } from '../local-cluster/node-client.ts'
@@ -9,29 +9,32 @@ import type { TestNodes } from './nodes.ts'
 const timeoutMs = 30_000
 
 /**
- * Reads a topics file, or what one has below `topics`. Returns the function that creates the topics, and resolves once
- * all partitions have leaders. Both raise Failure. A file may be that of a larger cluster: its topics get as many
- * replicas as there are nodes.
+ * Parses a topics file or an inline `topics` object, and returns a function that creates the topics and waits for their
+ * leaders. Both steps throw Failure. A file may be written for a larger cluster, so its replication factors are capped
+ * at the number of nodes.
  */
 export async function prepareTopics(
   topics: string | object,
   nodeCount: number,
 ): Promise<(nodes: TestNodes) => Promise<void>> {
-  const wanted = typeof topics === 'string' ? await readTopicsFiles([topics]) : declaredTopics(topics, nodeCount)
+  const declared = typeof topics === 'string' ? await readTopicsFiles([topics]) : declaredTopics(topics, nodeCount)
   return async (nodes) => {
     const brokers = [...nodes.running.values()].flatMap(({ client }) => client ?? [])
     const [failed] = await askNodes(brokers, timeoutMs, async (cluster) => {
-      const plan = await planFitting(cluster, wanted, nodes.ids.length, timeoutMs)
-      return carryOutPlan(cluster, wanted, plan, timeoutMs, false)
+      const plan = await planFitting(cluster, declared, nodes.ids.length, timeoutMs)
+      return carryOutPlan(cluster, declared, plan, timeoutMs, false)
     })
     if (failed !== undefined) throw failed.failure
   }
 }
 
-/** JSON is YAML. */
+/** Validates an inline `topics` object with the topics file parser, which accepts JSON because it is valid YAML. */
 function declaredTopics(topics: object, nodeCount: number): readonly DeclaredTopic[] {
   if (Array.isArray(topics))
-    throw usageFailure('topics is a list.', 'Write their names with what they have: { orders: { partitions: 6 } }.')
+    throw usageFailure(
+      'topics must be an object, not an array.',
+      'Map each name to its settings: { orders: { partitions: 6 } }.',
+    )
   const parsed = parseTopics(JSON.stringify({ topics }))
   if (parsed.mistakes.length > 0) throw usageFailure(parsed.mistakes.map(({ text }) => `topics: ${text}`).join('\n'))
   for (const { name, replicas = 1 } of parsed.topics)

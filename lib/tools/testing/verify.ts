@@ -1,4 +1,4 @@
-/** `verify()` of a test cluster: what `samsa chaos app` does, with a worker that the test starts. */
+/** Implements `verify()` of a test cluster: the equivalent of `samsa chaos app` for a worker that the test starts. */
 import { ApplicationRun } from '../chaos/application/run.ts'
 import type { Expectation } from '../chaos/core/application/events.ts'
 import { parseMatch } from '../chaos/core/application/match.ts'
@@ -19,7 +19,7 @@ import { localClientPorts } from '../local-cluster/node-client.ts'
 import { act } from './chaos.ts'
 import type { TestNodes } from './nodes.ts'
 
-/** As `samsa/testing` exports it, which has no types of other files. */
+/** Duplicates the public type in index.ts, which must not export types from other files. */
 interface VerifyOptions {
   readonly in: string | readonly string[]
   readonly out: string | readonly string[]
@@ -44,26 +44,26 @@ interface WorkerProcess {
 type Worker = WorkerProcess | (() => unknown)
 type StartWorker = () => Worker | undefined | void | Promise<Worker | undefined | void>
 
-/** Without faults, for so long. */
+/** Duration of the initial run without faults. */
 const cleanMs = 1000
 
-/** Runs the worker without faults and then with them. Raises Failure with the verdict if it is red. */
+/** Runs the worker first without faults and then with them. Throws Failure with the verdict if a run fails. */
 export async function verify(nodes: TestNodes, options: VerifyOptions, start: StartWorker): Promise<void> {
   const workers = new Workers(start)
   const seed = options.seed ?? systemRandom.below(1_000_000_000)
   const run = async (kinds: readonly FaultKind[], durationMs: number): Promise<void> => {
     const chaos = new ApplicationRun(
       { ...runOptions(nodes, options, seed), kinds, durationMs },
-      { ...portsOf(nodes), application: workers },
+      { ...runDeps(nodes), application: workers },
       new AbortController().signal,
     )
     const verdict = await chaos.run().finally(() => workers.stop())
-    if (!verdict.passed) throw redFailure(verdict, findingLines(verdict, chaos.seen.judged), kinds.length > 0, seed)
+    if (!verdict.passed) throw verdictFailure(verdict, findingLines(verdict, chaos.seen.judged), kinds.length > 0, seed)
   }
   await run([], cleanMs)
-  const wanted = options.faults?.map(kindOf) ?? noticedKinds
-  const kinds = possibleKinds(wanted, nodes.ids.length).filter((kind) => kind !== 'kill-all')
-  // A function in this process can only be asked to stop.
+  const requested = options.faults?.map(kindOf) ?? noticedKinds
+  const kinds = possibleKinds(requested, nodes.ids.length).filter((kind) => kind !== 'kill-all')
+  // An in-process worker can only be stopped gracefully, not killed or paused.
   await run(
     kinds.filter((kind) => workers.areProcesses || (kind !== 'app-kill' && kind !== 'app-pause')),
     (options.seconds ?? 10) * 1000,
@@ -71,15 +71,15 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
 }
 
 function kindOf(word: string): FaultKind {
-  const known = [...applicationFaultKinds, ...faultKinds]
-  const kind = known.find((each) => each === word)
-  if (kind === undefined) throw usageFailure(`"${word}" is not a kind of fault.`, `Use ${known.join(', ')}.`)
+  const allKinds = [...applicationFaultKinds, ...faultKinds]
+  const kind = allKinds.find((candidate) => candidate === word)
+  if (kind === undefined) throw usageFailure(`"${word}" is not a kind of fault.`, `Use ${allKinds.join(', ')}.`)
   return kind
 }
 
 function runOptions(nodes: TestNodes, options: VerifyOptions, seed: number) {
   const match = parseMatch(options.match ?? 'id')
-  if (match === undefined) throw usageFailure(`match is "${options.match}", which names no part of a record.`)
+  if (match === undefined) throw usageFailure(`match is "${options.match}", which is not a valid record field.`)
   const sample = options.sample?.map((document) => ({ document }))
   const firstId = Math.floor(Date.now() / 10) % 2_000_000_000
   const brokers = [...nodes.running.values()].flatMap(({ nodeId, client }) =>
@@ -103,8 +103,8 @@ function runOptions(nodes: TestNodes, options: VerifyOptions, seed: number) {
   }
 }
 
-function portsOf(nodes: TestNodes) {
-  const on = (deed: string) => (node: number) => act(nodes, deed, String(node), {})
+function runDeps(nodes: TestNodes) {
+  const on = (action: string) => (node: number) => act(nodes, action, String(node), {})
   return {
     client: localClientPorts('memory'),
     actions: {
@@ -130,12 +130,17 @@ function portsOf(nodes: TestNodes) {
   }
 }
 
-function redFailure(verdict: ApplicationVerdict, lines: readonly string[], hadFaults: boolean, seed: number): Failure {
-  const last = hadFaults ? `Again: seed: ${seed}` : 'This was without faults.'
+function verdictFailure(
+  verdict: ApplicationVerdict,
+  lines: readonly string[],
+  hadFaults: boolean,
+  seed: number,
+): Failure {
+  const last = hadFaults ? `To reproduce, use seed: ${seed}` : 'This failed with no faults injected.'
   return new Failure(exit.failed, totalsText(verdict), { advice: [...lines, last].join('\n') })
 }
 
-/** The worker of a test: a process, or something in this one that can be stopped. */
+/** Controls the worker under test, which is either a child process or runs in this process. */
 class Workers implements ApplicationProcesses {
   readonly count = 1
   readonly #start: StartWorker

@@ -159,7 +159,9 @@ t.test('groups: lag, reset with a preview', async (t) => {
     groups: [{ group: 'billing', members: 0, topics: ['orders'] }],
   })
   const { json } = await ask('GET', '/api/groups/billing/explanation')
-  assertMatch(t, json, { findings: [{ cause: 'none', sentences: [/billing is well: it has read everything/] }] })
+  assertMatch(t, json, {
+    findings: [{ cause: 'none', sentences: [/billing is healthy: it has consumed all records/] }],
+  })
 })
 
 t.test('metrics agree with what was done', async (t) => {

@@ -32,9 +32,8 @@ const pages: Readonly<Record<string, PageRun>> = {
   'docs/testing-your-app.md': {
     files: {
       'package.json': '{ "scripts": { "test": "samsa topic list" } }',
-      'orders.test.mjs': firstProgram('docs/testing-your-app.md', '### Node.js'),
       'kill.mjs': `import { execFileSync } from 'node:child_process'
-${firstProgram('docs/testing-your-app.md', '## Test a failure')}`,
+${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'topics.yaml': 'topics: { orders: { partitions: 1 } }',
       'orders.jsonl': 'coffee\n',
     },
@@ -49,6 +48,11 @@ ${firstProgram('docs/testing-your-app.md', '## Test a failure')}`,
     },
     omitted: {
       'npm install --save-dev PATH/samsa-0.2.0.tgz': packed,
+    },
+  },
+  'docs/testing-examples.md': {
+    files: { 'orders.test.mjs': firstProgram('docs/testing-examples.md', '## Node.js') },
+    omitted: {
       'npx samsa exec -- vitest run': otherTools,
       'npx samsa exec -- pytest': otherTools,
       'npx samsa exec -- mvn test': otherTools,

@@ -61,7 +61,7 @@ t.test('quotas of a node', async (t) => {
     await run('quota list'),
     containing('Client "loader" of ANONYMOUS is slowed by its quota "write" on node 1, for '),
   )
-  await assertRejects(t, send(), /has not acknowledged .* A quota slows this client down/)
+  await assertRejects(t, send(), /has not acknowledged .* This client is throttled by a quota/)
   await run('quota remove each client write')
   await producer.close()
 })

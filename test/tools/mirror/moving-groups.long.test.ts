@@ -1,6 +1,6 @@
 /**
- * Groups keep reading while they move from cluster to cluster, and mirrors are killed meanwhile. `MOVE_CLUSTERS` can
- * name others than three of Samsa, separated by spaces.
+ * Tests that groups keep consuming while they migrate between clusters and mirrors are killed. By default it uses three
+ * Samsa clusters; set `MOVE_CLUSTERS` to a space-separated list of addresses to use others.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
@@ -21,11 +21,11 @@ async function clusters(): Promise<readonly string[]> {
   const given = process.env['MOVE_CLUSTERS']
   if (given !== undefined) return given.split(' ')
   const created = await Promise.all([1, 2, 3].map(() => createCluster()))
-  t.teardown(() => Promise.all(created.map((each) => each.stop())))
+  t.teardown(() => Promise.all(created.map((cluster) => cluster.stop())))
   return created.map(({ bootstrap }) => bootstrap)
 }
 
-/** Reads the topic in one cluster, to tell which record an offset leads to there. */
+/** Reads the topic in one cluster, to map that cluster's offsets to records. */
 class Copy {
   readonly bootstrapServers: string
   readonly admin: Admin
@@ -44,7 +44,7 @@ class Copy {
     })()
   }
 
-  /** Of the next record from this position on; undefined if there is none yet. */
+  /** Returns the value of the next record at this position, or undefined if there is none yet. */
   valueAt({ partition, nextOffset }: Position): string | null | undefined {
     const records = this.#records[partition] ?? []
     return records[records.findLastIndex(({ offset }) => offset < nextOffset) + 1]?.value
@@ -55,9 +55,9 @@ class Copy {
   }
 }
 
-/** Reads as a group, in one cluster after the other. */
+/** A consumer group that moves from one cluster to the next. */
 class Group {
-  /** Different records. */
+  /** Number of distinct records that were read. */
   read = 0
   repeated = 0
   readonly #id: string
@@ -93,7 +93,7 @@ class Group {
     await this.#reading
   }
 
-  /** Stops at the source, waits until the target's offsets lead to the same records, and starts there. */
+  /** Stops in the source, waits until the target's offsets point to the same records, and resumes in the target. */
   async move(from: Copy, to: Copy): Promise<void> {
     await this.stop()
     const left = await from.admin.listGroupOffsets(this.#id)
@@ -101,11 +101,11 @@ class Group {
       `the offsets of ${this.#id} are translated`,
       async () => {
         await delay(200)
-        const found = await to.admin.listGroupOffsets(this.#id)
+        const translated = await to.admin.listGroupOffsets(this.#id)
         return left.every((position) => {
           const [next, there] = [
             from.valueAt(position),
-            found.find(({ partition }) => partition === position.partition),
+            translated.find(({ partition }) => partition === position.partition),
           ]
           return next !== undefined && there !== undefined && to.valueAt(there) === next
         })
@@ -122,8 +122,8 @@ function startMirror(from: Copy, to: Copy): Promise<Child> {
   return startChild(process.execPath, [program, ...words], { stdio: ['ignore', 'pipe', 'pipe'] })
 }
 
-t.test('nothing is lost, and each group goes on where it was', async (t) => {
-  const copies = (await clusters()).map((each) => new Copy(each))
+t.test('no record is lost, and each group resumes where it left off', async (t) => {
+  const copies = (await clusters()).map((address) => new Copy(address))
   const [first, second, third] = copies as [Copy, Copy, Copy]
   await first.admin.createTopic(topic, { partitions })
   const ids = Array.from({ length: rounds(4) }, (_, index) => `${topic}-group-${index}`)
@@ -163,7 +163,7 @@ t.test('nothing is lost, and each group goes on where it was', async (t) => {
   try {
     await until('all groups have read everything', () => groups.every(({ read }) => read === sent), 90_000)
   } catch {
-    t.comment(mirrors.map((each) => each.stderr()).join('\n---\n'))
+    t.comment(mirrors.map((mirror) => mirror.stderr()).join('\n---\n'))
   }
   t.strictSame(
     groups.map(({ read }) => sent - read),
@@ -176,6 +176,6 @@ t.test('nothing is lost, and each group goes on where it was', async (t) => {
     'none is read twice',
   )
   await Promise.all([...groups.map((group) => group.stop()), ...copies.map((copy) => copy.close())])
-  for (const each of mirrors) each.process.kill('SIGTERM')
-  for (const each of mirrors) t.equal((await each.ended).code, 0, each.stderr())
+  for (const mirror of mirrors) mirror.process.kill('SIGTERM')
+  for (const mirror of mirrors) t.equal((await mirror.ended).code, 0, mirror.stderr())
 })

@@ -3,7 +3,7 @@ import t from 'tap'
 import type { CopiedRun } from '../../../lib/client/producer/copy-records.ts'
 import { OffsetMap } from '../../../lib/tools/mirror/offset-map.ts'
 
-void t.test('thousands of runs with gaps on both sides', (t) => {
+void t.test('offsets are never translated too high, even with thousands of runs and gaps on both sides', (t) => {
   let map = OffsetMap.from(100, 7)
   const truth = new Map<number, number>()
   let [source, target] = [100, 7]

@@ -1,4 +1,4 @@
-/** Targets without transactions: what is committed with the records is their position, right after them. */
+/** Tests mirroring to a target without transactions, where the position is committed right after the records. */
 import t, { type Test } from 'tap'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { Admin, Consumer, Producer, text } from '../../../lib/client/index.ts'
@@ -26,7 +26,7 @@ async function setup(t: Test) {
   t.teardown(async () => {
     await Promise.all([producer.close(), here.close(), there.close()])
     for (const cluster of [source, target]) cluster.close()
-    await Promise.all(servers.map((each) => each.stop()))
+    await Promise.all(servers.map((server) => server.stop()))
   })
   const start = (): Mirror =>
     new Mirror({
@@ -43,7 +43,7 @@ async function setup(t: Test) {
   return { bootstrapServers: servers[1].bootstrap, here, there, producer, failures, start }
 }
 
-t.test('a second mirror goes on where the first one ended, and so do groups', async (t) => {
+t.test('a restarted mirror resumes where the previous one stopped, and translates group offsets', async (t) => {
   const { bootstrapServers, here, there, producer, failures, start } = await setup(t)
   for (const round of [1, 2]) {
     await producer.send(
@@ -72,19 +72,19 @@ t.test('a second mirror goes on where the first one ended, and so do groups', as
   t.strictSame(failures, [])
 })
 
-t.test('a partition that starts again during a rebalance is copied once', async (t) => {
+t.test('a partition that is retried during a rebalance is copied only once', async (t) => {
   const { there, producer, start } = await setup(t)
   const { start: startCopy } = PartitionMirror.prototype
   t.teardown(() => void (PartitionMirror.prototype.start = startCopy))
   let starts = 0
-  let [isReleased, hasGoneOn] = [false, false]
+  let [isReleased, hasResumed] = [false, false]
   PartitionMirror.prototype.start = async function (this: PartitionMirror, first) {
     if (++starts === 1) throw new AnswerError('LEADER_NOT_AVAILABLE', '')
     const isFirstRetry = starts === 2
     await startCopy.call(this, first)
     if (!isFirstRetry) return
     await until('others have copied', () => isReleased)
-    setImmediate(() => (hasGoneOn = true))
+    setImmediate(() => (hasResumed = true))
   }
   const copied = async (): Promise<number | undefined> => (await there.listOffsets([place], 'latest'))[0]?.nextOffset
   const send = (count: number): Promise<unknown> =>
@@ -103,7 +103,7 @@ t.test('a partition that starts again during a rebalance is copied once', async 
   isReleased = true
   await send(1)
   await until('more is copied', async () => ((await copied()) ?? 0) > 100)
-  await until('nothing is left', () => hasGoneOn && mirrors.every((mirror) => mirror.status().lag === 0))
+  await until('nothing is left', () => hasResumed && mirrors.every((mirror) => mirror.status().lag === 0))
   await Promise.all(mirrors.map((mirror) => mirror.close()))
   await Promise.all(running)
   t.equal(await copied(), 101)

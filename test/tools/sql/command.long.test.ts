@@ -1,4 +1,4 @@
-/** `samsa sql` beside a cluster. */
+/** Tests `samsa sql` against a cluster. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
@@ -10,14 +10,14 @@ import { assertMatch } from '../../support/assertions.ts'
 import { runChild } from '../../support/children.ts'
 import { program } from '../../support/node-process.ts'
 
-t.test('queries that end, and that go on', async (t) => {
+t.test('bounded and continuous queries print all their rows', async (t) => {
   await using cluster = await createCluster({ topics: { numbers: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   await using producer = new Producer({ ...client, value: json<{ n: number; text: string }>() })
   const send = (from: number, to: number): Promise<unknown> =>
     producer.send(
       'numbers',
-      Array.from({ length: to - from }, (_, at) => ({ value: { n: from + at, text: 'x'.repeat(100) } })),
+      Array.from({ length: to - from }, (_, index) => ({ value: { n: from + index, text: 'x'.repeat(100) } })),
     )
   const args = (query: string): string[] => [program, 'sql', query, '--bootstrap', cluster.bootstrap]
   await send(0, 5000)
@@ -33,7 +33,7 @@ t.test('queries that end, and that go on', async (t) => {
 
   const query = 'select * from numbers limit 5003 emit changes'
   const child = spawn(process.execPath, args(query), { stdio: ['ignore', 'pipe', 'inherit'] })
-  // It waits for this reader, and the last rows come meanwhile.
+  // The command blocks on this slow reader while the last records arrive.
   await once(child.stdout, 'readable')
   await send(5000, 5003)
   await setTimeout(500)

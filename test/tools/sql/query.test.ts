@@ -21,11 +21,11 @@ const orders = [
   record({ id: 4, customer: null, amount: null }, { seconds: 200 }),
 ]
 
-/** JSON of the rows, as the command prints them. */
+/** Runs a query and returns its rows in JSON form, as the command prints them. */
 function result(query: string, records: readonly SqlRecord[] = orders, joined: readonly SqlRecord[] = []): unknown {
   const run = new QueryRun(parseQuery(query), false, now)
-  for (const each of joined) run.addJoined(each)
-  for (const each of records) if (!run.isDone) run.add(each)
+  for (const row of joined) run.addJoined(row)
+  for (const row of records) if (!run.isDone) run.add(row)
   return JSON.parse(JSON.stringify([...run.take(), ...run.finish()]))
 }
 
@@ -137,12 +137,12 @@ const examples: readonly (readonly [string, unknown, (readonly SqlRecord[])?])[]
   ],
 ]
 
-t.test('queries give what SQL says', (t) => {
+t.test('queries follow SQL semantics', (t) => {
   for (const [query, rows, records] of examples) t.strictSame(result(query, records), rows, query)
   t.end()
 })
 
-t.test('integers that a number would round are compared as numbers', (t) => {
+t.test('integers beyond double precision are compared numerically', (t) => {
   const ids = ['9999999999999999', '-5000000000000000000', '10000000000000000', '7']
   const records = ids.map((id) => record(parseJson(`{"id":${id}}`)))
   const [first = '', least, greatest] = ids
@@ -157,7 +157,7 @@ t.test('integers that a number would round are compared as numbers', (t) => {
   t.end()
 })
 
-t.test('a timestamp that is no time is null', (t) => {
+t.test('a timestamp outside the range of Date is null', (t) => {
   const nanoseconds = { ...record(1), time: now * 1e6 }
   t.strictSame(result('select _time from orders', [nanoseconds]), [{ _time: null }])
   t.strictSame(result("select date_trunc('day', _time) d, _time + 1d e from orders", [nanoseconds]), [
@@ -166,14 +166,14 @@ t.test('a timestamp that is no time is null', (t) => {
   t.end()
 })
 
-t.test('fields may have the names of what all objects have', (t) => {
+t.test('a field can have the name of an Object.prototype property', (t) => {
   t.strictSame(result('select constructor from teams', [record({ constructor: 'Ferrari' })]), [
     { constructor: 'Ferrari' },
   ])
   t.end()
 })
 
-t.test('records in any order give the same windows', (t) => {
+t.test('session windows do not depend on the order of the records', (t) => {
   const query = 'select session(45s) s, count(*) n, first(id) f from orders group by s order by s'
   for (const order of [
     [1, 0, 2, 3],
@@ -183,14 +183,14 @@ t.test('records in any order give the same windows', (t) => {
     t.strictSame(
       result(
         query,
-        order.map((at) => orders[at] as SqlRecord),
+        order.map((index) => orders[index] as SqlRecord),
       ),
       result(query),
     )
   t.end()
 })
 
-t.test('joins', (t) => {
+t.test('table, left and windowed joins return the matching rows', (t) => {
   const customers = [
     record({ name: 'Old' }, { key: '7' }),
     record({ name: 'Ada' }, { key: '7' }),
@@ -217,15 +217,15 @@ t.test('joins', (t) => {
   t.end()
 })
 
-t.test('a query that goes on gives windows as they close, and other groups when they change', (t) => {
+t.test('a continuous query emits windows when they close, and other groups when they change', (t) => {
   const windows = new QueryRun(parseQuery('select tumble(1m) m, count(*) n from orders group by m'), true, now)
-  for (const each of orders) windows.add(each)
+  for (const order of orders) windows.add(order)
   assertMatch(t, windows.close(now + 120_000), [{ n: 2 }, { n: 1 }])
   windows.add(orders[0] as SqlRecord)
   t.equal(windows.late, 1)
   assertMatch(t, windows.close(now + 600_000), [{ n: 1 }])
   const groups = new QueryRun(parseQuery('select customer.country c, count(*) n from orders group by 1'), true, now)
-  for (const each of orders.slice(0, 2)) groups.add(each)
+  for (const order of orders.slice(0, 2)) groups.add(order)
   t.strictSame(groups.take(), [
     { c: 'DE', n: 1 },
     { c: 'FR', n: 1 },
@@ -235,17 +235,17 @@ t.test('a query that goes on gives windows as they close, and other groups when 
   t.end()
 })
 
-t.test('mistakes are named, with the word that they are about', (t) => {
+t.test('query errors have a helpful message and point to the offending text', (t) => {
   const mistakes: readonly (readonly [string, string, RegExp])[] = [
     ['select cuont(*) from orders', 'cuont(*)', /Did you mean "count"/],
     ['select id from orders where', '', /Expected a value/],
     ['select id form orders', 'orders', /Expected "from", not "orders"/],
     ['select id, count(*) from orders', 'id', /group by/],
-    ['select * from orders group by id', 'orders', /Name the columns/],
-    ["select 'a from orders", "'", /no end/],
+    ['select * from orders group by id', 'orders', /list the columns/],
+    ["select 'a from orders", "'", /Unterminated string/],
     ['select “a” from orders', '“', /straight quotes/],
     ['select id from orders order by 3', '3', /no column 3/],
-    ['select substr(id) from orders', 'substr(id)', /2 to 3 values/],
+    ['select substr(id) from orders', 'substr(id)', /2 to 3 arguments/],
     ['select tumble(5) from orders group by 1', '5', /duration/],
     ['select id from orders limit many', 'many', /a number/],
     ['select @timestamp from orders', '@', /double quotes: "@timestamp"/],
@@ -273,7 +273,7 @@ t.test('mistakes are named, with the word that they are about', (t) => {
   t.end()
 })
 
-t.test('integers that a number cannot hold are kept as text', (t) => {
+t.test('integers beyond double precision are parsed as strings', (t) => {
   t.strictSame(
     parseJson('{"id":9007199254740993,"text":"a 9007199254740993","n":0.30000000000000004,"m":[-12345678901234567]}'),
     {
@@ -286,14 +286,14 @@ t.test('integers that a number cannot hold are kept as text', (t) => {
   t.end()
 })
 
-t.test('the examples of the documentation are understood', (t) => {
+t.test('the examples in docs/sql.md compile', (t) => {
   const queries = [...readFileSync('docs/sql.md', 'utf8').matchAll(/^samsa sql "([^"]+)"/gm)]
   t.ok(queries.length > 5)
   for (const [, query = ''] of queries) new QueryRun(parseQuery(query), query.includes('emit'), now)
   t.end()
 })
 
-t.test('doubts: names that no record has, and values that are no numbers', (t) => {
+t.test('unknown fields and non-numeric values produce warnings', (t) => {
   const doubts = (query: string): readonly string[] => {
     const run = new QueryRun(parseQuery(query), false, now)
     for (const value of [
@@ -305,14 +305,14 @@ t.test('doubts: names that no record has, and values that are no numbers', (t) =
     return run.doubts
   }
   t.strictSame(doubts('select idd from orders where id = 1'), [
-    'no record has a value for "idd". The last one has id, paid; texts are in single quotes.',
+    'no record has a value for "idd". The last record has the fields id, paid. String literals need single quotes.',
   ])
   t.strictSame(doubts("select id from orders where key = '7'"), [
-    'no record has a value for "key". That of the record itself is _key.',
+    'no record has a value for "key". Did you mean the built-in column _key?',
   ])
   assertMatch(t, doubts('select id from orders where id = "Ann"'), [/"Ann".*single quotes/])
-  t.strictSame(doubts('select sum(paid) from orders'), ['sum() left out 1 value that is no number, such as "12,50".'])
-  t.strictSame(doubts('select none from orders where id > 5'), [], 'no row was asked for it')
+  t.strictSame(doubts('select sum(paid) from orders'), ['sum() skipped 1 non-numeric value, such as "12,50".'])
+  t.strictSame(doubts('select none from orders where id > 5'), [], 'the field was never read')
   t.strictSame(doubts('select _key, id from orders'), [])
   t.end()
 })

@@ -1,4 +1,4 @@
-/** Time that `advance()` skips, with kafkajs as the client. */
+/** Tests `advance()`, with kafkajs as the client. */
 import { connect, type Socket } from 'node:net'
 import { type Consumer, type ISocketFactory, Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
@@ -11,7 +11,7 @@ const brokerResource = 4
 const cluster = await createCluster({ nodes: 3, topics: { orders: { config: { 'retention.ms': '7d' } }, teas: {} } })
 t.teardown(() => cluster.stop())
 
-/** A client of its own, so that it has its own connections. */
+/** Creates a separate client, so that it has its own connections. */
 const client = (clientId: string, socketFactory?: ISocketFactory): Kafka =>
   new Kafka({
     clientId,
@@ -20,7 +20,7 @@ const client = (clientId: string, socketFactory?: ISocketFactory): Kafka =>
     retry: { initialRetryTime: 20, retries: 2 },
     ...(socketFactory === undefined ? {} : { socketFactory }),
   })
-/** The connections of a client that is gone at some time, without leaving its group. */
+/** A socket factory whose connections can be cut, to simulate a client that dies without leaving its group. */
 class Line {
   readonly #sockets: Socket[] = []
   #isCut = false
@@ -43,7 +43,7 @@ const producer = client('producer').producer()
 await Promise.all([admin.connect(), producer.connect()])
 t.teardown(() => Promise.all([admin.disconnect(), producer.disconnect()]))
 
-t.test('retention', async (t) => {
+t.test('advancing time deletes records that exceed retention.ms', async (t) => {
   const send = (value: string) => producer.send({ topic: 'orders', messages: [{ value }] })
   const range = async () => {
     const [partition] = await admin.fetchTopicOffsets('orders')
@@ -59,7 +59,7 @@ t.test('retention', async (t) => {
   t.strictSame(await range(), ['1', '2'], 'new records are as old as the time that passed since')
 })
 
-t.test('sessions of group members', async (t) => {
+t.test('advancing time expires disconnected and silent members, but not connected ones', async (t) => {
   const consumers: Consumer[] = []
   t.teardown(() => Promise.all(consumers.map((consumer) => consumer.disconnect())))
   /** Returns the id of the member. */
@@ -94,7 +94,7 @@ t.test('sessions of group members', async (t) => {
   t.strictSame(await remain(...ids), [false, true, false], 'those that are gone or send no heartbeats time out')
 })
 
-t.test("members with Samsa's client need not wait for a heartbeat of 5 s", async (t) => {
+t.test('consumer protocol members rebalance without waiting for the default 5-second heartbeat', async (t) => {
   const join = (): SamsaConsumer => {
     const { bootstrap: bootstrapServers } = cluster
     const consumer = new SamsaConsumer({ bootstrapServers, groupId: 'cafe', topics: ['orders', 'teas'] })
@@ -113,11 +113,11 @@ t.test("members with Samsa's client need not wait for a heartbeat of 5 s", async
   assertMatch(t, resources, [{ configEntries: [{ configValue: '20' }] }])
 })
 
-t.test('two at once', async (t) => {
+t.test('concurrent calls to advance both complete', async (t) => {
   await Promise.all([cluster.advance('1h'), cluster.advance('1h')])
-  t.pass('both end')
+  t.pass('both calls completed')
 })
 
-t.test('mistakes', async (t) => {
-  await assertRejects(t, cluster.advance('week'), { message: /"week" is no time .*\n.*7d/ })
+t.test('an invalid duration is rejected', async (t) => {
+  await assertRejects(t, cluster.advance('week'), { message: /"week" is not a valid duration.*\n.*7d/ })
 })

@@ -26,7 +26,7 @@ async function firstValue(kafka: Kafka, topic: string): Promise<string> {
   return value
 }
 
-t.test('a cluster of one node', async (t) => {
+t.test('a single-node cluster serves clients, injects errors and can be reset', async (t) => {
   const cluster = await createCluster({
     topics: { orders: { partitions: 3, config: { 'retention.ms': '1h' } } },
     set: { 'num.partitions': 2 },
@@ -59,7 +59,7 @@ t.test('a cluster of one node', async (t) => {
     'and no records',
   )
   await producer.send({ topic: 'orders', messages: [{ value: 'cake' }] })
-  t.equal(await firstValue(kafka, 'orders'), 'cake', 'clients that were connected go on')
+  t.equal(await firstValue(kafka, 'orders'), 'cake', 'connected clients keep working')
 })
 
 t.test('a cluster of three survives the loss of a leader', async (t) => {
@@ -83,7 +83,7 @@ t.test('a cluster of three survives the loss of a leader', async (t) => {
   assertMatch(t, await admin.fetchTopicOffsets('orders'), [{ high: '3' }], 'all records are there')
 })
 
-t.test('nodes can hang, be cut off, and have a wrong clock', async (t) => {
+t.test('nodes can be paused, partitioned and given clock skew', async (t) => {
   const cluster = await createCluster({
     nodes: 3,
     topics: { orders: { config: { 'message.timestamp.type': 'LogAppendTime' } } },
@@ -108,7 +108,7 @@ t.test('nodes can hang, be cut off, and have a wrong clock', async (t) => {
   t.ok(Number(await sending) < Date.now() + 1000)
 })
 
-t.test('a saved cluster', async (t) => {
+t.test('a copy of a saved cluster has the saved records and groups, and is independent', async (t) => {
   const cluster = await createCluster({ nodes: 3, topics: { orders: { partitions: 1 } }, set: { 'num.partitions': 2 } })
   t.teardown(() => cluster.stop())
   const { kafka, admin, producer } = await clientsOf(t, cluster)
@@ -120,7 +120,7 @@ t.test('a saved cluster', async (t) => {
   const copy = await createCluster({ from: saved })
   t.teardown(() => copy.stop())
   const copied = await clientsOf(t, copy)
-  /** A new leader does not know the end of its log at once, and kafkajs does not ask again. */
+  /** A new leader briefly cannot report its end offset, and kafkajs does not retry that request. */
   const endOf = async (of: Admin): Promise<string | undefined> => {
     try {
       return (await of.fetchTopicOffsets('orders'))[0]?.high
@@ -135,7 +135,11 @@ t.test('a saved cluster', async (t) => {
     (await of.fetchOffsets({ groupId: 'shop', topics: ['orders'] }))[0]?.partitions[0]?.offset,
   ]
   t.strictSame(await content(admin), ['2', '1'])
-  t.strictSame(await content(copied.admin), ['1', '1'], 'has the records and groups of its time')
+  t.strictSame(
+    await content(copied.admin),
+    ['1', '1'],
+    'the copy has the records and offsets from the time of the save',
+  )
   t.not((await copied.admin.describeCluster()).clusterId, (await admin.describeCluster()).clusterId)
   await copied.producer.send({ topic: 'new', messages: [{ value: 'cake' }] })
   t.equal((await copied.admin.fetchTopicMetadata({ topics: ['new'] })).topics[0]?.partitions.length, 2)
@@ -144,20 +148,20 @@ t.test('a saved cluster', async (t) => {
   t.notOk((await copied.admin.listTopics()).includes('new'))
 })
 
-t.test('a cluster has the ports that it is given', async (t) => {
+t.test('a cluster listens on the requested ports', async (t) => {
   const port = (await findFreePorts(20_000 + (process.pid % 10_000), 3)) ?? 0
   await using cluster = await createCluster({ nodes: 3, port })
   t.strictSame(
     cluster.brokers,
-    [0, 1, 2].map((at) => `127.0.0.1:${port + at}`),
+    [0, 1, 2].map((index) => `127.0.0.1:${port + index}`),
   )
 })
 
-t.test('mistakes are explained', async (t) => {
+t.test('invalid options and arguments are rejected with an explanation', async (t) => {
   await assertRejects(t, createCluster({ nodes: 0 }), { message: /whole number of at least 1/ })
   await assertRejects(t, createCluster({ node: 3 } as object), { message: /no option "node"\.\n.*nodes/ })
   await assertRejects(t, createCluster({ topics: ['orders'] as never }), {
-    message: /topics is a list\.\n.*partitions: 6/,
+    message: /topics must be an object, not an array\.\n.*partitions: 6/,
   })
   await assertRejects(t, createCluster({ set: { listeners: 'x' } }), { message: /Samsa sets listeners itself/ })
   await assertRejects(t, createCluster({ set: { 'num.partition': 1 } }), { message: /num\.partitions/ })
@@ -165,12 +169,16 @@ t.test('mistakes are explained', async (t) => {
     message: /topics: orders: partitions/,
   })
   await using cluster = await createCluster()
-  await assertRejects(t, cluster.chaos('kill', 'leader:none/0'), { message: /"leader:none\/0" names no node/ })
+  await assertRejects(t, cluster.chaos('kill', 'leader:none/0'), {
+    message: /"leader:none\/0" does not match any node/,
+  })
   assertThrows(t, () => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), { message: /Produce, Fetch/ })
   assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NO_LEADER' }), { message: /no error "NO_LEADER"/ })
   assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NOT_CONTROLLER', times: 0 }), { message: /at least 1/ })
-  await assertRejects(t, cluster.chaos('reboot' as 'kill'), { message: /"reboot" is none of kill, pause/ })
-  await assertRejects(t, cluster.chaos('split', '1/2'), { message: /"2" names no node/ })
+  await assertRejects(t, cluster.chaos('reboot' as 'kill'), {
+    message: /"reboot" is not a chaos action\. The actions are kill, pause/,
+  })
+  await assertRejects(t, cluster.chaos('split', '1/2'), { message: /"2" does not match any node/ })
   await assertRejects(t, cluster.chaos('skew'), { message: /\+30s/ })
   await assertRejects(t, cluster.chaos('kil' as 'kill', 'leader:none/0'), { message: /did you mean "kill"/ })
   await assertRejects(t, createCluster({ port: 70_000 }), { message: /port is 70000/ })

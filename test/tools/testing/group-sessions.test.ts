@@ -1,4 +1,4 @@
-/** Members that are gone leave their groups, also when a group has just moved to another coordinator. */
+/** Tests that disconnected members are removed, even if their group has just moved to another coordinator. */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import { heartbeat } from '../../../lib/protocol/schemas/12-heartbeat.ts'
@@ -21,10 +21,10 @@ async function expired(leave: () => unknown): Promise<void> {
   await sessions.expire(undefined)
 }
 
-t.test('a session that ends', async (t) => {
-  const asked: string[] = []
-  await expired(() => asked.push('leave'))
-  t.strictSame(asked, ['leave'])
+t.test('an expired session leaves the group, and only API errors are ignored', async (t) => {
+  const calls: string[] = []
+  await expired(() => calls.push('leave'))
+  t.strictSame(calls, ['leave'])
   await expired(() => Promise.reject(new ApiError('NOT_COORDINATOR')))
   await assertRejects(
     t,

@@ -1,4 +1,4 @@
-/** Many clusters in one process leave nothing behind. */
+/** Tests that stopped clusters do not leak memory or handles. */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
@@ -17,12 +17,12 @@ async function heapAfter(clusters: number): Promise<number> {
   return process.memoryUsage().heapUsed
 }
 
-t.test('heap and handles', async (t) => {
+t.test('creating and stopping many clusters leaks neither heap memory nor handles', async (t) => {
   const handles = process.getActiveResourcesInfo().length
-  // The first ones fill caches.
+  // Warm up the caches first.
   const before = await heapAfter(15)
   const grownBytes = (await heapAfter(30)) - before
-  // A node that stays takes more than 300 KB.
+  // A leaked node would retain more than 300 KB.
   t.ok(grownBytes < 30 * 60_000, `${grownBytes} bytes`)
   t.ok(process.getActiveResourcesInfo().length <= handles + 1, process.getActiveResourcesInfo().join())
 })

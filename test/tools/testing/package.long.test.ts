@@ -1,4 +1,4 @@
-/** The package as npm packs it, and how programs load it. */
+/** Tests the contents of the npm package, and that it can be loaded with import and require. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
@@ -24,7 +24,7 @@ t.test('the package has the files of every entry, and neither source maps nor co
     for (const path of typeof entry === 'string' ? [entry] : Object.values(entry)) t.ok(paths.includes(path), path)
 })
 
-t.test('import and require load the same, and the process ends', async (t) => {
+t.test('import and require return the same exports, and the process exits', async (t) => {
   const script = `
     Promise.all([import('samsa'), import('samsa/testing'), import('samsa/streams')]).then(([client, testing, streams]) => {
       const isSame = require('samsa').Producer === client.Producer && require('samsa/streams').trial === streams.trial

@@ -1,4 +1,4 @@
-/** Which nodes hang, and until when. */
+/** Tests which nodes a pause affects, and when it ends. */
 import t from 'tap'
 import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
 import { act } from '../../../lib/tools/testing/chaos.ts'
@@ -6,7 +6,7 @@ import { TestNodes } from '../../../lib/tools/testing/nodes.ts'
 import { until, within } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
 
-t.test('pauses', async (t) => {
+t.test('pausing a stopped node has no effect, and only resume ends a pause', async (t) => {
   const nodes = await TestNodes.create(3, { 'broker.session.timeout.ms': 1000, 'broker.heartbeat.interval.ms': 100 })
   t.teardown(() => nodes.kill())
   await act(nodes, 'kill', '3', {})
@@ -19,7 +19,7 @@ t.test('pauses', async (t) => {
   const isFenced = () => nodes.running.get(3)?.quorum.image.brokers.get(1)?.fenced
   await act(nodes, 'pause', '1', {})
   await act(nodes, 'heal', 'all', {})
-  await until('the end of all faults is not the end of a pause', isFenced, 20_000)
+  await until('the paused node is fenced despite heal', isFenced, 20_000)
   await act(nodes, 'resume', '1', {})
   await until('it is back', () => isFenced() === false)
 })

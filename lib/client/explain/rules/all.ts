@@ -1,8 +1,8 @@
-/** The causes that `samsa explain group` knows, in the order in which they are looked for. */
+/** The list of rules that `samsa explain group` applies. */
 import type { Cause } from '../finding.ts'
 import {
   handlerTooSlow,
-  recordEndsMembers,
+  poisonPill,
   noMembers,
   deadMember,
   rebalances,
@@ -10,17 +10,17 @@ import {
   memberDoesNotCommit,
   idleMembers,
 } from './members.ts'
-import { quotaReached, slower } from './pace.ts'
+import { quotaReached, slower } from './throughput.ts'
 import { recordsRemoved, beganAtEnd, noOffsetYet } from './start.ts'
 import { heldOffsets, noLeader, notAllowed, noSuchTopic, openTransaction } from './waiting.ts'
 import type { Rule } from './rule.ts'
 
-/** In this order: what an earlier one explains is not explained again. */
+/** The rules in order of priority. A partition that one rule explains is not passed to later rules. */
 export const rules: readonly Rule[] = [
   heldOffsets,
   noLeader,
   notAllowed,
-  recordEndsMembers,
+  poisonPill,
   handlerTooSlow,
   noMembers,
   rebalances,
@@ -37,5 +37,5 @@ export const rules: readonly Rule[] = [
   idleMembers,
 ]
 
-/** Consequences of other causes, which would only distract. */
+/** Causes that are often side effects of another cause. They are omitted if an earlier rule found something. */
 export const symptoms: ReadonlySet<Cause> = new Set<Cause>(['rebalances', 'dead member', 'no members'])

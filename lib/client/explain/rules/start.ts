@@ -1,48 +1,50 @@
-/** Records that the group never gets: removed too early, or written before it began. */
+/** Rules for records that a group never consumes, because they were deleted or were written before it started. */
 import { plural } from '../../../common/quantities.ts'
-import { type Remedy, clientText, placesText } from '../finding.ts'
+import { type Remedy, formatClient, formatPartitions } from '../finding.ts'
 import type { GroupEvidence, PartitionEvidence } from '../group-evidence.ts'
 import { partitionKey } from '../../topic-partition.ts'
-import { type Case, type Rule, placesOf } from './rule.ts'
+import { type Case, type Rule, partitionsOf } from './rule.ts'
 
-/** Retention was faster than the group. */
+/** Detects records that retention deleted before the group consumed them. */
 export const recordsRemoved: Rule = ({ name, partitions }) => {
-  const found = partitions.filter(({ committed, start }) => committed !== null && start !== null && committed < start)
-  const [first] = found
+  const affected = partitions.filter(
+    ({ committed, start }) => committed !== null && start !== null && committed < start,
+  )
+  const [first] = affected
   if (first === undefined) return undefined
-  const lost = found.reduce((sum, { committed, start }) => sum + (start ?? 0) - (committed ?? 0), 0)
+  const lost = affected.reduce((sum, { committed, start }) => sum + (start ?? 0) - (committed ?? 0), 0)
   return {
     cause: 'records removed',
     sentences: [
-      `${name} was too late in ${placesText(found)}: retention has removed ${plural(lost, 'record')} that it had not read.`,
-      `${first.topic}/${first.partition} begins at offset ${first.start} now, and ${name} had committed ${first.committed}. Its members go on where auto.offset.reset says: at the beginning, at the end, or not at all.`,
+      `${name} missed records in ${formatPartitions(affected)}: retention deleted ${plural(lost, 'record')} before the group consumed them.`,
+      `${first.topic}/${first.partition} now starts at offset ${first.start}, but the committed offset is ${first.committed}. Depending on auto.offset.reset, consumers resume at the earliest offset, resume at the latest offset, or fail.`,
     ],
     remedies: [
       {
-        purpose: 'To go on at the beginning, after stopping the members',
-        command: `samsa group reset ${name} --topic ${first.topic}:${found
+        purpose: 'To resume at the earliest offset, stop the consumers and run',
+        command: `samsa group reset ${name} --topic ${first.topic}:${affected
           .filter(({ topic }) => topic === first.topic)
           .map(({ partition }) => partition)
           .join(',')} --to-earliest --execute`,
       },
       { purpose: 'To keep records longer', command: `samsa config set topic ${first.topic} retention.ms=…` },
     ],
-    partitions: found,
+    partitions: affected,
   }
 }
 
-/** Where the group's client first read a partition, if a node has seen it. */
+/** Returns the offset of the owning client's first fetch from a partition, if a node has recorded it. */
 function firstPosition({ clients }: Case, partition: PartitionEvidence): number | undefined {
   const { member } = partition
   if (member === undefined) return undefined
-  const own = (clients?.fetches ?? []).filter((each) => clientText(each) === clientText(member))
+  const own = (clients?.fetches ?? []).filter((fetch) => formatClient(fetch) === formatClient(member))
   const positions = own
-    .flatMap((each) => each.positions)
-    .filter((each) => partitionKey(each) === partitionKey(partition))
+    .flatMap((fetch) => fetch.positions)
+    .filter((position) => partitionKey(position) === partitionKey(partition))
   return positions.length === 0 ? undefined : Math.min(...positions.map(({ offset }) => offset))
 }
 
-/** Whether the group's first member is still the one that reads the partition, and nothing was committed before. */
+/** Returns whether the partition's first owner still owns it, and nothing was committed before that member joined. */
 function isNewIn({ log }: Pick<GroupEvidence, 'log'>, partition: PartitionEvidence): boolean {
   const key = partitionKey(partition)
   const life = log?.lives.find(({ partitions }) => partitions.includes(key))
@@ -50,25 +52,25 @@ function isNewIn({ log }: Pick<GroupEvidence, 'log'>, partition: PartitionEviden
   return life !== undefined && life.to === null && (first === undefined || first.at >= life.from)
 }
 
-/** A new group gets only new records, unless its client says otherwise. */
+/** Detects a new group that skipped existing records because of `auto.offset.reset=latest`. */
 export const beganAtEnd: Rule = (group) => {
   const { name } = group
-  const found = group.partitions.flatMap((partition) => {
+  const affected = group.partitions.flatMap((partition) => {
     const { committed, start, end } = partition
     const offset = firstPosition(group, partition)
     if (start === null || end === null || offset === undefined || offset <= start || !isNewIn(group, partition))
       return []
     return committed === null || committed === offset ? [{ partition, passed: offset - start }] : []
   })
-  const [first] = found
+  const [first] = affected
   if (first === undefined) return undefined
-  const passed = found.reduce((sum, each) => sum + each.passed, 0)
-  const places = found.map(({ partition }) => partition)
+  const passed = affected.reduce((sum, entry) => sum + entry.passed, 0)
+  const places = affected.map(({ partition }) => partition)
   return {
     cause: 'began at the end',
     sentences: [
-      `${name} is new, and began at the end of ${placesText(places)}: it does not get the ${plural(passed, 'record')} that were there before.`,
-      'auto.offset.reset=earliest lets a new group begin with the first record.',
+      `${name} is new and started at the end of ${formatPartitions(places)}, so it skipped ${plural(passed, 'earlier record')}.`,
+      'Set auto.offset.reset=earliest to make a new group start with the first record.',
     ],
     remedies: [fromStart(name, first.partition.topic)],
     partitions: places,
@@ -77,41 +79,44 @@ export const beganAtEnd: Rule = (group) => {
 
 function fromStart(name: string, topic: string): Remedy {
   return {
-    purpose: 'To read them after all, after stopping the members',
+    purpose: 'To consume the earlier records, stop the consumers and run',
     command: `samsa group reset ${name} --topic ${topic} --to-earliest --execute`,
   }
 }
 
-/** Without a node that remembers fetches, two causes fit. */
+/** Reports a group without committed offsets on clusters that do not track fetches, where the cause is ambiguous. */
 export const noOffsetYet: Rule = (group) => {
   if (group.clients !== undefined) return undefined
-  const found = placesOf(group.stalled).filter(({ committed, member }) => committed === null && member !== undefined)
-  const [first] = found
+  const affected = partitionsOf(group.stalled).filter(
+    ({ committed, member }) => committed === null && member !== undefined,
+  )
+  const [first] = affected
   if (first === undefined) return undefined
   return {
     cause: 'began at the end',
     sentences: [
-      `${group.name} has committed nothing yet in ${placesText(found)}: either it began at the end (auto.offset.reset=latest) and nothing has come since, or it reads and does not commit.`,
+      `${group.name} has no committed offset for ${formatPartitions(affected)}: either it started at the end (auto.offset.reset=latest) and no records have arrived since, or it consumes without committing.`,
     ],
     remedies: [fromStart(group.name, first.topic)],
-    partitions: found,
+    partitions: affected,
   }
 }
 
 /**
- * A hint where no node remembers fetches: a group that read all at once looks like one that began at the end.
+ * Returns a hint for clusters that do not track fetches. There, a group that consumed everything before its first
+ * commit is indistinguishable from one that started at the end.
  */
-export function maybeAtEnd(evidence: GroupEvidence): readonly string[] {
+export function startedAtEndHint(evidence: GroupEvidence): readonly string[] {
   if (evidence.clients !== undefined) return []
-  const found = evidence.partitions.filter((partition) => {
+  const affected = evidence.partitions.filter((partition) => {
     const { committed, start, unread } = partition
     const commits = evidence.log?.commits.get(partitionKey(partition)) ?? []
     if (committed === null || start === null || committed <= start || unread.length > 0) return false
     return isNewIn(evidence, partition) && commits.every(({ offset }) => offset === committed)
   })
-  if (found.length === 0) return []
-  const passed = found.reduce((sum, { committed, start }) => sum + (committed ?? 0) - (start ?? 0), 0)
+  if (affected.length === 0) return []
+  const passed = affected.reduce((sum, { committed, start }) => sum + (committed ?? 0) - (start ?? 0), 0)
   return [
-    `It is new. If it has missed the ${plural(passed, 'record')} in ${placesText(found)}, it began at the end: auto.offset.reset=earliest lets a new group begin with the first record.`,
+    `The group is new. If it did not receive the ${plural(passed, 'record')} in ${formatPartitions(affected)}, it started at the end. Set auto.offset.reset=earliest to make a new group start with the first record.`,
   ]
 }

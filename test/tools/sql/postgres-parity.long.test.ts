@@ -1,6 +1,6 @@
 /**
- * Random queries give what PostgreSQL gives for the same rows. Where they do not, docs/sql.md has the reason: JSON has
- * no integers, so 7 / 2 is 3.5. Amounts are sums of powers of two, which a number holds exactly.
+ * Tests that random queries return the same results as PostgreSQL. docs/sql.md lists the intended differences, such as
+ * 7 / 2 being 3.5. Amounts are sums of powers of two, so that floating point represents them exactly.
  */
 import t from 'tap'
 import { parseQuery } from '../../../lib/sql/parser.ts'
@@ -29,7 +29,7 @@ function ordersOf(random: Seeded): readonly Order[] {
   }))
 }
 
-/** Expressions by their type, nested up to `depth`. */
+/** Generates random expressions of each type, nested up to `depth`. */
 class Expressions {
   readonly #random: Seeded
 
@@ -120,7 +120,7 @@ class Expressions {
   }
 }
 
-/** As text; numbers with as many digits as both sides have. */
+/** Formats a value for comparison, rounding numbers to a precision that both sides support. */
 function shown(value: unknown): string {
   if (value === null || value === undefined) return 'null'
   if (typeof value === 'boolean') return String(value)
@@ -132,7 +132,7 @@ function shown(value: unknown): string {
 
 const skip = postgresVersion === 0 && 'PostgreSQL is not installed'
 
-t.test('random queries give what PostgreSQL gives', { skip }, async (t) => {
+t.test('random queries return the same results as PostgreSQL', { skip }, async (t) => {
   const server = await startPostgres()
   if (server === undefined) return
   const database = await server.connect()
@@ -149,7 +149,7 @@ t.test('random queries give what PostgreSQL gives', { skip }, async (t) => {
   const expressions = new Expressions(random)
   let equal = 0
   const count = rounds(500)
-  for (let at = 0; at < count; at++) {
+  for (let round = 0; round < count; round++) {
     const query = expressions.query()
     const { rows: expected } = await database.run(query)
     const run = new QueryRun(parseQuery(query), false, Date.now())
@@ -163,12 +163,12 @@ t.test('random queries give what PostgreSQL gives', { skip }, async (t) => {
         headers: {},
         value: { ...order },
       })
-    const found = [...run.take(), ...run.finish()]
+    const actual = [...run.take(), ...run.finish()]
     const rows = (some: readonly object[]): string =>
       some.map((row) => Object.values(row).map(shown).join(' ')).join('\n')
-    if (rows(found) === rows(expected)) equal++
-    else t.equal(rows(found), rows(expected), `SEED=${seed}: ${query}`)
-    if (at - equal > 3) break
+    if (rows(actual) === rows(expected)) equal++
+    else t.equal(rows(actual), rows(expected), `SEED=${seed}: ${query}`)
+    if (round - equal > 3) break
   }
   t.equal(equal, count)
 
@@ -188,7 +188,7 @@ t.test('random queries give what PostgreSQL gives', { skip }, async (t) => {
   }
 })
 
-/** Without sums of integers and counts, which the driver returns as text. */
+/** These queries avoid integer sums and counts, which the driver returns as strings. */
 const unnesting = [
   'select id, unnest(tags) as tag from posts',
   'select id, unnest(tags) as tag, unnest(scores) as score from posts where id <> 4',

@@ -1,4 +1,4 @@
-/** Logins against a real node. */
+/** Tests SASL authentication against a real node. */
 import t from 'tap'
 import { scramCredentials } from '../../lib/client/admin/users.ts'
 import { clientPorts } from '../../lib/client/api/open-cluster.ts'
@@ -7,13 +7,15 @@ import type { Connect } from '../../lib/client/ports.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { startNodeProcess } from '../support/node-process.ts'
 
-t.test('a login is renewed on the same connection, and a wrong password is not tried again', async (t) => {
+t.test('the client re-authenticates on the same connection, and does not retry a wrong password', async (t) => {
   const credentials = scramCredentials({ name: 'app', password: 'secret', salt: Buffer.alloc(16, 1) })
   const node = await startNodeProcess({
     set: {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'connections.max.reauth.ms': '1000',
-      'samsa.initial.security': JSON.stringify(credentials.map((each) => ({ type: 'scramCredential', ...each }))),
+      'samsa.initial.security': JSON.stringify(
+        credentials.map((credential) => ({ type: 'scramCredential', ...credential })),
+      ),
     },
   })
   t.teardown(() => node.stop())
@@ -33,7 +35,7 @@ t.test('a login is renewed on the same connection, and a wrong password is not t
   const { cluster, connections } = clusterOf('secret')
   const until = performance.now() + 2200
   while (performance.now() < until)
-    // Several at once: those behind the renewal must wait for it.
+    // Send requests concurrently, so that some must wait for the re-authentication.
     await Promise.all([cluster.metadata([]), cluster.metadata([]), cluster.metadata([])])
   t.equal(connections(), 1)
 

@@ -1,4 +1,4 @@
-/** Programs that do not close their clients: each ends by itself, and only when its work is done. */
+/** Tests that an application that does not close its clients still exits, and only after its work is done. */
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
@@ -11,7 +11,7 @@ import { runChild } from '../support/children.ts'
 t.test('clients keep the process alive only while the application waits for them', async (t) => {
   const cluster = await createCluster({ topics: { t: { partitions: 1 } } })
   t.teardown(() => cluster.stop())
-  // Below the package, so that it can be imported by its name.
+  // Write the scripts inside the package, so that they can import it by name.
   const folder = resolve('dist-test/client/process-end')
   await mkdir(folder, { recursive: true })
   t.teardown(() => rm(folder, { recursive: true }))
@@ -57,7 +57,7 @@ t.test('clients keep the process alive only while the application waits for them
   const admin = new Admin({ bootstrapServers: cluster.bootstrap })
   t.teardown(() => admin.close())
   assertMatch(t, await admin.listGroupOffsets('g'), [{ nextOffset: 1000 }], 'what was processed is committed')
-  assertMatch(t, await admin.describeGroup('g'), { members: [] }, 'and the group left')
+  assertMatch(t, await admin.describeGroup('g'), { members: [] }, 'the consumer has left the group')
 
   const late = `const producer = new Producer({ bootstrapServers, lingerMs: 60000 })
     await producer.enqueue('t', { value: 'x'.repeat(2000000) })`

@@ -1,13 +1,13 @@
-/** What the application works on: no partition may be revoked before it has ended that. */
+/** Tracks the chunks that the application is processing. A partition cannot be revoked until its chunk is finished. */
 import type { AssignedPartition } from './assigned-partitions.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { ConsumedRecord, RecordChunk } from './fetched-batches.ts'
 
-/** A chunk that the application works on beside those of other partitions. */
-export class ChunkInWork {
+/** A chunk that the application is processing, possibly concurrently with chunks of other partitions. */
+export class InFlightChunk {
   readonly chunk: RecordChunk
   readonly held: AssignedPartition
-  /** The application continues elsewhere in the partition. */
+  /** Set when the application seeks in the partition, which invalidates the rest of the chunk. */
   isDropped = false
 
   constructor(chunk: RecordChunk, held: AssignedPartition) {
@@ -16,20 +16,20 @@ export class ChunkInWork {
   }
 
   /**
-   * The records that the application should have. Each counts as processed when the next one is asked for, and none
-   * comes after the partition was revoked or paused.
+   * Yields the records to deliver, and stops if the partition is revoked or paused. Each record is marked as processed
+   * when the next one is requested.
    */
   *records(): Generator<ConsumedRecord, void> {
     const { chunk } = this
     for (const record of chunk.records) {
-      if (!this.#goesOn(record.offset)) return
+      if (!this.#mayDeliver(record.offset)) return
       yield record
       this.#advance(record.offset + 1)
     }
     this.#advance(chunk.nextOffset)
   }
 
-  #goesOn(offset: number): boolean {
+  #mayDeliver(offset: number): boolean {
     const { isRevoked, isPaused, end } = this.held
     return !this.isDropped && !isRevoked && !isPaused && offset < end
   }
@@ -39,20 +39,23 @@ export class ChunkInWork {
   }
 }
 
-/** All of it. */
-export class Work {
+/** All chunks that are currently in flight. */
+export class InFlightChunks {
   /** The chunk last returned by `next`. */
   last: RecordChunk | undefined
-  /** The chunks of `nextBeside`, one of a partition. Even if it is lost, none of its next records come before. */
-  readonly beside = new Map<string, ChunkInWork>()
+  /**
+   * The chunks from `nextConcurrent`, at most one per partition. An entry stays even if its partition is lost, so that
+   * later records are not delivered before the chunk is finished.
+   */
+  readonly concurrent = new Map<string, InFlightChunk>()
   #onChange: (() => void)[] = []
 
   includes(partition: NamedPartition): boolean {
     const key = partitionKey(partition)
-    return this.beside.has(key) || (this.last !== undefined && partitionKey(this.last) === key)
+    return this.concurrent.has(key) || (this.last !== undefined && partitionKey(this.last) === key)
   }
 
-  /** Resolves when the application has ended something, or lost its partitions. */
+  /** Resolves when the application finishes a chunk or loses its partitions. */
   change(): Promise<void> {
     return new Promise((resolve) => void this.#onChange.push(resolve))
   }

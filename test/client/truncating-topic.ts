@@ -1,16 +1,16 @@
-/** A topic whose log loses records that were committed and read: by unclean elections, or by being made anew. */
+/** A topic that loses committed records, either through unclean elections or by being recreated. */
 import { Admin, Producer } from '../../lib/client/index.ts'
 import type { Cluster } from '../../lib/tools/testing/index.ts'
 import { until } from '../support/waiting.ts'
 
-/** Topic configs that allow it; the topic needs two replicas in a cluster of three nodes. */
-export const cuttable = {
+/** Topic settings that allow unclean elections. The topic needs two replicas in a three-node cluster. */
+export const uncleanTopicSettings = {
   replicas: 2,
   config: { 'min.insync.replicas': 1, 'unclean.leader.election.enable': true },
 } as const
 
-/** Writes values that count up, whatever becomes of them. */
-export class CutTopic {
+/** Writes consecutive numbers to the topic, and continues the sequence after truncations. */
+export class TruncatingTopic {
   readonly name: string
   readonly #cluster: Cluster
   readonly #admin: Admin
@@ -22,7 +22,7 @@ export class CutTopic {
     this.#admin = new Admin({ bootstrapServers: cluster.bootstrap })
   }
 
-  /** Returns the values. */
+  /** Writes the next `count` numbers and returns them. */
   async write(count: number): Promise<readonly string[]> {
     const values = Array.from({ length: count }, () => String(this.#written++))
     const producer = new Producer({ bootstrapServers: this.#cluster.bootstrap })
@@ -37,7 +37,7 @@ export class CutTopic {
     return values
   }
 
-  /** Writes records that only the leader gets, calls `read`, and has the other replica elected without them. */
+  /** Writes records that reach only the leader, calls `read`, and then forces the election of the other replica. */
   async cut(count: number, read: (last: string | undefined) => Promise<void>): Promise<void> {
     const { leader, replicas } = await this.#inSync()
     const other = replicas.find((id) => id !== leader) ?? -1
@@ -49,7 +49,7 @@ export class CutTopic {
     await until('the other replica leads', async () => (await this.#partition()).leader === other)
   }
 
-  /** The node that `cut` has left down starts again. */
+  /** Restarts the node that `cut` left down. */
   async heal(): Promise<void> {
     await this.#cluster.chaos('start', 'all')
     await this.#inSync()
@@ -58,7 +58,7 @@ export class CutTopic {
   /** Deletes the topic and creates it again. */
   async renew(): Promise<void> {
     await this.#admin.deleteTopic(this.name)
-    const { config, replicas } = cuttable
+    const { config, replicas } = uncleanTopicSettings
     const configs = Object.fromEntries(Object.entries(config).map(([name, value]) => [name, String(value)]))
     await this.#admin.createTopic(this.name, { partitions: 1, replicationFactor: replicas, configs })
   }

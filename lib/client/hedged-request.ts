@@ -1,4 +1,4 @@
-/** Hedged requests: a hung broker must not keep a client from one that answers. */
+/** Hedged requests, so that one hung broker does not block a request that another broker could handle. */
 import type { Millis } from '../common/ids.ts'
 import type { Clock, Timer } from '../common/ports.ts'
 
@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../common/ports.ts'
  * Resolves with the first success. The next attempt starts when the previous one fails or takes longer than `hedgeMs`.
  * If all fail, rejects with an AggregateError of the failures in the order in which they occurred.
  */
-export function firstAnswer<T>(attempts: readonly (() => Promise<T>)[], clock: Clock, hedgeMs: Millis): Promise<T> {
+export function firstResponse<T>(attempts: readonly (() => Promise<T>)[], clock: Clock, hedgeMs: Millis): Promise<T> {
   return new Promise((resolve, reject) => {
     const failures: unknown[] = []
     let started = 0

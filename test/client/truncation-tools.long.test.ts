@@ -1,4 +1,7 @@
-/** Whatever stands on the consumer reads what comes in the place of lost records: copies, programs, sinks, commands. */
+/**
+ * Checks that everything built on the consumer (mirrors, streams, sinks, the REST proxy and commands) reads the records
+ * that replace truncated ones.
+ */
 import { join } from 'node:path'
 import t from 'tap'
 import { clientPorts, openCluster } from '../../lib/client/api/open-cluster.ts'
@@ -17,14 +20,14 @@ import { createCluster } from '../../lib/tools/testing/index.ts'
 import { type Child, startChild } from '../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
-import { CutTopic, cuttable } from './cut-topic.ts'
+import { TruncatingTopic, uncleanTopicSettings } from './truncating-topic.ts'
 import type { Reader } from './side-by-side.ts'
 
 t.setTimeout(480_000)
 
 const cluster = await createCluster({
   nodes: 3,
-  topics: { t: cuttable, mirrored: { replicas: 3 }, streamed: { replicas: 3 } },
+  topics: { t: uncleanTopicSettings, mirrored: { replicas: 3 }, streamed: { replicas: 3 } },
 })
 const { bootstrap: bootstrapServers } = cluster
 const folder = await temporaryFolder()
@@ -35,7 +38,7 @@ t.teardown(async () => {
   await removeFolder(folder)
 })
 
-/** Something that runs until it is ended, and whose results are in `values`. */
+/** Wraps a background task, whose results appear in `values`, as a reader. */
 function running(
   values: string[],
   begin: () => { readonly done: Promise<unknown>; readonly end: () => unknown },
@@ -55,7 +58,7 @@ function running(
   }
 }
 
-/** What a topic holds, as long as the test runs. */
+/** Consumes a topic into an array until the test ends. */
 function contentOf(topic: string): string[] {
   const values: string[] = []
   const consumer = new Consumer({
@@ -134,8 +137,8 @@ const sink = running(rows, () => {
 
 const received: string[] = []
 const rest = running(received, () => {
-  const address = bootstrapServers.split(',').map((each) => {
-    const [host = '', port] = each.split(':')
+  const address = bootstrapServers.split(',').map((server) => {
+    const [host = '', port] = server.split(':')
     return { host, port: Number(port) }
   })
   const kafka = new Kafka({ bootstrap: () => address } as never, { ...clientPorts() } as never)
@@ -163,7 +166,7 @@ const rest = running(received, () => {
   }
 })
 
-/** A command that prints values. */
+/** Runs a `samsa` command as a reader that collects the printed values. */
 function command(...args: readonly string[]): Reader {
   const values: string[] = []
   let child: Child | undefined
@@ -185,8 +188,8 @@ function command(...args: readonly string[]): Reader {
   }
 }
 
-t.test('after unclean elections, and when the topic is made anew', async (t) => {
-  const topic = new CutTopic(cluster, 't')
+t.test('every user of the consumer reads each record once after unclean elections and topic recreation', async (t) => {
+  const topic = new TruncatingTopic(cluster, 't')
   t.teardown(() => topic.close())
   const readers = {
     mirror,

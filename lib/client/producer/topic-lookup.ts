@@ -1,4 +1,4 @@
-/** Finds the partitions of topics for records, which must go on in the order in which they came. */
+/** Looks up topic metadata for a producer, while preserving the order of the records that wait for it. */
 import type { Millis } from '../../common/ids.ts'
 import type { Cluster, TopicInfo } from '../cluster.ts'
 import { AnswerError, missingTopic, refusedTo } from '../errors.ts'
@@ -11,8 +11,8 @@ interface Waiting {
   readonly end: (info: TopicInfo) => void
 }
 
-/** For one producer. */
-export class TopicSearch {
+/** The pending metadata lookups of one producer. */
+export class TopicLookup {
   readonly #cluster: Cluster
   readonly #limitMs: Millis
   readonly #waiting = new Map<string, Waiting>()
@@ -22,26 +22,29 @@ export class TopicSearch {
     this.#limitMs = limitMs
   }
 
-  /** Undefined, too, while earlier records wait for the topic. */
+  /**
+   * Returns cached metadata. Returns undefined while earlier records are waiting, so that later ones cannot overtake
+   * them.
+   */
   known(topic: string): TopicInfo | undefined {
     return this.#waiting.has(topic) ? undefined : this.#cluster.knownTopic(topic)
   }
 
   /**
-   * Each call searches until its own limit, with retries at random times; the first success ends all waits, in the
-   * order of the calls. Throws AnswerError and ClientError.
+   * Looks up a topic. Each call retries independently until its own timeout, but the first success resolves all pending
+   * calls in call order. Throws AnswerError and ClientError.
    */
   find(topic: string): Promise<TopicInfo> {
     const waiting = this.#waiting.get(topic) ?? newWaiting()
     this.#waiting.set(topic, waiting)
     waiting.count++
-    const found = new Promise<TopicInfo>((resolve, reject) => {
+    const lookup = new Promise<TopicInfo>((resolve, reject) => {
       void waiting.found.then(resolve)
       this.#search(topic).then(waiting.end, reject)
     })
     const leave = (): void => void (--waiting.count === 0 && this.#waiting.delete(topic))
-    found.then(leave, leave)
-    return found
+    lookup.then(leave, leave)
+    return lookup
   }
 
   #search(topic: string): Promise<TopicInfo> {
@@ -53,13 +56,13 @@ export class TopicSearch {
           throw refusedTo('write', error)
         throw missingTopic(topic, error.broker, cluster.options.allowAutoTopicCreation)
       })
-    const message = `No broker has said within ${this.#limitMs} ms which partitions topic "${topic}" has.`
+    const message = `No broker returned metadata for topic "${topic}" within ${this.#limitMs} ms.`
     return withTimeLimit(cluster.ports.clock, this.#limitMs, message, searching)
   }
 }
 
 function newWaiting(): Waiting {
   let end = (_: TopicInfo): void => undefined
-  const found = new Promise<TopicInfo>((resolve) => (end = resolve))
-  return { count: 0, found, end }
+  const lookup = new Promise<TopicInfo>((resolve) => (end = resolve))
+  return { count: 0, found: lookup, end }
 }
