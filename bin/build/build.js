@@ -16,7 +16,7 @@ const declared = {
   client: [
     'index',
     'errors',
-    'error-texts',
+    'error-messages',
     'refusals',
     'subject',
     ...['admin', 'client-options', 'codecs', 'consumer', 'consumer-options', 'metrics'].map((name) => `api/${name}`),

@@ -102,7 +102,7 @@ export class Producer<
     }
   }
 
-  /** Sends a record, or an array of records, and resolves when it has been acknowledged. Throws KafkaError. */
+  /** Sends a record, and resolves when it has been acknowledged. Throws KafkaError. */
   send(topic: string, record: ProducerRecord<Key, Value, Header>, options?: SendOptions): Promise<RecordMetadata>
   /**
    * Sends several records, and resolves with their offsets in the same order when all have been acknowledged. Throws

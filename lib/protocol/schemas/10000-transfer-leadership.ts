@@ -1,4 +1,6 @@
-/** TransferLeadership (10000), version 0, a Samsa extension: transfers the leadership of the metadata quorum to a voter. */
+/**
+ * TransferLeadership (10000), version 0, a Samsa extension: transfers the leadership of the metadata quorum to a voter.
+ */
 import { api, int16, int32, string } from '../schema.ts'
 
 export const transferLeadership = api(10000, 'TransferLeadership', '0', '0+', {

@@ -1,6 +1,6 @@
 /**
- * InjectFaults (10001), version 0, a Samsa extension: injects faults into the node that receives it, or heals them. Each kind
- * of fault uses only some of the fields.
+ * InjectFaults (10001), version 0, a Samsa extension: injects faults into the node that receives it, or heals them.
+ * Each kind of fault uses only some of the fields.
  */
 import { api, array, bool, float64, int16, int32, int64, listOf, string } from '../schema.ts'
 

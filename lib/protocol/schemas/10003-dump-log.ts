@@ -1,6 +1,6 @@
 /**
- * DumpLog (10003), version 0, a Samsa extension: batches stored by one replica of a partition, leader or follower, including
- * uncommitted ones.
+ * DumpLog (10003), version 0, a Samsa extension: batches stored by one replica of a partition, leader or follower,
+ * including uncommitted ones.
  */
 import { api, array, bool, int16, int32, int64, records, string } from '../schema.ts'
 

@@ -31,7 +31,8 @@ t.test('verify passes a correct worker and fails one that drops records', async 
   const options = { in: 'orders', out: 'invoices', expect: 'at-least-once', seconds: 3, faults: ['app-stop'] } as const
   await cluster.verify(options, startWorker(false))
   await assertRejects(t, cluster.verify(options, startWorker(true)), {
-    message: /^orders \d+ → invoices \d+\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*with no faults injected/,
+    message:
+      /^orders \d+ → invoices \d+\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*with no faults injected/,
   })
   await assertRejects(t, cluster.verify({ ...options, faults: ['storm'] }, startWorker(false)), {
     message: /"storm" is not/,
