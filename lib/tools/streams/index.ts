@@ -1,4 +1,4 @@
-/** `samsa/streams`: stream processors, and `trial` for their tests. */
+/** The `samsa/streams` entry point: the stream processing API and its test driver, `trial`. */
 export {
   type Codec,
   type Decoder,

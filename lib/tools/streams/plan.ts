@@ -1,30 +1,35 @@
 /**
- * Divides a program into parts. Between two parts lies an internal topic, since a new key belongs to another partition;
- * within a part, a record passes all steps at once.
+ * Splits a program into sub-topologies (parts). A new key may belong to another partition, so each `keyBy` ends one
+ * sub-topology, and a repartition topic connects it to the next. Within a sub-topology, a record passes through all
+ * steps synchronously.
  */
 import { topicNameProblem } from '../../common/topic-names.ts'
 import { json } from '../../client/api/codecs.ts'
 import { ProgramError } from './core/failures.ts'
 import type { Graph, Step, StepOf } from './core/graph.ts'
-import type { Input, InternalTopic, Part, Plan, Store } from './core/types.ts'
+import type { Input, InternalTopic, Subtopology, Plan, Store } from './core/types.ts'
 
-/** A part while it grows. */
+/** A sub-topology under construction. */
 interface Draft {
   readonly steps: Step[]
-  /** What it reads. */
+  /** The steps that supply its input topics. */
   readonly sources: Step[]
-  /** Number of partitions of the topics it reads; undefined while they are all internal ones, which can have any. */
+  /**
+   * The partition count of its source topics, or undefined while it reads only repartition topics, whose count is free.
+   */
   partitions: number | undefined
 }
 
-/** The name of a topic that a program keeps for one of its steps. */
+/** Returns the name of a step's internal topic. */
 export function internalTopic(program: string, step: string, kind: InternalTopic['kind']): string {
   return `${program}-${step}-${kind}`
 }
 
 /**
- * `partitionsOf` returns undefined for a topic that does not exist. `internalOf` does so for internal ones, which keep
- * the number of partitions that they have. Throws an error that says what to change.
+ * Builds the execution plan. `partitionsOf` and `internalOf` return the partition count of a source topic and of an
+ * internal topic, or undefined if the topic does not exist. Existing internal topics keep their partition count.
+ *
+ * @throws {ProgramError} If the program cannot run on these topics.
  */
 export function planOf(
   graph: Graph,
@@ -36,7 +41,7 @@ export function planOf(
   const parts = [...new Set(drafts.all.values())]
   const topicOf = (step: Step, kind: InternalTopic['kind']): string => internalTopic(graph.name, step.name, kind)
   const partitions = partitionCounts(parts, drafts, (step) => internalOf(topicOf(step, 'repartition')))
-  const planned = parts.map((part, id): Part => ({
+  const planned = parts.map((part, id): Subtopology => ({
     id,
     graph: part.steps,
     partitions: partitions.get(part) ?? 1,
@@ -70,21 +75,21 @@ function hasState({ kind }: Step): boolean {
 }
 
 function checkNames(names: readonly string[]): void {
-  for (const [at, name] of names.entries()) {
+  for (const [index, name] of names.entries()) {
     const problem = topicNameProblem(name)
     if (problem !== undefined) throw new ProgramError(problem)
-    if (names.includes(name, at + 1))
-      throw new ProgramError(`Two steps use the name "${name}". Give one of them another, or read the topic only once.`)
+    if (names.includes(name, index + 1))
+      throw new ProgramError(`Two steps use the name "${name}". Rename one of them, or read the topic only once.`)
   }
 }
 
-/** Which part each step belongs to. */
+/** Assigns steps to sub-topologies. */
 class Drafts {
-  /** A `keyBy` belongs to the part that writes its topic. */
+  /** The sub-topology of each step. A `keyBy` belongs to the sub-topology that writes its repartition topic. */
   readonly all = new Map<Step, Draft>()
-  /** The part that reads the topic of a `keyBy`. */
+  /** The sub-topology that reads the repartition topic of each `keyBy`. */
   readonly #readers = new Map<Step, Draft>()
-  /** Steps that were changed, because a part had to be divided before them. */
+  /** Replacements for steps whose inputs changed because a repartition step was inserted upstream. */
   readonly #changed = new Map<Step, Step>()
   readonly #partitionsOf: (topic: string) => number | undefined
 
@@ -97,50 +102,52 @@ class Drafts {
   }
 
   add(given: Step): void {
-    const from = given.from.map((each) => this.#changed.get(each) ?? each)
-    let step: Step = from.every((each, at) => each === given.from[at]) ? given : { ...given, from }
+    const from = given.from.map((upstream) => this.#changed.get(upstream) ?? upstream)
+    let step: Step = from.every((upstream, index) => upstream === given.from[index]) ? given : { ...given, from }
     if (step.kind === 'stream' || step.kind === 'table') {
       const partitions = this.#partitionsOf(step.topic)
       if (partitions === undefined)
-        throw new ProgramError(`Topic "${step.topic}" does not exist. The program reads it: create it first.`)
+        throw new ProgramError(
+          `Topic "${step.topic}" does not exist. Create it before you start the program that reads it.`,
+        )
       this.all.set(step, { steps: [step], sources: [step], partitions })
       return
     }
     const [first, second] = step.from
-    if (second !== undefined) step = this.#together(step, first as Step, second)
+    if (second !== undefined) step = this.#copartition(step, first as Step, second)
     if (step !== given) this.#changed.set(given, step)
-    const part = this.#behind(step.from[0] as Step)
+    const part = this.#downstreamPart(step.from[0] as Step)
     part.steps.push(step)
     this.all.set(step, part)
   }
 
-  /** The part that has the records of a step. */
-  #behind(step: Step): Draft {
+  /** Returns the sub-topology that receives a step's output. */
+  #downstreamPart(step: Step): Draft {
     if (step.kind !== 'keyBy') return this.of(step)
-    const known = this.#readers.get(step)
-    if (known !== undefined) return known
+    const reader = this.#readers.get(step)
+    if (reader !== undefined) return reader
     const part: Draft = { steps: [], sources: [step], partitions: undefined }
     this.#readers.set(step, part)
     return part
   }
 
   /**
-   * Makes one part of those of both sides. Where that cannot be, because they have different numbers of partitions or
-   * one depends on the other, a stream first goes through an internal topic.
+   * Puts both inputs of a step into one sub-topology. If their partition counts differ, or one depends on the other,
+   * one stream is first routed through a repartition topic.
    */
-  #together(step: Step, left: Step, right: Step): Step {
-    const [a, b] = [this.#behind(left), this.#behind(right)]
+  #copartition(step: Step, left: Step, right: Step): Step {
+    const [a, b] = [this.#downstreamPart(left), this.#downstreamPart(right)]
     if (a === b) return step
     const [aCount, bCount] = [a.partitions ?? b.partitions ?? 0, b.partitions ?? a.partitions ?? 0]
-    const [isBehind, isBefore] = [this.#reads(a, b), this.#reads(b, a)]
-    if (aCount === bCount && !isBehind && !isBefore) {
+    const [isDownstream, isUpstream] = [this.#reads(a, b), this.#reads(b, a)]
+    if (aCount === bCount && !isDownstream && !isUpstream) {
       this.#join(a, b)
       return step
     }
-    if (step.kind === 'join' && isBehind)
+    if (step.kind === 'join' && isDownstream)
       throw new ProgramError(`"${left.name}" cannot be joined with "${right.name}": its records come from that table.`)
-    // A table stays where it is; of two streams, the one nearer to the source or with fewer partitions moves.
-    const movesLeft = step.kind === 'join' || isBefore || (!isBehind && aCount < bCount)
+    // A table is never repartitioned. Of two streams, repartition the upstream one, or the one with fewer partitions.
+    const movesLeft = step.kind === 'join' || isUpstream || (!isDownstream && aCount < bCount)
     const moved = movesLeft ? left : right
     const rekey: StepOf<'keyBy'> = {
       kind: 'keyBy',
@@ -150,7 +157,7 @@ class Drafts {
       value: json<unknown>(),
     }
     this.add(rekey)
-    this.#join(this.#behind(rekey), movesLeft ? b : a)
+    this.#join(this.#downstreamPart(rekey), movesLeft ? b : a)
     return { ...step, from: movesLeft ? [rekey, right] : [left, rekey] }
   }
 
@@ -158,10 +165,11 @@ class Drafts {
     a.steps.push(...b.steps)
     a.sources.push(...b.sources)
     a.partitions ??= b.partitions
-    for (const known of [this.all, this.#readers]) for (const [step, part] of known) if (part === b) known.set(step, a)
+    for (const partsByStep of [this.all, this.#readers])
+      for (const [step, part] of partsByStep) if (part === b) partsByStep.set(step, a)
   }
 
-  /** Whether `a` reads what `b` writes, perhaps through others. */
+  /** Returns whether `a` reads the output of `b`, directly or indirectly. */
   #reads(a: Draft, b: Draft): boolean {
     return a.sources.some((step) => {
       if (step.kind !== 'keyBy') return false
@@ -171,7 +179,10 @@ class Drafts {
   }
 }
 
-/** Parts that read only internal topics have as many partitions as these, or at first as the parts before them. */
+/**
+ * Computes the partition count of each sub-topology. One that reads only repartition topics uses their count if they
+ * exist, and otherwise the highest count of its upstream sub-topologies.
+ */
 function partitionCounts(
   parts: readonly Draft[],
   drafts: Drafts,
@@ -180,9 +191,9 @@ function partitionCounts(
   const counts = new Map<Draft, number>()
   const count = (part: Draft): number => {
     const before = part.sources.filter(({ kind }) => kind === 'keyBy').map((step) => count(drafts.of(step)))
-    const found = part.partitions ?? part.sources.map(existing).find(Boolean) ?? Math.max(...before)
-    counts.set(part, found)
-    return found
+    const partitions = part.partitions ?? part.sources.map(existing).find(Boolean) ?? Math.max(...before)
+    counts.set(part, partitions)
+    return partitions
   }
   parts.forEach(count)
   return counts

@@ -1,55 +1,69 @@
-/** The typed API: each call adds a step to the program's graph. Nothing runs before `run`, or `trial` in a test. */
+/**
+ * The public streams API. Each call adds a step to the program's graph; nothing runs until `run` or `trial` is called.
+ */
 import { json, type Codec, type Decoder, type Encoder } from '../../client/api/codecs.ts'
-import type { About, Aggregation, Counting, FixedWindows, Graph, Step, StepOf, WindowKind } from './core/graph.ts'
+import type {
+  About,
+  Aggregation,
+  AggregationKind,
+  FixedWindows,
+  Graph,
+  Step,
+  StepOf,
+  WindowKind,
+} from './core/graph.ts'
 import { reminderStepMs } from './core/reminders.ts'
 import { windowFault } from './core/window-grid.ts'
 import { type Duration, milliseconds } from './duration.ts'
 import type { RunOptions } from './worker/run.ts'
 
-/** Options of a program. */
+/** Options for `program()`. */
 export interface ProgramOptions {
   /**
-   * What becomes of a record that cannot be read or processed: by default the program stops there. With a topic, the
-   * record goes there as it is, with headers that say why.
+   * How to handle a record that cannot be decoded or processed. By default (`'stop'`), the program stops at that
+   * record. With `{ topic }`, the record is sent unchanged to that dead-letter topic, with headers that describe the
+   * error.
    */
   readonly errors?: 'stop' | { readonly topic: string }
   /**
-   * When nothing has come for so long, by default `5s`, time goes on with the clock, so that the last window closes.
-   * `false`: time comes from records alone.
+   * The idle timeout, `5s` by default. When no record has arrived for this long, stream time follows the wall clock, so
+   * that the last window closes. With `false`, only records advance time.
    */
   readonly idleAfter?: Duration | false
 }
 
 /**
- * `every` alone gives windows side by side, with a longer `size` overlapping ones. `gap` gives sessions: a window for
- * each key that ends when nothing came for so long.
+ * A window definition. `every` alone defines tumbling windows, and `every` with a longer `size` defines hopping
+ * (overlapping) windows. `gap` defines session windows, which end when a key has had no records for that long.
  */
 export type Window = (
   | {
       readonly every: Duration
       readonly size?: Duration
-      /** For whole days of a time zone, such as `Europe/Copenhagen`; weeks begin on Monday. */
+      /** Aligns windows to calendar days in a time zone, such as `Europe/Copenhagen`. Weeks start on Monday. */
       readonly zone?: string
-      /** How much later than midnight windows begin, such as `5h`. */
+      /** Shifts the start of each window, for example by `5h` from midnight. */
       readonly offset?: Duration
       readonly gap?: never
     }
   | { readonly gap: Duration; readonly every?: never }
 ) & {
-  /** How much later than others a record may come and still count, by default `10s`. */
+  /** The grace period: how long a window still accepts out-of-order records after its end. The default is `10s`. */
   readonly grace?: Duration
-  /** A topic for records that come later; they are counted in any case. */
+  /** A topic for records that arrive after the grace period. Late records are counted with or without it. */
   readonly late?: string
 }
 
-/** Creates a program. Its name is that of its consumer group, and the beginning of the names of its internal topics. */
+/**
+ * Creates a stream processing program. Its name is also its consumer group id and the prefix of its internal topics.
+ */
 export function program(name: string, options: ProgramOptions = {}): Program {
   return new Program(name, options)
 }
 
-/** The steps of a stream processor. */
+/** A stream processing program. Define its inputs with `stream` and `table`, and start it with `run`. */
 export class Program {
-  /** What the program does, for those that run it. */
+  /** The program's topology, which `samsa stream` and `trial` execute. */
   readonly graph: Graph & { readonly steps: Step[] }
 
   constructor(name: string, { errors = 'stop', idleAfter = '5s' }: ProgramOptions) {
@@ -62,8 +76,8 @@ export class Program {
   }
 
   /**
-   * The records of a topic. `time` says when something happened, if that is not the record's timestamp: as a Date, in
-   * ms since 1970, or in ISO 8601.
+   * Reads a topic as a stream. The event time is the record's timestamp, unless `time` extracts it from the value as a
+   * Date, as milliseconds since the Unix epoch, or as an ISO 8601 string.
    */
   stream<V>(
     topic: string,
@@ -75,15 +89,16 @@ export class Program {
   }
 
   /**
-   * Runs the program in this process until `signal` is aborted. Other processes that run it share the work. Throws a
-   * RecordError for a record that cannot be processed, KafkaError, and errors of the disk.
+   * Runs the program in this process until `signal` is aborted. Processes that run the same program share its tasks.
+   *
+   * @throws {RecordError} If a record cannot be processed. Kafka errors and disk errors are thrown as well.
    */
   async run(options?: RunOptions): Promise<void> {
     const { runProgram } = await import('./worker/run.ts')
     await runProgram(this.graph, options)
   }
 
-  /** The last value of each key of a compacted topic. */
+  /** Reads a compacted topic as a table that holds the latest value of each key. */
   table<V>(topic: string, value: Decoder<V>): Table<V> {
     return new Table(this.graph.steps, { kind: 'table', name: topic, from: [], topic, value })
   }
@@ -91,7 +106,7 @@ export class Program {
 
 type Timing = (value: unknown) => Date | number | string
 
-/** Results that other steps can use. */
+/** The base class of streams and tables. */
 abstract class Flow<V> {
   protected readonly steps: Step[]
   readonly #step: Step
@@ -102,12 +117,12 @@ abstract class Flow<V> {
     steps.push(step)
   }
 
-  /** Sends records, or every change of a table, to a topic. They keep their key, time and headers. */
+  /** Writes each record, or each change of a table, to a topic. The key, timestamp and headers are preserved. */
   to(topic: string, value: Encoder<V>): void {
     this.steps.push({ ...this.after(), kind: 'to', topic, value })
   }
 
-  /** What each further step begins with. */
+  /** Returns the `name` and `from` fields for a step that is downstream of this one. */
   protected after(other?: Flow<unknown>): { readonly name: string; readonly from: readonly Step[] } {
     if (other !== undefined && other.steps !== this.steps)
       throw new Error(`"${this.#step.name}" and "${other.#step.name}" belong to different programs.`)
@@ -115,47 +130,49 @@ abstract class Flow<V> {
   }
 }
 
-/** Records, one after another. */
+/** An unbounded sequence of records. */
 export class Stream<V> extends Flow<V> {
-  /** Keeps the records for which `keep` is true. */
+  /** Keeps only the records for which `keep` returns true. */
   filter(keep: (value: V, about: About) => boolean): Stream<V> {
     return new Stream(this.steps, { ...this.after(), kind: 'filter', keep })
   }
 
-  /** Replaces each value. */
+  /** Transforms each value. */
   map<W>(change: (value: V, about: About) => W): Stream<W> {
     return new Stream(this.steps, { ...this.after(), kind: 'map', change })
   }
 
-  /** Replaces each value by any number of others. */
+  /** Transforms each value into zero or more values. */
   flatMap<W>(change: (value: V, about: About) => Iterable<W>): Stream<W> {
     return new Stream(this.steps, { ...this.after(), kind: 'flatMap', change })
   }
 
-  /** The records of both. */
+  /** Combines the records of this stream and another stream into one stream. */
   merge(other: Stream<V>): Stream<V> {
     return new Stream(this.steps, { ...this.after(other), kind: 'merge' })
   }
 
   /**
-   * Gives records a new key, and brings those with the same one together, through the internal topic
-   * `PROGRAM-NAME-repartition`. Values travel as JSON, or as `value` encodes them.
+   * Gives each record a new key, and repartitions the stream by that key through the internal topic
+   * `PROGRAM-NAME-repartition`. Values are serialized as JSON unless `value` specifies another codec.
    */
   keyBy(name: string, key: (value: V, about: About) => string, value: Codec<V> = json<V>()): Stream<V> {
     return new Stream(this.steps, { ...this.after(), kind: 'keyBy', name, key, value })
   }
 
-  /** Joins each record with the row of its key, and drops those without one. */
+  /** Joins each record with the table row for its key. Records without a matching row are dropped. */
   join<T, W>(table: Table<T>, merge: (value: V, row: T) => W): Stream<W>
-  /** Joins each record with those of another stream that have its key, and a time at most `within` away. */
+  /**
+   * Joins each record with the other stream's records that have the same key and are at most `within` apart in time.
+   */
   join<T, W>(other: Stream<T>, within: Duration, merge: (value: V, other: T) => W, name?: string): Stream<W>
   join<T, W>(other: Table<T> | Stream<T>, ...rest: readonly unknown[]): Stream<W> {
     return this.#join(other, false, rest)
   }
 
-  /** Joins each record with the row of its key, if there is one. */
+  /** Joins each record with the table row for its key, or with undefined if there is no such row. */
   leftJoin<T, W>(table: Table<T>, merge: (value: V, row: T | undefined) => W): Stream<W>
-  /** Also passes on records that none of the other stream matches, once none can come any more. */
+  /** Joins two streams like `join`, and also emits each unmatched record of this stream once no match can arrive. */
   leftJoin<T, W>(
     other: Stream<T>,
     within: Duration,
@@ -169,18 +186,18 @@ export class Stream<V> extends Flow<V> {
   #join<W>(other: Flow<unknown>, isLeft: boolean, rest: readonly unknown[]): Stream<W> {
     const { from, name } = this.after(other)
     if (other instanceof Windows)
-      throw new Error(`"${name}" cannot be joined with windows, which have many rows for a key. Use final().`)
+      throw new Error(`"${name}" cannot be joined with a windowed table, which has several rows per key. Use final().`)
     if (other instanceof Table) {
       const [merge] = rest as [(value: unknown, row: unknown) => W]
       return new Stream(this.steps, { from, name, kind: 'join', isLeft, merge })
     }
     const [within, merge, given] = rest as [Duration, (value: unknown, other: unknown) => W, string | undefined]
     const withinMs = milliseconds(within)
-    const joined = given ?? `${from.map((each) => each.name).join('-')}-join`
+    const joined = given ?? `${from.map((input) => input.name).join('-')}-join`
     return new Stream(this.steps, { from, name: joined, kind: 'joinWithin', isLeft, withinMs, merge })
   }
 
-  /** Divides the records of each key into windows of time. */
+  /** Groups the records of each key into time windows. */
   window(window: Window): Windowed<V> {
     const { grace = '10s', late } = window
     const windows: WindowKind = window.gap === undefined ? fixedWindows(window) : { gapMs: milliseconds(window.gap) }
@@ -188,17 +205,20 @@ export class Stream<V> extends Flow<V> {
     return new Windowed(this.steps, this.after(), { kind: 'window', windows, graceMs, lateTopic: late })
   }
 
-  /** The number of records of each key. Its state has the name. */
+  /** Counts the records of each key. `name` is the name of the state store. */
   count(name?: string): Table<number> {
     return this.#aggregate(counting, name, 'count')
   }
 
-  /** Makes one value of all records of each key. It is kept as JSON. undefined deletes the row, and it starts anew. */
+  /**
+   * Aggregates the records of each key into one value, which is stored as JSON. If `add` returns undefined, the row is
+   * deleted, and the key's next record starts a new aggregate.
+   */
   aggregate<A>(start: () => A, add: (sum: A, value: V) => A | undefined, name?: string): Table<A> {
     return this.#aggregate({ start, add }, name, 'aggregate')
   }
 
-  #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: Counting): Table<A> {
+  #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: AggregationKind): Table<A> {
     const { from, name } = this.after()
     return new Table(this.steps, {
       from,
@@ -210,9 +230,9 @@ export class Stream<V> extends Flow<V> {
   }
 }
 
-/** One row for each key. */
+/** A table with one row per key. */
 export class Table<V> extends Flow<V> {
-  /** Every change, or those for which `isNews` is true. */
+  /** Returns the table's changes as a stream: all of them, or only those for which `isNews` returns true. */
   updates(isNews?: (now: V, before: V | undefined) => boolean): Stream<V> {
     return new Stream(this.steps, {
       ...this.after(),
@@ -222,24 +242,24 @@ export class Table<V> extends Flow<V> {
   }
 
   /**
-   * The row of each key again and again: so long after the key got a row, and so on until the row is deleted. Changes
-   * of the row make no difference. `interval` is in full seconds.
+   * Emits each row periodically, starting one `interval` after the row was created and ending when it is deleted.
+   * Updating the row does not change the schedule. `interval` must be a whole number of seconds.
    */
   every(interval: Duration, name?: string): Stream<V> {
     const after = this.after()
     const everyMs = milliseconds(interval)
-    if (everyMs % reminderStepMs !== 0) throw new Error(`every("${interval}") needs full seconds, such as 30s or 1h.`)
+    if (everyMs % reminderStepMs !== 0) throw new Error(`every("${interval}") needs whole seconds, such as 30s or 1h.`)
     return new Stream(this.steps, { ...after, name: name ?? `${after.name}-every`, kind: 'every', everyMs })
   }
 }
 
-/** One row for each key and window. In topics, the header `window` has its bounds. */
+/** A table with one row per key and window. In output topics, the `window` header contains the window's bounds. */
 export class Windows<V> extends Table<V> {
   override every(): never {
-    throw new Error(`"${this.after().name}" has many rows for a key, one for each window. Use final().`)
+    throw new Error(`"${this.after().name}" is windowed, so it has several rows per key. Use final().`)
   }
 
-  /** The result of each window, once, when it is closed. */
+  /** Emits the result of each window once, when the window closes. */
   final(): Stream<V> {
     return new Stream(this.steps, { ...this.after(), kind: 'final' })
   }
@@ -247,7 +267,7 @@ export class Windows<V> extends Table<V> {
 
 type WindowStep = StepOf<'window'>
 
-/** Records in windows. */
+/** A stream that is grouped into windows and can be aggregated. */
 export class Windowed<V> {
   readonly #steps: Step[]
   readonly #after: Pick<Step, 'name' | 'from'>
@@ -263,14 +283,14 @@ export class Windowed<V> {
     this.#window = window
   }
 
-  /** The number of records of each key and window. */
+  /** Counts the records of each key and window. */
   count(name?: string): Windows<number> {
     return this.#aggregate(counting, name, 'count')
   }
 
-  /** Makes one value of all records of each key and window. */
+  /** Aggregates the records of each key and window into one value. */
   aggregate<A>(start: () => A, add: (sum: A, value: V) => A, name?: string): Windows<A>
-  /** `merge` makes one value of two: sessions need it, since a late record can connect them. */
+  /** Aggregates session windows. `merge` combines two aggregates when an out-of-order record connects two sessions. */
   aggregate<A>(start: () => A, add: (sum: A, value: V) => A, merge: (a: A, b: A) => A, name?: string): Windows<A>
   aggregate<A>(
     start: () => A,
@@ -282,12 +302,10 @@ export class Windowed<V> {
     return this.#aggregate(aggregation, name, 'aggregate')
   }
 
-  #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: Counting): Windows<A> {
+  #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: AggregationKind): Windows<A> {
     const { from, name } = this.#after
     if ('gapMs' in this.#window.windows && aggregation.merge === undefined)
-      throw new Error(
-        `Sessions of "${name}" can grow together: give aggregate a third function that merges two values.`,
-      )
+      throw new Error(`Sessions of "${name}" can merge. Pass aggregate a third function that merges two values.`)
     return new Windows(this.#steps, {
       ...this.#window,
       from,
@@ -311,7 +329,7 @@ function fixedWindows({ every, size = every, zone, offset }: Window & { readonly
     ...(offset !== undefined && { offsetMs: milliseconds(offset) }),
     zone,
   }
-  const fault = windowFault(windows)
-  if (fault !== undefined) throw new Error(fault)
+  const problem = windowFault(windows)
+  if (problem !== undefined) throw new Error(problem)
   return windows
 }

@@ -1,6 +1,6 @@
 /**
- * `trial`: runs a program in a test, without a cluster. Topics are in memory and have several partitions, so a missing
- * `keyBy` gives the same wrong results as in production. The core and the codecs are the real ones.
+ * `trial`, the test driver, runs a program without a cluster. It uses the real core and codecs. Its in-memory topics
+ * have several partitions, so a missing `keyBy` produces the same wrong results as in production.
  */
 import type { Codec, Decoder } from '../../client/api/codecs.ts'
 import { parseTime } from '../../common/time-text.ts'
@@ -10,52 +10,55 @@ import { MemoryState } from './core/memory-state.ts'
 import { ReversibleState } from './core/reversible-state.ts'
 import { RowsAhead } from './core/rows-ahead.ts'
 import { bufferOf } from './core/steps.ts'
-import { PartTask } from './core/task.ts'
-import type { InputRecord, OutputRecord, Part, Plan, Task, TaskPosition } from './core/types.ts'
+import { SubtopologyTask } from './core/task.ts'
+import type { InputRecord, OutputRecord, Subtopology, Plan, Task, TaskPosition } from './core/types.ts'
 import { type Duration, milliseconds } from './duration.ts'
 import { planOf } from './plan.ts'
 import type { Program } from './program.ts'
 
-/** Options of a trial. */
+/** Options for `trial()`. */
 export interface TrialOptions {
-  /** Number of partitions of each topic, or by topic. By default 3. */
+  /** The partition count of all topics, or a count per topic name. The default is 3. */
   readonly partitions?: number | Readonly<Record<string, number>>
-  /** Where the clock begins, by default `2026-01-01`. */
+  /** The initial time of the simulated clock. The default is `2026-01-01`. */
   readonly start?: Date | string
 }
 
-/** What else a record has. */
+/** Options for `Trial.send`. */
 export interface SendOptions {
   readonly key?: string
-  /** When it happened: `12:00` or `12:00:30` on the day of the clock, or any time. By default now. */
+  /**
+   * The record's timestamp: a full time, or `12:00` or `12:00:30` on the simulated day. The default is the simulated
+   * time.
+   */
   readonly at?: Date | number | string
-  /** By default chosen by the key. */
+  /** The target partition. By default it is chosen by the key's hash. */
   readonly partition?: number
 }
 
-/** Lets tests look into values without a type. */
+/** The default type of values in tests. It allows access to any field. */
 export interface AnyFields {
   readonly [field: string]: AnyFields
 }
 
-/** A record that the program has sent. */
+/** A record that the program has written to a topic. */
 export interface TrialRecord<V> {
   readonly key: string | null
   readonly value: V
-  /** In ms since 1970. */
+  /** The record's timestamp in milliseconds since the Unix epoch. */
   readonly time: number
   readonly partition: number
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** Starts a trial. */
+/** Creates a test driver that runs a program in memory, without a cluster. */
 export function trial(program: Program, options: TrialOptions = {}): Trial {
   return new Trial(program, options)
 }
 
 const defaultPartitions = 3
 
-/** A program between topics in memory. */
+/** A test driver that runs a program on in-memory topics with a simulated clock. */
 export class Trial {
   readonly #program: Program
   readonly #plan: Plan
@@ -85,7 +88,7 @@ export class Trial {
     return this.#late
   }
 
-  /** Number of records that a join found nothing for. */
+  /** Number of records for which a join found no match. */
   get unmatched(): number {
     return this.#unmatched
   }
@@ -95,7 +98,7 @@ export class Trial {
     return this.#failed
   }
 
-  /** Sends a record to a topic that the program reads. null deletes the row of a table. */
+  /** Sends a record to one of the program's input topics. For a table, a null value deletes the row. */
   send(topic: string, value: unknown, { key, at, partition }: SendOptions = {}): void {
     const input = this.#program.graph.steps.find(
       (step) => (step.kind === 'stream' || step.kind === 'table') && step.topic === topic,
@@ -113,11 +116,11 @@ export class Trial {
     if (at instanceof Date) return at.getTime()
     const day = new Date(this.#clock).toISOString().slice(0, 10)
     const time = parseTime(/^\d\d:\d\d/.test(at) ? `${day} ${at}` : at, this.#clock)
-    if (time === undefined) throw new Error(`"${at}" is not a time. Write 12:00 or 2026-01-01 12:00.`)
+    if (time === undefined) throw new Error(`"${at}" is not a time. Use a value such as 12:00 or 2026-01-01 12:00.`)
     return time
   }
 
-  /** Everything that a topic has, partition by partition, once the program has processed what was sent. */
+  /** Processes all pending input, then returns all records of a topic, ordered by partition and offset. */
   read<V = AnyFields>(topic: string): TrialRecord<V>[] {
     this.#settle()
     const output = this.#program.graph.steps.find((step) => step.kind === 'to' && step.topic === topic)
@@ -133,7 +136,7 @@ export class Trial {
     )
   }
 
-  /** Lets time pass in which nothing comes, so that windows close. */
+  /** Advances the simulated clock without sending records, so that windows close. */
   advance(duration: Duration): void {
     this.#settle()
     this.#clock += milliseconds(duration)
@@ -142,7 +145,9 @@ export class Trial {
     this.#settle()
   }
 
-  /** Kills the program after it has processed what was sent, and before it commits. It starts again where it was. */
+  /**
+   * Processes all pending input, then simulates a crash before the commit. The program resumes from its last commit.
+   */
   crash(): void {
     for (const task of this.#tasks) {
       this.#feed(task)
@@ -174,8 +179,8 @@ export class Trial {
   }
 
   #partition(topic: string): InputRecord[][] {
-    const known = this.#topics.get(topic)
-    if (known !== undefined) return known
+    const existing = this.#topics.get(topic)
+    if (existing !== undefined) return existing
     const created = Array.from({ length: this.#partitions(topic) }, (): InputRecord[] => [])
     this.#topics.set(topic, created)
     return created
@@ -194,26 +199,26 @@ export class Trial {
       timestamp,
       key: bytes,
       value: value === null ? null : bufferOf(value),
-      headers: headers.map(([name, each]) => ({ key: name, value: each === null ? null : bufferOf(each) })),
+      headers: headers.map(([name, content]) => ({ key: name, value: content === null ? null : bufferOf(content) })),
     })
   }
 }
 
-/** A task, and what it needs to start again after a crash. */
+/** A task together with the committed state and positions from which it restarts after a crash. */
 class RunningTask {
-  readonly part: Part
+  readonly part: Subtopology
   readonly partition: number
   readonly #open: (positions: readonly TaskPosition[]) => Task
   readonly #state = new ReversibleState(new MemoryState())
   #positions: readonly TaskPosition[] = []
-  /** What the task has of each topic. */
+  /** The number of records of each topic that have been passed to the task. */
   readonly #added = new Map<string, number>()
   task: Task
 
-  constructor(plan: Plan, part: Part, partition: number) {
+  constructor(plan: Plan, part: Subtopology, partition: number) {
     this.part = part
     this.partition = partition
-    this.#open = (positions) => new PartTask(plan, part, partition, this.#state, positions)
+    this.#open = (positions) => new SubtopologyTask(plan, part, partition, this.#state, positions)
     this.#state.begin()
     this.task = this.#open([])
   }
@@ -247,7 +252,7 @@ class RunningTask {
   }
 }
 
-/** JSON, or text where it is none: for late records and errors. */
+/** Decodes JSON and falls back to a string. It is used for late-record and dead-letter topics. */
 const plain: Decoder<unknown> = {
   decode(bytes) {
     const text = bytes.toString()

@@ -1,4 +1,4 @@
-/** Topics get more partitions: a program counts on with them, or says why it cannot. */
+/** When partitions are added to its topics, a program either continues with them or explains why it cannot. */
 import { join } from 'node:path'
 import t from 'tap'
 import { Admin } from '../../../lib/client/api/admin.ts'
@@ -12,15 +12,15 @@ import { assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.test('windows that were closed before stay closed', (t) => {
+t.test('closed windows stay closed when upstream tasks are added', (t) => {
   const input = { topic: 'words', kind: 'repartition', writers: 3 } as ConstructorParameters<typeof TaskTime>[0][number]
   const time = new TaskTime([input])
   time.restore('words', `${(9000).toString(36)} ${(8000).toString(36)}`)
-  t.equal(time.now(false), 8000, 'two of three writers were there')
+  t.equal(time.now(false), 8000, 'the new task starts at the lowest restored time')
   t.end()
 })
 
-t.test('more partitions', async (t) => {
+t.test('continues with added partitions after keyBy, and stops for other stateful inputs', async (t) => {
   const two = { partitions: 2 }
   await using cluster = await createCluster({ topics: { lines: two, keyed: two, rows: two, counts: {}, joined: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
@@ -30,17 +30,20 @@ t.test('more partitions', async (t) => {
     await admin.close()
     await removeFolder(folder)
   })
-  const start = (of: Program) => {
+  const start = (topology: Program) => {
     const ended = new AbortController()
     const messages: string[] = []
-    const running = of.run({
+    const running = topology.run({
       ...client,
       stateDir: join(folder, 'state'),
       signal: ended.signal,
       onMessage: (message) => messages.push(message),
     })
     const runs = (tasks: number): Promise<unknown> =>
-      Promise.race([running, until('it runs', () => messages.some((each) => each.startsWith(`Runs ${tasks} of`)))])
+      Promise.race([
+        running,
+        until('the tasks are running', () => messages.some((message) => message.startsWith(`Running ${tasks} of`))),
+      ])
     const stop = async (): Promise<void> => {
       ended.abort()
       await running
@@ -66,7 +69,7 @@ t.test('more partitions', async (t) => {
 
   const sendWords = async (partitions: number): Promise<void> => {
     await using producer = new Producer({ ...client, value: json<string>() })
-    const sent = Array.from({ length: 60 }, (_, at) => ({ value: `w${at % 5}`, partition: at % partitions }))
+    const sent = Array.from({ length: 60 }, (_, index) => ({ value: `w${index % 5}`, partition: index % partitions }))
     await producer.send('lines', sent)
   }
   await using producer = new Producer({ ...client, key: text, value: json<string>() })
@@ -74,11 +77,11 @@ t.test('more partitions', async (t) => {
   await sendWords(2)
   const counting = start(words)
   await counting.runs(4)
-  for (const each of [keyed, joined]) {
-    const first = start(each)
-    await first.runs(each === keyed ? 2 : 4)
-    if (each === joined)
-      await until('it has joined', async () => {
+  for (const candidate of [keyed, joined]) {
+    const first = start(candidate)
+    await first.runs(candidate === keyed ? 2 : 4)
+    if (candidate === joined)
+      await until('the join has produced its output', async () => {
         const [end] = await admin.listOffsets([{ topic: 'joined', partition: 0 }], 'latest')
         return (end?.nextOffset ?? 0) >= 12
       })
@@ -87,8 +90,10 @@ t.test('more partitions', async (t) => {
 
   for (const topic of ['lines', 'keyed', 'rows']) await admin.createPartitions(topic, 3)
   await sendWords(3)
-  await until('it is noticed', () => counting.messages.some((each) => each.includes('"lines" has 3 partitions now')))
-  // The member that it was.
+  await until('the program notices the new partition', () =>
+    counting.messages.some((message) => message.includes('"lines" now has 3 partitions')),
+  )
+  // Expire the session of the program's previous group member.
   await cluster.advance('15s')
   await counting.runs(5)
   const counts = new Map<string, number>()
@@ -106,9 +111,9 @@ t.test('more partitions', async (t) => {
     counts.set(key ?? '', Number(value))
     if (++results === 120) break
   }
-  t.strictSame([...counts.values()], [24, 24, 24, 24, 24], 'also the words of the new partition')
+  t.strictSame([...counts.values()], [24, 24, 24, 24, 24], 'the words in the new partition are counted too')
   await counting.stop()
 
-  await assertRejects(t, start(keyed).running, { message: /Bring them together with keyBy, and begin anew/ })
-  await assertRejects(t, start(joined).running, { message: /Table "rows" has 3 partitions now, not 2/ })
+  await assertRejects(t, start(keyed).running, { message: /Repartition them with keyBy, and start over/ })
+  await assertRejects(t, start(joined).running, { message: /Table "rows" now has 3 partitions instead of 2/ })
 })

@@ -1,36 +1,39 @@
-/** What becomes of state when its operator changes, and `samsa stream state`, which shows it. */
+/** Tests what happens to state when its operator changes, and `samsa stream state`, which prints it. */
 import { join } from 'node:path'
 import t from 'tap'
 import { json, text } from '../../../lib/client/api/codecs.ts'
 import { Producer } from '../../../lib/client/api/producer.ts'
 import { program, type Program } from '../../../lib/tools/streams/program.ts'
-import { notesText, parseNotes } from '../../../lib/tools/streams/worker/task-notes.ts'
+import { formatNotes, parseNotes } from '../../../lib/tools/streams/worker/task-notes.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { runCommand } from '../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.test('notes of earlier versions, and what these read of new ones', (t) => {
+t.test('offset metadata is compatible with earlier versions in both directions', (t) => {
   assertMatch(t, parseNotes('3 4 5 kx3 +'), { late: 3, failed: 4, partitions: 5, metadata: 'kx3 +', unmatched: 0 })
   const notes = { late: 1, failed: 2, partitions: 3, unmatched: 4, metadata: 'mjt1zk00 mjt1zk01' }
   const state = { at: 1, shapes: { a: { by: 'every' } } }
-  const written = notesText(notes, JSON.stringify(state))
+  const written = formatNotes(notes, JSON.stringify(state))
   t.strictSame(parseNotes(written), { ...notes, state })
   const times = written.split(' ').slice(3)
-  const lowest = Math.min(...times.map((each) => parseInt(each, 36)))
-  t.equal(lowest.toString(36), 'mjt1zk00', 'no other word is an earlier time')
-  t.ok(notesText({ ...notes, metadata: '+ '.repeat(1900) }, 'x'.repeat(300)).length < 4096, 'brokers take it')
+  const lowest = Math.min(...times.map((word) => parseInt(word, 36)))
+  t.equal(lowest.toString(36), 'mjt1zk00', 'earlier versions do not read the new fields as an earlier time')
+  t.ok(
+    formatNotes({ ...notes, metadata: '+ '.repeat(1900) }, 'x'.repeat(300)).length < 4096,
+    "the metadata fits within the broker's limit",
+  )
   t.end()
 })
 
-t.test('state is shown, kept, begun anew or refused', async (t) => {
+t.test('keeps compatible state, starts new state empty, and rejects incompatible state', async (t) => {
   await using cluster = await createCluster({ topics: { orders: {}, payments: {}, customers: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   await using producer = new Producer({ ...client, key: text, value: json<number>() })
-  // So new that no retention deletes the records.
+  // Use recent timestamps, so that retention does not delete the records.
   const hour = Math.floor(Date.now() / 3_600_000) * 3_600_000
   const after = (minutes: number): string => new Date(hour + minutes * 60_000).toISOString()
   const send = (topic: string, value: number, key = 'a'): Promise<unknown> =>
@@ -44,10 +47,10 @@ t.test('state is shown, kept, begun anew or refused', async (t) => {
     return shop
   }
   const messages: string[] = []
-  const start = async (of: Program, during: () => Promise<unknown>): Promise<void> => {
+  const start = async (topology: Program, during: () => Promise<unknown>): Promise<void> => {
     const ended = new AbortController()
     messages.length = 0
-    const running = of.run({
+    const running = topology.run({
       ...client,
       stateDir: join(folder, 'state'),
       signal: ended.signal,
@@ -68,7 +71,7 @@ t.test('state is shown, kept, begun anew or refused', async (t) => {
       async () => t.strictSame(await rowsOf('a'), expected),
     )
 
-  const at = after(0)
+  const hourStart = after(0)
   const first = build((shop) => {
     const orders = shop.stream('orders', json<number>())
     orders.count('orders-count').every('1h')
@@ -79,18 +82,18 @@ t.test('state is shown, kept, begun anew or refused', async (t) => {
   })
   const counts = [
     { state: 'customers', key: 'a', value: '7' },
-    { state: 'minutes', key: 'a', window: { start: at, end: after(1) }, value: '2' },
+    { state: 'minutes', key: 'a', window: { start: hourStart, end: after(1) }, value: '2' },
     { state: 'orders-count', key: 'a', value: '2' },
     { state: 'orders-count-every', key: 'a', time: after(60), value: '' },
-    { state: 'paid', key: 'a', time: at, value: '5' },
-    { state: 'paid', key: 'a', time: at, value: '5' },
-    { state: 'visits', key: 'a', window: { start: at, end: after(5) }, value: '2' },
+    { state: 'paid', key: 'a', time: hourStart, value: '5' },
+    { state: 'paid', key: 'a', time: hourStart, value: '5' },
+    { state: 'visits', key: 'a', window: { start: hourStart, end: after(5) }, value: '2' },
   ]
   await start(first, () => hasRows(counts))
-  t.strictSame(await rowsOf('a'), counts, 'also when it has stopped')
+  t.strictSame(await rowsOf('a'), counts, 'the state can be read after the program has stopped')
   assertMatch(t, (await show('shop')).stdout, /^STATE +KEY +TIME +VALUE\n[^]*^orders-count +b +- +1$/m)
   assertMatch(t, await show('nothing'), { code: 5, stderr: /program "nothing" has no state/ })
-  t.equal(messages.length, 1, 'nothing has changed')
+  t.equal(messages.length, 1, 'the first run reports no state changes')
 
   const changed = build((shop) => {
     const orders = shop.stream('orders', json<number>())
@@ -109,16 +112,16 @@ t.test('state is shown, kept, begun anew or refused', async (t) => {
     ]),
   )
   assertMatch(t, messages, [
-    'State "orders-count" is kept: aggregate goes on with what count made.',
-    'State "new" is new, and begins empty at the next records.',
-    'No longer used: "orders-count-every", "minutes", "visits", "paid". The state stays, and an operator of that name goes on with it.',
-    /^Runs 1 of 1/,
+    'State "orders-count" is kept: aggregate continues from the values that count stored.',
+    'State "new" is new. It starts empty, from the next records.',
+    'No longer used: "orders-count-every", "minutes", "visits", "paid". The state is kept, and an operator with the same name would continue from it.',
+    /^Running 1 of 1/,
   ])
 
-  const refused = build((shop) => shop.stream('orders', json<number>()).window({ every: '1h' }).count('new'))
+  const incompatible = build((shop) => shop.stream('orders', json<number>()).window({ every: '1h' }).count('new'))
   await assertRejects(
     t,
-    start(refused, () => new Promise(() => undefined)),
-    { message: /State "new" was made by count, and count in windows of 1 h 0 min cannot go on with it/ },
+    start(incompatible, () => new Promise(() => undefined)),
+    { message: /State "new" was created by count and is incompatible with count in windows of 1 h 0 min/ },
   )
 })

@@ -1,6 +1,6 @@
 /**
- * Counts, windows and joins in several processes, while these and the nodes of the cluster are killed: every result is
- * that of a plain computation, once. STREAMS_RATE and STREAMS_PROCESSES set the load for measurements.
+ * Runs counts, windows and joins in several processes while those processes and the cluster's nodes are killed. Every
+ * result must match a reference computation and appear exactly once. STREAMS_RATE and STREAMS_PROCESSES set the load.
  */
 import { rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -18,7 +18,7 @@ import { until } from '../../support/waiting.ts'
 const seconds = rounds(6)
 const rate = Number(process.env['STREAMS_RATE'] ?? 1000)
 const processes = Number(process.env['STREAMS_PROCESSES'] ?? 2)
-/** The longer it runs, the more time there is to catch up. */
+/** Longer runs leave more time between kills for catching up. */
 const killEveryMs = 1000 * Math.max(2, Math.min(10, seconds / 12))
 const partitions = 4
 const total = seconds * rate
@@ -48,15 +48,15 @@ export default shop
 
 const orderOf = (number: number): Order => ({ number, shop: `s${number % 7}`, customer: `c${number % 1000}` })
 const startedAt = Date.now()
-/** The last order of each partition is half an hour later, so that all windows before it close. */
+/** The last order of each partition is half an hour later, so that all earlier windows close. */
 const timeOf = (number: number): number =>
   startedAt + (number < total ? Math.floor((number * 1000) / rate) : 30 * 60_000)
 
-/** What has come out, and whatever is wrong with it. */
+/** Collects the program's output and the violations found in it. */
 class Results {
   readonly counts = new Map<string, number>()
   readonly sums = new Map<string, number>()
-  /** When they were due. */
+  /** The due times of each shop's reminders. */
   readonly reminders = new Map<string, readonly number[]>()
   /** 1 for each order that was joined. */
   readonly isJoined = new Uint8Array(total + partitions)
@@ -89,7 +89,7 @@ class Results {
   }
 }
 
-/** The last orders are half an hour after the first ones, which are no full second. */
+/** The last orders come 30 minutes after the first. Due times are rounded up, so the third reminder is not yet due. */
 const remindersPerShop = 2
 
 function expectedSums(): Map<string, number> {
@@ -107,7 +107,7 @@ async function sendCustomers(producer: Producer<string, unknown>): Promise<void>
   await producer.flush()
 }
 
-/** Those in [from, to), at the rate, or as fast as the cluster takes them. */
+/** Sends the orders in [from, to) at the target rate, or as fast as the cluster accepts them if that is slower. */
 async function sendOrders(producer: Producer<string, unknown>, from: number, to: number): Promise<void> {
   const beganAt = Date.now()
   for (let number = from; number < to; number++) {
@@ -119,7 +119,7 @@ async function sendOrders(producer: Producer<string, unknown>, from: number, to:
   await producer.flush()
 }
 
-/** Kills processes and nodes, and starts them again, until the signal is aborted. Returns how many it killed. */
+/** Kills and restarts processes and nodes until the signal is aborted. Returns a summary. */
 async function killSome(
   cluster: ClusterProcesses,
   running: Child[],
@@ -130,11 +130,11 @@ async function killSome(
   const killed = { processes: 0, nodes: 0 }
   while (!ended.aborted) {
     await new Promise((resolve) => setTimeout(resolve, killEveryMs / 2 + random.below(killEveryMs)))
-    const at = random.below(running.length)
+    const victim = random.below(running.length)
     const node = killed.processes++ % 2 === 0 ? cluster.node(1 + random.below(3)) : undefined
-    running[at]?.process.kill('SIGKILL')
-    await Promise.all([running[at]?.ended, node?.kill()])
-    running[at] = await start()
+    running[victim]?.process.kill('SIGKILL')
+    await Promise.all([running[victim]?.ended, node?.kill()])
+    running[victim] = await start()
     if (node === undefined) continue
     killed.nodes++
     await new Promise((resolve) => setTimeout(resolve, random.below(1000)))
@@ -143,12 +143,12 @@ async function killSome(
   return `${killed.processes} processes and ${killed.nodes} nodes were killed`
 }
 
-t.test('processes and nodes are killed, and every result is right', async (t) => {
+t.test('produces every result exactly once while processes and nodes are killed', async (t) => {
   const cluster = await startCluster({
     set: { 'default.replication.factor': '3', 'min.insync.replicas': '2', 'group.initial.rebalance.delay.ms': '0' },
   })
   const bootstrap = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join()
-  // Below the package, so that it can import it.
+  // The file must be inside the package, so that it can import samsa/streams.
   const file = resolve(`dist-test/tools/streams/shop-${process.pid}.mjs`)
   await writeFile(file, code)
   const start = (): Promise<Child> =>
@@ -180,10 +180,10 @@ t.test('processes and nodes are killed, and every result is right', async (t) =>
   const client = { bootstrapServers: bootstrap, value: json<unknown>() }
   const producer = new Producer({ ...client, key: text })
   await sendCustomers(producer)
-  // A partition that is still empty when the program begins would not hold back the windows.
+  // Seed every partition, because one that is empty at startup would not keep windows open.
   await sendOrders(producer, 0, partitions)
   while (running.length < processes) running.push(await start())
-  await until('all have tasks', () => running.every((child) => child.stderr().includes('Runs ')))
+  await until('all processes have tasks', () => running.every((child) => child.stderr().includes('Running ')))
   const killing = killSome(cluster, running, start, ended.signal)
   const results = new Results()
   const consumer = new Consumer({
@@ -211,7 +211,7 @@ t.test('processes and nodes are killed, and every result is right', async (t) =>
       results.sums.size >= sums.size &&
       results.joined >= total + partitions &&
       results.remindersLeft === 0)
-  await until('all results are there', isDone, (60 + seconds) * 1000).catch((error: unknown) => {
+  await until('all results have arrived', isDone, (60 + seconds) * 1000).catch((error: unknown) => {
     const { counted, joined } = results
     t.comment(running.map((child) => child.stderr()).join('\n'))
     t.fail(`${String(error)}: ${counted} counted, ${results.sums.size} of ${sums.size} sums, ${joined} joined`)
@@ -219,8 +219,8 @@ t.test('processes and nodes are killed, and every result is right', async (t) =>
   t.comment(`and processed: ${perSecond()}`)
   t.strictSame(results.faults.slice(0, 5), [], 'each result came once, and in order')
   const wrong = [...sums].flatMap(([id, sum]) => {
-    const found = results.sums.get(id)
-    return found === sum ? [] : `${id}: ${found}, not ${sum}`
+    const actual = results.sums.get(id)
+    return actual === sum ? [] : `${id}: ${actual}, not ${sum}`
   })
   t.strictSame(wrong.slice(0, 5), [], `${sums.size} windows`)
   t.equal(results.sums.size, sums.size)
@@ -232,8 +232,8 @@ t.test('processes and nodes are killed, and every result is right', async (t) =>
   await reading
   await producer.close()
   const [last] = running
-  // It may have been started a moment ago, and not listen to signals yet.
-  await until('the process runs', () => last?.stderr().includes('Runs ') === true)
+  // The process may have just restarted and not have installed its signal handlers yet.
+  await until('the process runs', () => last?.stderr().includes('Running ') === true)
   last?.process.kill('SIGTERM')
-  t.equal((await last?.ended)?.code, 0, `it ends in order: ${last?.stderr()}`)
+  t.equal((await last?.ended)?.code, 0, `the process shuts down gracefully: ${last?.stderr()}`)
 })

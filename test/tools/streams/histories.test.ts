@@ -1,20 +1,20 @@
-/** Random programs over random histories, and planted bugs that these notice. */
+/** Runs random programs on random input, and checks that this detects planted bugs. */
 import t from 'tap'
 import { json } from '../../../lib/client/api/codecs.ts'
 import { program } from '../../../lib/tools/streams/program.ts'
 import { trial } from '../../../lib/tools/streams/trial.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
-import { faultOf } from './history.ts'
+import { findMismatch } from './history.ts'
 
-t.test('random programs give what a plain computation gives', (t) => {
+t.test('random programs produce the same results as a reference computation', (t) => {
   const first = chooseSeed()
-  const seeds = Array.from({ length: rounds(100) }, (_, at) => first + at)
-  for (const seed of seeds) if (!t.equal(faultOf(seed), undefined, repeatRoundCommand(seed))) break
+  const seeds = Array.from({ length: rounds(100) }, (_, index) => first + index)
+  for (const seed of seeds) if (!t.equal(findMismatch(seed), undefined, repeatRoundCommand(seed))) break
   t.end()
 })
 
-t.test('records join the row that their key had at their time, or else the one that is already there', (t) => {
+t.test('joins each record with the row as of its time, or else with a row that is already in the topic', (t) => {
   const random = seeded(chooseSeed())
   for (let round = 0; round < 50; round++) {
     const streams = program('random')
@@ -24,12 +24,12 @@ t.test('records join the row that their key had at their time, or else the one t
       .leftJoin(rows, (value, row = 0) => [value, row])
       .to('out', json())
     const run = trial(streams)
-    const known = new Map<string, number>()
+    const table = new Map<string, number>()
     const expected: [number, number][] = []
-    /** Records that had no row, until the program processes them. */
+    /** Records whose key had no row when they were sent. Their result is determined when the program processes them. */
     let without: { readonly key: string; readonly result: [number, number] }[] = []
     const read = (): readonly [number, number][] => {
-      for (const { key, result } of without) result[1] = known.get(key) ?? 0
+      for (const { key, result } of without) result[1] = table.get(key) ?? 0
       without = []
       return run.read<[number, number]>('out').map((record) => record.value)
     }
@@ -37,27 +37,27 @@ t.test('records join the row that their key had at their time, or else the one t
       const [key, at] = [`k${random.below(5)}`, value * 1000 + 1e12]
       if (random.below(2) === 0) {
         run.send('in', value, { key, at })
-        const result: [number, number] = [value, known.get(key) ?? 0]
+        const result: [number, number] = [value, table.get(key) ?? 0]
         expected.push(result)
-        if (!known.has(key)) without.push({ key, result })
+        if (!table.has(key)) without.push({ key, result })
       } else if (random.below(4) === 0) {
         run.send('rows', null, { key, at })
-        known.delete(key)
+        table.delete(key)
       } else {
         run.send('rows', value, { key, at })
-        known.set(key, value)
+        table.set(key, value)
       }
       if (random.below(10) === 0) run.crash()
       if (random.below(10) === 0) read()
     }
-    const found = [...read()].sort(([a], [b]) => a - b)
-    const isSame = JSON.stringify(found) === JSON.stringify(expected)
+    const actual = [...read()].sort(([a], [b]) => a - b)
+    const isSame = JSON.stringify(actual) === JSON.stringify(expected)
     t.ok(isSame, `SEED=${random.seed}, round ${round}`)
   }
   t.end()
 })
 
-t.test('rows come again at the same times, however far other partitions are', (t) => {
+t.test('emits reminders at the same times regardless of how far other partitions have advanced', (t) => {
   const random = seeded(chooseSeed())
   const minute = 60_000
   const base = Date.parse('2026-01-01')
@@ -75,19 +75,19 @@ t.test('rows come again at the same times, however far other partitions are', (t
       .to('out', json())
     const run = trial(streams)
     const expected: string[] = []
-    const known = Array.from({ length: 6 }, () => ({ row: 0, due: Infinity }))
+    const reminders = Array.from({ length: 6 }, () => ({ row: 0, due: Infinity }))
     const clocks = Array.from({ length: 3 }, () => base + random.below(300) * minute)
     const remind = (key: number, time: number): void => {
-      const reminder = known[key] as (typeof known)[number]
+      const reminder = reminders[key] as (typeof reminders)[number]
       for (; reminder.due <= time; reminder.due += 10 * minute) expected.push(`k${key} ${reminder.row} ${reminder.due}`)
     }
     for (let count = 0; count < 60; count++) {
-      const key = count < 3 ? count : random.below(known.length)
+      const key = count < 3 ? count : random.below(reminders.length)
       const [partition, row] = [key % 3, random.pick([0, 1 + random.below(9), 1 + random.below(9)])]
       const at = (clocks[partition] ?? 0) + random.below(15 * minute)
       clocks[partition] = at
       remind(key, at)
-      const reminder = known[key] as (typeof known)[number]
+      const reminder = reminders[key] as (typeof reminders)[number]
       if (row === 0) reminder.due = Infinity
       else if (reminder.due === Infinity) reminder.due = Math.ceil(at / 1000) * 1000 + 10 * minute
       reminder.row = row
@@ -97,9 +97,9 @@ t.test('rows come again at the same times, however far other partitions are', (t
     }
     run.advance('1h')
     const end = Math.max(...clocks) + 60 * minute - 5000
-    known.forEach((_, key) => remind(key, end))
-    const found = run.read<[number, number]>('out').map(({ key, value }) => `${key} ${value.join(' ')}`)
-    t.strictSame(found.sort(), expected.sort(), `SEED=${random.seed}, round ${round}`)
+    reminders.forEach((_, key) => remind(key, end))
+    const actual = run.read<[number, number]>('out').map(({ key, value }) => `${key} ${value.join(' ')}`)
+    t.strictSame(actual.sort(), expected.sort(), `SEED=${random.seed}, round ${round}`)
   }
   t.end()
 })
@@ -107,22 +107,22 @@ t.test('rows come again at the same times, however far other partitions are', (t
 const core = 'lib/tools/streams/core'
 
 const bugs: Readonly<Record<string, Edit>> = {
-  'a task below an internal topic takes the highest time, not the lowest': {
+  'a task that reads a repartition topic uses the highest upstream time instead of the lowest': {
     file: `${core}/time.ts`,
     find: 'if (time < lowest) lowest = time',
     replace: 'if (lowest === Infinity || time > lowest) lowest = time',
   },
-  'a record is late by the time of the task, not of its partition': {
+  'repartitioned records get a shifted time': {
     file: `${core}/input-queue.ts`,
     find: 'let time = Math.max(0, record.timestamp)',
     replace: 'let time = Math.max(0, record.timestamp) + (kind === "repartition" ? 7000 : 0)',
   },
-  'late records count': {
+  'late records are aggregated': {
     file: `${core}/steps.ts`,
     find: 'seen > time ?',
     replace: 'seen > time + 1e12 ?',
   },
-  'time is lost in a crash': {
+  'stream time is lost in a crash': {
     file: `${core}/time.ts`,
     find: "if (text === '') return",
     replace: 'if (text !== undefined) return',
@@ -142,41 +142,41 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'return 2 * withinMs + joinGraceMs',
     replace: 'return 0 * withinMs',
   },
-  'sessions that a record connects stay apart': {
+  'sessions that a record connects are not merged': {
     file: `${core}/windows.ts`,
-    find: 'known.filter((session) => touch(session, window))',
-    replace: 'known.filter((session) => touch(session, window)).slice(0, 1)',
+    find: 'stored.filter((session) => touch(session, window))',
+    replace: 'stored.filter((session) => touch(session, window)).slice(0, 1)',
   },
-  'a session that grew is closed at its old end': {
+  'an extended session is closed at its old end': {
     file: `${core}/windows.ts`,
-    find: 'known.filter((session) => closesAt(session) > closedTo)',
-    replace: 'known.slice(0, 0)',
+    find: 'stored.filter((session) => closesAt(session) > closedTo)',
+    replace: 'stored.slice(0, 0)',
   },
-  'a join looks only at its own stretch of time': {
+  'a join ignores the preceding time bucket': {
     file: `${core}/joins.ts`,
     find: 'let bucket = bucketAt(time - withinMs)',
     replace: 'let bucket = bucketAt(time)',
   },
-  'a left join passes on records that were matched later': {
+  'a left join emits records as unmatched that were matched later': {
     file: `${core}/joins.ts`,
     find: 'other.isMatched = true',
     replace: 'other.isMatched ||= false',
   },
-  'a commit is one record too early': {
+  'the committed offset is one too low': {
     file: `${core}/input-queue.ts`,
     find: 'this.#end = nextOffset',
     replace: 'this.#end = nextOffset - 1',
   },
 }
 
-t.test('planted bugs are found', async (t) => {
+t.test('the random programs detect every planted bug', async (t) => {
   for (const [title, edit] of Object.entries(bugs)) {
-    const { faultOf: faultOfMutant } = (await loadMutant(title, [edit], 'test/tools/streams/history.ts')) as {
-      readonly faultOf: typeof faultOf
+    const { findMismatch: findMutantMismatch } = (await loadMutant(title, [edit], 'test/tools/streams/history.ts')) as {
+      readonly findMismatch: typeof findMismatch
     }
     const isFound = Array.from({ length: 400 }, (_, seed) => seed).some((seed) => {
       try {
-        return faultOfMutant(seed) !== undefined
+        return findMutantMismatch(seed) !== undefined
       } catch {
         return true
       }

@@ -1,6 +1,6 @@
 /**
- * Random programs over random histories: partitions that are far apart in time, records out of order and too late,
- * crashes and commits anywhere. The results must be those of a plain computation over all records.
+ * Generates random programs and input: partitions far apart in time, out-of-order and late records, and crashes and
+ * commits at arbitrary points. The results must match a reference computation over all records.
  */
 import { json } from '../../../lib/client/api/codecs.ts'
 import { MemoryState } from '../../../lib/tools/streams/core/memory-state.ts'
@@ -13,7 +13,7 @@ interface Event {
   readonly time: number
 }
 
-/** A value in the plain computation. `seen`: the highest time in its partition when it came. */
+/** A value in the reference computation. `seen` is its partition's highest time when it arrived. */
 interface Item {
   readonly key: string
   readonly value: number
@@ -27,7 +27,7 @@ interface Result {
   readonly start?: number
 }
 
-// As in a database: values come back as bytes, and a range must be read before the task can have it.
+// Make the store behave like the database: values come back as bytes, and a range must be loaded before it is returned.
 const { get, range } = MemoryState.prototype
 let isRead = false
 Object.assign(MemoryState.prototype, {
@@ -45,7 +45,7 @@ const partitions = 3
 const second = 1000
 const minute = 60 * second
 
-/** A stream and what it must have, which steps change together. */
+/** A stream together with its expected contents. Each step transforms both. */
 interface Both {
   readonly stream: Stream<number>
   readonly items: readonly Item[]
@@ -78,7 +78,7 @@ function rekey({ stream, items }: Both, name: string): Both {
 
 const add = (sum: number, value: number): number => sum + value
 
-/** What `final` and joins pass on is never late. */
+/** Creates an item that `final` or a join emits. Such items are never late. */
 function passedOn(key: string, value: number, time: number): Item {
   return { key, value, time, seen: -Infinity }
 }
@@ -86,7 +86,7 @@ function passedOn(key: string, value: number, time: number): Item {
 interface Ending {
   readonly results: readonly Result[]
   readonly late: number
-  /** What further steps get. */
+  /** The input for further steps. */
   readonly both?: Both
 }
 
@@ -98,9 +98,9 @@ function inWindows({ stream, items }: Both, size: number, every: number, grace: 
     for (let start = Math.floor(time / every) * every; start > time - size; start -= every) {
       if (start + size + grace <= seen) continue
       isLate = false
-      const found = sums.get(`${key} ${start}`) ?? { key, start, value: 0 }
-      found.value += value
-      sums.set(`${key} ${start}`, found)
+      const sum = sums.get(`${key} ${start}`) ?? { key, start, value: 0 }
+      sum.value += value
+      sums.set(`${key} ${start}`, sum)
     }
     if (isLate) late++
   }
@@ -110,7 +110,10 @@ function inWindows({ stream, items }: Both, size: number, every: number, grace: 
   return {
     results,
     late,
-    both: { stream: final, items: results.map((each) => passedOn(each.key, each.value, each.start + size - 1)) },
+    both: {
+      stream: final,
+      items: results.map((result) => passedOn(result.key, result.value, result.start + size - 1)),
+    },
   }
 }
 
@@ -118,7 +121,7 @@ function inSessions({ stream, items }: Both, gap: number, grace: number, name: s
   const accepted = items.filter(({ time, seen }) => time + grace >= seen)
   const results: { readonly key: string; readonly start: number; end: number; value: number }[] = []
   for (const { key, value, time } of [...accepted].sort((a, b) => a.time - b.time)) {
-    const last = results.findLast((each) => each.key === key)
+    const last = results.findLast((result) => result.key === key)
     if (last !== undefined && time <= last.end) {
       last.end = time + gap
       last.value += value
@@ -138,19 +141,19 @@ function joined({ stream, items }: Both, within: number, isLeft: boolean, name: 
   const merge = (left: number, right: number | undefined): number => left * 1000 + (right ?? 0)
   const [left, right] = [stream.filter(isOdd), stream.filter((value) => !isOdd(value))]
   const accepted = items.filter(({ time, seen }) => time + 10 * second >= seen)
-  const found = accepted
+  const pairs = accepted
     .filter(({ value }) => isOdd(value))
-    .flatMap((one) => {
+    .flatMap((odd) => {
       const matches = accepted.filter(
-        ({ key, value, time }) => !isOdd(value) && key === one.key && Math.abs(time - one.time) <= within,
+        ({ key, value, time }) => !isOdd(value) && key === odd.key && Math.abs(time - odd.time) <= within,
       )
-      if (matches.length === 0 && isLeft) return passedOn(one.key, merge(one.value, undefined), one.time)
-      return matches.map((other) => passedOn(one.key, merge(one.value, other.value), Math.max(one.time, other.time)))
+      if (matches.length === 0 && isLeft) return passedOn(odd.key, merge(odd.value, undefined), odd.time)
+      return matches.map((other) => passedOn(odd.key, merge(odd.value, other.value), Math.max(odd.time, other.time)))
     })
   const result = isLeft
     ? left.leftJoin(right, `${within}ms`, merge, name)
     : left.join(right, `${within}ms`, merge, name)
-  return { results: found, late: items.length - accepted.length, both: { stream: result, items: found } }
+  return { results: pairs, late: items.length - accepted.length, both: { stream: result, items: pairs } }
 }
 
 function counted({ stream, items }: Both): Ending {
@@ -162,10 +165,10 @@ function counted({ stream, items }: Both): Ending {
   return { results, late: 0, both: { stream: stream.count().updates(), items: [] } }
 }
 
-/** Ends with one or two steps that have state. */
+/** Appends one or two stateful steps. */
 function ending(random: Seeded, both: Both): Ending {
   const grace = random.pick([1, 5, 20]) * second
-  const one = (from: Both, name: string): Ending => {
+  const addStep = (from: Both, name: string): Ending => {
     switch (random.below(4)) {
       case 0: {
         const every = random.pick([minute, 90 * second])
@@ -178,21 +181,21 @@ function ending(random: Seeded, both: Both): Ending {
     }
   }
   if (random.below(6) === 0) return counted(both)
-  const first = one(both, 'first')
+  const first = addStep(both, 'first')
   if (first.both === undefined || random.below(2) === 0) return first
   const isAgain = random.below(2) === 0
-  const next = one(isAgain ? rekey(first.both, 'again') : first.both, 'second')
+  const next = addStep(isAgain ? rekey(first.both, 'again') : first.both, 'second')
   return { ...next, late: first.late + next.late }
 }
 
-/** Partitions are up to a year apart, as when some are read faster than others. */
+/** Generates input whose partitions are up to 300 days apart, as when some are read faster than others. */
 function randomEvents(random: Seeded): readonly (Event & { readonly partition: number })[] {
   const base = Date.parse('2025-01-10')
   const far = random.pick([0, 5 * minute, 300 * 24 * 60 * minute])
   const clocks = Array.from({ length: partitions }, () => base + random.below(far + 1))
   const step = random.pick([second, 15 * second])
   return Array.from({ length: 20 + random.below(60) }, (_, number) => {
-    // Each partition begins with a record: one that has none yet holds nobody back.
+    // Start with one record per partition, because an empty partition does not hold back stream time.
     const partition = number < partitions ? number : random.below(partitions)
     const clock = (clocks[partition] ?? 0) + random.below(step)
     clocks[partition] = clock
@@ -211,8 +214,8 @@ function resultsOf(run: Trial): Result[] {
   })
 }
 
-/** What is wrong after the history of this seed; undefined if nothing is. */
-export function faultOf(seed: number): string | undefined {
+/** Runs the history of a seed. Returns a description of the mismatch, or undefined if the results are correct. */
+export function findMismatch(seed: number): string | undefined {
   const random = seeded(seed)
   const events = randomEvents(random)
   const highest = new Map<number, number>()
@@ -239,12 +242,12 @@ export function faultOf(seed: number): string | undefined {
   run.read('out')
   run.crash()
   run.advance('1h')
-  const [found, wanted] = [textOf(resultsOf(run)), textOf(expected.results)]
+  const [actual, reference] = [textOf(resultsOf(run)), textOf(expected.results)]
   const difference = [
-    ...found.filter((each) => !wanted.includes(each)).map((each) => `+ ${each}`),
-    ...wanted.filter((each) => !found.includes(each)).map((each) => `- ${each}`),
+    ...actual.filter((line) => !reference.includes(line)).map((line) => `+ ${line}`),
+    ...reference.filter((line) => !actual.includes(line)).map((line) => `- ${line}`),
   ]
-  if (difference.length > 0 || found.length !== wanted.length)
-    return `${found.length} results instead of ${wanted.length}\n${difference.slice(0, 10).join('\n')}`
+  if (difference.length > 0 || actual.length !== reference.length)
+    return `${actual.length} results instead of ${reference.length}\n${difference.slice(0, 10).join('\n')}`
   return run.late === expected.late ? undefined : `${run.late} late records instead of ${expected.late}`
 }

@@ -1,4 +1,4 @@
-/** Each operator by itself, with records as a user would send them. */
+/** Tests each operator on its own through the public API. */
 import t from 'tap'
 import { json, text } from '../../../lib/client/api/codecs.ts'
 import { keyBytes, keyText } from '../../../lib/tools/streams/core/keys.ts'
@@ -12,7 +12,7 @@ interface Order {
   readonly customer: string
 }
 
-/** A program in a trial. */
+/** Builds a program and starts it in a trial. */
 function start(build: (streams: Program) => void, options: ProgramOptions & TrialOptions = {}): Trial {
   const streams = program('test', options)
   build(streams)
@@ -21,7 +21,7 @@ function start(build: (streams: Program) => void, options: ProgramOptions & Tria
 
 const values = (run: Trial, topic = 'out'): unknown[] => run.read(topic).map(({ value }) => value)
 
-t.test('filter, map, flatMap and merge pass values on, with key, time and headers', (t) => {
+t.test('filter, map, flatMap and merge preserve the key and time', (t) => {
   const run = start((streams) => {
     const words = streams.stream('in', text).flatMap((line) => line.split(' '))
     const long = words.filter((word, { key }) => word.length > 3 && key === 'k')
@@ -33,7 +33,7 @@ t.test('filter, map, flatMap and merge pass values on, with key, time and header
   t.end()
 })
 
-t.test('keys that are no text stay apart, and as they are', (t) => {
+t.test('keeps binary keys distinct and unchanged', (t) => {
   const run = start((streams) => {
     const words = streams.stream('in', text)
     words.to('out', text)
@@ -47,7 +47,7 @@ t.test('keys that are no text stay apart, and as they are', (t) => {
   t.end()
 })
 
-t.test('a record of the far future fails alone', (t) => {
+t.test('rejects only the record whose time is too far in the future', (t) => {
   const run = start(
     (streams) => void streams.stream('in', text).window({ every: '1m' }).count().final().to('out', json()),
     { errors: { topic: 'errors' } },
@@ -60,7 +60,7 @@ t.test('a record of the far future fails alone', (t) => {
   t.end()
 })
 
-t.test('without keyBy, records of one word count on every partition', (t) => {
+t.test('counts a key separately in each partition unless keyBy is used', (t) => {
   const lines = (isKeyed: boolean): Trial =>
     start((streams) => {
       const words = streams.stream('lines', text)
@@ -71,11 +71,11 @@ t.test('without keyBy, records of one word count on every partition', (t) => {
   for (const run of [right, wrong])
     for (const partition of [0, 1, 2]) run.send('lines', 'word', { key: 'a', partition })
   t.strictSame(values(right), [1, 2, 3])
-  t.strictSame(values(wrong), [1, 1, 1], 'and a trial shows it')
+  t.strictSame(values(wrong), [1, 1, 1], 'a trial exposes the missing keyBy')
   t.end()
 })
 
-t.test('updates says what was before, even if the program changes its sum in place', (t) => {
+t.test('passes the previous value to updates even if the aggregate is mutated in place', (t) => {
   const run = start((streams) => {
     const sums = streams.stream('in', json<number>()).aggregate(
       () => ({ sum: 0 }),
@@ -91,7 +91,7 @@ t.test('updates says what was before, even if the program changes its sum in pla
   t.end()
 })
 
-t.test('tables: rows change, are deleted, and join records that come later', (t) => {
+t.test('joins records with the current rows of a table as rows change and are deleted', (t) => {
   const run = start((streams) => {
     const names = streams.table('customers', text)
     const orders = streams.stream('orders', json<Order>()).keyBy('customer', ({ customer }) => customer)
@@ -115,7 +115,7 @@ t.test('tables: rows change, are deleted, and join records that come later', (t)
   t.end()
 })
 
-t.test('a join brings topics with different numbers of partitions together', (t) => {
+t.test('joins topics that have different partition counts', (t) => {
   const build = (streams: Program): void => {
     const names = streams.table('customers', text)
     streams
@@ -132,7 +132,7 @@ t.test('a join brings topics with different numbers of partitions together', (t)
   t.end()
 })
 
-t.test('a stream can be joined with what was counted of it', (t) => {
+t.test('joins a stream with an aggregate of itself', (t) => {
   const run = start((streams) => {
     const orders = streams.stream('orders', text)
     const counts = orders.keyBy('all', (_, { key }) => key ?? '').count()
@@ -142,25 +142,25 @@ t.test('a stream can be joined with what was counted of it', (t) => {
   run.send('orders', 'x', { key: 'a' })
   t.equal(values(run).length, 1)
   run.advance('2m')
-  t.strictSame(values(run, 'closed'), [1], 'and its time goes on')
+  t.strictSame(values(run, 'closed'), [1], 'stream time still advances')
   t.end()
 })
 
-t.test('a join finds all records of a key that has many', (t) => {
+t.test('finds all matches of a key that has many buffered records', (t) => {
   const run = start((streams) => {
     const orders = streams.stream('orders', json<number>())
     orders.leftJoin(streams.stream('views', json<number>()), '1m', (order, view) => [order, view]).to('out', json())
   })
-  const numbers = Array.from({ length: 170 }, (_, at) => at)
-  for (const each of numbers) run.send('orders', each, { key: 'a.b' })
+  const numbers = Array.from({ length: 170 }, (_, index) => index)
+  for (const number of numbers) run.send('orders', number, { key: 'a.b' })
   run.send('views', 1, { key: 'a.b' })
   run.send('orders', 170, { key: 'a.c' })
   run.advance('10m')
-  t.strictSame(values(run), [...numbers.map((each) => [each, 1]), [170, null]])
+  t.strictSame(values(run), [...numbers.map((number) => [number, 1]), [170, null]])
   t.end()
 })
 
-t.test('a row comes again every hour until it is deleted', (t) => {
+t.test('emits a row every hour until it is deleted', (t) => {
   const run = start((streams) => {
     streams
       .stream('sensors', json<boolean>())
@@ -184,14 +184,14 @@ t.test('a row comes again every hour until it is deleted', (t) => {
   send(false, '14:00:10')
   send(true, '14:30')
   run.advance('1d')
-  t.strictSame(values(run), ['a 2 13:00:10', 'a 2 14:00:10'], 'and no more once the sensor is up')
+  t.strictSame(values(run), ['a 2 13:00:10', 'a 2 14:00:10'], 'reminders stop once the sensor is up')
   const ofWindows = (streams: Program): unknown => streams.stream('in', text).window({ every: '1m' }).count().every()
-  assertThrows(t, () => start(ofWindows), { message: /one for each window/ })
-  assertThrows(t, () => start((streams) => streams.table('in', text).every('1500ms')), { message: /full seconds/ })
+  assertThrows(t, () => start(ofWindows), { message: /several rows per key/ })
+  assertThrows(t, () => start((streams) => streams.table('in', text).every('1500ms')), { message: /whole seconds/ })
   t.end()
 })
 
-t.test('a window closes on a quiet topic, and only once', (t) => {
+t.test('closes a window exactly once when its topic is idle', (t) => {
   const run = start((streams) => {
     const windows = streams.stream('in', text).window({ every: '1m', grace: '10s', late: 'late' }).count()
     windows.final().to('final', json())
@@ -201,9 +201,9 @@ t.test('a window closes on a quiet topic, and only once', (t) => {
   run.send('in', 'b', { key: 'k', at: '12:01:05' })
   run.send('in', 'c', { key: 'k', at: '12:00:59' })
   t.strictSame(values(run, 'final'), [])
-  t.strictSame(values(run), [1, 1, 2], 'updates come at once')
+  t.strictSame(values(run), [1, 1, 2], 'updates are emitted immediately')
   run.advance('5s')
-  t.strictSame(values(run, 'final'), [], 'the clock counts from when nothing came for 5 s')
+  t.strictSame(values(run, 'final'), [], 'time follows the clock only after 5 s without records')
   run.advance('5s')
   t.strictSame(values(run, 'final'), [2])
   run.advance('2m')
@@ -215,7 +215,7 @@ t.test('a window closes on a quiet topic, and only once', (t) => {
   t.end()
 })
 
-t.test('a window closes for all of its keys', (t) => {
+t.test('closes a window for all of its keys', (t) => {
   const run = start((streams) => streams.stream('in', text).window({ every: '1m' }).count().final().to('out', json()))
   for (let key = 0; key < 20_000; key++) run.send('in', 'a', { key: String(key) })
   run.advance('2m')
@@ -223,7 +223,7 @@ t.test('a window closes for all of its keys', (t) => {
   t.end()
 })
 
-t.test('a window that closed before a crash stays closed, also where only a table is read', (t) => {
+t.test('keeps a window closed after a crash, even if the only input is a table', (t) => {
   const run = start((streams) => {
     const changes = streams.table('in', text).updates()
     changes.window({ every: '1m' }).count().final().to('out', json())
@@ -238,7 +238,7 @@ t.test('a window that closed before a crash stays closed, also where only a tabl
   t.end()
 })
 
-t.test('without idleAfter, only records move time', (t) => {
+t.test('advances time only with records if idleAfter is false', (t) => {
   const build = (streams: Program): void =>
     streams
       .stream('in', text)
@@ -252,11 +252,11 @@ t.test('without idleAfter, only records move time', (t) => {
   run.advance('1h')
   t.strictSame(values(run), [])
   run.send('in', 'b', { at: '12:02', partition: 0 })
-  t.strictSame(values(run), [1], 'partitions without records hold nobody back')
+  t.strictSame(values(run), [1], 'empty partitions do not hold back stream time')
   t.end()
 })
 
-t.test('errors stop the program, or go to a topic with the reason', (t) => {
+t.test('stops at a failing record, or sends it to the dead-letter topic', (t) => {
   const build = (streams: Program): void => streams.stream('in', json<number>()).count().to('out', json())
   const stopped = start(build)
   stopped.send('in', 1, { partition: 1 })
@@ -272,7 +272,7 @@ t.test('errors stop the program, or go to a topic with the reason', (t) => {
   t.end()
 })
 
-t.test('a record that fails half-way leaves nothing behind', (t) => {
+t.test('rolls back the effects of a record that fails partway through', (t) => {
   const build = (streams: Program): void => {
     const numbers = streams.stream('in', json<number>())
     const windows = numbers.window({ every: '1m', late: 'late' }).count('in-windows')
@@ -299,7 +299,7 @@ t.test('a record that fails half-way leaves nothing behind', (t) => {
     ],
   )
   t.strictSame(values(run, 'errors').sort(), [2, 3, 5])
-  t.equal(run.late, 0, 'a record that failed is not late, too')
+  t.equal(run.late, 0, 'a failed record is not also counted as late')
   t.strictSame(values(run, 'late'), [])
 
   const stopped = start(build)
@@ -309,7 +309,7 @@ t.test('a record that fails half-way leaves nothing behind', (t) => {
   t.end()
 })
 
-t.test('mistakes are reported before anything runs', (t) => {
+t.test('reports invalid programs before anything runs', (t) => {
   const mistakes: readonly (readonly [RegExp, (streams: Program) => void])[] = [
     [
       /Two steps use the name "in-count"/,
@@ -337,7 +337,7 @@ t.test('mistakes are reported before anything runs', (t) => {
     ],
     [/"10" is not a duration/, (streams) => streams.stream('in', text).window({ every: '10' as '10m' })],
     [/name is invalid/, (streams) => streams.stream('in', text).count('a b')],
-    [/Nothing uses .*keyBy\("x"\)/, (streams) => streams.stream('in', text).keyBy('x', (value) => value)],
+    [/No step uses .*keyBy\("x"\)/, (streams) => streams.stream('in', text).keyBy('x', (value) => value)],
     [
       /its records come from that table/,
       (streams) => {
@@ -353,7 +353,7 @@ t.test('mistakes are reported before anything runs', (t) => {
   t.end()
 })
 
-t.test('a topic of last year gives what it gave when it was new', (t) => {
+t.test('produces the same results when old data is replayed', (t) => {
   const build = (streams: Program): void =>
     streams
       .stream('in', text)
@@ -362,10 +362,10 @@ t.test('a topic of last year gives what it gave when it was new', (t) => {
       .count()
       .final()
       .to('out', json())
-  // A partition has a record each ten seconds, and now and then one that is 90 seconds behind.
-  const records = Array.from({ length: 300 }, (_, at) => ({
-    partition: at % 3,
-    at: Date.parse('2025-01-01') + at * 10_000 - (at % 7 === 0 ? 90_000 : 0),
+  // A record arrives every ten seconds, and every seventh one is 90 seconds late.
+  const records = Array.from({ length: 300 }, (_, index) => ({
+    partition: index % 3,
+    at: Date.parse('2025-01-01') + index * 10_000 - (index % 7 === 0 ? 90_000 : 0),
   }))
   const send = (run: Trial, list: typeof records): void => list.forEach((record) => run.send('in', 'word', record))
   const fresh = start(build, { start: '2025-01-01' })
@@ -375,21 +375,21 @@ t.test('a topic of last year gives what it gave when it was new', (t) => {
   }
   const replayed = start(build)
   for (const partition of [2, 0, 1]) {
-    // The others have not begun: they have records, but are not read yet.
+    // Give every partition its first record, as if the other partitions had data that is not read yet.
     if (partition === 2)
       send(
         replayed,
-        records.filter((_, at) => at < 3),
+        records.filter((_, index) => index < 3),
       )
     send(
       replayed,
-      records.filter((record, at) => at >= 3 && record.partition === partition),
+      records.filter((record, index) => index >= 3 && record.partition === partition),
     )
     replayed.read('out')
   }
   for (const run of [fresh, replayed]) run.advance('1h')
   t.ok(fresh.late > 0, 'some records are late')
-  t.equal(replayed.late, fresh.late, 'the same')
+  t.equal(replayed.late, fresh.late, 'the same number of records is late')
   t.strictSame(
     replayed.read('out').map(({ value, time }) => [time, value]),
     fresh.read('out').map(({ value, time }) => [time, value]),

@@ -1,6 +1,6 @@
 /**
- * `KEYS=1000000 node dist-test/tools/streams/restore.bench.js`: how soon a stream processor with 1 KB of state for each
- * key works on after it was killed: with its state directory, and without, when it reads the state from the cluster.
+ * `KEYS=1000000 node dist-test/tools/streams/restore.bench.js` measures how soon a program with 1 KB of state per key
+ * resumes after it is killed: with its state directory, and without it, when it must restore from the changelog.
  */
 import { rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -42,7 +42,7 @@ const consumer = new Consumer({
   isolation: 'read-committed',
 })
 const marks = consumer[Symbol.asyncIterator]()
-// Below the package, so that it can import it.
+// The file must be inside the package, so that it can import samsa/streams.
 const file = resolve('dist-test/tools/streams/values.mjs')
 const folder = join(cluster.folder, 'state')
 let child: Child | undefined
@@ -51,7 +51,7 @@ const start = (): Promise<Child> =>
   startChild(process.execPath, [program, 'stream', 'run', file, '--bootstrap', bootstrapServers, '--dir', folder])
 const seconds = (since: number): string => `${((performance.now() - since) / 1000).toFixed(1)} s`
 
-/** Resolves once everything that was sent before is processed. */
+/** Resolves once all previously sent records have been processed. */
 async function processed(): Promise<void> {
   for (let partition = 0; partition < partitions; partition++)
     await producer.send('keys', { key: `mark ${partition}`, value: 'mark', partition })
@@ -63,7 +63,7 @@ try {
   child = await start()
   await processed()
   const filling = performance.now()
-  // What the program itself would write for these keys, which come in no order.
+  // Write the changelog records that the program would write for these keys, in pseudo-random key order.
   for (let number = 0; number < keys; number++) {
     const key = entryKey(Buffer.alloc(0), 0, (Math.imul(number, 2_654_435_761) >>> 0).toString(36))
     await changelog.enqueue('values-keys-aggregate-changelog', { key, value, partition: number % partitions })

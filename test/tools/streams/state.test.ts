@@ -1,4 +1,4 @@
-/** State on disk: the same as a plain map, whatever is committed when; and back after a process has lost it. */
+/** The on-disk state must behave like a plain map whenever commits happen, and must be restored after it is lost. */
 import { join } from 'node:path'
 import t from 'tap'
 import { deleteRecords } from '../../../lib/client/admin/topics.ts'
@@ -16,7 +16,7 @@ import { StateDatabase } from '../../../lib/tools/streams/state/state-database.t
 import { CacheBudget, TaskState } from '../../../lib/tools/streams/state/task-state.ts'
 import type { RunOptions } from '../../../lib/tools/streams/worker/run.ts'
 import { Standbys } from '../../../lib/tools/streams/worker/standbys.ts'
-import type { TaskPorts } from '../../../lib/tools/streams/worker/task-opener.ts'
+import type { TaskDeps } from '../../../lib/tools/streams/worker/task-opener.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
@@ -25,14 +25,14 @@ import { until, within } from '../../support/waiting.ts'
 const textOf = (entries: readonly StateEntry[]): readonly string[] =>
   entries.map(({ bucket, key, value }) => `${bucket} ${key} ${String(value)}`)
 
-t.test('random changes, commits and restarts', async (t) => {
+t.test('behaves like a map under random changes, commits and restarts', async (t) => {
   const random = seeded(chooseSeed())
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const stores: readonly Store[] = [{ name: 'sums', changelog: 'sums-changelog', isTable: false, isJoined: false }]
   let database = await StateDatabase.openFree(folder, systemClock, systemRandom)
   const { id } = database
-  // So small that most entries are read from disk again.
+  // The cache is so small that most entries are read from disk.
   const open = (): Promise<TaskState> => TaskState.open(database, stores, 1, new CacheBudget(2000))
   let state = await open()
   const model = new Map<number, Map<string, string>>()
@@ -48,33 +48,35 @@ t.test('random changes, commits and restarts', async (t) => {
   }
   for (let step = 0; step < 5000; step++) {
     const [bucket, key] = [random.below(6), `${['k', '\uDC80', 'é'][random.below(3)]}${random.below(10)}`]
-    const known = model.get(bucket)
+    const expectedBucket = model.get(bucket)
     switch (random.below(9)) {
       case 0:
       case 1:
       case 2:
         state.put('sums', bucket, key, String(step))
-        model.set(bucket, new Map(known).set(key, String(step)))
+        model.set(bucket, new Map(expectedBucket).set(key, String(step)))
         break
       case 3:
         state.delete('sums', bucket, key)
-        known?.delete(key)
+        expectedBucket?.delete(key)
         break
       case 4: {
         const [from, to] = [random.below(4), random.below(9) === 0 ? 1e18 : 2 + random.below(5)]
-        let found = state.range('sums', from, to)
-        if (found === undefined) {
+        let actual = state.range('sums', from, to)
+        if (actual === undefined) {
           const loading = state.loaded()
           if (random.below(2) === 0) await commit()
           await loading
-          found = state.range('sums', from, to)
+          actual = state.range('sums', from, to)
         }
         const expected = [...model]
-          .filter(([each]) => each >= from && each < to)
-          .flatMap(([each, entries]) => Array.from(entries, ([name, value]) => ({ bucket: each, key: name, value })))
+          .filter(([number]) => number >= from && number < to)
+          .flatMap(([number, entries]) =>
+            Array.from(entries, ([name, value]) => ({ bucket: number, key: name, value })),
+          )
           .sort((a, b) => a.bucket - b.bucket || (a.key < b.key ? -1 : 1))
-        if (textOf(found ?? []).join() !== textOf(expected).join()) {
-          t.strictSame(textOf(found ?? []), textOf(expected), `range [${from}, ${to}) in step ${step}`)
+        if (textOf(actual ?? []).join() !== textOf(expected).join()) {
+          t.strictSame(textOf(actual ?? []), textOf(expected), `range [${from}, ${to}) in step ${step}`)
           return database.close()
         }
         break
@@ -94,25 +96,25 @@ t.test('random changes, commits and restarts', async (t) => {
       case 7: {
         const attempt = new ReversibleState(state)
         attempt.begin()
-        for (const each of [key, `k${random.below(30)}`, key])
-          if (random.below(2) === 0) attempt.put('sums', bucket, each, 'undone')
-          else attempt.delete('sums', bucket, each)
+        for (const changedKey of [key, `k${random.below(30)}`, key])
+          if (random.below(2) === 0) attempt.put('sums', bucket, changedKey, 'undone')
+          else attempt.delete('sums', bucket, changedKey)
         attempt.undo()
         break
       }
       default: {
         const value = state.get('sums', bucket, key)
-        if ((value === undefined ? undefined : String(value)) === known?.get(key)) break
-        t.equal(String(value), known?.get(key), `${bucket} ${key} in step ${step}`)
+        if ((value === undefined ? undefined : String(value)) === expectedBucket?.get(key)) break
+        t.equal(String(value), expectedBucket?.get(key), `${bucket} ${key} in step ${step}`)
         return database.close()
       }
     }
   }
-  t.equal(database.id, id, 'it keeps its id')
+  t.equal(database.id, id, 'the database keeps its id')
   await database.close()
 })
 
-t.test('it comes from disk, from a standby, or from the changelog', async (t) => {
+t.test('restores state from disk, from a standby or from the changelog', async (t) => {
   const partitions = 2
   await using cluster = await createCluster({ topics: { lines: { partitions }, counts: {} } })
   const folder = await temporaryFolder()
@@ -135,11 +137,11 @@ t.test('it comes from disk, from a standby, or from the changelog', async (t) =>
       signal: ended.signal,
       onMessage: (message) => messages.push(message),
     })
-    /** How many changes were restored when it got all tasks. */
+    /** Waits until the process has all tasks, and returns the number of changes that it restored. */
     const restored = (): Promise<number> =>
       until(`${name} has all tasks`, () => {
-        const found = messages.map((message) => /^Runs 4 of 4 tasks\. Restored (\d+)/.exec(message)).find(Boolean)
-        return found ? Number(found[1]) : undefined
+        const match = messages.map((message) => /^Running 4 of 4 tasks\. Restored (\d+)/.exec(message)).find(Boolean)
+        return match ? Number(match[1]) : undefined
       })
     const stop = async (): Promise<void> => {
       ended.abort()
@@ -147,7 +149,7 @@ t.test('it comes from disk, from a standby, or from the changelog', async (t) =>
     }
     return { messages, restored, stop }
   }
-  /** The others may take over. */
+  /** Expires the sessions of stopped processes, so that others can take over. */
   const endSessions = (): Promise<void> => cluster.advance('15s')
 
   const producer = new Producer({ bootstrapServers: cluster.bootstrap })
@@ -155,7 +157,7 @@ t.test('it comes from disk, from a standby, or from the changelog', async (t) =>
   await producer.send('lines', lines)
   await producer.close()
   const first = await start('a')
-  t.equal(await first.restored(), 0, 'there is nothing yet')
+  t.equal(await first.restored(), 0, 'the first run has nothing to restore')
   const admin = new Admin({ bootstrapServers: cluster.bootstrap })
   await until('all words are counted', async () => {
     const [end] = await admin.listOffsets([{ topic: 'counts', partition: 0 }], 'latest')
@@ -164,32 +166,34 @@ t.test('it comes from disk, from a standby, or from the changelog', async (t) =>
   await admin.close()
   await first.stop()
   const again = await start('a')
-  t.equal(await again.restored(), 0, 'on disk')
+  t.equal(await again.restored(), 0, 'a restart uses the state on disk')
   await again.stop()
 
   await endSessions()
   const other = await start('b')
-  t.ok((await other.restored()) >= 100, 'from the changelog')
+  t.ok((await other.restored()) >= 100, 'a new process restores from the changelog')
   await other.stop()
   const database = await StateDatabase.openFree(join(folder, 'b', 'words'), systemClock, systemRandom)
   const store: Store = { name: 'word-count', changelog: 'words-word-count-changelog', isTable: false, isJoined: false }
   for (let partition = 0; partition < partitions; partition++) {
-    const known = database.position({ store, partition })
-    if (known !== undefined) await database.write([], [{ store, partition, ...known, at: 0 }])
+    const position = database.position({ store, partition })
+    if (position !== undefined) await database.write([], [{ store, partition, ...position, at: 0 }])
   }
   await database.close()
   const old = await start('b')
-  t.ok((await old.restored()) >= 100, 'from the changelog, if it is so old that deletions may be missing')
+  t.ok((await old.restored()) >= 100, 'state that may have missed tombstones is restored from the changelog')
 
   const standby = await start('c', { standby: true })
-  await until('both have tasks', () => standby.messages.some((message) => /^Runs [1-4] of 4/.test(message)))
+  await until('both processes have tasks', () =>
+    standby.messages.some((message) => /^Running [1-4] of 4/.test(message)),
+  )
   await old.stop()
   await endSessions()
-  t.equal(await standby.restored(), 0, 'a standby has it')
+  t.equal(await standby.restored(), 0, 'a standby has nothing to restore')
   await standby.stop()
 })
 
-t.test('records of a table are deleted while it is read', async (t) => {
+t.test('restores a table whose records are deleted during the restore', async (t) => {
   await using cluster = await createCluster({ topics: { rows: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()
@@ -197,19 +201,19 @@ t.test('records of a table are deleted while it is read', async (t) => {
   await using producer = new Producer({ ...client, key: text })
   await producer.send(
     'rows',
-    Array.from({ length: 10 }, (_, at) => ({ key: `${at}`, value: 'x' })),
+    Array.from({ length: 10 }, (_, index) => ({ key: `${index}`, value: 'x' })),
   )
   const connection = openCluster({ ...client, clientId: 'test' })
   const database = await StateDatabase.openFree(folder, systemClock, systemRandom)
   const clear = database.clear.bind(database)
-  // Called when the reader knows the first offset, and before it reads from there.
-  database.clear = async (of) => {
-    await clear(of)
+  // `clear` is called after the reader has fetched the log start offset and before it reads from there.
+  database.clear = async (target) => {
+    await clear(target)
     await deleteRecords(connection, 'rows', 0, 4, 10_000)
   }
   const changelogs = new ChangelogReader(connection, database, (error) => t.fail(String(error)))
   const store: Store = { name: 'rows', changelog: 'rows', isTable: true, isJoined: false }
-  await within('the rest is read', changelogs.restore({ store, partition: 0 }))
+  await within('the remaining records are restored', changelogs.restore({ store, partition: 0 }))
   const state = await TaskState.open(database, [store], 0, new CacheBudget(1e6))
   t.strictSame(
     ['3', '4', '9'].map((key) => state.get('rows', 0, key)?.toString()),
@@ -220,8 +224,8 @@ t.test('records of a table are deleted while it is read', async (t) => {
   await database.close()
 })
 
-t.test('standbys of a program that has failed end with it', async (t) => {
-  const ports = {
+t.test('stops following standby tables once the changelog reader is closed', async (t) => {
+  const deps = {
     plan: {
       program: 'rows',
       parts: [{ stores: [{ name: 'rows', changelog: 'rows', isTable: true, isJoined: false }], partitions: 1 }],
@@ -229,10 +233,10 @@ t.test('standbys of a program that has failed end with it', async (t) => {
     cluster: { delay: () => Promise.resolve() },
     changelogs: { isClosed: true },
   }
-  await new Standbys(ports as unknown as TaskPorts, (error) => t.fail(error.message)).followTables()
+  await new Standbys(deps as unknown as TaskDeps, (error) => t.fail(error.message)).followTables()
 })
 
-t.test('records that wait for a commit come out as they went in, but for those that were taken back', (t) => {
+t.test('the outbox returns records unchanged, except for those that were truncated', (t) => {
   const outbox = new Outbox()
   const header = [['h', 'x']] as const
   const records: readonly OutputRecord[] = [

@@ -1,4 +1,4 @@
-/** Tables that were filled after the records that they are joined with. */
+/** Tests joins with tables that were written after the stream's records. */
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
@@ -8,8 +8,8 @@ import { Consumer } from '../../../lib/client/api/consumer.ts'
 import type { RecordStream } from '../../../lib/client/consumer/fetched-batches.ts'
 import { LeaderEpochs } from '../../../lib/client/consumer/leader-epochs.ts'
 import { MemoryState } from '../../../lib/tools/streams/core/memory-state.ts'
-import { PartTask } from '../../../lib/tools/streams/core/task.ts'
-import type { Part } from '../../../lib/tools/streams/core/types.ts'
+import { SubtopologyTask } from '../../../lib/tools/streams/core/task.ts'
+import type { Subtopology } from '../../../lib/tools/streams/core/types.ts'
 import { planOf } from '../../../lib/tools/streams/plan.ts'
 import { program } from '../../../lib/tools/streams/program.ts'
 import type { TaskState } from '../../../lib/tools/streams/state/task-state.ts'
@@ -19,20 +19,20 @@ import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.test('a table is read to its end before the first join', async (t) => {
+t.test('reads a table to its end before the first join', async (t) => {
   await using cluster = await createCluster({ topics: { orders: { partitions: 3 }, customers: {}, enriched: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   await using producer = new Producer({ ...client, key: text, value: json<string>() })
-  const numbers = Array.from({ length: 500 }, (_, at) => at)
+  const numbers = Array.from({ length: 500 }, (_, index) => index)
   await producer.send(
     'orders',
-    numbers.map((at) => ({ key: `${at}`, value: `c${at % 100}` })),
+    numbers.map((index) => ({ key: `${index}`, value: `c${index % 100}` })),
   )
   await producer.send(
     'customers',
-    numbers.map((at) => ({ key: `c${at % 100}`, value: `name ${at}` })),
+    numbers.map((index) => ({ key: `c${index % 100}`, value: `name ${index}` })),
   )
   await using other = new Producer({ ...client, key: text, value: json<string>(), transactionalId: 'import' })
   const open = await other.beginTransaction()
@@ -62,21 +62,21 @@ t.test('a table is read to its end before the first join', async (t) => {
   const results = consumer[Symbol.asyncIterator]()
   const next = async (): Promise<string> => String((await results.next()).value?.value)
   await run(async () => {
-    const found: string[] = []
-    while (found.length < numbers.length) found.push(await next())
-    const expected = numbers.map((at) => `c${at % 100} name ${400 + (at % 100)}`)
-    t.strictSame(found.sort(), expected.sort(), 'also behind an open transaction')
+    const actual: string[] = []
+    while (actual.length < numbers.length) actual.push(await next())
+    const expected = numbers.map((index) => `c${index % 100} name ${400 + (index % 100)}`)
+    t.strictSame(actual.sort(), expected.sort(), 'an open transaction in the table does not block the join')
   })
 
   await open.abort()
   await producer.send('orders', [{ key: '500', value: 'new' }])
   await producer.send('customers', [{ key: 'new', value: 'Ann' }])
-  await run(async () => void t.equal(await next(), 'new Ann', 'also what came while it did not run'))
-  assertMatch(t, messages.at(-1), /Restored [0-3] changes/, 'without reading the rest again')
+  await run(async () => void t.equal(await next(), 'new Ann', 'a row written while the program was stopped is joined'))
+  assertMatch(t, messages.at(-1), /Restored [0-3] changes/, 'the rest of the table is not read again')
   await consumer.close()
 })
 
-t.test('no record overtakes a row that was stored before it', async (t) => {
+t.test('does not let a record overtake a row that was written before it', async (t) => {
   const visits = program('visits')
   const people = visits.table('people', text)
   visits
@@ -84,7 +84,7 @@ t.test('no record overtakes a row that was stored before it', async (t) => {
     .join(people, (_, name) => name)
     .to('named', text)
   const plan = planOf(visits.graph, () => 1)
-  const [part] = plan.parts as [Part]
+  const [part] = plan.parts as [Subtopology]
   const state = Object.assign(new MemoryState(), { take: () => [], loaded: () => Promise.resolve(), changedBytes: 0 })
   const inputs = ['people', 'visits'].map((topic) => ({
     topic,
@@ -99,7 +99,7 @@ t.test('no record overtakes a row that was stored before it', async (t) => {
     inputs,
     now: 0,
     startedWith: '{}',
-    task: new PartTask(plan, part, 0, state, []),
+    task: new SubtopologyTask(plan, part, 0, state, []),
     state: state as unknown as TaskState,
   })
   const batch = (topic: string, value: string, timestamp: number): RecordStream => {
@@ -108,7 +108,7 @@ t.test('no record overtakes a row that was stored before it', async (t) => {
   }
   const add = (to: RunningTask, next: RecordStream): void => {
     to.add(next, 0)
-    to.process(() => t.fail('there is little to do'))
+    to.process(() => t.fail('the task should not need to yield'))
   }
   const ends = new TableEnds({
     pause: () => Promise.resolve(),
@@ -118,7 +118,7 @@ t.test('no record overtakes a row that was stored before it', async (t) => {
   })
   void ends.hold(task, batch('visits', 'x', 2))
   await setImmediate()
-  t.equal([...(task.take()?.records ?? [])].length, 0, 'it waits for the row')
+  t.equal([...(task.take()?.records ?? [])].length, 0, 'the record waits for the row')
   add(task, batch('people', 'Ann', 1))
   t.strictSame(
     Array.from(task.take()?.records ?? [], ({ value }) => String(value)),

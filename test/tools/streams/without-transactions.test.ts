@@ -1,4 +1,4 @@
-/** On a cluster without transactions, no record is lost when its node is killed, though some may count twice. */
+/** On a cluster without transactions, no record is lost when the node is killed, although some may be counted twice. */
 import { join } from 'node:path'
 import t from 'tap'
 import { json, text } from '../../../lib/client/api/codecs.ts'
@@ -17,7 +17,7 @@ Connection.prototype.supports = function (this: Connection, api, ...more) {
   return api !== txnOffsetCommit && supports.call(this, api, ...more)
 }
 
-t.test('every word is counted, before and after a failure and a restart', async (t) => {
+t.test('counts every word across a program restart and a node failure', async (t) => {
   await using cluster = await createCluster({ topics: { words: { partitions: 2 }, counts: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()
@@ -42,7 +42,7 @@ t.test('every word is counted, before and after a failure and a restart', async 
   const send = (): Promise<unknown> =>
     producer.send(
       'words',
-      Array.from({ length: 100 }, (_, at) => ({ value: `w${at % 5}`, partition: at % 2 })),
+      Array.from({ length: 100 }, (_, index) => ({ value: `w${index % 5}`, partition: index % 2 })),
     )
   const counts = new Map<string, number>()
   const consumer = new Consumer({
@@ -56,18 +56,18 @@ t.test('every word is counted, before and after a failure and a restart', async 
     for await (const { key, value } of consumer) counts.set(key ?? '', value ?? 0)
   })()
   const reached = (count: number): Promise<unknown> =>
-    until(`each word has ${count}`, () => counts.size === 5 && [...counts.values()].every((each) => each >= count))
+    until(`each word has ${count}`, () => counts.size === 5 && [...counts.values()].every((value) => value >= count))
 
   let stop = start()
   await send()
   await reached(20)
-  assertMatch(t, messages[0], /no transactions: after a failure, some records may count twice/)
-  t.strictSame([...counts.values()], [20, 20, 20, 20, 20], 'once, as nothing has failed')
+  assertMatch(t, messages[0], /does not support transactions, so some records may be processed twice/)
+  t.strictSame([...counts.values()], [20, 20, 20, 20, 20], 'each word is counted once when nothing fails')
   await stop()
   stop = start()
   await send()
   await reached(40)
-  t.strictSame([...counts.values()], [40, 40, 40, 40, 40], 'also after a restart')
+  t.strictSame([...counts.values()], [40, 40, 40, 40, 40], 'each word is counted once after a restart')
   await send()
   await cluster.chaos('kill', '1')
   await cluster.chaos('start', '1')

@@ -1,12 +1,12 @@
-/** `count` and `aggregate`: a table with one row for each key. */
+/** The `count` and `aggregate` operators, which produce a table with one row per key. */
 import type { StepOf } from './graph.ts'
-import { type Operator, parseState, type Receive, requiredKey, stateText, type Surroundings } from './steps.ts'
+import { type Operator, parseState, type Receive, requiredKey, serializeState, type OperatorHost } from './steps.ts'
 
-/** Keeps the row of a key in bucket 0. */
+/** Creates the operator. It stores the row of each key in bucket 0, which never expires. */
 export function aggregateStep(
   { name, aggregation }: StepOf<'aggregate'>,
   next: Receive,
-  { state }: Surroundings,
+  { state }: OperatorHost,
 ): Operator {
   return {
     receive: [
@@ -14,7 +14,7 @@ export function aggregateStep(
         const key = requiredKey(about)
         const before = state.get(name, 0, key)
         const now = aggregation.add(before === undefined ? aggregation.start() : parseState(before), value)
-        if (now !== undefined) state.put(name, 0, key, stateText(now))
+        if (now !== undefined) state.put(name, 0, key, serializeState(now))
         else if (before === undefined) return
         else state.delete(name, 0, key)
         next(now, about, before)

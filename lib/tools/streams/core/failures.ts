@@ -1,31 +1,31 @@
-/** Records that a program cannot process. */
+/** Errors of stream programs, and dead-letter records. */
 import { messageOf } from '../../../common/errors.ts'
 import type { Context } from './steps.ts'
 import type { OutputRecord, StateValue } from './types.ts'
 
-/** The program cannot run as it is: a topic is missing, or names and joins do not fit. */
+/** The program cannot start, for example because a topic is missing, a name is used twice, or a join is invalid. */
 export class ProgramError extends Error {
   override readonly name = 'ProgramError'
 }
 
-/** A record stopped the program; `cause` says why. */
+/** The program stopped because it could not process a record. `cause` is the original error. */
 export class RecordError extends Error {
   override readonly name = 'RecordError'
   readonly topic: string
   readonly partition: number
-  /** -1 for the result of a window, which is no record. */
+  /** The record's offset, or -1 if the failed value is a window result and not an input record. */
   readonly offset: number
 
   constructor({ topic, partition, offset }: Context, cause: unknown) {
-    const place = offset < 0 ? `A result of "${topic}"` : `Record ${offset} of partition ${partition} of "${topic}"`
-    super(`${place}: ${messageOf(cause)}`, { cause })
+    const source = offset < 0 ? `A result of "${topic}"` : `Record ${offset} of partition ${partition} of "${topic}"`
+    super(`${source}: ${messageOf(cause)}`, { cause })
     this.topic = topic
     this.partition = partition
     this.offset = offset
   }
 }
 
-/** The record for the topic of errors: unchanged, with Kafka Streams' headers that say what happened (KIP-1034). */
+/** Builds a dead-letter record: the original record plus the error headers that Kafka Streams uses (KIP-1034). */
 export function deadLetter(errorTopic: string, about: Context, value: StateValue | null, cause: unknown): OutputRecord {
   const { key, time, headers, topic, partition, offset } = about
   const reasons: readonly (readonly [string, string])[] = [

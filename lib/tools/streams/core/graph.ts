@@ -1,53 +1,57 @@
-/** The steps of a program, as its typed API builds them. */
+/** The graph of steps (the topology) that the public API builds. */
 import type { Codec, Decoder, Encoder } from '../../../client/api/codecs.ts'
 
-/** A stretch of time, half-open, in ms since 1970. */
+/** A time window from `start` (inclusive) to `end` (exclusive), in milliseconds since the Unix epoch. */
 export interface WindowBounds {
   readonly start: number
   readonly end: number
 }
 
-/** What is known of a value besides itself. */
+/** The metadata of a record, which operator callbacks receive together with its value. */
 export interface About {
-  /** null for records without a key. */
+  /** The record's key, or null if it has none. */
   readonly key: string | null
-  /** In ms since 1970: the record's timestamp, or what `time` made of its value. */
+  /**
+   * The event time in milliseconds since the Unix epoch: the record's timestamp, or the result of the `time` option.
+   */
   readonly time: number
-  /** Where the record was read; behind `keyBy`, that is an internal topic. */
+  /** The topic that the record was read from. After `keyBy`, this is an internal repartition topic. */
   readonly topic: string
   readonly partition: number
   readonly offset: number
   readonly headers: readonly (readonly [string, Uint8Array | string | null])[]
-  /** The window of a result; undefined for other records. */
+  /** The window that this result belongs to, or undefined if the record is not a window result. */
   readonly window: WindowBounds | undefined
 }
 
-/** What the program calls an aggregation. */
-export type Counting = 'count' | 'aggregate'
+/** The API method that created an aggregation. */
+export type AggregationKind = 'count' | 'aggregate'
 
-/** How values become one. `merge` is for sessions, which can grow together. */
+/** Functions that combine values into an aggregate. Session windows need `merge`, because two sessions can join. */
 export interface Aggregation {
   start(): unknown
-  /** undefined deletes the row, which windows do not have. */
+  /** Returns the new aggregate. Returning undefined deletes the row, which is not possible in a window. */
   add(sum: unknown, value: unknown): unknown
   merge?(a: unknown, b: unknown): unknown
 }
 
-/** Windows that begin every so often, from 1970 on, or `offsetMs` later. */
+/** Tumbling or hopping windows. A window starts every `everyMs`, aligned to the Unix epoch plus `offsetMs`. */
 export interface FixedWindows {
   readonly sizeMs: number
   readonly everyMs: number
   readonly offsetMs?: number
-  /** Whole days by the clocks of a time zone. */
+  /** If set, windows consist of whole calendar days in this time zone. */
   readonly zone?: string | undefined
 }
 
-/** Windows of fixed size, or sessions, which end after a gap. */
+/** Fixed-size windows, or session windows, which end after a gap of inactivity. */
 export type WindowKind = FixedWindows | { readonly gapMs: number }
 
-/** A step, behind those that it takes records from. */
+/** A node of the graph. `from` lists the upstream steps that it receives records from. */
 export type Step = {
-  /** Names made from it are those of state and internal topics, and the beginning of the names of later steps. */
+  /**
+   * The base name of the step's state store and internal topic, and the prefix of default names of downstream steps.
+   */
   readonly name: string
   readonly from: readonly Step[]
 } & (
@@ -63,42 +67,42 @@ export type Step = {
   | { readonly kind: 'flatMap'; change(value: unknown, about: About): Iterable<unknown> }
   | { readonly kind: 'merge' }
   | { readonly kind: 'keyBy'; key(value: unknown, about: About): string | null; readonly value: Codec<unknown> }
-  /** `from` is a stream and a table. */
+  /** A stream-table join. `from` is the stream, then the table. */
   | { readonly kind: 'join'; readonly isLeft: boolean; merge(value: unknown, row: unknown): unknown }
-  /** `from` is two streams. */
+  /** A windowed stream-stream join. `from` is the two streams. */
   | {
       readonly kind: 'joinWithin'
       readonly isLeft: boolean
       readonly withinMs: number
       merge(value: unknown, other: unknown): unknown
     }
-  | { readonly kind: 'aggregate'; readonly operator: Counting; readonly aggregation: Aggregation }
+  | { readonly kind: 'aggregate'; readonly operator: AggregationKind; readonly aggregation: Aggregation }
   | {
       readonly kind: 'window'
-      readonly operator: Counting
+      readonly operator: AggregationKind
       readonly windows: WindowKind
       readonly graceMs: number
       readonly lateTopic: string | undefined
       readonly aggregation: Aggregation
     }
   | { readonly kind: 'updates'; readonly isNews: ((now: unknown, before: unknown) => boolean) | undefined }
-  /** `from` is a table. */
+  /** Re-emits rows periodically. `from` is a table. */
   | { readonly kind: 'every'; readonly everyMs: number }
-  /** Results of closed windows. */
+  /** Emits the results of closed windows. */
   | { readonly kind: 'final' }
   | { readonly kind: 'to'; readonly topic: string; readonly value: Encoder<unknown> }
 )
 
-/** A step of this kind. */
+/** The variant of `Step` with the given kind. */
 export type StepOf<Kind extends Step['kind']> = Step & { readonly kind: Kind }
 
-/** A whole program. */
+/** The topology of a program. */
 export interface Graph {
   readonly name: string
-  /** Every step stands behind those that it takes records from. */
+  /** All steps in topological order: each step comes after its upstream steps. */
   readonly steps: readonly Step[]
-  /** Where records go that cannot be processed; undefined: the program stops. */
+  /** The dead-letter topic. If undefined, a record that cannot be processed stops the program. */
   readonly errorTopic: string | undefined
-  /** See Plan. */
+  /** See `Plan.idleAfterMs`. */
   readonly idleAfterMs: number | undefined
 }

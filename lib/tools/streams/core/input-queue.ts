@@ -1,30 +1,30 @@
-/** Records of an input that wait to be processed. */
+/** Buffers the fetched records of one input partition until the task processes them. */
 import { parseTime } from '../../../common/time-text.ts'
 import { timeHeader } from './steps.ts'
 import type { Input, InputBatch, InputRecord } from './types.ts'
 
-/** A record, with its value decoded. */
-export interface Arrival {
+/** An input record with its decoded value and event time. */
+export interface DecodedRecord {
   readonly record: InputRecord
   readonly time: number
   readonly value: unknown
-  /** Why its value could not be read. */
+  /** The error thrown while decoding the value or extracting the time, if any. */
   readonly error: unknown
-  /** The time that the task before a `keyBy` sent along. */
+  /** The time header that the upstream task added to a record in a repartition topic. */
   readonly header: string | undefined
 }
 
-/** In the order of offsets. */
+/** A queue of unprocessed records in offset order. */
 export class InputQueue {
   readonly input: Input
-  /** Batches with records that are not processed. */
+  /** Batches that still contain unprocessed records. */
   readonly #batches: { readonly records: Iterator<InputRecord>; readonly count: number }[] = []
   #next: InputRecord | undefined
   /** The next record, decoded. */
-  #head: Arrival | undefined
-  /** Offset behind the records; undefined before the first. */
+  #head: DecodedRecord | undefined
+  /** The offset after the last queued record, or undefined until the first batch arrives. */
   #end: number | undefined
-  /** Whether it holds everything that the partition had. */
+  /** Whether the last batch reached the partition's high watermark. */
   isAtEnd = false
 
   constructor(input: Input, committedOffset: number | undefined) {
@@ -32,7 +32,7 @@ export class InputQueue {
     this.#end = committedOffset
   }
 
-  /** Number of records. A batch counts as a whole until its last one is processed. */
+  /** The approximate number of queued records. A batch is counted in full until its last record is processed. */
   get length(): number {
     return this.#batches.reduce((sum, { count }) => sum + count, 0)
   }
@@ -49,8 +49,8 @@ export class InputQueue {
     this.isAtEnd = nextOffset >= highWatermark
   }
 
-  get head(): Arrival | undefined {
-    if (this.#next !== undefined) this.#head ??= arrivalOf(this.input, this.#next)
+  get head(): DecodedRecord | undefined {
+    if (this.#next !== undefined) this.#head ??= decodeRecord(this.input, this.#next)
     return this.#head
   }
 
@@ -69,16 +69,16 @@ export class InputQueue {
   }
 }
 
-function arrivalOf({ kind, step }: Input, record: InputRecord): Arrival {
+function decodeRecord({ kind, step }: Input, record: InputRecord): DecodedRecord {
   const header = kind === 'repartition' ? record.headers.find(({ key }) => key === timeHeader)?.value : undefined
   let time = Math.max(0, record.timestamp)
   let value: unknown
   let error: unknown
   try {
     if (record.value !== null && 'value' in step) value = (step.value as Decoding).decode(record.value)
-    if (step.kind === 'stream' && step.time !== undefined && record.value !== null) time = timeFrom(step.time(value))
+    if (step.kind === 'stream' && step.time !== undefined && record.value !== null) time = toEventTime(step.time(value))
   } catch (caught) {
-    error = caught ?? new Error('It was refused without a reason.')
+    error = caught ?? new Error('The record was rejected without a reason.')
   }
   return { record, time, value, error, header: header?.toString() }
 }
@@ -87,7 +87,7 @@ interface Decoding {
   decode(bytes: Buffer): unknown
 }
 
-function timeFrom(given: Date | number | string): number {
+function toEventTime(given: Date | number | string): number {
   const time = Math.floor(typeof given === 'string' ? (parseTime(given, 0) ?? NaN) : Number(given))
   if (!(time >= 0)) throw new TypeError(`"${String(given)}" is not a time.`)
   return time

@@ -1,23 +1,23 @@
-/** Joins of a stream with a table, and of two streams. */
+/** Stream-table joins and windowed stream-stream joins. */
 import type { Step, StepOf } from './graph.ts'
 import {
-  closing,
+  closeInBatches,
   type Context,
   contextAt,
   type Operator,
   parseState,
   type Receive,
   rowReader,
-  stateText,
-  type Surroundings,
+  serializeState,
+  type OperatorHost,
 } from './steps.ts'
 import type { StateStore } from './types.ts'
 
-/** Looks up the row of the record's key. */
+/** Creates a stream-table join, which looks up the table row for each record's key. */
 export function joinStep(
   { from, isLeft, merge }: StepOf<'join'>,
   next: Receive,
-  { state, rowsAhead, unmatched }: Surroundings,
+  { state, rowsAhead, unmatched }: OperatorHost,
 ): Operator {
   const table = from[1] as Step
   const read = rowReader(table)
@@ -35,25 +35,25 @@ export function joinStep(
   }
 }
 
-/** A record that waits for others. */
-interface Waiting {
+/** A buffered record that records from the other side of the join may still match. */
+interface BufferedRecord {
   readonly time: number
   readonly value: unknown
   isMatched: boolean
 }
 
-/** Records of one side, key and bucket. */
+/** A chunk of the buffered records for one side, key and bucket. */
 interface Chunk {
-  /** Full ones lie beside the last, under their index. */
+  /** The chunk's sequence number. Full chunks are stored under separate keys that include this number. */
   readonly index: number
-  readonly waiting: readonly Waiting[]
+  readonly waiting: readonly BufferedRecord[]
 }
 
-/** A key with many records would otherwise be written again and again as a whole. */
+/** Records are stored in chunks so that appending to a busy key does not rewrite all of the key's records. */
 const chunkRecords = 50
 
-/** The records of both sides, by bucket and key. */
-class WaitingRecords {
+/** The join buffer: the records of both sides, indexed by time bucket and key. */
+class JoinBuffer {
   readonly #name: string
   readonly #state: StateStore
 
@@ -68,11 +68,11 @@ class WaitingRecords {
   }
 
   #store(bucket: number, entry: string, chunk: Chunk): void {
-    this.#state.put(this.#name, bucket, entry, stateText(chunk))
+    this.#state.put(this.#name, bucket, entry, serializeState(chunk))
   }
 
-  /** Calls `visit` for all records of a key, and stores those again for which it returns true. */
-  visit(bucket: number, side: 0 | 1, key: string, visit: (waiting: readonly Waiting[]) => boolean): void {
+  /** Calls `visit` with each chunk of a key's records, and writes the chunk back if `visit` returns true. */
+  visit(bucket: number, side: 0 | 1, key: string, visit: (waiting: readonly BufferedRecord[]) => boolean): void {
     const last = this.#read(bucket, `${side}.${key}`)
     for (let index = 0; last !== undefined && index <= last.index; index++) {
       const entry = index === last.index ? `${side}.${key}` : `${side}${index}.${key}`
@@ -81,7 +81,7 @@ class WaitingRecords {
     }
   }
 
-  append(bucket: number, side: 0 | 1, key: string, record: Waiting): void {
+  append(bucket: number, side: 0 | 1, key: string, record: BufferedRecord): void {
     const last = this.#read(bucket, `${side}.${key}`) ?? { index: 0, waiting: [] }
     const isFull = last.waiting.length >= chunkRecords
     if (isFull) this.#store(bucket, `${side}${last.index}.${key}`, last)
@@ -90,49 +90,50 @@ class WaitingRecords {
   }
 }
 
-/** How far records of other partitions may be behind, for joins of streams. */
+/** The grace period of stream-stream joins: how far a record may lag behind records from other partitions. */
 const joinGraceMs = 10_000
 
-/** How long after the time of a record its results can still come. */
+/** Returns the maximum delay between a record's event time and the last join result that it can produce. */
 export function joinDelay(withinMs: number): number {
   return 2 * withinMs + joinGraceMs
 }
 
 /**
- * Both sides lie in buckets as long as `withinMs`, so that three of them have all that a record can match. A bucket
- * is deleted when no record can match it; a left join then passes on those alone that nothing has matched.
+ * Creates a stream-stream join. Records are buffered in buckets that span `withinMs`, so all matches of a record are in
+ * three adjacent buckets. A bucket is deleted once no new record can match it, and a left join then emits the bucket's
+ * unmatched left records.
  */
 export function joinWithinStep(
   { name, isLeft, withinMs, merge }: StepOf<'joinWithin'>,
   delayMs: number,
   next: Receive,
-  { state, late, unmatched, attempt }: Surroundings,
+  { state, late, unmatched, attempt }: OperatorHost,
 ): Operator {
-  /** What becomes of a record of the left side that nothing has matched. */
-  const passAlone = (value: unknown, about: Context): void => {
+  /** Counts an unmatched left record, and emits it if this is a left join. */
+  const emitUnmatched = (value: unknown, about: Context): void => {
     unmatched()
     if (isLeft) next(merge(value, undefined), about)
   }
   let closedTo = -Infinity
-  /** From 1, since bucket 0 does not grow old. */
+  /** Bucket numbers start at 1, because bucket 0 is reserved for entries that never expire. */
   const bucketAt = (time: number): number => Math.max(0, Math.floor(time / withinMs)) + 1
-  const records = new WaitingRecords(name, state)
+  const records = new JoinBuffer(name, state)
   const receive = (side: 0 | 1, value: unknown, about: Context): void => {
     const { key, time } = about
-    if (key === null) return side === 0 ? passAlone(value, about) : undefined
+    if (key === null) return side === 0 ? emitUnmatched(value, about) : undefined
     if (time + joinGraceMs < Math.max(about.seen - delayMs, closedTo)) return late(value, about, undefined)
-    const matches: Waiting[] = []
+    const matches: BufferedRecord[] = []
     for (let bucket = bucketAt(time - withinMs); bucket <= bucketAt(time + withinMs); bucket++)
       records.visit(bucket, side === 0 ? 1 : 0, key, (waiting) => {
-        const found = waiting.filter((other) => Math.abs(other.time - time) <= withinMs)
-        matches.push(...found)
-        if (side === 0 || found.every(({ isMatched }) => isMatched)) return false
-        for (const other of found) other.isMatched = true
+        const inRange = waiting.filter((other) => Math.abs(other.time - time) <= withinMs)
+        matches.push(...inRange)
+        if (side === 0 || inRange.every(({ isMatched }) => isMatched)) return false
+        for (const other of inRange) other.isMatched = true
         return true
       })
     records.append(bucketAt(time), side, key, { time, value, isMatched: matches.length > 0 })
     for (const other of matches) {
-      // Later steps are so far behind this one that no result is late for them.
+      // The time of downstream steps lags this step by `joinDelay`, so they never consider a join result late.
       const latest = Math.max(time, other.time)
       const merged = side === 0 ? merge(value, other.value) : merge(other.value, value)
       next(merged, { ...about, time: latest, seen: latest, window: undefined })
@@ -140,7 +141,7 @@ export function joinWithinStep(
   }
   return {
     receive: [(value, about) => receive(0, value, about), (value, about) => receive(1, value, about)],
-    advance: closing(
+    advance: closeInBatches(
       (time) => {
         const last = Math.floor((time - withinMs - joinGraceMs) / withinMs)
         if (last * withinMs + withinMs + joinGraceMs <= closedTo) return []
@@ -151,9 +152,9 @@ export function joinWithinStep(
       ({ bucket, key, value }) => {
         state.delete(name, bucket, key)
         if (!key.startsWith('0')) return
-        for (const each of (parseState(value) as Chunk).waiting) {
-          const about = contextAt(name, key.slice(key.indexOf('.') + 1), each.time)
-          if (!each.isMatched) attempt(stateText(each.value), about, () => passAlone(each.value, about))
+        for (const record of (parseState(value) as Chunk).waiting) {
+          const about = contextAt(name, key.slice(key.indexOf('.') + 1), record.time)
+          if (!record.isMatched) attempt(serializeState(record.value), about, () => emitUnmatched(record.value, about))
         }
       },
     ),

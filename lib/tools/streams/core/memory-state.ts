@@ -1,7 +1,7 @@
-/** State in memory, for `trial`. */
+/** The in-memory state store that `trial` uses. */
 import type { StateEntry, StateStore, StateValue } from './types.ts'
 
-/** See StateStore. */
+/** A `StateStore` backed by maps. */
 export class MemoryState implements StateStore {
   readonly #stores = new Map<string, Map<number, Map<string, StateValue>>>()
 

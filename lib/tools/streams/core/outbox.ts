@@ -1,26 +1,27 @@
 /**
- * Records that wait for the next commit, as bytes. Objects would live so long that V8 moves them into its old space:
- * that would take more time than the work of the program, and much memory.
+ * Buffers output records in serialized form until the next commit. Record objects would live long enough for V8 to
+ * promote them to the old generation, and collecting them would cost much memory and more CPU time than the program
+ * itself.
  */
 import { writeKey } from './keys.ts'
 import type { OutputRecord } from './types.ts'
 
-/** What consecutive records mostly have in common. */
-type Place = Pick<OutputRecord, 'topic' | 'partition' | 'headers'>
+/** The fields that consecutive records usually share, and that are therefore stored only once. */
+type Destination = Pick<OutputRecord, 'topic' | 'partition' | 'headers'>
 
-/** Index of the place, timestamp, lengths of key and value; -1 for null. */
+/** Size of an entry's header: destination index, timestamp, key length and value length. A length of -1 means null. */
 const fixedBytes = 4 + 8 + 4 + 4
 
 const firstBytes = 16 << 10
 
-/** In the order of `push`. */
+/** An append-only buffer of records. Iteration returns them in the order in which they were pushed. */
 export class Outbox implements Iterable<OutputRecord> {
   #bytes = Buffer.alloc(0)
-  readonly #places: Place[] = []
-  /** Bytes that are in use. */
+  readonly #destinations: Destination[] = []
+  /** The number of buffer bytes in use. */
   #end = 0
 
-  /** Also marks the place behind the last record, for `truncate`. */
+  /** The size of the buffered records. Passing this value to `truncate` later undoes subsequent pushes. */
   get sizeBytes(): number {
     return this.#end
   }
@@ -40,39 +41,46 @@ export class Outbox implements Iterable<OutputRecord> {
     }
     const valueAt = keyAt + Math.max(0, keyLength)
     if (value !== null) bytes.set(value, valueAt)
-    bytes.writeInt32LE(this.#placeOf(record), start)
+    bytes.writeInt32LE(this.#destinationOf(record), start)
     bytes.writeDoubleLE(timestamp, start + 4)
     bytes.writeInt32LE(keyLength, start + 12)
     bytes.writeInt32LE(value?.length ?? -1, start + 16)
     this.#end = valueAt + (value?.length ?? 0)
   }
 
-  /** Removes the records that came after `sizeBytes` was this. */
+  /** Removes the records that were pushed since the outbox had the given size. */
   truncate(sizeBytes: number): void {
     this.#end = sizeBytes
   }
 
-  /** Keys and values are views. */
+  /** Yields the records. Their keys and values are views into the buffer, not copies. */
   *[Symbol.iterator](): Generator<OutputRecord, void> {
     const bytes = this.#bytes
-    for (let at = 0; at < this.#end;) {
-      const place = this.#places[bytes.readInt32LE(at)] as Place
-      const timestamp = bytes.readDoubleLE(at + 4)
-      const [keyLength, valueLength] = [bytes.readInt32LE(at + 12), bytes.readInt32LE(at + 16)]
-      const keyAt = at + fixedBytes
+    for (let position = 0; position < this.#end;) {
+      const destination = this.#destinations[bytes.readInt32LE(position)] as Destination
+      const timestamp = bytes.readDoubleLE(position + 4)
+      const [keyLength, valueLength] = [bytes.readInt32LE(position + 12), bytes.readInt32LE(position + 16)]
+      const keyAt = position + fixedBytes
       const valueAt = keyAt + Math.max(0, keyLength)
-      at = valueAt + Math.max(0, valueLength)
+      position = valueAt + Math.max(0, valueLength)
       const key = keyLength < 0 ? null : bytes.subarray(keyAt, valueAt)
-      const value = valueLength < 0 ? null : bytes.subarray(valueAt, at)
-      yield { topic: place.topic, partition: place.partition, key, value, timestamp, headers: place.headers }
+      const value = valueLength < 0 ? null : bytes.subarray(valueAt, position)
+      yield {
+        topic: destination.topic,
+        partition: destination.partition,
+        key,
+        value,
+        timestamp,
+        headers: destination.headers,
+      }
     }
   }
 
-  #placeOf({ topic, partition, headers }: OutputRecord): number {
-    const last = this.#places.at(-1)
+  #destinationOf({ topic, partition, headers }: OutputRecord): number {
+    const last = this.#destinations.at(-1)
     if (last?.topic !== topic || last.partition !== partition || last.headers !== headers)
-      this.#places.push({ topic, partition, headers })
-    return this.#places.length - 1
+      this.#destinations.push({ topic, partition, headers })
+    return this.#destinations.length - 1
   }
 
   #reserve(count: number): void {

@@ -1,16 +1,27 @@
-/** `every`: the row of a key again and again, from when the key gets one until it is deleted. */
+/** The `every` operator, which re-emits each row of a table periodically until the row is deleted. */
 import type { Step, StepOf } from './graph.ts'
-import { closing, contextAt, type Operator, type Receive, requiredKey, rowReader, type Surroundings } from './steps.ts'
+import {
+  closeInBatches,
+  contextAt,
+  type Operator,
+  type Receive,
+  requiredKey,
+  rowReader,
+  type OperatorHost,
+} from './steps.ts'
 
-/** Rows come again at full seconds, so that time can move by milliseconds without a look at the state. */
+/** Reminders are due on whole seconds, so that advancing time by a few milliseconds needs no state lookup. */
 export const reminderStepMs = 1000
 
-/** Bucket 0 has the next time of each key, whose bucket has the key. `delayMs`: see `windowStep`. */
+/**
+ * Creates the operator. Bucket 0 maps each key to its next due time, and the bucket of each due time lists the keys
+ * that are due then. See `windowStep` for `delayMs`.
+ */
 export function everyStep(
   { name, everyMs, from }: StepOf<'every'>,
   delayMs: number,
   next: Receive,
-  { state, attempt }: Surroundings,
+  { state, attempt }: OperatorHost,
 ): Operator {
   const table = from[0] as Step
   const read = rowReader(table)
@@ -27,15 +38,16 @@ export function everyStep(
     receive: [
       (row, about, before) => {
         const key = requiredKey(about)
-        const known = state.get(name, 0, key)
-        if (known === undefined) {
-          // From its record on, but not from before the time of its partition: results must not be late.
+        const scheduled = state.get(name, 0, key)
+        if (scheduled === undefined) {
+          // Schedule from the record's time, but not before its partition's time, or the reminders would be late.
           const begin = Math.max(about.time, about.seen - delayMs)
           if (row !== undefined) schedule(key, Math.ceil(begin / reminderStepMs) * reminderStepMs + everyMs)
           return
         }
-        // The time of the task may be behind that of the record, and what was due before must not depend on it.
-        const first = Number(String(known))
+        // Emit the reminders that were due before this record now. The task's time may lag the record's time, and the
+        // output must not depend on that lag.
+        const first = Number(String(scheduled))
         let due = first
         for (; before !== undefined && due <= about.time; due += everyMs) next(read(before), contextAt(name, key, due))
         if (row !== undefined && due === first) return
@@ -43,7 +55,7 @@ export function everyStep(
         if (row !== undefined) schedule(key, due)
       },
     ],
-    advance: closing(
+    advance: closeInBatches(
       (time) => {
         const second = Math.floor(time / reminderStepMs) * reminderStepMs
         if (second <= closedTo) return []

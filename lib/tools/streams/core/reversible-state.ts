@@ -1,4 +1,4 @@
-/** State whose changes can be undone: those of a record that fails half-way, and in `trial` those before a crash. */
+/** Rolls back state changes when a record fails partway through processing, or when `trial` simulates a crash. */
 import { lastBucket, type StateEntry, type StateStore, type StateValue } from './types.ts'
 
 interface Change {
@@ -8,10 +8,10 @@ interface Change {
   readonly before: StateValue | undefined
 }
 
-/** In front of any other state. */
+/** Wraps a state store and keeps an undo log. */
 export class ReversibleState implements StateStore {
   readonly #state: StateStore
-  /** Since `begin`; undefined outside. */
+  /** The undo log since `begin`, or undefined if changes are not being recorded. */
   #changes: Change[] | undefined
 
   constructor(state: StateStore) {
@@ -26,9 +26,10 @@ export class ReversibleState implements StateStore {
     return this.#state.range(store, from, to)
   }
 
-  /** Throws RangeError for a time that no state can have. */
+  /** @throws {RangeError} If the bucket's time is too large to be stored. */
   put(store: string, bucket: number, key: string, value: StateValue): void {
-    if (bucket > lastBucket) throw new RangeError(`Its time is too far in the future: ${bucket} ms after 1970.`)
+    if (bucket > lastBucket)
+      throw new RangeError(`The record's time is too far in the future: ${bucket} ms after 1970.`)
     this.#changes?.push({ store, bucket, key, before: this.#state.get(store, bucket, key) })
     this.#state.put(store, bucket, key, value)
   }
@@ -38,7 +39,7 @@ export class ReversibleState implements StateStore {
     this.#state.delete(store, bucket, key)
   }
 
-  /** Changes from here on can be undone. */
+  /** Starts recording changes so that they can be undone. */
   begin(): void {
     this.#changes = []
   }

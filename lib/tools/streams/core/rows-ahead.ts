@@ -1,18 +1,21 @@
 /**
- * Rows that a table had when the program started, and that are still to come. A record whose key has no row yet gets
- * one of them: so it makes no difference whether a table was filled before or after the records that it is joined with.
+ * Look-ahead rows: rows that were in a table's topic when the program started, but that the task has not processed yet.
+ * A join falls back to them if a key has no current row, so it does not matter whether the table or the stream was
+ * written first.
  */
 import { bufferOf } from './steps.ts'
 import type { StateStore, StateValue, Store } from './types.ts'
 
 const offsetBytes = 8
 
-/** Where such rows lie. A topic can have no such name, so no other store has it. */
+/**
+ * Returns the store for a table's look-ahead rows. Its name contains a space, so it cannot clash with another store.
+ */
 export function storeAhead({ name, changelog, isTable }: Store): Store {
   return { name: `${name} ahead`, changelog, isTable, isJoined: false }
 }
 
-/** What is stored of a record: it counts until the table has come to its offset. */
+/** Encodes a look-ahead row together with its offset. The row is used until the task has processed that offset. */
 export function rowAhead(offset: number, row: Uint8Array): Buffer {
   const bytes = Buffer.allocUnsafe(offsetBytes + row.length)
   bytes.writeDoubleBE(offset)
@@ -20,7 +23,7 @@ export function rowAhead(offset: number, row: Uint8Array): Buffer {
   return bytes
 }
 
-/** The rows of one table. */
+/** The look-ahead rows of one table. */
 export class RowsAhead {
   readonly #state: StateStore
   readonly #store: string
@@ -31,19 +34,19 @@ export class RowsAhead {
   }
 
   get(key: string): StateValue | undefined {
-    const found = this.#state.get(this.#store, 0, key)
-    return found && bufferOf(found).subarray(offsetBytes)
+    const entry = this.#state.get(this.#store, 0, key)
+    return entry && bufferOf(entry).subarray(offsetBytes)
   }
 
-  /** The table has this record too; null deletes a row. */
+  /** Adds a record that the task has not processed yet. A null row is a tombstone. */
   add(offset: number, key: string, row: Uint8Array | null): void {
     if (row === null) this.#state.delete(this.#store, 0, key)
     else this.#state.put(this.#store, 0, key, rowAhead(offset, row))
   }
 
-  /** The table has come to this record. */
+  /** Removes the key's look-ahead row once the task has processed the table up to that row's offset. */
   pass(offset: number, key: string): void {
-    const found = this.#state.get(this.#store, 0, key)
-    if (found !== undefined && bufferOf(found).readDoubleBE() <= offset) this.#state.delete(this.#store, 0, key)
+    const entry = this.#state.get(this.#store, 0, key)
+    if (entry !== undefined && bufferOf(entry).readDoubleBE() <= offset) this.#state.delete(this.#store, 0, key)
   }
 }

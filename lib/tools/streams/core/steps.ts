@@ -1,50 +1,57 @@
-/** Steps without state, and what all steps have in common. */
+/** Stateless operators, and the types and helpers that all operators share. */
 import type { StepOf, About, Step, WindowBounds } from './graph.ts'
 import type { OutputRecord, StateEntry, StateStore, StateValue } from './types.ts'
 
-/** Names the header by which tasks tell their time through internal topics; see time.ts. */
+/** The header in which tasks propagate their time through repartition topics. See time.ts. */
 export const timeHeader = 'samsa-time'
 
-/** A record on its way through the steps of a task. */
+/** The metadata that accompanies a record through the steps of a task. */
 export interface Context extends About {
   /**
-   * The time of the partition where the record came from, when it was read there. Whether a record is late depends on
-   * this alone, and not on how fast other partitions were read: so a replay gives the same results.
+   * The stream time of the record's source partition when the record was read. Only this value determines whether the
+   * record is late. The speed at which other partitions are read has no effect, so a replay produces the same results.
    */
   readonly seen: number
 }
 
-/** Takes a value. Of a table this is the new row, undefined if it was deleted, and `before` what the state had. */
+/**
+ * Receives a value from upstream. For a table, `value` is the new row (undefined if deleted) and `before` the old row.
+ */
 export type Receive = (value: unknown, about: Context, before?: StateValue) => void
 
-/** A running step. */
+/** The runtime instance of a step. */
 export interface Operator {
   /** One function for each step in `from`. */
   readonly receive: readonly Receive[]
-  /** Closes windows that no later record can belong to. Returns false, and is called again, if that takes longer. */
+  /**
+   * Closes windows that no later record can belong to. Returns false if work remains; the caller must then call it
+   * again.
+   */
   readonly advance?: (time: number) => boolean
 }
 
-/** What a task offers to its steps. */
-export interface Surroundings {
+/** The services that a task provides to its operators. */
+export interface OperatorHost {
   readonly partition: number
   readonly state: StateStore
-  /** Rows of tables that are still to come; see rows-ahead.ts. */
+  /** The look-ahead rows of each joined table. See rows-ahead.ts. */
   readonly rowsAhead: ReadonlyMap<string, { get(key: string): StateValue | undefined }>
   send(record: OutputRecord): void
-  /** Counts a late record, and sends it to the topic for them if there is one. */
+  /** Counts a late record, and sends it to the late-record topic if one is configured. */
   late(value: unknown, about: Context, topic: string | undefined): void
-  /** Counts a record that a join found nothing for. */
+  /** Counts a record for which a join found no match. */
   unmatched(): void
-  /** Calls `work`, and deals with an error as one of this record: then nothing else is left of `work`. */
+  /** Runs `work`. If it throws, rolls back its state changes and output, and reports the error for this record. */
   attempt(value: StateValue | null, about: Context, work: () => void): void
 }
 
-/** So many entries are closed at once: a window may have a million keys, and a process must also send heartbeats. */
-const closedAtOnce = 5000
+/**
+ * The maximum number of entries closed per call. A window may have a million keys, and heartbeats must not be delayed.
+ */
+const maxClosedPerCall = 5000
 
-/** `advance` of a step. `due` returns the entries to close, or undefined if they must be read first. */
-export function closing(
+/** Builds an operator's `advance` function. `due` returns the entries to close, or undefined while they are loading. */
+export function closeInBatches(
   due: (time: number) => readonly StateEntry[] | undefined,
   close: (entry: StateEntry) => void,
 ): (time: number) => boolean {
@@ -57,7 +64,7 @@ export function closing(
       entries = next
       closed = 0
     }
-    for (const entry of entries.slice(closed, closed + closedAtOnce)) {
+    for (const entry of entries.slice(closed, closed + maxClosedPerCall)) {
       closed++
       close(entry)
     }
@@ -65,41 +72,42 @@ export function closing(
   }
 }
 
-/** JSON, for state and internal topics. */
-export function stateText(value: unknown): string {
+/** Serializes a value as JSON for a state store or an internal topic. */
+export function serializeState(value: unknown): string {
   const text = JSON.stringify(value) as string | undefined
-  if (text === undefined) throw new TypeError(`State must be JSON, and ${typeof value} is not.`)
+  if (text === undefined)
+    throw new TypeError(`State must be serializable as JSON, but the value has type ${typeof value}.`)
   return text
 }
 
-/** Reads what `stateText` wrote. */
+/** Parses a value that `serializeState` serialized. */
 export function parseState(value: StateValue): unknown {
   return JSON.parse(typeof value === 'string' ? value : bufferOf(value).toString())
 }
 
-/** Bytes as codecs take them. */
+/** Converts a state value to the Buffer that codecs expect. */
 export function bufferOf(value: StateValue): Buffer {
   if (Buffer.isBuffer(value)) return value
   return typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.buffer, value.byteOffset, value.length)
 }
 
-/** Reads rows of a table from its state. */
+/** Returns the function that decodes a table's stored rows. */
 export function rowReader(table: Step): (row: StateValue) => unknown {
   return table.kind === 'table' ? (row) => table.value.decode(bufferOf(row)) : parseState
 }
 
-/** The key that state lies under. */
+/** Returns the record's key, and throws if it has none. Stateful operators need a key. */
 export function requiredKey({ key }: About): string {
   if (key === null) throw new TypeError('The record has no key. Give it one with keyBy.')
   return key
 }
 
-/** The context of what comes out of state, and not of a record. */
+/** Creates the context of a result that is triggered by time and not by an input record. */
 export function contextAt(name: string, key: string, time: number, window?: WindowBounds): Context {
   return { key, time, seen: time, topic: name, partition: -1, offset: -1, headers: [], window }
 }
 
-/** Steps that only pass values on. */
+/** Creates a stateless operator. */
 export function simpleStep(
   step: StepOf<'filter' | 'map' | 'flatMap' | 'merge' | 'updates' | 'final'>,
   next: Receive,
@@ -113,7 +121,7 @@ export function simpleStep(
       return {
         receive: [
           (value, about) => {
-            for (const each of step.change(value, about)) next(each, about)
+            for (const result of step.change(value, about)) next(result, about)
           },
         ],
       }
@@ -136,8 +144,8 @@ export function simpleStep(
   }
 }
 
-/** Sends to a topic of the user. */
-export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: Surroundings): Operator {
+/** Creates the `to` operator, which writes to an output topic. */
+export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: OperatorHost): Operator {
   return {
     receive: [
       (value, { key, time, headers, window }) =>
@@ -147,19 +155,19 @@ export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: Surrou
           key,
           value: value === undefined ? null : codec.encode(value),
           timestamp: time,
-          headers: window === undefined ? headers : [...headers, ['window', interval(window)]],
+          headers: window === undefined ? headers : [...headers, ['window', formatInterval(window)]],
         }),
     ],
   }
 }
 
-/** As in ISO 8601. */
-function interval({ start, end }: WindowBounds): string {
+/** Formats a window as an ISO 8601 interval. */
+function formatInterval({ start, end }: WindowBounds): string {
   return `${new Date(start).toISOString()}/${new Date(end).toISOString()}`
 }
 
-/** Sends to the internal topic behind `keyBy`. */
-export function rekeyStep(step: StepOf<'keyBy'>, topic: string, delayMs: number, { send }: Surroundings): Operator {
+/** Creates the `keyBy` operator, which writes to a repartition topic. */
+export function rekeyStep(step: StepOf<'keyBy'>, topic: string, delayMs: number, { send }: OperatorHost): Operator {
   return {
     receive: [
       (value, about) => {
@@ -170,7 +178,7 @@ export function rekeyStep(step: StepOf<'keyBy'>, topic: string, delayMs: number,
         send({
           topic,
           partition: undefined,
-          key: key === null || typeof key === 'string' ? key : stateText(key),
+          key: key === null || typeof key === 'string' ? key : serializeState(key),
           value: step.value.encode(value),
           timestamp: time,
           headers: seen > time ? [...headers, [timeHeader, String(seen)]] : headers,

@@ -1,9 +1,9 @@
-/** Runs the steps of a part for one partition. */
+/** Runs the steps of one sub-topology for one partition. */
 import { unreachable } from '../../../common/assert.ts'
 import { aggregateStep } from './aggregate.ts'
 import { deadLetter, RecordError } from './failures.ts'
 import type { Step } from './graph.ts'
-import { type Arrival, InputQueue } from './input-queue.ts'
+import { type DecodedRecord, InputQueue } from './input-queue.ts'
 import { keyText } from './keys.ts'
 import { joinDelay, joinStep, joinWithinStep } from './joins.ts'
 import {
@@ -14,8 +14,8 @@ import {
   requiredKey,
   simpleStep,
   sinkStep,
-  stateText,
-  type Surroundings,
+  serializeState,
+  type OperatorHost,
   timeHeader,
 } from './steps.ts'
 import { Outbox } from './outbox.ts'
@@ -28,7 +28,7 @@ import type {
   InputBatch,
   InputRecord,
   OutputRecord,
-  Part,
+  Subtopology,
   Plan,
   StateStore,
   StateValue,
@@ -38,31 +38,31 @@ import type {
 } from './types.ts'
 import { finalDelay, windowStep } from './windows.ts'
 
-/** See Task. */
-export class PartTask implements Task, Surroundings {
+/** The implementation of `Task`. */
+export class SubtopologyTask implements Task, OperatorHost {
   readonly partition: number
   readonly state: ReversibleState
-  /** Of tables that streams are joined with, by name. */
+  /** The look-ahead rows of the tables that streams are joined with, keyed by table name. */
   readonly rowsAhead: ReadonlyMap<string, RowsAhead>
   readonly #errorTopic: string | undefined
   readonly #queues: readonly InputQueue[]
   readonly #time: TaskTime
-  /** The topics of the user that time comes from: tables only if there is nothing else. */
+  /** The kind of input that advances stream time. Tables do so only if the task has no other input. */
   readonly #clockKind: Input['kind']
   readonly #receivers = new Map<Step, Receive>()
-  /** Steps whose state grows old, and how far they are behind the time of the task. */
-  readonly #aging: { readonly advance: (time: number) => boolean; readonly delayMs: number }[] = []
-  /** Internal topics that this task writes its time to. */
+  /** Operators whose state expires, each with the delay by which its time lags the task's time. */
+  readonly #expiring: { readonly advance: (time: number) => boolean; readonly delayMs: number }[] = []
+  /** The repartition topics to which this task writes time markers. */
   readonly #markers: { topic: string; partitions: number; delayMs: number; last: string }[] = []
   #records = new Outbox()
   #late = 0
   #unmatched = 0
   #failed = 0
-  /** The time that all steps know of. */
+  /** The time to which all operators have been advanced. */
   #closedTo = -Infinity
 
-  /** `committed` is what `take` returned before the last commit, for the inputs that have one. */
-  constructor(plan: Plan, part: Part, partition: number, state: StateStore, committed: readonly TaskPosition[]) {
+  /** `committed` holds the last committed position of each input that has one, as returned by `take`. */
+  constructor(plan: Plan, part: Subtopology, partition: number, state: StateStore, committed: readonly TaskPosition[]) {
     this.partition = partition
     this.state = new ReversibleState(state)
     const joined = part.stores.filter(({ isJoined }) => isJoined)
@@ -70,7 +70,7 @@ export class PartTask implements Task, Surroundings {
     this.#errorTopic = plan.errorTopic
     this.#time = new TaskTime(part.inputs)
     this.#clockKind = part.inputs.every(({ kind }) => kind === 'table') ? 'table' : 'stream'
-    // At the same time, rows of tables come first.
+    // When timestamps are equal, table rows are processed before stream records.
     const inputs = [...part.inputs].sort((a, b) => Number(b.kind === 'table') - Number(a.kind === 'table'))
     this.#queues = inputs.map((input) => {
       const last = committed.find(({ topic }) => topic === input.topic)
@@ -80,8 +80,8 @@ export class PartTask implements Task, Surroundings {
     this.#connect(plan, part)
   }
 
-  /** Creates the steps from the last to the first, so that each knows where its results go. */
-  #connect(plan: Plan, part: Part): void {
+  /** Creates the operators in reverse order, so that each operator's downstream receivers already exist. */
+  #connect(plan: Plan, part: Subtopology): void {
     const delays = new Map<Step, number>()
     for (const step of part.graph) delays.set(step, delayBefore(step, delays) + ownDelay(step))
     const receivers = new Map<Step, Receive[]>()
@@ -90,11 +90,11 @@ export class PartTask implements Task, Surroundings {
       const delayMs = delayBefore(step, delays)
       const next = toAll(receivers.get(step))
       const operator = this.#operator(plan, step, delayMs, next, toAll(finals.get(step)))
-      step.from.forEach((from, at) => {
-        const known = step.kind === 'final' ? finals : receivers
-        known.set(from, [operator.receive[at] as Receive, ...(known.get(from) ?? [])])
+      step.from.forEach((from, index) => {
+        const targets = step.kind === 'final' ? finals : receivers
+        targets.set(from, [operator.receive[index] as Receive, ...(targets.get(from) ?? [])])
       })
-      if (operator.advance !== undefined) this.#aging.unshift({ advance: operator.advance, delayMs })
+      if (operator.advance !== undefined) this.#expiring.unshift({ advance: operator.advance, delayMs })
     }
     for (const { step } of part.inputs) this.#receivers.set(step, toAll(receivers.get(step)))
   }
@@ -112,7 +112,7 @@ export class PartTask implements Task, Surroundings {
       case 'final':
         return simpleStep(step, next)
       case 'keyBy': {
-        const { topic, partitions } = rekeyed(plan, step)
+        const { topic, partitions } = findRepartitionTopic(plan, step)
         this.#markers.push({ topic, partitions, delayMs, last: '' })
         return rekeyStep(step, topic, delayMs, this)
       }
@@ -153,7 +153,7 @@ export class PartTask implements Task, Surroundings {
       const { input, head } = queue
       if (head === undefined) break
       const isMarker = head.record.value === null && head.header !== undefined
-      if (isMarker) this.#time.hear(input.topic, head.header)
+      if (isMarker) this.#time.applyMarker(input.topic, head.header)
       else if (input.kind === this.#clockKind && head.error === undefined) this.#time.advance(head.time)
       if ((isMarker || input.kind === this.#clockKind) && !this.#closeTo(this.time)) return false
       if (!isMarker) this.#receive(queue, head)
@@ -162,14 +162,16 @@ export class PartTask implements Task, Surroundings {
     return true
   }
 
-  /** The input with the oldest record; undefined if there is none, or another may still come. */
+  /**
+   * Returns the input with the oldest record, or undefined if there is none or an input may still deliver an older one.
+   */
   #oldest(): InputQueue | undefined {
     let oldest: InputQueue | undefined
     for (const queue of this.#queues) {
       if (queue.head === undefined && !queue.isAtEnd) return undefined
       if (queue.head !== undefined && queue.head.time < (oldest?.head?.time ?? Infinity)) oldest = queue
     }
-    // Records that are still on their way through an internal topic may be older than a new row.
+    // Hold back a table row while older records may still be in flight in a repartition topic.
     const isTooNew = oldest?.input.kind === 'table' && (oldest.head?.time ?? 0) > this.#time.ofWriters
     return isTooNew && !this.#queues.some(({ input, length }) => input.kind !== 'table' && length > 0)
       ? undefined
@@ -178,12 +180,12 @@ export class PartTask implements Task, Surroundings {
 
   #closeTo(time: number): boolean {
     if (time <= this.#closedTo) return true
-    for (const { advance, delayMs } of this.#aging) if (!advance(time - delayMs)) return false
+    for (const { advance, delayMs } of this.#expiring) if (!advance(time - delayMs)) return false
     this.#closedTo = time
     return true
   }
 
-  #receive({ input }: InputQueue, { record, time, value, error, header }: Arrival): void {
+  #receive({ input }: InputQueue, { record, time, value, error, header }: DecodedRecord): void {
     const { step, topic, kind } = input
     const about: Context = {
       key: record.key && keyText(record.key),
@@ -192,18 +194,20 @@ export class PartTask implements Task, Surroundings {
       topic,
       partition: this.partition,
       offset: record.offset,
-      headers: record.headers.length === 0 ? noHeaders : headersOf(record),
+      headers: record.headers.length === 0 ? noHeaders : userHeaders(record),
       window: undefined,
     }
     const before = step.kind === 'table' ? this.#storeRow(step.name, about.key, record) : undefined
-    if (error !== undefined) return this.#refuse(record.value, about, error)
+    if (error !== undefined) return this.#handleFailure(record.value, about, error)
     this.attempt(record.value, about, () => {
       if (step.kind === 'table') requiredKey(about)
       if (step.kind === 'table' || record.value !== null) this.#receivers.get(step)?.(value, about, before)
     })
   }
 
-  /** Even one that cannot be read: the state of a table is what its topic has. Returns the row before. */
+  /**
+   * Stores a table row and returns the previous one. Undecodable rows are stored too, so the state mirrors the topic.
+   */
   #storeRow(table: string, key: string | null, { offset, value: row }: InputRecord): StateValue | undefined {
     if (key === null) return undefined
     this.rowsAhead.get(table)?.pass(offset, key)
@@ -231,7 +235,7 @@ export class PartTask implements Task, Surroundings {
   }
 
   take(): TaskOutput {
-    this.#mark()
+    this.#sendTimeMarkers()
     const counts = { late: this.#late, unmatched: this.#unmatched, failed: this.#failed }
     const output = { records: this.#records, positions: this.#positions(), ...counts }
     this.#records = new Outbox()
@@ -241,8 +245,8 @@ export class PartTask implements Task, Surroundings {
     return output
   }
 
-  /** Tells the tasks behind internal topics the time, if it has changed. */
-  #mark(): void {
+  /** Writes a time marker to every partition of each repartition topic if the task's time has changed. */
+  #sendTimeMarkers(): void {
     const now = this.#now
     for (const marker of this.#markers) {
       const text = timeText(now - marker.delayMs)
@@ -262,14 +266,14 @@ export class PartTask implements Task, Surroundings {
     })
   }
 
-  // What steps use. They keep these functions, so they are no methods.
+  // Operators hold references to these functions, so they are bound properties and not methods.
 
   readonly send = (record: OutputRecord): void => this.#records.push(record)
 
   readonly late = (value: unknown, { key, time, headers }: Context, topic: string | undefined): void => {
     this.#late++
     if (topic === undefined) return
-    this.send({ topic, partition: undefined, key, value: Buffer.from(stateText(value)), timestamp: time, headers })
+    this.send({ topic, partition: undefined, key, value: Buffer.from(serializeState(value)), timestamp: time, headers })
   }
 
   readonly unmatched = (): void => void this.#unmatched++
@@ -285,11 +289,11 @@ export class PartTask implements Task, Surroundings {
       this.#records.truncate(sent)
       this.#late = late
       this.#unmatched = unmatched
-      this.#refuse(value, about, error)
+      this.#handleFailure(value, about, error)
     }
   }
 
-  #refuse(value: StateValue | null, about: Context, cause: unknown): void {
+  #handleFailure(value: StateValue | null, about: Context, cause: unknown): void {
     if (this.#errorTopic === undefined) throw new RecordError(about, cause)
     this.#failed++
     this.send(deadLetter(this.#errorTopic, about, value, cause))
@@ -298,26 +302,26 @@ export class PartTask implements Task, Surroundings {
 
 const noHeaders: readonly [] = []
 
-function headersOf({ headers }: InputRecord): Context['headers'] {
+function userHeaders({ headers }: InputRecord): Context['headers'] {
   return headers.flatMap(({ key, value }) => (key === timeHeader ? [] : [[key, value] as const]))
 }
 
-/** How far a step may be behind the time of the task. */
+/** Returns how far a step's time may lag the task's time. */
 function delayBefore({ from }: Step, delays: ReadonlyMap<Step, number>): number {
-  return Math.max(0, ...from.map((each) => delays.get(each) ?? 0))
+  return Math.max(0, ...from.map((upstream) => delays.get(upstream) ?? 0))
 }
 
-/** How far its results may be behind itself. */
+/** Returns how far a step's results may lag the step's own time. */
 function ownDelay(step: Step): number {
   const [from] = step.from
   if (step.kind === 'final' && from?.kind === 'window') return finalDelay(from.windows, from.graceMs)
   return step.kind === 'joinWithin' ? joinDelay(step.withinMs) : 0
 }
 
-function rekeyed(plan: Plan, step: Step): { readonly topic: string; readonly partitions: number } {
+function findRepartitionTopic(plan: Plan, step: Step): { readonly topic: string; readonly partitions: number } {
   for (const { inputs, partitions } of plan.parts)
     for (const input of inputs) if (input.step === step) return { topic: input.topic, partitions }
-  throw new TypeError(`Nothing uses the records behind keyBy("${step.name}").`)
+  throw new TypeError(`No step uses the output of keyBy("${step.name}").`)
 }
 
 function toAll(receivers: readonly Receive[] = []): Receive {

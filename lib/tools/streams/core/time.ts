@@ -1,19 +1,19 @@
 /**
- * The time of a task. It decides when windows close, and never goes back.
+ * Tracks a task's stream time, which determines when windows close and never decreases.
  *
- * For topics of the user it is the highest time of a record, or what the clock says once nothing comes any more. An
- * internal topic needs more care: behind it a task has always read everything, while others may still replay last year.
- * So every task that writes to it tells its own time, by a marker in each partition, and the lowest of them counts.
- * A writer that has never had a record says so, and holds nobody back.
+ * For source topics, stream time is the highest event time seen, or follows the wall clock once the input is idle.
+ * Repartition topics need more care: the reading task may be fully caught up while an upstream task is still replaying
+ * last year's data. Each upstream task therefore writes its own time as a marker to every partition, and the reader
+ * uses the minimum. An upstream task that has never seen a record reports that, and does not hold back the readers.
  */
 import type { Input } from './types.ts'
 
-/** The time of a writer without any record. */
+/** The time reported by an upstream task that has not seen any record. */
 export const noRecordYet = Infinity
 
-/** See above. */
+/** The stream time of one task. */
 export class TaskTime {
-  /** Whether there are topics of the user besides tables; they count only where nothing else does. */
+  /** Whether source topics contribute to the time. Tables contribute only if the task has no other input. */
   readonly #hasOwn: boolean
   #own = -Infinity
   readonly #writers = new Map<string, number[]>()
@@ -25,32 +25,32 @@ export class TaskTime {
     this.#hasOwn = this.#writers.size === 0 || inputs.some(({ kind }) => kind === 'stream')
   }
 
-  /** The highest time of topics of the user. */
+  /** The highest event time seen in source topics. */
   get own(): number {
     return this.#own
   }
 
-  /** The lowest time of all writers to internal topics; Infinity if there are none. */
+  /** The lowest time reported by any upstream task, or Infinity if the task reads no repartition topic. */
   get ofWriters(): number {
     let lowest = Infinity
     for (const times of this.#writers.values()) for (const time of times) if (time < lowest) lowest = time
     return lowest
   }
 
-  /** A record or the clock has come so far. */
+  /** Advances the source time to that of a record or of the wall clock. */
   advance(time: number): void {
     if (this.#hasOwn && time > this.#own) this.#own = time
   }
 
-  /** What a marker in an internal topic says: who wrote it, and the time there. */
-  hear(topic: string, marker: string): void {
+  /** Applies a time marker from a repartition topic. A marker holds the upstream task's partition and its time. */
+  applyMarker(topic: string, marker: string): void {
     const [writer = '', time = ''] = marker.split(' ')
     const times = this.#writers.get(topic)
-    // An earlier version of the program may have had more writers.
+    // An earlier version of the program may have had more upstream tasks.
     if (times !== undefined && Number(writer) < times.length) times[Number(writer)] = timeOf(time)
   }
 
-  /** The time now; `isAtEnd`: the topics of the user are read to their ends. */
+  /** Returns the current stream time. `isAtEnd` is true if all source topics have been read to the end. */
   now(isAtEnd: boolean): number {
     const isEmpty = isAtEnd && this.#own === -Infinity
     const own = this.#hasOwn && !isEmpty ? this.#own : noRecordYet
@@ -60,31 +60,31 @@ export class TaskTime {
     return this.#now
   }
 
-  /** For the metadata of a committed offset, which has up to 4 KB: enough for 450 writers. */
+  /** Serializes the time for the metadata of a committed offset. The 4 KB limit is enough for 450 upstream tasks. */
   toText(topic: string): string {
     return (this.#writers.get(topic) ?? [this.#own]).map(timeText).join(' ')
   }
 
-  /** Goes on from what `toText` wrote. */
+  /** Restores the time that `toText` serialized. */
   restore(topic: string, text: string): void {
     if (text === '') return
     const times = text.split(' ').map(timeOf)
     const writers = this.#writers.get(topic)
     if (writers === undefined) this.advance(times[0] ?? -Infinity)
     else {
-      // New writers, of partitions that were added: what was closed without them stays closed.
+      // Upstream tasks for added partitions start at the time already reached, so that closed windows stay closed.
       const reached = Math.min(...times)
       writers.forEach((_, writer) => (writers[writer] = times[writer] ?? reached))
     }
   }
 }
 
-/** Short, and also for times that are none. */
+/** Encodes a time compactly, including the two infinite values. */
 export function timeText(time: number): string {
   return Number.isFinite(time) ? time.toString(36) : time === noRecordYet ? '+' : '-'
 }
 
-/** Reads what `timeText` wrote. */
+/** Decodes a time that `timeText` encoded. */
 export function timeOf(text: string): number {
   return text === '+' ? noRecordYet : text === '-' ? -Infinity : parseInt(text, 36)
 }

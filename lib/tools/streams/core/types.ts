@@ -1,12 +1,13 @@
 /**
- * What a worker and the core of a program say to each other. The core is synchronous and does no I/O: records and the
- * time go in; records, changes of the state and positions come out. Tests (`trial`) drive the same core.
+ * The interface between a worker and the streams core. The core is synchronous and does no I/O. Its inputs are records
+ * and the time; its outputs are records, state changes and positions. The `trial` test driver runs the same core.
  *
- * 1. `planOf(graph, partitionsOf)` in plan.ts makes the `Plan`: its parts, and the topics that must exist.
- * 2. A worker that is assigned a partition of a part restores its stores, and creates a PartTask (core/task.ts).
- * 3. It repeats `add` and `process`. For a commit it sends `take().records`, commits `take().positions` and ends the
- *    transaction; then it stores the changes that `state` has collected.
- * 4. After any error, or if the transaction fails, it drops the task and the changes, and goes on from the last commit.
+ * 1. `planOf(graph, partitionsOf)` in plan.ts builds the `Plan`: the sub-topologies and the topics that must exist.
+ * 2. A worker that is assigned a partition restores the state stores and creates a SubtopologyTask (core/task.ts).
+ * 3. The worker calls `add` and `process` in a loop. To commit, it sends `take().records`, commits `take().positions`,
+ * ends the transaction, and then writes the state changes to disk.
+ * 4. After any error, including a failed transaction, the worker discards the task and its state changes, and resumes
+ * from the last commit.
  *
  * `Program.run(options)` and `samsa stream run` call `runTasks` in worker/run-tasks.ts.
  */
@@ -14,61 +15,61 @@ import type { Position } from '../../../client/api/records.ts'
 import type { ConsumedRecord, RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { Step } from './graph.ts'
 
-/** How a program runs: parts that only topics connect. */
+/** The execution plan of a program: sub-topologies that are connected only through topics. */
 export interface Plan {
-  /** Name of the program, of its group, and the beginning of its internal topics. */
+  /** The program's name, which is also its group id and the prefix of its internal topics. */
   readonly program: string
-  readonly parts: readonly Part[]
+  readonly parts: readonly Subtopology[]
   /** Internal topics, to be created before the program starts. */
   readonly topics: readonly InternalTopic[]
   /**
-   * When a task has read everything and nothing came for so long, `advance(now - idleAfterMs)` is due. undefined:
-   * never, time comes from records alone.
+   * The idle timeout. When a task is caught up and has received no records for this long, the worker calls `advance(now
+   * - idleAfterMs)`. If undefined, only records advance time.
    */
   readonly idleAfterMs: number | undefined
-  /** Where records go that cannot be processed; undefined: the program stops. */
+  /** The dead-letter topic. If undefined, a record that cannot be processed stops the program. */
   readonly errorTopic: string | undefined
 }
 
-/** Steps that a record passes without a topic in between. Partition P of all inputs makes one task. */
-export interface Part {
+/** A sub-topology: steps with no topic between them. One task processes the same partition number of all its inputs. */
+export interface Subtopology {
   /** Index in `Plan.parts`. */
   readonly id: number
   readonly inputs: readonly Input[]
-  /** Number of tasks, and of partitions of each input. */
+  /** The number of tasks, which equals the partition count of every input. */
   readonly partitions: number
   readonly stores: readonly Store[]
-  /** What the task runs. Each step stands behind those that it takes records from. */
+  /** The steps that each task runs, in topological order. */
   readonly graph: readonly Step[]
 }
 
-/** A topic that a part reads. */
+/** An input topic of a sub-topology. */
 export interface Input {
   readonly topic: string
-  /** `repartition`: an internal topic behind `keyBy`. Committed records may be deleted from it. */
+  /** `repartition` is the internal topic of a `keyBy`. Its records may be deleted once they are committed. */
   readonly kind: 'stream' | 'table' | 'repartition'
-  /** The step whose records it has. */
+  /** The step whose records the topic contains. */
   readonly step: Step
-  /** Number of tasks that write to an internal topic, otherwise 0. */
+  /** The number of tasks that write to a repartition topic, or 0 for other topics. */
   readonly writers: number
 }
 
-/** State of a part. Names are unique in a program. */
+/** A state store of a sub-topology. Store names are unique within a program. */
 export interface Store {
   readonly name: string
   /**
-   * The compacted topic that the store is restored from. For a table this is its own topic: keys and values are those
-   * of the records, in bucket 0, and changes are written nowhere else.
+   * The compacted topic that the store is restored from. A table uses its source topic: the records' keys and values
+   * are stored in bucket 0, and no separate changelog is written.
    */
   readonly changelog: string
   readonly isTable: boolean
-  /** Whether streams are joined with this table: then a task reads it to its end before it begins. */
+  /** Whether a stream is joined with this table. If so, a task reads the table to its end before processing records. */
   readonly isJoined: boolean
 }
 
 /**
- * A topic that belongs to the program. Repartition topics keep their records until they are deleted: timestamps are
- * those of the data, which may be years old.
+ * A topic that the program creates for itself. Repartition topics have no time-based retention, because their records
+ * carry event timestamps that may be years old.
  */
 export interface InternalTopic {
   readonly name: string
@@ -76,10 +77,10 @@ export interface InternalTopic {
   readonly partitions: number
 }
 
-/** Text stands for its bytes in UTF-8: what was put as text may come back as bytes, and the reverse. */
+/** A stored value. A string is equivalent to its UTF-8 bytes, and a store may return either form. */
 export type StateValue = string | Uint8Array
 
-/** The last time bucket: six bytes hold it, and the one behind it. */
+/** The highest time bucket. This number and its successor both fit in six bytes. */
 export const lastBucket = 2 ** 48 - 2
 
 /** An entry of a store. */
@@ -90,23 +91,23 @@ export interface StateEntry {
 }
 
 /**
- * The state of one task. Changes are visible at once, and collected until the worker has committed them. Entries lie in
- * time buckets, numbers from 0 to `lastBucket`; 0 is for those that do not grow old. Old buckets are read once, as a
- * range, and then deleted entry by entry.
+ * The state of one task. Changes are visible immediately, and are buffered until the worker commits them. Entries are
+ * grouped into time buckets numbered from 0 to `lastBucket`; bucket 0 holds entries that never expire. Expired buckets
+ * are read once with `range`, and then deleted entry by entry.
  */
 export interface StateStore {
   get(store: string, bucket: number, key: string): StateValue | undefined
   put(store: string, bucket: number, key: string, value: StateValue): void
   delete(store: string, bucket: number, key: string): void
   /**
-   * The entries of buckets in [from, to), ordered by bucket and key (any fixed order of keys will do). It is asked
-   * whenever time moves, so an empty range must be cheap. undefined: they must be read from disk first. Then the task
-   * stops, and asks for the same range when `process` is called again.
+   * Returns the entries of the buckets in [from, to), ordered by bucket and key (any stable key order is acceptable).
+   * It is called whenever time advances, so an empty range must be cheap. Returns undefined if the entries must first
+   * be loaded from disk; the task then yields, and requests the same range in the next call of `process`.
    */
   range(store: string, from: number, to: number): readonly StateEntry[] | undefined
 }
 
-/** A record as it was read. */
+/** A record fetched from an input topic. */
 export type InputRecord = ConsumedRecord
 
 /** Records of one partition, as consumers return them. */
@@ -115,7 +116,7 @@ export type InputBatch = Omit<RecordStream, 'partition'>
 /** A record to send. */
 export interface OutputRecord {
   readonly topic: string
-  /** undefined: chosen by the hash of the key, as producers do. */
+  /** The target partition. If undefined, the partition is chosen by the key's hash, as in a producer. */
   readonly partition: number | undefined
   readonly key: Uint8Array | string | null
   readonly value: Uint8Array | null
@@ -123,49 +124,51 @@ export interface OutputRecord {
   readonly headers: readonly (readonly [string, Uint8Array | string | null])[]
 }
 
-/** Where to continue. `metadata` is committed with the offset, and holds the time of the task. */
+/** The position at which an input resumes. `metadata` holds the task's stream time and is committed with the offset. */
 export interface TaskPosition extends Position {
   readonly metadata: string
 }
 
-/** What came out of a task since the last call. */
+/** The output of a task since the previous call of `take`. */
 export interface TaskOutput {
   readonly records: Iterable<OutputRecord> & { readonly sizeBytes: number }
-  /** All inputs, also those without progress. */
+  /** The positions of all inputs, including inputs that have not advanced. */
   readonly positions: readonly TaskPosition[]
-  /** Number of records that came too late for a window. Those with a topic for them are also among `records`. */
+  /** The number of records that were too late for a window. `records` includes them if a late-record topic is set. */
   readonly late: number
-  /** Number of records that a join found nothing for. */
+  /** The number of records for which a join found no match. */
   readonly unmatched: number
-  /** Number of records that could not be processed, and are among `records` for the topic of errors. */
+  /** The number of records that could not be processed. `records` includes their dead-letter records. */
   readonly failed: number
 }
 
-/** One part of a program for one partition. */
+/** One sub-topology running on one partition. */
 export interface Task {
   /**
-   * Hands over the next records of an input, which stay unprocessed. A part with several inputs takes the oldest record
-   * first, and therefore waits for an input until it has records or has been read to its end: tell the end of an empty
-   * partition by a batch without records.
+   * Queues the next records of an input without processing them. A task with several inputs processes the oldest record
+   * first, so it waits until each input either has records or has been read to its end. Pass an empty batch to signal
+   * the end of an empty partition.
    */
   add(batch: InputBatch): void
-  /** About how many records of the topic wait. Pause a topic that has many. */
+  /** Returns the approximate number of queued records for a topic. The caller should pause a topic that has many. */
   waiting(topic: string): number
   /**
-   * Processes what can be processed. Returns false if the state must read a range first, or if much is left to do: then
-   * wait for the state, let others have their turn, and call it again.
-   * Throws RecordError for a record that the program cannot process, unless it has a topic for errors.
+   * Processes as many queued records as possible. Returns false if a state range must be loaded first or much work
+   * remains; the caller must then wait for the state, yield to the event loop, and call it again.
+   *
+   * @throws {RecordError} If a record cannot be processed and the program has no dead-letter topic.
    */
   process(): boolean
   /**
-   * No record before `time` will come from topics that are not internal. `process` then closes windows. The task writes
-   * its new time to the internal topics behind it, so call this ever less often while nothing comes.
+   * Declares that source topics will deliver no record older than `time`, so that `process` can close windows. Each
+   * call makes the task write time markers to its repartition topics, so call it less often the longer the input is
+   * idle.
    */
   advance(time: number): void
-  /** The time up to which the task has seen everything, in ms since 1970; -Infinity before the first record. */
+  /** The task's stream time in milliseconds since the Unix epoch, or -Infinity before the first record. */
   readonly time: number
-  /** Size of the records for the next `take`. */
+  /** The size of the output records that the next `take` will return. */
   readonly sentBytes: number
-  /** Call it after `process` has returned true, for a commit. */
+  /** Returns and clears the output for a commit. Call it only after `process` has returned true. */
   take(): TaskOutput
 }

@@ -1,58 +1,58 @@
 /**
- * Windows of time. Each closes once the task's time is `grace` behind its end; its result is then final, and its state
- * deleted.
+ * Windowed aggregations. A window closes when the task's time passes its end plus the grace period. Its result is then
+ * final, and its state is deleted.
  */
 import type { FixedWindows, StepOf, WindowBounds, WindowKind } from './graph.ts'
 import {
-  closing,
+  closeInBatches,
   contextAt,
   type Operator,
   parseState,
   type Receive,
   requiredKey,
-  stateText,
-  type Surroundings,
+  serializeState,
+  type OperatorHost,
 } from './steps.ts'
 import { windowGrid } from './window-grid.ts'
 
-/** Sessions close at full seconds, so that time can move by milliseconds without a look at the state. */
+/** Sessions close on whole seconds, so that advancing time by a few milliseconds needs no state lookup. */
 const sessionStepMs = 1000
 
-/** Whether two sessions are one; as in Kafka, also if one begins exactly where the other ends. */
+/** Returns whether two sessions must be merged. As in Kafka Streams, that includes sessions that only touch. */
 export function touch(a: WindowBounds, b: WindowBounds): boolean {
   return a.start <= b.end && b.start <= a.end
 }
 
-/** How long behind the task's time the final results of these windows may lie. */
+/** Returns how far the final results of these windows may lag the task's time. */
 export function finalDelay(windows: WindowKind, graceMs: number): number {
   return 'gapMs' in windows ? graceMs + sessionStepMs : graceMs
 }
 
-/** `delayMs`: how far the time of this step is behind that of the task. */
+/** Creates a windowed aggregation. `delayMs` is how far this step's time lags the task's time. */
 export function windowStep(
   step: StepOf<'window'>,
   delayMs: number,
   next: Receive,
   final: Receive,
-  surroundings: Surroundings,
+  host: OperatorHost,
 ): Operator {
   const { windows } = step
   return 'gapMs' in windows
-    ? sessions(step, windows.gapMs, delayMs, next, final, surroundings)
-    : fixedWindows(step, windows, delayMs, next, final, surroundings)
+    ? sessions(step, windows.gapMs, delayMs, next, final, host)
+    : fixedWindows(step, windows, delayMs, next, final, host)
 }
 
-/** A window's state lies in the bucket of its end. */
+/** Aggregates in tumbling or hopping windows. A window's state is stored in the bucket of its end time. */
 function fixedWindows(
   { name, graceMs, lateTopic, aggregation }: StepOf<'window'>,
   windows: FixedWindows,
   delayMs: number,
   next: Receive,
   final: Receive,
-  { state, late, attempt }: Surroundings,
+  { state, late, attempt }: OperatorHost,
 ): Operator {
   const grid = windowGrid(windows)
-  /** Windows that end by then are closed, and the next one ends at `nextEnd`. */
+  /** Windows that end at or before this time are closed. The next window ends at `nextEnd`. */
   let closedTo = -Infinity
   let nextEnd = -Infinity
   return {
@@ -60,17 +60,17 @@ function fixedWindows(
       (value, about) => {
         const key = requiredKey(about)
         const open = Math.max(about.seen - delayMs - graceMs, closedTo)
-        const found = grid.at(about.time).filter(({ end }) => end > open)
-        if (found.length === 0) late(value, about, lateTopic)
-        for (const window of found) {
+        const openWindows = grid.at(about.time).filter(({ end }) => end > open)
+        if (openWindows.length === 0) late(value, about, lateTopic)
+        for (const window of openWindows) {
           const before = state.get(name, window.end, key)
           const now = aggregation.add(before === undefined ? aggregation.start() : parseState(before), value)
-          state.put(name, window.end, key, stateText(now))
+          state.put(name, window.end, key, serializeState(now))
           next(now, { ...about, window }, before)
         }
       },
     ],
-    advance: closing(
+    advance: closeInBatches(
       (time) => {
         const end = time - graceMs
         if (end < nextEnd) return []
@@ -94,8 +94,8 @@ interface Session extends WindowBounds {
 }
 
 /**
- * Bucket 0 has the open sessions of each key. In the bucket of a time lie the keys of which a session may close then,
- * unless it has grown since.
+ * Aggregates in session windows. Bucket 0 holds each key's open sessions. Every other bucket lists the keys that have a
+ * session due to close at that time, unless the session has been extended since.
  */
 function sessions(
   { name, graceMs, lateTopic, aggregation }: StepOf<'window'>,
@@ -103,7 +103,7 @@ function sessions(
   delayMs: number,
   next: Receive,
   final: Receive,
-  { state, late, attempt }: Surroundings,
+  { state, late, attempt }: OperatorHost,
 ): Operator {
   let closedTo = -Infinity
   const closesAt = ({ end }: WindowBounds): number => Math.ceil((end + graceMs) / sessionStepMs) * sessionStepMs
@@ -113,32 +113,32 @@ function sessions(
   }
   const store = (key: string, open: readonly Session[]): void => {
     if (open.length === 0) state.delete(name, 0, key)
-    else state.put(name, 0, key, stateText(open))
+    else state.put(name, 0, key, serializeState(open))
   }
   return {
     receive: [
       (value, about) => {
         const key = requiredKey(about)
         const { time } = about
-        // Such a record could belong to a session that is closed, so its own window does not matter.
+        // This record could belong to a session that has closed, so it is late even if its own window is still open.
         if (time + graceMs < Math.max(about.seen - delayMs, closedTo)) return late(value, about, lateTopic)
         const window = { start: time, end: time + gapMs }
-        const known = sessionsOf(key)
-        const touched = known.filter((session) => touch(session, window))
+        const stored = sessionsOf(key)
+        const touched = stored.filter((session) => touch(session, window))
         const sums = touched.map(({ sum }) => sum)
         const sum = sums.length === 0 ? undefined : sums.reduce((a, b) => aggregation.merge?.(a, b))
-        const before = sums.length === 0 ? undefined : stateText(sum)
+        const before = sums.length === 0 ? undefined : serializeState(sum)
         const now = aggregation.add(before === undefined ? aggregation.start() : sum, value)
         const bounds = {
           start: Math.min(time, ...touched.map(({ start }) => start)),
           end: Math.max(window.end, ...touched.map(({ end }) => end)),
         }
-        store(key, [...known.filter((session) => !touched.includes(session)), { sum: now, ...bounds }])
+        store(key, [...stored.filter((session) => !touched.includes(session)), { sum: now, ...bounds }])
         if (before === undefined) state.put(name, closesAt(bounds), key, '')
         next(now, { ...about, window: bounds }, before)
       },
     ],
-    advance: closing(
+    advance: closeInBatches(
       (time) => {
         if (time < closedTo + sessionStepMs) return []
         const due = state.range(name, 1, time + 1)
@@ -147,14 +147,14 @@ function sessions(
       },
       ({ bucket, key }) => {
         state.delete(name, bucket, key)
-        const known = sessionsOf(key)
-        const open = known.filter((session) => closesAt(session) > closedTo)
+        const stored = sessionsOf(key)
+        const open = stored.filter((session) => closesAt(session) > closedTo)
         store(key, open)
         for (const session of open) state.put(name, closesAt(session), key, '')
-        for (const session of known.filter((each) => !open.includes(each))) {
+        for (const session of stored.filter((candidate) => !open.includes(candidate))) {
           const { start, end, sum } = session
           const about = contextAt(name, key, end - 1, { start, end })
-          attempt(stateText(sum), about, () => final(sum, about))
+          attempt(serializeState(sum), about, () => final(sum, about))
         }
       },
     ),

@@ -1,6 +1,7 @@
 /**
- * Brings stored state up to its changelogs: before a task begins, and with standbys all the time. State that is too old
- * is thrown away first: the tombstones that it has missed may be gone, and deleted keys would come back (KIP-1259).
+ * Restores local state from changelog topics: once before a task starts, and continuously for standby replicas. State
+ * that is too old is discarded first, because tombstones that it has missed may have been compacted away, and deleted
+ * keys would reappear (KIP-1259).
  */
 import { type Millis, type Offset, type Timestamp, type TopicId, zeroUuid } from '../../../common/ids.ts'
 import { describeConfigs } from '../../../client/admin/configs.ts'
@@ -15,48 +16,51 @@ import { keyText } from '../core/keys.ts'
 import { rowAhead } from '../core/rows-ahead.ts'
 import { entryKey, entryPrefix, type StateDatabase, type StorePartition } from './state-database.ts'
 
-/** A part of a changelog, by default all that it has now. */
+/** An offset range of a changelog. The default is everything that the changelog currently contains. */
 export interface Extent {
-  /** Set for rows ahead: what came before does not belong to them. */
+  /** The first offset. It is set only for look-ahead rows, which exclude earlier records. */
   readonly from?: Offset | undefined
   readonly to?: Offset | undefined
 }
 
-interface Reading extends StorePartition {
+interface Restore extends StorePartition {
   readonly prefix: Buffer
   readonly extent: Extent
   topicId: TopicId
   /** Offset of the next record. */
   offset: Offset
-  /** Infinity: follows. */
+  /** The offset to stop at, or Infinity to follow the changelog. */
   end: Offset
-  /** When the state was last complete, or its first record was read. */
+  /** The time when the state was last up to date, or when its first record was read. */
   at: Timestamp
-  /** Reads no more: the state is as new as it should be, or nobody needs it. */
+  /** Called when reading ends, because the state has reached `end` or is no longer needed. */
   stop: () => void
 }
 
 const timeoutMs: Millis = 30_000
 /** Kafka's default of `delete.retention.ms`. */
 const defaultRetentionMs: Millis = 86_400_000
-/** Each write becomes a table of LevelDB, and a few large ones are merged in a third of the time of many small ones. */
+/** Each write becomes a LevelDB table, and a few large tables compact three times as fast as many small ones. */
 const writeBytes = 32 << 20
 
-/** Must be closed. The cluster should have no other work, since its connections wait for long polls. */
+/**
+ * Reads changelogs into the state database. It must be closed, and needs a dedicated `Cluster`, because its long polls
+ * block the connections.
+ */
 export class ChangelogReader {
   readonly #cluster: Cluster
   readonly #database: StateDatabase
   readonly #consumer: Consumer
-  readonly #readings = new Map<string, Reading>()
-  /** What was read since the last write, and of whom. */
-  readonly #unwritten = new Set<Reading>()
+  readonly #restores = new Map<string, Restore>()
+  /** The restores that have advanced since the last write. Their pending changes are in `#operations`. */
+  readonly #unwritten = new Set<Restore>()
   #operations: Operation[] = []
   #bytes = 0
-  /** The last write. More is read meanwhile. */
+  /** The most recent write. Reading continues while it is in flight. */
   #written: Promise<void> = Promise.resolve()
   readonly #onFailure: (error: unknown) => void
   #isClosed = false
-  /** Records that were restored. */
+  /** The number of records restored so far. */
   restored = 0
 
   constructor(cluster: Cluster, database: StateDatabase, onFailure: (error: unknown) => void) {
@@ -68,29 +72,29 @@ export class ChangelogReader {
       maxBytes: 8 << 20,
       maxBufferedBytes: 16 << 20,
       retryTimeoutMs: Infinity,
-      onOutOfRange: (partition) => this.#startAgain(partition),
+      onOutOfRange: (partition) => this.#restart(partition),
     })
     void this.#run()
   }
 
   /**
-   * Resolves once the state has all of this, or after `stop`. By default that includes open transactions: a process
-   * that has died may have committed one that is not marked yet.
+   * Restores a store, and resolves when it has reached the end of `extent` or `stop` is called. By default it waits for
+   * open transactions too, because a crashed process may have committed one whose markers are not written yet.
    */
-  async restore(of: StorePartition, extent: Extent = {}): Promise<void> {
+  async restore(target: StorePartition, extent: Extent = {}): Promise<void> {
     await new Promise<void>((resolve, reject) => {
-      this.#start(of, extent, resolve).catch(reject)
+      this.#start(target, extent, resolve).catch(reject)
     })
   }
 
-  /** Reads on until `restore` or `stop`. */
-  follow(of: StorePartition): Promise<void> {
-    return this.#start(of, { to: Infinity }, () => undefined)
+  /** Follows a changelog until `restore` or `stop` is called. */
+  follow(target: StorePartition): Promise<void> {
+    return this.#start(target, { to: Infinity }, () => undefined)
   }
 
-  /** Ends all restores, and follows nothing any more. */
+  /** Stops restoring and following all changelogs. */
   stop(): void {
-    for (const reading of this.#readings.values()) this.#end(reading)
+    for (const reading of this.#restores.values()) this.#end(reading)
   }
 
   get isClosed(): boolean {
@@ -103,15 +107,15 @@ export class ChangelogReader {
     this.#consumer.close()
   }
 
-  async #start(of: StorePartition, extent: Extent, stop: () => void): Promise<void> {
+  async #start(target: StorePartition, extent: Extent, stop: () => void): Promise<void> {
     const { from, to } = extent
-    const changelog = changelogOf(of)
+    const changelog = changelogOf(target)
     const key = partitionKey(changelog)
-    const earlier = this.#readings.get(key)
+    const earlier = this.#restores.get(key)
     if (earlier !== undefined) this.#end(earlier)
-    const reading: Reading = {
-      ...of,
-      prefix: entryPrefix(of),
+    const reading: Restore = {
+      ...target,
+      prefix: entryPrefix(target),
       extent,
       stop,
       topicId: zeroUuid,
@@ -119,26 +123,26 @@ export class ChangelogReader {
       end: Infinity,
       at: this.#cluster.ports.clock.now(),
     }
-    this.#readings.set(key, reading)
+    this.#restores.set(key, reading)
     const { id: topicId } = await this.#cluster.retryTopic(timeoutMs, () => this.#cluster.topic(changelog.topic))
     const [start, last] = await this.#bounds(changelog)
     const first = Math.max(start, from ?? start)
     const tombstoneMs = await this.#tombstoneMs(changelog.topic)
-    if (this.#readings.get(key) !== reading) return
+    if (this.#restores.get(key) !== reading) return
     reading.topicId = topicId
     reading.end = to === undefined ? last : Math.max(to, first)
-    const known = this.#database.position(of)
+    const stored = this.#database.position(target)
     const isUsable =
-      known !== undefined &&
-      known.topicId === topicId &&
-      known.offset >= first &&
-      known.offset <= Math.min(reading.end, last) &&
-      reading.at - known.at < tombstoneMs
-    if (!isUsable) await this.#database.clear(of)
-    reading.offset = isUsable ? known.offset : first
+      stored !== undefined &&
+      stored.topicId === topicId &&
+      stored.offset >= first &&
+      stored.offset <= Math.min(reading.end, last) &&
+      reading.at - stored.at < tombstoneMs
+    if (!isUsable) await this.#database.clear(target)
+    reading.offset = isUsable ? stored.offset : first
     if (reading.offset < reading.end) {
-      if (isUsable) reading.at = known.at
-      if (this.#readings.get(key) === reading) this.#consumer.assign([{ ...changelog, offset: reading.offset }])
+      if (isUsable) reading.at = stored.at
+      if (this.#restores.get(key) === reading) this.#consumer.assign([{ ...changelog, offset: reading.offset }])
       return
     }
     this.#unwritten.add(reading)
@@ -147,22 +151,22 @@ export class ChangelogReader {
     this.#end(reading)
   }
 
-  /** Records of a table were deleted before they were read. */
-  #startAgain(partition: NamedPartition): void {
-    const reading = this.#readings.get(partitionKey(partition))
+  /** Restarts a restore after records of a table were deleted before they could be read. */
+  #restart(partition: NamedPartition): void {
+    const reading = this.#restores.get(partitionKey(partition))
     if (reading === undefined) return
     const { store, extent, stop } = reading
     reading.stop = () => undefined
     this.#start({ store, partition: partition.partition }, extent, stop).catch(this.#onFailure)
   }
 
-  /** Log start offset and high watermark. */
+  /** Returns the log start offset and the high watermark. */
   async #bounds(changelog: NamedPartition): Promise<readonly [Offset, Offset]> {
     return this.#cluster.retry(timeoutMs, async () => {
-      const [found] = await partitionBounds(this.#cluster, [changelog], timeoutMs)
-      if (found === undefined || found.start === null || found.end === null)
+      const [bounds] = await partitionBounds(this.#cluster, [changelog], timeoutMs)
+      if (bounds === undefined || bounds.start === null || bounds.end === null)
         throw new AnswerError('LEADER_NOT_AVAILABLE', '')
-      return [found.start, found.end]
+      return [bounds.start, bounds.end]
     })
   }
 
@@ -171,10 +175,10 @@ export class ChangelogReader {
     return Number(configs.find(({ name }) => name === 'delete.retention.ms')?.value ?? defaultRetentionMs)
   }
 
-  #end(reading: Reading): void {
+  #end(reading: Restore): void {
     const { topic, partition } = changelogOf(reading)
-    if (this.#readings.get(partitionKey({ topic, partition })) === reading) {
-      this.#readings.delete(partitionKey({ topic, partition }))
+    if (this.#restores.get(partitionKey({ topic, partition })) === reading) {
+      this.#restores.delete(partitionKey({ topic, partition }))
       this.#consumer.unassign(topic, partition)
     }
     if (this.#unwritten.has(reading)) this.#write()
@@ -186,7 +190,7 @@ export class ChangelogReader {
       for (;;) {
         const chunk = await this.#consumer.next()
         if (chunk === undefined) return
-        const reading = this.#readings.get(partitionKey(chunk))
+        const reading = this.#restores.get(partitionKey(chunk))
         if (reading !== undefined) await this.#add(reading, chunk)
       }
     } catch (error) {
@@ -194,10 +198,10 @@ export class ChangelogReader {
     }
   }
 
-  async #add(reading: Reading, { records, nextOffset, highWatermark }: RecordChunk): Promise<void> {
+  async #add(reading: Restore, { records, nextOffset, highWatermark }: RecordChunk): Promise<void> {
     for (const record of records) {
       if (record.offset >= reading.end) break
-      const operation = operationOf(reading, record)
+      const operation = toOperation(reading, record)
       if (operation === undefined) continue
       this.#operations.push(operation)
       this.#bytes += operation.key.length + (record.value?.length ?? 0)
@@ -237,8 +241,8 @@ function changelogOf({ store, partition }: StorePartition): NamedPartition {
   return { topic: store.changelog, partition }
 }
 
-/** undefined for a record without a key. */
-function operationOf({ store, prefix, extent }: Reading, record: ConsumedRecord): Operation | undefined {
+/** Converts a changelog record to a database operation. Returns undefined for a record without a key. */
+function toOperation({ store, prefix, extent }: Restore, record: ConsumedRecord): Operation | undefined {
   const { key, value, offset } = record
   if (key === null) return undefined
   const full = store.isTable ? entryKey(prefix, 0, keyText(key)) : Buffer.concat([prefix, key])

@@ -1,6 +1,6 @@
 /**
- * The state of one process on disk: a LevelDB database for all its tasks. Each write also stores how far it has taken
- * over the changelogs, so after a crash the rest is read from there.
+ * The local state of one process: a single LevelDB database for all its tasks. Each write also records the changelog
+ * offsets that it covers, so that only the remainder has to be restored after a crash.
  */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -17,24 +17,24 @@ import { StorageError } from '../../../../storage/types.ts'
 import { keySize, keyText, writeKey } from '../core/keys.ts'
 import { lastBucket, type Store } from '../core/types.ts'
 
-/** One partition of a store, and so of its changelog. */
+/** One partition of a store, which corresponds to one partition of its changelog. */
 export interface StorePartition {
   readonly store: Store
   readonly partition: number
 }
 
-/** Up to where a changelog is contained in the state. */
+/** The changelog position up to which the local state is complete. */
 export interface ChangelogPosition {
   readonly topicId: TopicId
   readonly offset: Offset
-  /** When the state was last as new as its changelog. */
+  /** The time when the state was last up to date with its changelog. */
   readonly at: Timestamp
 }
 
 /** The position of one partition of a store. */
 export interface StoredPosition extends StorePartition, ChangelogPosition {}
 
-/** A LevelDB of a few GB with little memory. */
+/** LevelDB settings for a database of a few GB with low memory use. */
 const sizes: DatabaseSizes = {
   writeBufferBytes: 4 << 20,
   blockCacheBytes: 16 << 20,
@@ -47,14 +47,14 @@ const bucketBytes = 6
 const idKey = Buffer.from('\0id')
 const positionPrefix = '\0position\0'
 
-/** What the keys of a partition's entries begin with. */
+/** Returns the key prefix of all entries of a store partition. */
 export function entryPrefix({ store, partition }: StorePartition): Buffer {
   const prefix = Buffer.from(`${store.name}\0....`)
   prefix.writeUInt32BE(partition, prefix.length - 4)
   return prefix
 }
 
-/** The key of an entry. Without the prefix, it is its key in the changelog. */
+/** Builds the database key of an entry. The changelog uses the same key without the prefix. */
 export function entryKey(prefix: Buffer, bucket: number, key: string): Buffer {
   const bytes = Buffer.allocUnsafe(prefix.length + bucketBytes + keySize(key))
   prefix.copy(bytes)
@@ -63,7 +63,7 @@ export function entryKey(prefix: Buffer, bucket: number, key: string): Buffer {
   return bytes
 }
 
-/** Splits a key that `entryKey` made. */
+/** Parses a key that `entryKey` built. */
 export function parseEntryKey(prefix: Buffer, bytes: Buffer): { readonly bucket: number; readonly key: string } {
   return {
     bucket: bytes.readUIntBE(prefix.length, bucketBytes),
@@ -71,19 +71,19 @@ export function parseEntryKey(prefix: Buffer, bytes: Buffer): { readonly bucket:
   }
 }
 
-/** The entries of the buckets in [from, to). */
+/** Returns the key range of the buckets in [from, to). */
 export function bucketRange(prefix: Buffer, from: number, to = Infinity): KeyRange {
   return { gte: entryKey(prefix, from, ''), lt: entryKey(prefix, Math.min(to, lastBucket + 1), '') }
 }
 
-/** Used by one process at a time. */
+/** The state database. Only one process can open it at a time. */
 export class StateDatabase {
-  /** Begins with its time of birth, so that ids sort by age. The process is a static member of its group by it. */
+  /** The database's id, used for static group membership. It starts with the creation time, so ids sort by age. */
   readonly id: string
   readonly folder: string
   readonly #database: Database
   readonly #positions: Map<string, ChangelogPosition>
-  /** Writes run one after another, so that a position never overtakes the entries before it. */
+  /** Writes are serialized, so that a position is never stored before the entries that it covers. */
   #writing: Promise<void> = Promise.resolve()
 
   private constructor(folder: string, database: Database, id: string, positions: Map<string, ChangelogPosition>) {
@@ -93,7 +93,7 @@ export class StateDatabase {
     this.#positions = positions
   }
 
-  /** Opens the first folder below `parent` that no other process uses: 0, 1, and so on. Throws StorageError. */
+  /** Opens the first numbered folder in `parent` (0, 1, …) that no other process has locked. Throws StorageError. */
   static async openFree(parent: string, clock: Clock, random: Random): Promise<StateDatabase> {
     for (let number = 0; ; number++) {
       const folder = join(parent, String(number))
@@ -116,9 +116,9 @@ export class StateDatabase {
     return new StateDatabase(folder, database, id, positions)
   }
 
-  /** undefined if nothing is stored. */
-  position(of: StorePartition): ChangelogPosition | undefined {
-    return this.#positions.get(positionKey(of))
+  /** Returns the stored changelog position, or undefined if there is none. */
+  position(target: StorePartition): ChangelogPosition | undefined {
+    return this.#positions.get(positionKey(target))
   }
 
   getSync(key: Buffer): Buffer | undefined {
@@ -129,24 +129,24 @@ export class StateDatabase {
     return this.#database.scan(range, keysOnly)
   }
 
-  /** Atomic. Not synced: after a power loss, the changelogs have what is missing. */
+  /** Writes atomically but without fsync. Anything lost in a power failure is restored from the changelogs. */
   async write(operations: readonly Operation[], positions: readonly StoredPosition[]): Promise<void> {
     const all = [...operations]
-    for (const each of positions) {
-      const { topicId, offset, at } = each
+    for (const position of positions) {
+      const { topicId, offset, at } = position
       const value = Buffer.from(JSON.stringify({ topicId, offset, at }))
-      all.push({ type: 'put', key: Buffer.from(positionKey(each)), value })
-      this.#positions.set(positionKey(each), { topicId, offset, at })
+      all.push({ type: 'put', key: Buffer.from(positionKey(position)), value })
+      this.#positions.set(positionKey(position), { topicId, offset, at })
     }
     await this.#enqueue(() => this.#database.write(all, false))
   }
 
-  /** Throws the state of a partition away. */
-  async clear(of: StorePartition): Promise<void> {
-    this.#positions.delete(positionKey(of))
+  /** Deletes the state of a store partition. */
+  async clear(target: StorePartition): Promise<void> {
+    this.#positions.delete(positionKey(target))
     await this.#enqueue(async () => {
-      await this.#database.write([{ type: 'del', key: Buffer.from(positionKey(of)) }], false)
-      await this.#database.clear(bucketRange(entryPrefix(of), 0))
+      await this.#database.write([{ type: 'del', key: Buffer.from(positionKey(target)) }], false)
+      await this.#database.clear(bucketRange(entryPrefix(target), 0))
     })
   }
 

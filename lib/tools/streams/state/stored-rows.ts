@@ -1,26 +1,28 @@
-/** Reads the state of a program from its topics, for people: while it runs, and after it has stopped. */
+/**
+ * Reads a program's state from its changelog topics for `samsa stream state`. The program does not have to be running.
+ */
 import { readRanges, type Range } from '../../../client/consumer/ranges.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { WindowBounds } from '../core/graph.ts'
 import { keyText } from '../core/keys.ts'
-import { parseState, stateText } from '../core/steps.ts'
+import { parseState, serializeState } from '../core/steps.ts'
 import { windowGrid } from '../core/window-grid.ts'
 import type { StateShape } from '../worker/state-shapes.ts'
 import { parseEntryKey } from './state-database.ts'
 
-/** What an operator knows of a key. */
+/** One row of an operator's state. */
 export interface StoredRow {
   readonly key: string
-  /** As it is stored: JSON, or for tables the bytes of their records. */
+  /** The stored value: JSON, or the raw record value for a table. */
   readonly value: Buffer
   readonly window?: WindowBounds
-  /** For a record that waits for others, its time; for a row that comes again, when it does. */
+  /** The event time of a buffered join record, or the next due time of an `every` row. */
   readonly time?: number
 }
 
 const noPrefix = Buffer.alloc(0)
 
-/** The rows in these parts of a changelog, or of one key, ordered by key. Throws ClientError. */
+/** Reads the rows in these changelog ranges, sorted by key and optionally limited to one key. Throws ClientError. */
 export async function readRows(
   cluster: Cluster,
   ranges: readonly Range[],
@@ -33,34 +35,34 @@ export async function readRows(
       if (record.key === null) continue
       const id = record.key.toString('latin1')
       if (record.value === null) entries.delete(id)
-      else if (key === undefined || keyOf(shape, record.key) === key)
+      else if (key === undefined || decodeKey(shape, record.key) === key)
         entries.set(id, { key: Buffer.from(record.key), value: Buffer.from(record.value) })
     }
-  const rows = Array.from(entries.values()).flatMap((entry) => rowsOf(shape, entry.key, entry.value))
+  const rows = Array.from(entries.values()).flatMap((entry) => decodeRows(shape, entry.key, entry.value))
   const order = ({ window, time = 0 }: StoredRow): number => window?.start ?? time
   return rows.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : order(a) - order(b)))
 }
 
-function keyOf(shape: StateShape, bytes: Buffer): string {
+function decodeKey(shape: StateShape, bytes: Buffer): string {
   if (shape.by === 'table') return keyText(bytes)
   const { key } = parseEntryKey(noPrefix, bytes)
   return shape.by === 'join' ? joinKey(key) : key
 }
 
-/** Without the side and number that joins put in front. */
+/** Strips the side and chunk number that a join prepends to its keys. */
 function joinKey(key: string): string {
   return key.slice(key.indexOf('.') + 1)
 }
 
-function rowsOf(shape: StateShape, bytes: Buffer, value: Buffer): readonly StoredRow[] {
+function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly StoredRow[] {
   if (shape.by === 'table') return [{ key: keyText(bytes), value }]
   const { bucket, key } = parseEntryKey(noPrefix, bytes)
-  const json = (part: unknown): Buffer => Buffer.from(stateText(part))
+  const json = (part: unknown): Buffer => Buffer.from(serializeState(part))
   if (shape.by === 'join') {
     const { waiting } = parseState(value) as { readonly waiting: readonly { time: number; value: unknown }[] }
-    return waiting.map((each) => ({ key: joinKey(key), value: json(each.value), time: each.time }))
+    return waiting.map((record) => ({ key: joinKey(key), value: json(record.value), time: record.time }))
   }
-  // The other buckets have only times at which something is due.
+  // The other buckets only index due times.
   if (shape.by === 'every') return bucket === 0 ? [{ key, value: noPrefix, time: Number(String(value)) }] : []
   const { windows } = shape
   if (windows === undefined) return [{ key, value }]

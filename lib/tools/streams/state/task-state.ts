@@ -1,29 +1,29 @@
 /**
- * The state of one task: the database, and above it what has changed since. Changes reach the database only when the
- * transaction with them has ended, so a crash or an aborted transaction leaves nothing to undo.
+ * The state of one task: the database with an in-memory layer of uncommitted changes on top. Changes are written to the
+ * database only after their transaction has committed, so a crash or an abort leaves nothing to roll back.
  */
 import type { Operation } from '../../../../storage/database.ts'
 import { bufferOf } from '../core/steps.ts'
 import type { StateEntry, StateStore, StateValue, Store } from '../core/types.ts'
 import { bucketRange, entryKey, entryPrefix, parseEntryKey, type StateDatabase } from './state-database.ts'
 
-/** Values by bucket and key; null: deleted, or known to be missing. */
+/** Values keyed by bucket and key. null marks an entry that was deleted or is known not to exist. */
 type Entries = Map<number, Map<string, StateValue | null>>
 
-/** Changes of one store, for its changelog and for the database. */
+/** The changes to one store, to be written to both its changelog and the database. */
 export interface StoreChanges {
   readonly store: Store
   readonly operations: readonly Operation[]
-  /** Length of what their keys have in the database, and not in the changelog. */
+  /** The length of the key prefix that is used in the database but not in the changelog. */
   readonly prefixBytes: number
 }
 
-/** An estimate for the maps around a key. */
+/** The estimated memory overhead of a cached entry, in bytes. */
 const entryOverhead = 100
 
 /**
- * The memory for entries that were used lately, shared by all tasks of a process. When it is used up, every store drops
- * what it has not used since the last time.
+ * The memory budget for cached entries, shared by all tasks of a process. Each time it is exhausted, a new generation
+ * starts, and every store evicts the entries that it did not use during the previous generation.
  */
 export class CacheBudget {
   generation = 0
@@ -42,15 +42,15 @@ export class CacheBudget {
   }
 }
 
-/** See StateStore. */
+/** A `StateStore` backed by the state database. */
 export class TaskState implements StateStore {
   readonly #stores: ReadonlyMap<string, StoreState>
 
   private constructor(stores: readonly StoreState[]) {
-    this.#stores = new Map(stores.map((each) => [each.store.name, each]))
+    this.#stores = new Map(stores.map((state) => [state.store.name, state]))
   }
 
-  /** The state of a partition that is restored. */
+  /** Opens the state of a partition whose stores have been restored. */
   static async open(
     database: StateDatabase,
     stores: readonly Store[],
@@ -66,7 +66,7 @@ export class TaskState implements StateStore {
   }
 
   put(store: string, bucket: number, key: string, value: StateValue): void {
-    // Bytes may be a view of a whole response, which would stay in memory with them.
+    // Copy bytes, because they may be a view that would keep a whole fetch response in memory.
     this.#store(store).set(bucket, key, typeof value === 'string' ? value : Buffer.from(value))
   }
 
@@ -78,19 +78,19 @@ export class TaskState implements StateStore {
     return this.#store(store).range(from, to)
   }
 
-  /** Resolves once the ranges are read that `range` had to leave out. */
+  /** Resolves once the ranges for which `range` returned undefined have been loaded. */
   async loaded(): Promise<void> {
     for (const store of this.#stores.values()) await store.loading
   }
 
-  /** Bytes of the changes since `take`. */
+  /** The size of the changes since the last `take`. */
   get changedBytes(): number {
     let sum = 0
     for (const store of this.#stores.values()) sum += store.changedBytes
     return sum
   }
 
-  /** The changes since the last call. They stay visible until `written`, when the database has them. */
+  /** Returns the changes since the last call. They stay readable from memory until `written` is called. */
   take(): readonly StoreChanges[] {
     return Array.from(this.#stores.values(), (store) => store.take()).filter(({ operations }) => operations.length > 0)
   }
@@ -112,17 +112,17 @@ class StoreState {
   readonly #prefix: Buffer
   readonly #budget: CacheBudget
   /**
-   * Buckets with entries, so that empty ranges cost nothing. The keys of those whose range was read are known, and the
-   * last one that is deleted takes the bucket with it.
+   * The non-empty buckets, tracked so that empty ranges need no disk access. Once a bucket has been read by `range`,
+   * its keys are tracked too, and deleting the last key removes the bucket.
    */
   readonly #buckets: Map<number, Set<string> | undefined>
   #lowestBucket: number
   #generation: number
-  /** Used since the budget's generation began, and in the one before. */
+  /** Cached entries used in the current generation. `#older` holds those of the previous generation. */
   #recent: Entries = new Map()
   #older: Entries = new Map()
   #changes: Entries = new Map()
-  /** On their way to the database. */
+  /** Changes that are being committed and may not be in the database yet. */
   #committing: Entries = new Map()
   #loaded: { readonly from: number; readonly to: number; readonly entries: Entries } | undefined
   loading: Promise<void> | undefined
@@ -156,11 +156,11 @@ class StoreState {
 
   get(bucket: number, key: string): StateValue | undefined {
     if (!this.#buckets.has(bucket)) return undefined
-    this.#age()
+    this.#evictOld()
     const recent = this.#recent.get(bucket)?.get(key)
     if (recent !== undefined) return recent ?? undefined
     const value = this.#find(bucket, key)
-    this.#remember(bucket, key, value)
+    this.#cache(bucket, key, value)
     return value ?? undefined
   }
 
@@ -173,8 +173,8 @@ class StoreState {
   }
 
   set(bucket: number, key: string, value: StateValue | null): void {
-    this.#age()
-    this.#remember(bucket, key, value)
+    this.#evictOld()
+    this.#cache(bucket, key, value)
     setEntry(this.#changes, bucket, key, value)
     this.changedBytes += key.length + (value?.length ?? 0) + entryOverhead
     const keys = this.#buckets.get(bucket)
@@ -193,17 +193,17 @@ class StoreState {
     }
     const { entries } = this.#loaded
     this.#loaded = undefined
-    const found: StateEntry[] = []
+    const result: StateEntry[] = []
     for (const bucket of Array.from(this.#buckets.keys()).sort((a, b) => a - b)) {
       if (bucket < from || bucket >= to) continue
       const present = Array.from(entries.get(bucket) ?? []).flatMap(([key, value]) =>
         value === null ? [] : { bucket, key, value },
       )
-      found.push(...present.sort((a, b) => (a.key < b.key ? -1 : 1)))
+      result.push(...present.sort((a, b) => (a.key < b.key ? -1 : 1)))
       if (present.length === 0) this.#removeBucket(bucket)
       else this.#buckets.set(bucket, new Set(present.map(({ key }) => key)))
     }
-    return found
+    return result
   }
 
   take(): StoreChanges {
@@ -223,7 +223,7 @@ class StoreState {
     this.#committing = new Map()
   }
 
-  /** The task waits meanwhile, so nothing changes; but what is being committed may reach the database. */
+  /** Loads a range from disk. The task is paused meanwhile, but a commit in flight may still write to the database. */
   async #load(from: number, to: number): Promise<void> {
     const newer = [this.#committing, this.#changes]
     const entries: Entries = new Map()
@@ -238,12 +238,12 @@ class StoreState {
     this.#loaded = { from, to, entries }
   }
 
-  #remember(bucket: number, key: string, value: StateValue | null): void {
+  #cache(bucket: number, key: string, value: StateValue | null): void {
     setEntry(this.#recent, bucket, key, value)
     this.#budget.use(key.length + (value?.length ?? 0) + entryOverhead)
   }
 
-  #age(): void {
+  #evictOld(): void {
     if (this.#generation === this.#budget.generation) return
     const isNext = this.#generation + 1 === this.#budget.generation
     this.#older = isNext ? this.#recent : new Map<number, Map<string, StateValue | null>>()
@@ -262,17 +262,17 @@ class StoreState {
   }
 }
 
-/** Skips through the keys, since a bucket may have millions of them. */
+/** Lists the non-empty buckets. It seeks past large buckets, because one bucket may have millions of keys. */
 async function storedBuckets(database: StateDatabase, prefix: Buffer): Promise<ReadonlySet<number>> {
   const buckets = new Set<number>()
   for (let next: number | undefined = 0; next !== undefined;) {
     const from: number = next
     next = undefined
     for await (const pairs of database.scan(bucketRange(prefix, from), true)) {
-      const found = pairs.map(([key]) => parseEntryKey(prefix, key).bucket)
-      for (const bucket of found) buckets.add(bucket)
-      const last = found.at(-1) ?? 0
-      if (found[0] !== last) continue
+      const scanned = pairs.map(([key]) => parseEntryKey(prefix, key).bucket)
+      for (const bucket of scanned) buckets.add(bucket)
+      const last = scanned.at(-1) ?? 0
+      if (scanned[0] !== last) continue
       next = last + 1
       break
     }
@@ -281,9 +281,9 @@ async function storedBuckets(database: StateDatabase, prefix: Buffer): Promise<R
 }
 
 function lowest(buckets: Iterable<number>): number {
-  let found = Infinity
-  for (const bucket of buckets) if (bucket < found) found = bucket
-  return found
+  let minimum = Infinity
+  for (const bucket of buckets) if (bucket < minimum) minimum = bucket
+  return minimum
 }
 
 function setEntry(entries: Entries, bucket: number, key: string, value: StateValue | null): void {

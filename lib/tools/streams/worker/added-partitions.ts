@@ -1,32 +1,32 @@
 /**
- * Topics can get more partitions while a program runs, or between two runs. A new plan then has tasks for them. Only
- * tables cannot be read on: the rows of their keys lie in other partitions from then on.
+ * Detects partitions that were added to input topics during or between runs. A new plan creates tasks for them. Tables
+ * cannot continue, because new rows of a key would go to a different partition than its old rows.
  */
 import type { Cluster } from '../../../client/cluster.ts'
 import { ProgramError } from '../core/failures.ts'
 import type { Plan } from '../core/types.ts'
 import type { CommittedNotes } from './task-notes.ts'
 
-/** An input has partitions that the plan does not know. */
-export class AddedPartitions extends Error {}
+/** An input topic has more partitions than the current plan. */
+export class PartitionsAddedError extends Error {}
 
-/** The number of tasks, in all processes. */
+/** Returns the total number of tasks across all processes. */
 export function taskCount({ parts }: Plan): number {
   return parts.reduce((sum, { partitions }) => sum + partitions, 0)
 }
 
-/** Throws AddedPartitions, and ClientError. */
+/** Throws PartitionsAddedError if an input topic has more partitions than planned. Also throws ClientError. */
 export async function checkInputs(cluster: Cluster, { parts }: Plan): Promise<void> {
   const planned = new Map(parts.flatMap(({ inputs, partitions }) => inputs.map(({ topic }) => [topic, partitions])))
   const { topics } = await cluster.metadata([...planned.keys()])
   for (const { name, partitions } of topics)
     if (partitions.length > (planned.get(name) ?? Infinity))
-      throw new AddedPartitions(
-        `Topic "${name}" has ${partitions.length} partitions now. It takes 10 s to include them.`,
+      throw new PartitionsAddedError(
+        `Topic "${name}" now has ${partitions.length} partitions. The program will include them in 10 s.`,
       )
 }
 
-/** Throws ProgramError if a table has got partitions since the last commit. */
+/** Throws ProgramError if partitions were added to a table's topic since the last commit. */
 export function checkTables({ parts }: Plan, committed: readonly CommittedNotes[]): void {
   const tables = new Map(
     parts.flatMap(({ inputs, partitions }) =>
@@ -37,7 +37,7 @@ export function checkTables({ parts }: Plan, committed: readonly CommittedNotes[
     const now = tables.get(topic) ?? 0
     if (before > 0 && now > before)
       throw new ProgramError(
-        `Table "${topic}" has ${now} partitions now, not ${before}, so a key's new rows lie elsewhere than its old ones. Copy the rows to a new topic by their keys, and let the program read that.`,
+        `Table "${topic}" now has ${now} partitions instead of ${before}, so the new and old rows of a key can be in different partitions. Copy the rows to a new topic, partitioned by key, and change the program to read that topic.`,
       )
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Commits what tasks have done: results, changelogs and offsets in one transaction, and then the state on disk. If the
- * process dies between the two, its state is merely behind, and the changelog has the rest.
+ * Commits the work of tasks. Output records, changelog records and offsets are committed in one transaction, and the
+ * local state is written afterwards. After a crash between the two, the missing state is restored from the changelog.
  */
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { Membership } from '../../../client/admin/group-offsets.ts'
@@ -16,38 +16,37 @@ import type { StateDatabase, StoredPosition } from '../state/state-database.ts'
 import type { StoreChanges } from '../state/task-state.ts'
 import type { RunningTask, TaskCommit } from './running-task.ts'
 
-/** What a committer works with. */
-interface CommitterPorts {
+interface CommitterDeps {
   readonly plan: Plan
   readonly cluster: Cluster
   readonly database: StateDatabase
   readonly isTransactional: boolean
 }
 
-/** Others wait for an open transaction, so one that nobody ends must not last. Kafka Streams has the same limit. */
+/** The transaction timeout, as in Kafka Streams. It is short because an abandoned transaction blocks consumers. */
 const transactionMs: Millis = 10_000
 const trimMs: Millis = 30_000
 const requestMs: Millis = 10_000
 
-/** One commit at a time. */
+/** Commits tasks. Calls of `commit` must not overlap. */
 export class Committer {
-  readonly #ports: CommitterPorts
+  readonly #deps: CommitterDeps
   #writer: PositionWriter | undefined
-  /** Ends of the changelogs behind the last records of this process. */
+  /** For each changelog partition, the offset after the last record that this process wrote. */
   readonly #ends = new Map<string, Offset>()
-  /** Committed offsets of internal topics, which are deleted up to there. */
+  /** The committed offsets of repartition topics. Records below them can be deleted. */
   readonly #read = new Map<string, { readonly topic: string; readonly partition: number; readonly offset: Offset }>()
   #trimmedAt: Millis
 
-  constructor(ports: CommitterPorts) {
-    this.#ports = ports
-    this.#trimmedAt = ports.cluster.ports.clock.monotonic()
+  constructor(deps: CommitterDeps) {
+    this.#deps = deps
+    this.#trimmedAt = deps.cluster.ports.clock.monotonic()
   }
 
-  /** At the start and after a failure: ends a transaction that this process, or the one before it, has left open. */
+  /** Aborts any transaction left open by this process or its predecessor. Called at startup and after a failure. */
   async recover(): Promise<void> {
     if (this.#writer !== undefined) return
-    const { cluster, plan, database, isTransactional } = this.#ports
+    const { cluster, plan, database, isTransactional } = this.#deps
     const options = {
       timeoutMs: transactionMs,
       onOutcome: ({ topic, partition, baseOffset, records }: BatchOutcome) =>
@@ -61,9 +60,9 @@ export class Committer {
     this.#writer = writer
   }
 
-  /** Throws KafkaError, and StorageError. After that, all of these tasks must begin again. */
+  /** Throws KafkaError or StorageError, after which all of these tasks must restart from their last commit. */
   async commit(commits: readonly TaskCommit[], member: Membership): Promise<void> {
-    const { cluster, database } = this.#ports
+    const { cluster, database } = this.#deps
     const writer = this.#writer
     if (writer === undefined) return
     try {
@@ -72,10 +71,10 @@ export class Committer {
       for (const { task, records, changes } of commits) {
         for (const record of records) {
           // Awaited only if the buffer is full: a promise for each record would be slow.
-          const room = producer.append(record.topic, recordOf(record))
+          const room = producer.append(record.topic, toProducerRecord(record))
           if (room !== undefined) await room
         }
-        for (const each of changes) await appendChanges(producer, each, task.partition, now)
+        for (const storeChanges of changes) await appendChanges(producer, storeChanges, task.partition, now)
       }
       await producer.flush()
       await writer.commit(
@@ -84,7 +83,7 @@ export class Committer {
       )
       await database.write(
         commits.flatMap(({ changes }) => changes.flatMap(({ operations }) => operations)),
-        commits.flatMap((each) => this.#storedPositions(each, now)),
+        commits.flatMap((commit) => this.#storedPositions(commit, now)),
       )
     } catch (error) {
       this.#writer = undefined
@@ -93,13 +92,16 @@ export class Committer {
     }
     for (const { task, positions } of commits) {
       task.written()
-      for (const each of positions) if (task.isInternal(each.topic)) this.#read.set(partitionKey(each), each)
+      for (const position of positions)
+        if (task.isInternal(position.topic)) this.#read.set(partitionKey(position), position)
     }
   }
 
-  /** Deletes what was read of internal topics, and notes that the state of these tasks is still complete. */
-  async tidyUp(tasks: Iterable<RunningTask>): Promise<void> {
-    const { cluster, database } = this.#ports
+  /**
+   * Deletes processed records from repartition topics, and records that the state of these tasks is still up to date.
+   */
+  async cleanUp(tasks: Iterable<RunningTask>): Promise<void> {
+    const { cluster, database } = this.#deps
     const { clock } = cluster.ports
     if (clock.monotonic() - this.#trimmedAt < trimMs) return
     this.#trimmedAt = clock.monotonic()
@@ -121,13 +123,13 @@ export class Committer {
   #storedPositions({ task, changes, positions }: TaskCommit, at: Timestamp): readonly StoredPosition[] {
     const { part, partition } = task
     return part.stores.flatMap((store) => {
-      const known = this.#ports.database.position({ store, partition })
+      const stored = this.#deps.database.position({ store, partition })
       const offset = store.isTable
         ? positions.find(({ topic }) => topic === store.changelog)?.offset
-        : changes.some((each) => each.store === store)
+        : changes.some((change) => change.store === store)
           ? this.#ends.get(partitionKey({ topic: store.changelog, partition }))
           : undefined
-      return known === undefined || offset === undefined ? [] : { ...known, store, partition, offset, at }
+      return stored === undefined || offset === undefined ? [] : { ...stored, store, partition, offset, at }
     })
   }
 }
@@ -147,14 +149,14 @@ async function appendChanges(
   }
 }
 
-function recordOf({ partition, key, value, timestamp, headers }: OutputRecord): ProducerRecord {
-  const plain = { key: bytesOf(key), value, timestamp }
-  // Most records: copying options one by one would take as long as the rest.
+function toProducerRecord({ partition, key, value, timestamp, headers }: OutputRecord): ProducerRecord {
+  const plain = { key: toBuffer(key), value, timestamp }
+  // This is the fast path for most records. Building the optional fields would double the cost.
   if (headers.length === 0 && partition === undefined) return plain
-  const named = headers.map(([name, each]) => ({ key: name, value: bytesOf(each) }))
+  const named = headers.map(([name, content]) => ({ key: name, value: toBuffer(content) }))
   return { ...plain, headers: named, ...(partition !== undefined && { partition }) }
 }
 
-function bytesOf(value: StateValue | null): Buffer | null {
+function toBuffer(value: StateValue | null): Buffer | null {
   return value === null ? null : bufferOf(value)
 }

@@ -1,4 +1,4 @@
-/** The topics that a program needs for itself. */
+/** Creates a program's repartition and changelog topics. */
 import type { Millis } from '../../../common/ids.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -13,25 +13,25 @@ const configs = {
   changelog: { 'cleanup.policy': 'compact' },
 } as const
 
-/** Creates those that are missing. Throws AnswerError, also for one with another number of partitions. */
+/** Creates the missing topics. Throws if creation fails or an existing topic has the wrong partition count. */
 export async function createInternalTopics(cluster: Cluster, topics: readonly InternalTopic[]): Promise<void> {
   if (topics.length === 0) return
-  const wanted = topics.map(({ name, kind, partitions }) => ({
+  const newTopics = topics.map(({ name, kind, partitions }) => ({
     name,
     partitions,
     replicationFactor: -1,
     configs: configs[kind],
   }))
-  for (const { name, error } of await createTopics(cluster, wanted, timeoutMs)) {
+  for (const { name, error } of await createTopics(cluster, newTopics, timeoutMs)) {
     if (error === undefined) continue
     if (error.error !== 'TOPIC_ALREADY_EXISTS') throw error
     const { partitions } = await cluster.retryTopic(timeoutMs, () => cluster.topic(name))
-    const count = topics.find((each) => each.name === name)?.partitions
+    const count = topics.find((topic) => topic.name === name)?.partitions
     if (count !== partitions.length)
       throw new AnswerError(
         'INVALID_PARTITIONS',
         '',
-        `Topic "${name}" has ${partitions.length} partitions, but the program needs ${count} now: its inputs have changed, and records of one key may lie in several partitions. Bring them together with keyBy, and begin anew with "samsa stream reset".`,
+        `Topic "${name}" has ${partitions.length} partitions, but the program now needs ${count}. Its input topics have changed, so the records of one key may be in several partitions. Repartition them with keyBy, and start over with "samsa stream reset".`,
       )
   }
 }

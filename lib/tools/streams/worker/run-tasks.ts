@@ -1,4 +1,4 @@
-/** Runs a program in this process, until it is stopped. */
+/** Runs a program in this process until it is stopped. */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Millis } from '../../../common/ids.ts'
@@ -10,48 +10,48 @@ import type { Graph } from '../core/graph.ts'
 import type { Plan } from '../core/types.ts'
 import { internalTopic, planOf } from '../plan.ts'
 import { StateDatabase } from '../state/state-database.ts'
-import { AddedPartitions, checkTables, taskCount } from './added-partitions.ts'
+import { PartitionsAddedError, checkTables, taskCount } from './added-partitions.ts'
 import { createInternalTopics } from './internal-topics.ts'
 import { Standbys } from './standbys.ts'
 import { compareShapes, lastShapes } from './state-shapes.ts'
 import { fetchNotes } from './task-notes.ts'
 import { Worker } from './worker.ts'
 
-/** Where and how a program runs. */
+/** Settings for `runTasks`. */
 export interface RunSettings {
   readonly cluster: Cluster
-  /** Has a folder for each program, and in it one for each process. */
+  /** The root of all local state. It has a folder per program, which has a folder per process. */
   readonly stateFolder: string
-  /** Keeps the state of all processes, not only of the tasks that run here. */
+  /** Whether to keep standby replicas of the state of tasks that run in other processes. */
   readonly hasStandbys: boolean
-  /** For people. */
+  /** Prints a status message for the user. */
   readonly say: (text: string) => void
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
-  /** Ends the run, after a last commit. */
+  /** Stops the program gracefully, after a final commit. */
   readonly signal: AbortSignal
 }
 
 const requestMs: Millis = 30_000
-/** More than the session of a process that has died. A process without tasks by then is one too many. */
+/** This exceeds the session timeout of a crashed process. A process that still has no tasks by then is a spare. */
 const longestWaitMs: Millis = 15_000
 
-/** Resolves when `signal` is aborted. Throws KafkaError, StorageError, and what the program throws. */
+/** Resolves when `signal` is aborted. Throws KafkaError, StorageError, and errors from the program's own code. */
 export async function runTasks(graph: Graph, settings: RunSettings): Promise<void> {
   for (;;)
     try {
       return await runPlan(graph, settings)
     } catch (error) {
-      if (!(error instanceof AddedPartitions)) throw error
+      if (!(error instanceof PartitionsAddedError)) throw error
       settings.say(error.message)
     }
 }
 
-/** Also throws AddedPartitions: then the program needs a new plan. */
+/** Runs the program with one plan. Throws PartitionsAddedError when the plan has to be rebuilt. */
 async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   const { stateFolder, hasStandbys, say, onRetry, signal } = settings
-  const { options, ports: clusterPorts } = settings.cluster
-  const connect = (): Cluster => new Cluster({ ...options, allowAutoTopicCreation: true }, clusterPorts)
+  const { options, ports: clusterDeps } = settings.cluster
+  const connect = (): Cluster => new Cluster({ ...options, allowAutoTopicCreation: true }, clusterDeps)
   const [cluster, changelogCluster] = [connect(), connect()]
   const { clock, random } = cluster.ports
   let database: StateDatabase | undefined
@@ -63,22 +63,23 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     if (before !== undefined) for (const message of compareShapes(plan, before)) say(message)
     await createInternalTopics(cluster, plan.topics)
     const isTransactional = await cluster.retry(requestMs, () => hasTransactions(cluster))
-    if (!isTransactional) say('This cluster has no transactions: after a failure, some records may count twice.')
+    if (!isTransactional)
+      say('This cluster does not support transactions, so some records may be processed twice after a failure.')
     await mkdir(stateFolder, { recursive: true })
     await writeFile(join(stateFolder, '.gitignore'), '*\n')
     database = await StateDatabase.openFree(join(stateFolder, plan.program), clock, random)
     const changelogs = new ChangelogReader(changelogCluster, database, (error) => worker.fail(error))
-    const ports = { plan, cluster, database, changelogs }
-    const standbys = new Standbys(ports, onRetry)
+    const deps = { plan, cluster, database, changelogs }
+    const standbys = new Standbys(deps, onRetry)
     let [beganAt, restored] = [clock.monotonic(), 0]
-    // The group may wait for a process that has died, perhaps this one without its disk: state is read meanwhile.
+    // The rebalance may have to wait for a crashed process, perhaps our own predecessor. Restore state in the meantime.
     let isWaiting = !hasStandbys
     standbys.follow()
     void cluster.delay(longestWaitMs).then(() => {
       if (isWaiting) changelogs.stop()
     })
     const worker = new Worker({
-      ...ports,
+      ...deps,
       isTransactional,
       onRetry,
       onEnd: () => {
@@ -86,11 +87,11 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
         isWaiting = false
         if (hasStandbys) standbys.follow()
       },
-      onBegin: (tasks) => {
-        standbys.begun(tasks.flatMap(({ inputs }) => inputs))
+      onStart: (tasks) => {
+        standbys.started(tasks.flatMap(({ inputs }) => inputs))
         const seconds = ((clock.monotonic() - beganAt) / 1000).toFixed(1)
         say(
-          `Runs ${tasks.length} of ${taskCount(plan)} tasks. Restored ${changelogs.restored - restored} changes in ${seconds} s.`,
+          `Running ${tasks.length} of ${taskCount(plan)} tasks. Restored ${changelogs.restored - restored} changes in ${seconds} s.`,
         )
       },
     })
@@ -111,7 +112,7 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   }
 }
 
-/** The plan for the topics as they are. Throws KafkaError, and what `planOf` throws. */
+/** Builds the plan for the cluster's current topics. Throws KafkaError or ProgramError. */
 export async function planIn(cluster: Cluster, graph: Graph): Promise<Plan> {
   const names = graph.steps.flatMap((step) => {
     if (step.kind === 'keyBy') return internalTopic(graph.name, step.name, 'repartition')

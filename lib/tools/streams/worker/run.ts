@@ -1,17 +1,22 @@
-/** `run` of a program. */
+/** The implementation of `Program.run`. */
 import type { ClientOptions } from '../../../client/api/client-options.ts'
 import { Lifetime } from '../../../client/api/lifetime.ts'
 import { openCluster } from '../../../client/api/open-cluster.ts'
 import type { Graph } from '../core/graph.ts'
 import { runTasks } from './run-tasks.ts'
 
-/** Options of `run`: how to reach the cluster, and where the state lies. */
+/** Options for `Program.run`: the client's connection options, and where to keep local state. */
 export interface RunOptions extends Partial<ClientOptions> {
-  /** The folder for the state of all programs, by default `.samsa/streams`. Without it, state is read from topics. */
+  /**
+   * The directory for the local state of all programs, `.samsa/streams` by default. Missing state is restored from
+   * Kafka.
+   */
   readonly stateDir?: string
-  /** Also keeps the state of tasks that run in other processes, so that these can move here at once. */
+  /**
+   * Keeps standby replicas of the state of other processes' tasks, so that this process can take them over immediately.
+   */
   readonly standby?: boolean
-  /** Gets messages for people, such as when tasks begin. */
+  /** Called with status messages, for example when tasks start. */
   readonly onMessage?: (text: string) => void
   /** Called with each error that is retried. */
   readonly onRetry?: (error: Error) => void

@@ -1,4 +1,4 @@
-/** A task at work: its records, its state, and how far both are. */
+/** A running task: the core task, its state, and the progress of its inputs. */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { NewOffset } from '../../../client/admin/group-offsets.ts'
@@ -6,11 +6,11 @@ import type { Assignment } from '../../../client/consumer/position.ts'
 import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { LeaderEpochs } from '../../../client/consumer/leader-epochs.ts'
-import type { OutputRecord, Part, Task } from '../core/types.ts'
+import type { OutputRecord, Subtopology, Task } from '../core/types.ts'
 import type { StoreChanges, TaskState } from '../state/task-state.ts'
-import { notesText, type TaskCounts, type TaskNotes } from './task-notes.ts'
+import { formatNotes, type TaskCounts, type TaskNotes } from './task-notes.ts'
 
-/** Everything of one task that belongs into one transaction. */
+/** The work of one task that must be committed in a single transaction. */
 export interface TaskCommit {
   readonly task: RunningTask
   readonly records: Iterable<OutputRecord>
@@ -18,37 +18,37 @@ export interface TaskCommit {
   readonly positions: readonly NewOffset[]
 }
 
-/** How far an input is read. */
+/** The read progress of one input. */
 interface InputProgress {
   readonly epochs: LeaderEpochs
   readonly isInternal: boolean
   nextOffset: Offset
-  /** Offset of the last positions that were taken. */
+  /** The offset returned by the last `take`. */
   takenOffset: Offset
   highWatermark: Offset
-  /** Monotonic time of the last records. */
-  heardAt: Millis
+  /** The monotonic time at which records last arrived. */
+  receivedAt: Millis
 }
 
-/** Where an input begins. */
+/** The starting position of an input. */
 export interface InputStart {
   readonly topic: string
   readonly offset: Offset
   readonly epochs: LeaderEpochs
   readonly end: Offset
-  /** undefined if nothing is committed yet. */
+  /** The metadata of the committed offset, or undefined if no offset has been committed. */
   readonly notes: TaskNotes | undefined
 }
 
-/** Drives the core. */
+/** Feeds fetched records to a core task and collects its output for commits. */
 export class RunningTask {
-  readonly part: Part
+  readonly part: Subtopology
   readonly partition: number
-  /** Where its inputs began. */
+  /** The input partitions with their starting offsets. */
   readonly inputs: readonly Assignment[]
-  /** Inputs that must have been read to their ends before a record is joined. */
+  /** The table partitions that must be read to their end before a record is joined. */
   readonly joinedTables: readonly NamedPartition[]
-  /** Set while the task waits for a range of its state, or for its next turn. */
+  /** Set while the task waits for state to load or yields to the event loop. */
   loading: Promise<void> | undefined
   readonly #task: Task
   readonly #state: TaskState
@@ -57,17 +57,17 @@ export class RunningTask {
   readonly #startedWith: string
   #counts: TaskCounts = { late: 0, unmatched: 0, failed: 0 }
 
-  constructor(of: {
-    readonly part: Part
+  constructor(options: {
+    readonly part: Subtopology
     readonly partition: number
     readonly task: Task
     readonly state: TaskState
     readonly inputs: readonly InputStart[]
     readonly now: Millis
-    /** See StartedWith; in JSON, for the notes. */
+    /** The program's `StartedWith` as JSON, which is committed in the offset metadata. */
     readonly startedWith: string
   }) {
-    const { part, partition, task, state, inputs, now, startedWith } = of
+    const { part, partition, task, state, inputs, now, startedWith } = options
     this.part = part
     this.partition = partition
     this.inputs = inputs.map(({ topic, offset, epochs }) => ({ topic, partition, offset, epochs }))
@@ -79,7 +79,7 @@ export class RunningTask {
     const progress = new Map<string, InputProgress>()
     for (const { topic, offset, epochs, end, notes } of inputs) {
       const isInternal = part.inputs.some((input) => input.topic === topic && input.kind === 'repartition')
-      const read = { nextOffset: offset, takenOffset: offset, highWatermark: end, heardAt: now }
+      const read = { nextOffset: offset, takenOffset: offset, highWatermark: end, receivedAt: now }
       progress.set(topic, { isInternal, epochs, ...read })
       if (notes !== undefined) this.#count(notes)
       if (offset >= end) task.add({ topic, records: [], count: 0, nextOffset: offset, highWatermark: offset })
@@ -87,7 +87,7 @@ export class RunningTask {
     this.#progress = progress
   }
 
-  /** Bytes of results and changes since the last `take`. */
+  /** The size of the output records and state changes since the last `take`. */
   get changedBytes(): number {
     return this.#task.sentBytes + this.#state.changedBytes
   }
@@ -98,17 +98,19 @@ export class RunningTask {
     if (input === undefined || nextOffset <= input.nextOffset) return
     input.nextOffset = nextOffset
     input.highWatermark = highWatermark
-    if (count > 0) input.heardAt = now
+    if (count > 0) input.receivedAt = now
     this.#task.add(batch)
   }
 
-  /** A batch that `add` will get: until then, the input is not read to its end. */
+  /**
+   * Announces a batch that is being held back, so that its input is not considered caught up until `add` receives it.
+   */
   expect({ topic, nextOffset }: RecordStream): void {
     const input = this.#progress.get(topic)
     if (input !== undefined) input.highWatermark = Math.max(input.highWatermark, nextOffset)
   }
 
-  /** The input has records up to `end`. */
+  /** Notes that an input has records up to offset `end`. */
   reaches(topic: string, end: Offset): void {
     const input = this.#progress.get(topic)
     if (input === undefined || end <= input.highWatermark) return
@@ -116,7 +118,7 @@ export class RunningTask {
     this.#task.add({ topic, records: [], count: 0, nextOffset: input.nextOffset, highWatermark: end })
   }
 
-  /** The input has lost what was read from `offset` on. */
+  /** Rewinds an input whose log was truncated to `offset`. */
   goBack(topic: string, offset: Offset): void {
     const input = this.#progress.get(topic)
     if (input === undefined) return
@@ -125,17 +127,20 @@ export class RunningTask {
     this.#task.add({ topic, records: [], count: 0, nextOffset: offset, highWatermark: offset })
   }
 
-  /** Whether the topic lies behind a `keyBy`: records that are processed can be deleted from it. */
+  /** Returns whether a topic is a repartition topic, from which processed records can be deleted. */
   isInternal(topic: string): boolean {
     return this.#progress.get(topic)?.isInternal === true
   }
 
-  /** Records of the topic that wait for those of other inputs. */
+  /** Returns the number of a topic's records that are queued until other inputs catch up. */
   waiting(topic: string): number {
     return this.#task.waiting(topic)
   }
 
-  /** Processes what it can. Throws what the task throws. `onTurn`: call it again, unless the state cannot be read. */
+  /**
+   * Processes queued records, and throws the task's errors. If the task yields, `onTurn` is called when the caller
+   * should call `process` again, or with an error if state could not be loaded.
+   */
   process(onTurn: (error?: unknown) => void): void {
     if (this.loading !== undefined || this.#task.process()) return
     const go = (error?: unknown): void => {
@@ -145,37 +150,39 @@ export class RunningTask {
     this.loading = Promise.all([this.#state.loaded(), setImmediate()]).then(() => go(), go)
   }
 
-  /** Lets time go on with the clock if everything is read, and nothing came for `idleAfterMs`. */
+  /** Advances stream time with the wall clock if all inputs are caught up and have been idle for `idleAfterMs`. */
   advance(idleAfterMs: Millis, now: Millis, wallClock: number): boolean {
-    let lastHeardAt = -Infinity
-    for (const { isInternal, nextOffset, highWatermark, heardAt } of this.#progress.values()) {
+    let lastReceivedAt = -Infinity
+    for (const { isInternal, nextOffset, highWatermark, receivedAt } of this.#progress.values()) {
       if (nextOffset < highWatermark) return false
-      if (!isInternal) lastHeardAt = Math.max(lastHeardAt, heardAt)
+      if (!isInternal) lastReceivedAt = Math.max(lastReceivedAt, receivedAt)
     }
-    const quietMs = now - lastHeardAt
-    // Ever less often, since the task tells its time to those behind it.
+    const quietMs = now - lastReceivedAt
+    // Advance less often the longer the input is idle, because each advance writes time markers downstream.
     if (quietMs < idleAfterMs || now - this.#advancedAt < quietMs / 20) return false
     this.#advancedAt = now
     this.#task.advance(wallClock - idleAfterMs)
     return true
   }
 
-  /** What has happened since the last call; undefined if nothing has. Not while it is `loading`. */
+  /**
+   * Returns the work to commit since the last call, or undefined if there is none. Must not be called while `loading`.
+   */
   take(): TaskCommit | undefined {
     const { records, positions, ...counts } = this.#task.take()
     this.#count(counts)
     const changes = this.#state.take()
     let hasMoved = records.sizeBytes > 0 || changes.length > 0
-    const offsets = positions.map(({ topic, nextOffset, metadata }, at): NewOffset => {
+    const offsets = positions.map(({ topic, nextOffset, metadata }, index): NewOffset => {
       const input = this.#progress.get(topic)
       hasMoved ||= input?.takenOffset !== nextOffset
       if (input !== undefined) input.takenOffset = nextOffset
       const { partitions } = this.part
-      // What is known of the whole task stands at one of its inputs.
+      // Data about the whole task is committed only with its first input.
       const notes =
-        at === 0
-          ? notesText({ ...this.#counts, partitions, metadata }, this.#startedWith)
-          : notesText({ late: 0, unmatched: 0, failed: 0, partitions, metadata }, undefined)
+        index === 0
+          ? formatNotes({ ...this.#counts, partitions, metadata }, this.#startedWith)
+          : formatNotes({ late: 0, unmatched: 0, failed: 0, partitions, metadata }, undefined)
       const leaderEpoch = input?.epochs.before(nextOffset) ?? -1
       return { topic, partition: this.partition, offset: nextOffset, leaderEpoch, metadata: notes }
     })
@@ -191,7 +198,7 @@ export class RunningTask {
     }
   }
 
-  /** The database has the changes that were taken last. */
+  /** Notes that the changes from the last `take` have been written to the database. */
   written(): void {
     this.#state.written()
   }

@@ -1,25 +1,25 @@
 /**
- * What made the state of a program. It is committed with the program's offsets: so the next start knows whether it can
- * use that state, and `samsa stream state` can read it without the program.
+ * Describes which operators created a program's state. The description is committed with the offsets, so that the next
+ * run can check whether the state is compatible, and `samsa stream state` can decode it without the program.
  */
 import { duration } from '../../../common/quantities.ts'
 import type { Timestamp } from '../../../common/ids.ts'
-import type { Counting, Step, WindowKind } from '../core/graph.ts'
+import type { AggregationKind, Step, WindowKind } from '../core/graph.ts'
 import type { Plan } from '../core/types.ts'
 import { ProgramError } from '../core/failures.ts'
 
-/** The operator, and what else says how its values are stored. */
+/** The operator that owns a store, and the parameters that determine the store's format. */
 export type StateShape =
   | { readonly by: 'table'; readonly topic: string }
-  | { readonly by: Counting; readonly windows?: WindowKind }
+  | { readonly by: AggregationKind; readonly windows?: WindowKind }
   | { readonly by: 'join'; readonly withinMs: number }
   | { readonly by: 'every' }
 
-/** By the names of the states. */
+/** State shapes keyed by store name. */
 export type StateShapes = Readonly<Record<string, StateShape>>
 
-/** Of a whole program. */
-export function shapesOf({ parts }: Plan): StateShapes {
+/** Returns the shapes of all stores of a program. */
+export function collectShapes({ parts }: Plan): StateShapes {
   const steps = parts.flatMap(({ graph }) => graph)
   return Object.fromEntries(steps.flatMap((step) => shapeOf(step) ?? []))
 }
@@ -41,62 +41,62 @@ function shapeOf(step: Step): readonly (readonly [string, StateShape])[] | undef
   }
 }
 
-/** The state that a program had when it started. */
+/** The state shapes that a program had when it started. */
 export interface StartedWith {
-  /** The latest start counts: partitions without records keep the notes of earlier ones. */
+  /** The start time. The latest start wins, because idle partitions keep the metadata of earlier runs. */
   readonly at: Timestamp
   readonly shapes: StateShapes
 }
 
-/** What the last run of a program had; undefined if that is not known. */
+/** Returns the shapes of the program's most recent run, or undefined if they are unknown. */
 export function lastShapes(committed: readonly { readonly state: StartedWith | undefined }[]): StateShapes | undefined {
   const all = committed.flatMap(({ state }) => state ?? [])
-  return all.reduce<StartedWith | undefined>((last, each) => (each.at >= (last?.at ?? 0) ? each : last), undefined)
-    ?.shapes
+  return all.reduce<StartedWith | undefined>((last, run) => (run.at >= (last?.at ?? 0) ? run : last), undefined)?.shapes
 }
 
 /**
- * Says what happens to the state of operators that have changed since the last run. Throws ProgramError for state that
- * cannot be used.
+ * Returns messages that explain what happens to the state of operators that have changed since the last run.
+ *
+ * @throws {ProgramError} If existing state is incompatible with its operator.
  */
 export function compareShapes(plan: Plan, before: StateShapes): readonly string[] {
-  const now = shapesOf(plan)
+  const now = collectShapes(plan)
   const messages: string[] = []
   for (const [name, shape] of Object.entries(now)) {
     const last = before[name]
     if (last === undefined) {
-      if (shape.by !== 'table') messages.push(`State "${name}" is new, and begins empty at the next records.`)
+      if (shape.by !== 'table') messages.push(`State "${name}" is new. It starts empty, from the next records.`)
     } else if (layoutOf(last) !== layoutOf(shape))
       throw new ProgramError(
-        `State "${name}" was made by ${shapeText(last)}, and ${shapeText(shape)} cannot go on with it. Give the operator another name, or begin anew with "samsa stream reset".`,
+        `State "${name}" was created by ${describeShape(last)} and is incompatible with ${describeShape(shape)}. Rename the operator, or start over with "samsa stream reset".`,
       )
     else if (last.by !== shape.by)
-      messages.push(`State "${name}" is kept: ${shape.by} goes on with what ${last.by} made.`)
+      messages.push(`State "${name}" is kept: ${shape.by} continues from the values that ${last.by} stored.`)
   }
   const unused = Object.entries(before).flatMap(([name, { by }]) => (name in now || by === 'table' ? [] : `"${name}"`))
   if (unused.length > 0)
     messages.push(
-      `No longer used: ${unused.join(', ')}. The state stays, and an operator of that name goes on with it.`,
+      `No longer used: ${unused.join(', ')}. The state is kept, and an operator with the same name would continue from it.`,
     )
   return messages
 }
 
-/** For people. */
-function shapeText(shape: StateShape): string {
+/** Describes a shape in a message. */
+function describeShape(shape: StateShape): string {
   if (shape.by === 'join') return `a join within ${duration(shape.withinMs)}`
   if (shape.by === 'table' || shape.by === 'every' || shape.windows === undefined) return shape.by
   const { windows } = shape
   if ('gapMs' in windows) return `${shape.by} in sessions`
   const { sizeMs, everyMs, offsetMs, zone } = windows
   const others = [
-    ...(everyMs === sizeMs ? [] : [`each ${duration(everyMs)}`]),
-    ...(offsetMs === undefined ? [] : [`from ${duration(offsetMs)} on`]),
+    ...(everyMs === sizeMs ? [] : [`every ${duration(everyMs)}`]),
+    ...(offsetMs === undefined ? [] : [`offset by ${duration(offsetMs)}`]),
     ...(zone === undefined ? [] : [`in ${zone}`]),
   ]
   return [`${shape.by} in windows of ${duration(sizeMs)}`, ...others].join(' ')
 }
 
-/** State with the same layout can be read. */
+/** Returns a string that is equal for two shapes exactly when their stored formats are compatible. */
 function layoutOf(shape: StateShape): string {
   if (shape.by === 'count' || shape.by === 'aggregate') {
     const { windows } = shape

@@ -1,6 +1,6 @@
 /**
- * Records and the rows that they are joined with come by different fetches, so a record can overtake a row that was
- * stored before it. Therefore records wait until it is known how far their tables reached when they came.
+ * Stream records and table rows arrive in separate fetches, so a record can overtake a row that was written before it.
+ * To prevent that, each batch is held until the end offsets of its joined tables have been requested.
  */
 import type { Offset } from '../../../common/ids.ts'
 import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
@@ -12,54 +12,54 @@ interface Held {
   readonly batch: RecordStream
 }
 
-/** What it works with. */
-export interface TableEndsPorts {
-  /** Some milliseconds, in which more records may come for the same request. */
+/** Dependencies of `TableEnds`. */
+export interface TableEndsDeps {
+  /** Waits a few milliseconds, so that more batches can share one request. */
   pause(): Promise<void>
-  /** Asks brokers for the ends of partitions. */
+  /** Requests the end offsets of partitions. */
   endsOf(tables: readonly NamedPartition[]): Promise<readonly (NamedPartition & { readonly offset: Offset })[]>
-  /** Gets the batches in their order, once their tasks know the ends. */
+  /** Receives each batch, in order, once its task knows the end offsets of its tables. */
   release(task: RunningTask, batch: RecordStream): void
   onFailure(error: unknown): void
 }
 
-/** More batches than this hold back the next ones. */
+/** Backpressure starts when more than this many batches are held. */
 const maxHeld = 100
 
-/** One request at a time asks for all records that came meanwhile. */
+/** Holds batches back. Only one request is in flight at a time, and it covers all batches held since the last one. */
 export class TableEnds {
-  readonly #ports: TableEndsPorts
+  readonly #deps: TableEndsDeps
   #held: Held[] = []
-  #asking: Promise<void> | undefined
+  #requesting: Promise<void> | undefined
 
-  constructor(ports: TableEndsPorts) {
-    this.#ports = ports
+  constructor(deps: TableEndsDeps) {
+    this.#deps = deps
   }
 
-  /** Wait for the promise, if there is one, before the next. */
+  /** Holds a batch. If a promise is returned, the caller must await it before passing the next batch. */
   hold(task: RunningTask, batch: RecordStream): Promise<void> | undefined {
     task.expect(batch)
     this.#held.push({ task, batch })
-    this.#asking ??= this.#ask()
-      .catch((error: unknown) => this.#ports.onFailure(error))
-      .finally(() => (this.#asking = undefined))
-    return this.#held.length > maxHeld ? this.#asking : undefined
+    this.#requesting ??= this.#requestEnds()
+      .catch((error: unknown) => this.#deps.onFailure(error))
+      .finally(() => (this.#requesting = undefined))
+    return this.#held.length > maxHeld ? this.#requesting : undefined
   }
 
-  /** The tasks have ended. */
+  /** Discards the held batches when the tasks are closed. */
   clear(): void {
     this.#held = []
   }
 
-  async #ask(): Promise<void> {
+  async #requestEnds(): Promise<void> {
     while (this.#held.length > 0) {
-      await this.#ports.pause()
+      await this.#deps.pause()
       const held = this.#held
       this.#held = []
       const readers = new Map(held.flatMap(({ task }) => task.joinedTables.map((table) => [partitionKey(table), task])))
       const tables = [...new Set(held.map(({ task }) => task))].flatMap(({ joinedTables }) => joinedTables)
-      for (const end of await this.#ports.endsOf(tables)) readers.get(partitionKey(end))?.reaches(end.topic, end.offset)
-      for (const { task, batch } of held) this.#ports.release(task, batch)
+      for (const end of await this.#deps.endsOf(tables)) readers.get(partitionKey(end))?.reaches(end.topic, end.offset)
+      for (const { task, batch } of held) this.#deps.release(task, batch)
     }
   }
 }

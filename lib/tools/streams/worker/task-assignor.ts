@@ -1,12 +1,12 @@
 /**
- * Shares out the tasks of a program: all members get equally many, and all inputs of a task go to the same member.
- * Processes that come back get their old place, and new ones come last, so little state moves.
+ * Assigns a program's tasks evenly to the group's members, keeping all inputs of a task on one member. A restarted
+ * process keeps its position in the member order and new processes come last, so little state has to move.
  */
 import { byInstance, type GroupAssignor } from '../../../client/consumer/range-assignor.ts'
-import type { Part } from '../core/types.ts'
+import type { Subtopology } from '../core/types.ts'
 
-/** The assignor of a program's group. */
-export function taskAssignor(parts: readonly Part[]): GroupAssignor {
+/** Creates the partition assignor for a program's consumer group. */
+export function taskAssignor(parts: readonly Subtopology[]): GroupAssignor {
   const tasks = parts
     .flatMap(({ inputs, partitions }) => Array.from({ length: partitions }, (_, partition) => ({ inputs, partition })))
     .sort((a, b) => a.partition - b.partition)
@@ -15,15 +15,15 @@ export function taskAssignor(parts: readonly Part[]): GroupAssignor {
     assign: (members, partitionCounts) => {
       const ordered = [...members].sort(byInstance)
       const shares = ordered.map(() => new Map<string, number[]>())
-      for (const [at, { inputs, partition }] of tasks.entries()) {
-        const share = shares[Math.floor((at * ordered.length) / tasks.length)]
+      for (const [index, { inputs, partition }] of tasks.entries()) {
+        const share = shares[Math.floor((index * ordered.length) / tasks.length)]
         for (const { topic } of inputs)
           if (partition < (partitionCounts.get(topic) ?? 0)) share?.set(topic, [...(share.get(topic) ?? []), partition])
       }
       return new Map(
-        ordered.map(({ memberId }, at) => [
+        ordered.map(({ memberId }, index) => [
           memberId,
-          Array.from(shares[at] ?? [], ([topic, partitions]) => ({ topic, partitions })),
+          Array.from(shares[index] ?? [], ([topic, partitions]) => ({ topic, partitions })),
         ]),
       )
     },

@@ -1,50 +1,52 @@
-/** What a program commits with its offsets, besides the time of the task: `samsa stream status` shows it. */
+/** The metadata that a program commits with its offsets. `samsa stream status` displays it. */
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { StartedWith } from './state-shapes.ts'
 
-/** Counts since the program first ran. */
+/** Record counts since the program first ran. */
 export interface TaskCounts {
   /** Records that came too late for a window. */
   readonly late: number
-  /** Records that a join found nothing for. */
+  /** Records for which a join found no match. */
   readonly unmatched: number
-  /** Records that went to the topic of errors. */
+  /** Records that were sent to the dead-letter topic. */
   readonly failed: number
 }
 
-/** What stands in the metadata of an offset. */
+/** The contents of a committed offset's metadata. */
 export interface TaskNotes extends TaskCounts {
-  /** How many partitions the topic had; 0: not known. */
+  /** The topic's partition count at the time of the commit, or 0 if unknown. */
   readonly partitions: number
-  /** Metadata of the task itself. */
+  /** The core task's own metadata, which holds its stream time. */
   readonly metadata: string
-  /** Of the whole program, at one input of each task; undefined if it is not known. */
+  /**
+   * The state shapes of the whole program. They are stored with one input of each task, and are otherwise undefined.
+   */
   readonly state: StartedWith | undefined
 }
 
-/** The notes at a committed offset. */
+/** A committed offset with its parsed metadata. */
 export interface CommittedNotes extends TaskNotes {
   readonly topic: string
   readonly partition: number
   readonly offset: Offset
 }
 
-/** Brokers take 4096 bytes. */
+/** Brokers accept at most 4096 bytes of offset metadata. */
 const maxLength = 4000
 
-/** As text, for the metadata of an offset. `state`: in JSON. */
-export function notesText(notes: Omit<TaskNotes, 'state'>, state: string | undefined): string {
+/** Serializes the metadata of an offset. `state` is a `StartedWith` as JSON. */
+export function formatNotes(notes: Omit<TaskNotes, 'state'>, state: string | undefined): string {
   const { late, unmatched, failed, partitions, metadata } = notes
   const text = `${late} ${failed} ${partitions} ${metadata}${unmatched === 0 ? '' : ` unmatched=${unmatched}`}`
-  // Earlier versions take the words of these two for times in the far future, which they ignore.
+  // Earlier versions parse `unmatched=` and `operators=` as times in the far future, and ignore them.
   const all = state === undefined ? text : `${text} operators=${state}`
   return Buffer.byteLength(all) > maxLength ? text : all
 }
 
-/** Without counts for text that `notesText` has not made, such as that of a reset. */
+/** Parses offset metadata. Metadata from another source, such as an offset reset, yields zero counts. */
 export function parseNotes(text: string): TaskNotes {
   const [, late = 0, failed = 0, partitions = 0, metadata = '', unmatched = 0, state] =
     /^(\d+) (\d+) (\d+) (.*?)(?: unmatched=(\d+))?(?: operators=(\{.*\}))?$/s.exec(text) ?? []
@@ -58,7 +60,7 @@ export function parseNotes(text: string): TaskNotes {
   }
 }
 
-/** All notes of a program, without waiting for open transactions. Throws ClientError. */
+/** Fetches a program's committed offsets and metadata without waiting for open transactions. Throws ClientError. */
 export async function fetchNotes(
   cluster: Cluster,
   program: string,

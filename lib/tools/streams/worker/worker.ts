@@ -1,7 +1,7 @@
 /**
- * Runs the tasks of a program that its group assigns to this process. Records are processed as they come; ten times a
- * second, what came of them is committed: results, changes of the state, and offsets. Processing goes on meanwhile.
- * After a failure all tasks begin again at the last commit.
+ * Runs the tasks that the consumer group assigns to this process. Records are processed as they arrive. Output, state
+ * changes and offsets are committed ten times per second, while processing continues. After a failure, all tasks
+ * restart from the last commit.
  */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis } from '../../../common/ids.ts'
@@ -14,89 +14,91 @@ import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { Assignment } from '../../../client/consumer/position.ts'
 import { AnswerError, KafkaError, shouldRetry } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
-import { AddedPartitions, checkInputs, taskCount } from './added-partitions.ts'
+import { PartitionsAddedError, checkInputs, taskCount } from './added-partitions.ts'
 import { Committer } from './committer.ts'
 import type { RunningTask } from './running-task.ts'
 import { TableEnds } from './table-ends.ts'
 import { taskAssignor } from './task-assignor.ts'
-import { TaskOpener, type TaskPorts } from './task-opener.ts'
+import { TaskOpener, type TaskDeps } from './task-opener.ts'
 
-/** What a worker works with. */
-export interface WorkerPorts extends TaskPorts {
+/** Dependencies of a streams worker. */
+export interface WorkerDeps extends TaskDeps {
   readonly isTransactional: boolean
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
-  /** Called when tasks have begun. */
-  readonly onBegin: (tasks: readonly RunningTask[]) => void
-  /** Called when they have ended. */
+  /** Called when the assigned tasks have started. */
+  readonly onStart: (tasks: readonly RunningTask[]) => void
+  /** Called when the tasks have been closed. */
   readonly onEnd: () => void
 }
 
 const commitMs: Millis = 100
-/** A commit is due at this size of results and changes, whatever the time: until then, all of it is in memory. */
+/**
+ * Output and state changes are buffered in memory, so reaching this size triggers a commit before the interval ends.
+ */
 const commitBytes = 512 << 10
-/** A topic with more records that wait for those of other topics is not read. */
+/** An input is paused when more than this many of its records are waiting for other inputs to catch up. */
 const maxQueuedRecords = 20_000
-/** The least time between two requests for the ends of tables. */
+/** The minimum interval between two requests for the end offsets of tables. */
 const tableEndsMs: Millis = 5
-/** Work between two turns of the event loop. */
+/** The maximum processing time before yielding to the event loop. */
 const turnMs: Millis = 10
-/** How often time may go on with the clock. */
+/** The interval at which idle tasks may advance their time with the wall clock. */
 const clockMs: Millis = 1000
 const requestMs: Millis = 30_000
 const retryMs: Millis = 500
-/** After so many failures in a row, only errors are retried that are sure to end. */
+/** After this many consecutive failures, only errors that are known to be transient are retried. */
 const maxFailures = 10
-/** How long the others wait for a process that has died, before they take its tasks. Brokers allow no less than 6 s. */
+/** The time after which other processes take over a crashed process's tasks. Brokers require at least 6 s. */
 const sessionTimeoutMs: Millis = 10_000
 
-/** Call `run` once. */
+/** A streams worker. `run` may be called only once. */
 export class Worker {
-  readonly #ports: WorkerPorts
+  readonly #deps: WorkerDeps
   readonly #opener: TaskOpener
   readonly #committer: Committer
   readonly #consumer: Consumer
   readonly #tableEnds: TableEnds
   #members: GroupConsumer | undefined
   #tasks: readonly RunningTask[] = []
-  /** By the partitions of their inputs. */
+  /** The tasks, keyed by input partition. */
   readonly #byInput = new Map<string, RunningTask>()
   readonly #paused = new Set<string>()
-  /** Increases whenever all tasks end. */
+  /** Incremented whenever the tasks are closed, so that callbacks of earlier tasks can be ignored. */
   #round = 0
   #committing: Promise<void> | undefined
   #failures = 0
   #failure: Error | undefined
   #closing: Promise<void> | undefined
 
-  constructor(ports: WorkerPorts) {
-    this.#ports = ports
-    this.#opener = new TaskOpener(ports)
-    this.#committer = new Committer(ports)
+  constructor(deps: WorkerDeps) {
+    this.#deps = deps
+    this.#opener = new TaskOpener(deps)
+    this.#committer = new Committer(deps)
     this.#tableEnds = new TableEnds({
-      pause: () => ports.cluster.delay(tableEndsMs),
+      pause: () => deps.cluster.delay(tableEndsMs),
       endsOf: (tables) => {
         const queries = tables.map((table) => ({ ...table, timestamp: latestTimestamp }))
-        return listOffsets(ports.cluster, queries, requestMs, 'readCommitted')
+        return listOffsets(deps.cluster, queries, requestMs, 'readCommitted')
       },
       release: (task, batch) => {
         if (this.#byInput.get(partitionKey(batch)) === task) this.#add(task, batch)
       },
       onFailure: (error) => void (this.#isClosed || this.#restart(error)),
     })
-    this.#consumer = new Consumer(ports.cluster, {
+    this.#consumer = new Consumer(deps.cluster, {
       isolation: 'readCommitted',
       maxBytes: 512 << 10,
       partitionMaxBytes: 256 << 10,
       maxBufferedBytes: 1 << 20,
       retryTimeoutMs: Infinity,
-      onRetry: ports.onRetry,
+      onRetry: deps.onRetry,
       onOutOfRange: (assignment) => void this.#continueAtStart(assignment),
       onTruncation: (truncation) => void this.#truncated(truncation),
     })
   }
 
-  /** Until `close`. Throws KafkaError, StorageError, and what the program throws. */
+  /** Runs until `close` is called. Throws KafkaError, StorageError, and errors from the program's own code. */
   async run(): Promise<void> {
     await this.#committer.recover()
     if (this.#isClosed) return
@@ -112,7 +114,7 @@ export class Worker {
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** Commits what is processed, and gives the tasks up. */
+  /** Commits the processed records and releases the tasks. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
   }
@@ -127,15 +129,18 @@ export class Worker {
     return this.#closing !== undefined
   }
 
-  /** The group only shares out the partitions: they are read once their state is there. */
+  /**
+   * Joins the group, which is used only for assignment. A separate consumer reads the partitions once state is
+   * restored.
+   */
   #join(): GroupConsumer {
-    const { cluster, plan, database, onRetry } = this.#ports
+    const { cluster, plan, database, onRetry } = this.#deps
     const members = new GroupConsumer(cluster, {
       groupId: plan.program,
-      // With another plan it is another member, so that the group shares out all partitions anew.
+      // A different task count gives a different instance id, which makes the group reassign all partitions.
       instanceId: `${database.id}-${taskCount(plan)}`,
       topics: [...new Set(plan.parts.flatMap(({ inputs }) => inputs.map(({ topic }) => topic)))],
-      // In the consumer protocol, a static member that was killed cannot come back before its session is over.
+      // With the consumer protocol, a static member that was killed cannot rejoin until its session has expired.
       protocol: 'classic',
       classicAssignor: taskAssignor(plan.parts),
       sessionTimeoutMs,
@@ -145,7 +150,7 @@ export class Worker {
       autoCommitMs: undefined,
       onRetry,
       onAssigned: (partitions) => {
-        for (const each of partitions) members.pause(each)
+        for (const partition of partitions) members.pause(partition)
         this.#drop()
         void this.#open(partitions)
       },
@@ -157,18 +162,18 @@ export class Worker {
 
   async #open(partitions: readonly NamedPartition[]): Promise<void> {
     const round = this.#round
-    const isOver = (): boolean => round !== this.#round
+    const isCancelled = (): boolean => round !== this.#round
     try {
       await this.#committing
       await this.#committer.recover()
-      const tasks = await this.#opener.open(partitions, isOver)
-      if (isOver()) return
+      const tasks = await this.#opener.open(partitions, isCancelled)
+      if (isCancelled()) return
       this.#tasks = tasks
-      for (const task of tasks) for (const each of task.inputs) this.#byInput.set(partitionKey(each), task)
+      for (const task of tasks) for (const input of task.inputs) this.#byInput.set(partitionKey(input), task)
       this.#consumer.assign(tasks.flatMap(({ inputs }) => inputs))
-      this.#ports.onBegin(tasks)
+      this.#deps.onStart(tasks)
     } catch (error) {
-      if (!isOver()) this.#restart(error)
+      if (!isCancelled()) this.#restart(error)
     }
   }
 
@@ -207,9 +212,9 @@ export class Worker {
         else this.fail(error)
       })
       if (this.#paused.size === 0) return
-      for (const each of task.inputs)
-        if (task.waiting(each.topic) <= maxQueuedRecords / 2 && this.#paused.delete(partitionKey(each)))
-          this.#consumer.resume(each)
+      for (const input of task.inputs)
+        if (task.waiting(input.topic) <= maxQueuedRecords / 2 && this.#paused.delete(partitionKey(input)))
+          this.#consumer.resume(input)
     } catch (error) {
       this.fail(error)
     }
@@ -220,13 +225,13 @@ export class Worker {
   }
 
   async #keepCommitting(): Promise<void> {
-    const { cluster, plan, onRetry } = this.#ports
+    const { cluster, plan, onRetry } = this.#deps
     let clockAt = this.#now()
     while (!this.#isClosed) {
       const startedAt = this.#now()
       await this.#commit()
       const tookMs = this.#now() - startedAt
-      // A cluster that is busy gets fewer transactions, and larger ones.
+      // Wait longer after a slow commit, so that a busy cluster gets fewer and larger transactions.
       await cluster.delay(Math.max(1, tookMs, commitMs - tookMs))
       if (this.#now() - clockAt < clockMs) continue
       clockAt = this.#now()
@@ -234,14 +239,14 @@ export class Worker {
       if (idleAfterMs !== undefined)
         for (const task of this.#tasks)
           if (task.advance(idleAfterMs, clockAt, cluster.ports.clock.now())) this.#process(task)
-      void this.#committer.tidyUp(this.#tasks).catch(onRetry)
+      void this.#committer.cleanUp(this.#tasks).catch(onRetry)
       await checkInputs(cluster, plan).catch((error: unknown) => {
-        if (error instanceof AddedPartitions) this.fail(error)
+        if (error instanceof PartitionsAddedError) this.fail(error)
       })
     }
   }
 
-  /** Commits everything that is processed, or waits for the commit that has begun. Does not throw. */
+  /** Commits all processed records, or waits for the commit in flight. Never throws. */
   #commit(): Promise<void> {
     return (this.#committing ??= this.#commitNow().finally(() => (this.#committing = undefined)))
   }
@@ -262,7 +267,7 @@ export class Worker {
     }
   }
 
-  /** The tasks go to other processes, once everything is committed. */
+  /** Commits and closes the tasks before they move to other processes. */
   async #release(): Promise<void> {
     this.#stopReading()
     await this.#committing
@@ -275,7 +280,7 @@ export class Worker {
       for (const { topic, partition } of inputs) this.#consumer.unassign(topic, partition)
   }
 
-  /** Ends all tasks. What is not committed will be processed again. */
+  /** Closes all tasks. Uncommitted records will be processed again. */
   #drop(): void {
     this.#round++
     this.#stopReading()
@@ -283,23 +288,23 @@ export class Worker {
     this.#tableEnds.clear()
     this.#byInput.clear()
     this.#paused.clear()
-    this.#ports.changelogs.stop()
-    if (!this.#isClosed) this.#ports.onEnd()
+    this.#deps.changelogs.stop()
+    if (!this.#isClosed) this.#deps.onEnd()
   }
 
   #restart(error: unknown): void {
     this.#failures++
     const mayRetry = error instanceof KafkaError && (this.#failures <= maxFailures || shouldRetry(error))
     if (!mayRetry) return this.fail(error)
-    this.#ports.onRetry(error)
+    this.#deps.onRetry(error)
     this.#drop()
     const round = this.#round
-    void this.#ports.cluster.delay(retryMs).then(() => {
+    void this.#deps.cluster.delay(retryMs).then(() => {
       if (round === this.#round && !this.#isClosed) void this.#open(this.#members?.assignment ?? [])
     })
   }
 
-  /** An input has lost records that were processed. Its tables are made again, without them. */
+  /** Handles an input that lost records which were already processed. Its tables are rebuilt without those records. */
   async #truncated(truncation: Truncation): Promise<void> {
     const round = this.#round
     this.#byInput.get(partitionKey(truncation))?.goBack(truncation.topic, truncation.to)
@@ -308,23 +313,19 @@ export class Worker {
     if (round === this.#round) this.#restart(new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation)))
   }
 
-  /** Records that were not processed yet are deleted. */
+  /** Skips to the log start offset after records were deleted before they could be processed. */
   async #continueAtStart({ topic, partition, offset, ...rest }: Assignment): Promise<void> {
     try {
       const [start] = await listOffsets(
-        this.#ports.cluster,
+        this.#deps.cluster,
         [{ topic, partition, timestamp: earliestTimestamp }],
         requestMs,
       )
       const first = start?.offset ?? 0
       const where = `Partition ${partition} of "${topic}"`
       if (first < offset)
-        throw new AnswerError(
-          'UNKNOWN_TOPIC_ID',
-          '',
-          `${where} ends before offset ${offset}: the topic was created again.`,
-        )
-      this.#ports.onRetry(
+        throw new AnswerError('UNKNOWN_TOPIC_ID', '', `${where} ends before offset ${offset}: the topic was recreated.`)
+      this.#deps.onRetry(
         new AnswerError('OFFSET_OUT_OF_RANGE', '', `${where} continues at offset ${first} instead of ${offset}.`),
       )
       if (this.#byInput.has(partitionKey({ topic, partition })))
@@ -334,13 +335,13 @@ export class Worker {
     }
   }
 
-  /** Ends the run with this error. */
+  /** Stops the worker, and makes `run` throw this error. */
   fail(error: unknown): void {
     this.#failure ??= error instanceof Error ? error : new Error(String(error))
     void this.close()
   }
 
   #now(): Millis {
-    return this.#ports.cluster.ports.clock.monotonic()
+    return this.#deps.cluster.ports.clock.monotonic()
   }
 }

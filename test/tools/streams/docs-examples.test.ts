@@ -1,14 +1,14 @@
-/** The examples of docs/streams.md. */
+/** Runs the code examples in docs/streams.md. */
 import { readFile } from 'node:fs/promises'
 import t from 'tap'
 import { checkExamples } from '../../support/examples.ts'
 
-t.test('the examples work', async (t) => {
+t.test('the code examples in docs/streams.md print the documented output', async (t) => {
   const page = await readFile('docs/streams.md', 'utf8')
   const examples = [...page.matchAll(/```ts\n([^]*?)```/g)].map(([, code = '']) => {
     const [, title = ''] = /program\('(.*?)'/.exec(code) ?? []
     return { title, code }
   })
-  t.ok(examples.length >= 9, 'all are found')
+  t.ok(examples.length >= 9, 'all examples are found')
   await checkExamples(t, 'streams/examples', examples)
 })

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/streams.md: their output is as the page says, but for times. */
+/** Runs the commands in docs/streams.md and compares their output, apart from times, with the documented output. */
 import { once } from 'node:events'
 import { chmod, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
@@ -13,11 +13,11 @@ import { until } from '../../support/waiting.ts'
 const plain = (output: string): string =>
   output.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME').replaceAll(/[\d.]+ m?s\b/g, 'TIME')
 
-t.test('a program runs, is looked at, and begins anew', async (t) => {
+t.test('runs, inspects and resets a program from the command line', async (t) => {
   const partitions = 2
   const cluster = await createCluster({ topics: { lines: { partitions }, 'word-counts': { partitions } } })
   const state = await temporaryFolder()
-  // Below the package, so that the program can import it.
+  // The folder must be inside the package, so that the program can import samsa/streams.
   const folder = resolve('dist-test/tools/streams/running')
   await mkdir(folder, { recursive: true })
   const running: Child[] = []
@@ -49,14 +49,14 @@ t.test('a program runs, is looked at, and begins anew', async (t) => {
       await until('the program runs', () => child.stderr().includes('\n') || child.ending() !== undefined)
       t.equal(plain(child.stderr()), plain(expected), command)
     } else if (command.startsWith('samsa stream status'))
-      // Results are there before they are committed.
+      // Poll, because results can be consumed before their offsets are committed.
       await until(`${command}\n${expected}`, async () => plain((await run(command)).stdout) === plain(expected))
     else t.equal(plain((await run(command)).stdout), plain(expected), command)
   }
 
   const [first] = running
   first?.process.kill('SIGTERM')
-  t.equal((await first?.ended)?.code, 0, 'it ends in order')
+  t.equal((await first?.ended)?.code, 0, 'the program shuts down gracefully')
   await cluster.advance('15s')
   const reset = await run('samsa stream reset word-count.js --execute --timeout 20 --json')
   assertMatch(t, JSON.parse(reset.stdout.split('\n').at(-2) ?? ''), {
@@ -71,13 +71,13 @@ t.test('a program runs, is looked at, and begins anew', async (t) => {
   })
   running.push(again)
   const counts = await run("samsa consume word-counts -n 12 --format '%k %v\\n'")
-  t.equal(counts.stdout.match(/^to 2$/gm)?.length, 2, 'the same results again')
+  t.equal(counts.stdout.match(/^to 2$/gm)?.length, 2, 'the reset program produces the same results again')
   const processes = (await runChild('ps', ['-A', '-o', 'ppid=,pid='])).stdout.trim().split('\n')
   const pids = processes.map((line) => line.trim().split(/\s+/).map(Number))
   const child = pids.find(([parent]) => parent === again.pid)?.[1]
-  if (child === undefined) throw new Error('it has no child processes')
+  if (child === undefined) throw new Error('the supervisor has no child processes')
   process.kill(child, 'SIGKILL')
-  await until('it is started again', () => /Starting it again\.[^]*Runs 2 of 4/.test(again.stderr()))
+  await until('the killed process is restarted', () => /Starting it again\.[^]*Running 2 of 4/.test(again.stderr()))
   again.process.kill('SIGTERM')
   t.equal((await again.ended).code, 0, again.stderr())
 
@@ -90,7 +90,7 @@ t.test('a program runs, is looked at, and begins anew', async (t) => {
   )
   assertMatch(t, await run('samsa stream run sizes.js'), {
     code: 1,
-    stdout: /^samsa: topic "none" does not exist.+create it/,
+    stdout: /^samsa: topic "none" does not exist.+Create it/,
   })
   await run('samsa topic create none; echo no JSON | samsa produce none')
   assertMatch(t, await run('samsa stream run sizes.js'), {
@@ -107,8 +107,10 @@ t.test('a program runs, is looked at, and begins anew', async (t) => {
   const command = `exec samsa stream run word-count.js --timeout 100 --bootstrap 127.0.0.1:${port}`
   const early = await startChild('/bin/sh', ['-c', command], { cwd: folder, env })
   running.push(early)
-  await until('it connects', () => isAsked)
+  await until('the program connects', () => isAsked)
   early.process.kill('SIGTERM')
-  assertMatch(t, await until('it ends though no cluster answers', () => early.ending(), 60_000), { signal: 'SIGTERM' })
+  assertMatch(t, await until('the program exits although the cluster does not respond', () => early.ending(), 60_000), {
+    signal: 'SIGTERM',
+  })
   silent.close()
 })
