@@ -1,4 +1,4 @@
-/** The config of a connector: its files, the variables in it, and what all connectors have in common. */
+/** Connector configs: parsing config files, resolving variables, and the settings that all connectors share. */
 import { readFileSync } from 'node:fs'
 import { basename, extname } from 'node:path'
 import { decodeTextFile } from '../../common/text-file.ts'
@@ -8,11 +8,11 @@ import { parseProperties } from '../../config/parse.ts'
 import { connectors, findConnector, namesOf } from './connectors.ts'
 import { makeConverter } from './converters.ts'
 import { secretRemover } from './secrets.ts'
-import { type Config, parseSettings, settingNames, type Texts } from './settings.ts'
+import { type Config, parseSettings, settingNames, type ResolvedConfig } from './settings.ts'
 import { transformChain } from './transforms/chain.ts'
 import { ConfigError, type Connector, setting, type Settings } from './types.ts'
 
-/** A connector as its user describes it. */
+/** A connector's name and config, as read from a file. */
 export interface ConnectorFile {
   readonly name: string
   readonly config: Config
@@ -21,54 +21,81 @@ export interface ConnectorFile {
 /** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** More in one connector would only harm its workers. */
-export const mostTasks = 1000
+/** The upper limit of `tasks.max`. More tasks per connector would only overload the workers. */
+export const maxTasks = 1000
 
 const common = {
-  'connector.class': setting('string', undefined, 'Name or Java class of the connector.'),
-  'tasks.max': setting('int', '1', 'Most tasks; a source has one.', { min: 1, max: mostTasks, importance: 'high' }),
-  'key.converter': setting('string', null, 'How keys are written and read.'),
-  'value.converter': setting('string', null, 'How values are written and read.'),
-  'header.converter': setting('string', null, 'How headers are written and read.'),
-  transforms: setting('list', '', 'Aliases of the transforms, in their order.'),
-  predicates: setting('list', '', 'Aliases of the predicates.'),
-  'errors.tolerance': setting('string', 'none', 'Whether bad records are left out.', { oneOf: ['none', 'all'] }),
+  'connector.class': setting('string', undefined, 'The name or Java class of the connector.'),
+  'tasks.max': setting('int', '1', 'The maximum number of tasks. A source always runs one task.', {
+    min: 1,
+    max: maxTasks,
+    importance: 'high',
+  }),
+  'key.converter': setting('string', null, 'The converter that serializes and deserializes keys.'),
+  'value.converter': setting('string', null, 'The converter that serializes and deserializes values.'),
+  'header.converter': setting('string', null, 'The converter that serializes and deserializes headers.'),
+  transforms: setting('list', '', 'The aliases of the transforms, in the order in which they are applied.'),
+  predicates: setting('list', '', 'The aliases of the predicates that transforms use.'),
+  'errors.tolerance': setting('string', 'none', 'none fails the task on a bad record; all skips the record.', {
+    oneOf: ['none', 'all'],
+  }),
 } as const
 
-const cluster = 'Of topics that it creates; -1: as the cluster has it.'
+const topicCreationDoc = 'Used for topics that the connector creates. -1 uses the cluster default.'
 
-/** What every source has. */
+/** The settings of every source connector. */
 export const sourceSettings = {
   ...common,
-  'topic.creation.default.partitions': setting('int', '-1', cluster),
-  'topic.creation.default.replication.factor': setting('int', '-1', cluster),
+  'topic.creation.default.partitions': setting('int', '-1', topicCreationDoc),
+  'topic.creation.default.replication.factor': setting('int', '-1', topicCreationDoc),
 } as const
 
-/** What every sink has. */
+/** The settings of every sink connector. */
 export const sinkSettings = {
   ...common,
-  topics: setting('list', '', 'Topics to read.', { importance: 'high' }),
-  'topics.regex': setting('string', '', 'Matches the names of the topics to read.', { importance: 'high' }),
-  'errors.deadletterqueue.topic.name': setting('string', '', 'The topic for bad records.'),
-  'errors.deadletterqueue.topic.replication.factor': setting('int', '-1', cluster),
-  'errors.deadletterqueue.context.headers.enable': setting('boolean', 'false', 'Whether headers say what was wrong.'),
-  'consumer.override.group.id': setting('string', null, 'Instead of connect-NAME.'),
-  'consumer.override.auto.offset.reset': setting('string', 'earliest', 'Where to start.', {
-    oneOf: ['earliest', 'latest'],
+  topics: setting('list', '', 'The topics to consume.', { importance: 'high' }),
+  'topics.regex': setting('string', '', 'A regular expression that matches the topics to consume.', {
+    importance: 'high',
   }),
-  'consumer.override.isolation.level': setting('string', 'read_committed', 'Whether open transactions count.', {
-    oneOf: ['read_committed', 'read_uncommitted'],
-  }),
-  'consumer.override.max.poll.records': setting('int', '2000', 'Most records in a write, but for large batches.', {
-    min: 1,
-  }),
+  'errors.deadletterqueue.topic.name': setting('string', '', 'The dead-letter topic for bad records.'),
+  'errors.deadletterqueue.topic.replication.factor': setting('int', '-1', topicCreationDoc),
+  'errors.deadletterqueue.context.headers.enable': setting(
+    'boolean',
+    'false',
+    'Whether to add headers that describe the error to dead-letter records.',
+  ),
+  'consumer.override.group.id': setting('string', null, 'The consumer group of the sink. The default is connect-NAME.'),
+  'consumer.override.auto.offset.reset': setting(
+    'string',
+    'earliest',
+    'Where to start if the group has no committed offset.',
+    {
+      oneOf: ['earliest', 'latest'],
+    },
+  ),
+  'consumer.override.isolation.level': setting(
+    'string',
+    'read_committed',
+    'Whether records of open and aborted transactions are read.',
+    {
+      oneOf: ['read_committed', 'read_uncommitted'],
+    },
+  ),
+  'consumer.override.max.poll.records': setting(
+    'int',
+    '2000',
+    'The maximum number of records per write. A fetched batch is never split, so a write can be larger.',
+    {
+      min: 1,
+    },
+  ),
 } as const
 
-/** Settings that workers of Kafka Connect have, and that need nothing here. */
-const withoutMeaning =
+/** Kafka Connect settings that have no effect in Samsa and are accepted without a warning. */
+const ignoredKeys =
   /^(name|config\.action\.reload|config\.providers.*|tasks\.max\.enforce|exactly\.once\.support|transaction\.boundary.*|offsets\.storage\.topic|errors\.(retry|log)\..*|topic\.creation\..*|(consumer|producer|admin)\.override\..*|(key|value|header)\.converter\..*)$/
 
-/** Reads the text of a `.properties` file, or JSON with or without `name` and `config`. Throws ConfigError. */
+/** Parses a `.properties` file, or a JSON file with or without the `name` and `config` wrapper. Throws ConfigError. */
 export function parseConnectorFile(path: string, text: string): ConnectorFile {
   const file = basename(path, extname(path))
   if (!text.trimStart().startsWith('{')) {
@@ -81,31 +108,31 @@ export function parseConnectorFile(path: string, text: string): ConnectorFile {
   try {
     json = JSON.parse(text) as object
   } catch (error) {
-    throw new ConfigError(`${path} is not JSON: ${(error as Error).message}`)
+    throw new ConfigError(`${path} is not valid JSON: ${(error as Error).message}`)
   }
   const { name, config } = json as { readonly name?: unknown; readonly config?: unknown }
   const plain = configOf(typeof config === 'object' && config !== null ? config : json)
   return { name: typeof name === 'string' ? name : (plain['name'] ?? file), config: plain }
 }
 
-/** Values as text, without those that are null. Throws ConfigError. */
+/** Converts a JSON object to a config with string values, omitting null values. Throws ConfigError. */
 export function configOf(json: object): Config {
   const entries = Object.entries(json).filter(([, value]) => value !== null && value !== undefined)
   const nested = entries.find(([, value]) => typeof value === 'object')
-  if (nested !== undefined) throw new ConfigError(`"${nested[0]}" must be text, not an object or a list.`)
+  if (nested !== undefined) throw new ConfigError(`"${nested[0]}" must be a string, not an object or an array.`)
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]))
 }
 
 /** Replaces `${env:NAME}` and `${file:PATH:KEY}`. Throws ConfigError. */
-export function resolveVariables(config: Config, environment: Environment): Texts {
+export function resolveVariables(config: Config, environment: Environment): ResolvedConfig {
   const resolve = (key: string, value: string): string =>
     value.replace(
       /\$\{(?:env:([^}]+)|file:([^}]+):([^:}]+))\}/g,
       (_, name?: string, path: string = '', entry: string = '') => {
-        const found = name === undefined ? fileEntry(path, entry) : environment[name]
-        if (found !== undefined) return found
+        const resolved = name === undefined ? fileEntry(path, entry) : environment[name]
+        if (resolved !== undefined) return resolved
         const missing =
-          name === undefined ? `there is no ${path}:${entry}` : `the environment variable ${name} is not set`
+          name === undefined ? `cannot read ${entry} from ${path}` : `the environment variable ${name} is not set`
         throw new ConfigError(`${key}: ${missing}.`)
       },
     )
@@ -120,22 +147,22 @@ function fileEntry(path: string, key: string): string | undefined {
   }
 }
 
-/** What a config means. */
+/** The result of validating a config. */
 export interface CheckedConfig {
   readonly connector: Connector | undefined
-  /** All that the connector has. */
+  /** The definitions of all settings that the connector accepts. */
   readonly settings: Settings
-  /** With variables replaced. */
-  readonly texts: Texts
-  /** By the name of the setting. */
+  /** The config with its variables resolved. */
+  readonly texts: ResolvedConfig
+  /** Validation errors, keyed by setting name. */
   readonly problems: ReadonlyMap<string, string>
-  /** Names that say nothing to the connector. */
+  /** The config keys that the connector does not recognize. */
   readonly unknown: readonly string[]
-  /** For texts that may hold secrets of the config. */
+  /** Redacts the config's secrets from a message. */
   readonly removeSecrets: (text: string) => string
 }
 
-/** Checks a config as far as that is possible without the other side. */
+/** Validates a config without contacting the external system. */
 export function checkConfig(config: Config, environment: Environment): CheckedConfig {
   const problems = new Map<string, string>()
   const attempt = <T>(key: string, work: () => T): T | undefined => {
@@ -147,15 +174,15 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
       return undefined
     }
   }
-  const wanted = config['connector.class'] ?? ''
-  const connector = findConnector(wanted)
+  const className = config['connector.class'] ?? ''
+  const connector = findConnector(className)
   const ofKind = connector?.kind === 'source' ? sourceSettings : sinkSettings
   const settings: Settings = connector === undefined ? common : { ...ofKind, ...connector.settings }
   const texts =
     attempt('connector.class', () => resolveVariables(config, environment)) ?? new Map(Object.entries(config))
   const { values, problems: wrong } = parseSettings(settings, texts)
   for (const [key, problem] of wrong) problems.set(key, problem)
-  if (connector === undefined && wanted !== '') problems.set('connector.class', noConnector(wanted))
+  if (connector === undefined && className !== '') problems.set('connector.class', unknownConnectorMessage(className))
   for (const key of ['key.converter', 'value.converter', 'header.converter'])
     attempt(key, () => makeConverter(key, texts))
   const chain = attempt('transforms', () => transformChain(texts))
@@ -165,9 +192,9 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
   }
   if (problems.size === 0)
     for (const [key, problem] of Object.entries(connector?.check?.(values) ?? {})) problems.set(key, problem)
-  const known = new Set([...settingNames(settings), ...(chain?.names ?? [])])
+  const knownKeys = new Set([...settingNames(settings), ...(chain?.names ?? [])])
   const isKnown = (key: string): boolean =>
-    known.has(key) || withoutMeaning.test(key) || connector?.otherKeys?.test(key) === true
+    knownKeys.has(key) || ignoredKeys.test(key) || connector?.otherKeys?.test(key) === true
   const removeSecrets = secretRemover(config, settings, texts)
   return {
     connector,
@@ -179,8 +206,8 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
   }
 }
 
-function noConnector(name: string): string {
+function unknownConnectorMessage(name: string): string {
   const near = nearest(name.slice(name.lastIndexOf('.') + 1), connectors.flatMap(namesOf))
-  const names = connectors.map((each) => each.name).join(', ')
-  return `There is no connector "${name}"${near === undefined ? '.' : `; did you mean "${near}"?`} Samsa has ${names}.`
+  const names = connectors.map((connector) => connector.name).join(', ')
+  return `Unknown connector "${name}"${near === undefined ? '.' : `; did you mean "${near}"?`} Available connectors: ${names}.`
 }

@@ -1,4 +1,4 @@
-/** All connectors, and the names under which configs find them. */
+/** The registry of built-in connectors. */
 import { fileSink } from './connectors/files/sink.ts'
 import { fileSource } from './connectors/files/source.ts'
 import { httpSink } from './connectors/http-sink.ts'
@@ -8,24 +8,24 @@ import { sqlSink } from './connectors/sql-sink.ts'
 import type { Config } from './settings.ts'
 import type { Connector } from './types.ts'
 
-/** Their declarations load no packages: `open` imports what it needs. */
+/** The built-in connectors. Their definitions load no packages; `open` imports libraries on demand. */
 export const connectors: readonly Connector[] = [fileSource, fileSink, sqlSink, postgresChanges, httpSink, searchSink]
 
 /**
- * Names for `connector.class`: that of the connector, the Java class, and Connect's short forms of it: without its
- * package, and without "Connector".
+ * Returns the values of `connector.class` that select a connector: Samsa's name, the Java classes, and Kafka Connect's
+ * short forms of each class (without the package, and without the "Connector" suffix).
  */
 export function namesOf({ name, classes }: Connector): readonly string[] {
-  const short = classes.map((each) => each.slice(each.lastIndexOf('.') + 1))
-  return [name, ...classes, ...short, ...short.map((each) => each.replace(/Connector$/, ''))]
+  const short = classes.map((className) => className.slice(className.lastIndexOf('.') + 1))
+  return [name, ...classes, ...short, ...short.map((className) => className.replace(/Connector$/, ''))]
 }
 
-/** The connector with this name. */
+/** Finds a connector by any of its names. */
 export function findConnector(name: string): Connector | undefined {
-  return connectors.find((each) => namesOf(each).includes(name))
+  return connectors.find((connector) => namesOf(connector).includes(name))
 }
 
-/** Of the connector that a config is for. */
+/** Returns whether a config is for a source or a sink. */
 export function kindOf(config: Config): Connector['kind'] | 'unknown' {
   return findConnector(config['connector.class'] ?? '')?.kind ?? 'unknown'
 }

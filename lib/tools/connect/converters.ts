@@ -5,16 +5,16 @@ import { formatJson, parseJson } from './json.ts'
 import { type DecimalFormat, exactNumbers, fromJson, perSchema, schemaJson, toJson } from './schema-json.ts'
 import { ConfigError, type Data, type Part, type Schema } from './types.ts'
 
-/** Both directions throw for what they cannot convert. */
+/** Converts between bytes and data. Both methods throw if the input cannot be converted. */
 export interface Converter {
   decode(bytes: Buffer | null): Part
   encode(part: Part): Buffer | null
 }
 
-/** `name` is that of the setting, such as `value.converter`, whose own settings have it as their prefix. */
+/** Creates the converter for a setting such as `value.converter`. Its options are the keys with that prefix. */
 export function makeConverter(name: string, texts: ReadonlyMap<string, string>): Converter {
-  const wanted = texts.get(name) ?? ''
-  switch (wanted.slice(wanted.lastIndexOf('.') + 1)) {
+  const className = texts.get(name) ?? ''
+  switch (className.slice(className.lastIndexOf('.') + 1)) {
     case '':
     case 'SimpleHeaderConverter':
       return plainConverter()
@@ -31,7 +31,7 @@ export function makeConverter(name: string, texts: ReadonlyMap<string, string>):
     }
     default:
       throw new ConfigError(
-        `${name}: there is no "${wanted}". Use JsonConverter, StringConverter or ByteArrayConverter, or none for JSON and text as they are.`,
+        `${name}: unknown converter "${className}". Use JsonConverter, StringConverter or ByteArrayConverter, or omit the setting for plain JSON and text.`,
       )
   }
 }
@@ -39,7 +39,10 @@ export function makeConverter(name: string, texts: ReadonlyMap<string, string>):
 const optionalText: Schema = { type: 'string', optional: true }
 const optionalBytes: Schema = { type: 'bytes', optional: true }
 
-/** The default: text is text, all else is JSON. It reads JSON with and without a schema. */
+/**
+ * The default converter. It keeps strings as they are, writes other data as JSON, and reads JSON with or without a
+ * schema.
+ */
 function plainConverter(): Converter {
   const readJson = jsonReader()
   return {
@@ -55,7 +58,7 @@ function plainConverter(): Converter {
   }
 }
 
-/** With schemas it also reads plain JSON, which Connect refuses. */
+/** Unlike Kafka Connect's JsonConverter, this one accepts plain JSON even when schemas are enabled. */
 function jsonConverter(hasSchemas: boolean, decimals: DecimalFormat): Converter {
   const readJson = hasSchemas ? jsonReader() : (bytes: Buffer): Part => ({ data: parseJson(bytes.toString()) as Data })
   const textOf = perSchema((schema) => formatJson(schemaJson(schema)))
@@ -82,7 +85,10 @@ function encodeBytes({ data }: Part): Buffer | null {
   throw new TypeError(`ByteArrayConverter cannot write a ${typeof data}.`)
 }
 
-/** Reads `{"schema": …, "payload": …}` and plain JSON. Most records have the schema of the last one, which is kept. */
+/**
+ * Parses plain JSON or a `{"schema": …, "payload": …}` envelope. The last schema is cached, since most records repeat
+ * it.
+ */
 function jsonReader(): (bytes: Buffer) => Part {
   let last: { readonly start: Buffer; readonly schema: Schema } | undefined
   return (bytes) => {

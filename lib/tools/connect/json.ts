@@ -1,11 +1,11 @@
-/** JSON whose integers stay exact: those that a number cannot hold are bigints. */
+/** Parses and formats JSON without losing integer precision. Integers that a number cannot hold become bigints. */
 
 const longInteger = /("(?:[^"\\]|\\.)*")|(?<![\d.eE])-?\d{16,}(?![\d.eE])/g
-/** 16 digits up to 9,007,199,254,740,991 are exact: timestamps in microseconds are. */
+/** Integers up to 9,007,199,254,740,991 are exact, so timestamps in microseconds take the fast path. */
 const mayBeInexact = /9\d{15}|[1-9]\d{16}/
 const marked = /^\0(-?\d+)$/
 
-/** Throws SyntaxError. */
+/** Parses JSON. Throws SyntaxError. */
 export function parseJson(text: string): unknown {
   if (!mayBeInexact.test(text)) return JSON.parse(text)
   const exact = text.replace(longInteger, (part, quoted?: string) => quoted ?? `"\\u0000${part}"`)
@@ -16,12 +16,12 @@ export function parseJson(text: string): unknown {
   })
 }
 
-/** The value must be plain JSON but for its bigints. */
+/** Formats a JSON value that may contain bigints. */
 export function formatJson(value: unknown): string {
   try {
     return JSON.stringify(value)
   } catch {
-    const text = JSON.stringify(value, (_, each: unknown) => (typeof each === 'bigint' ? `\0${each}` : each))
+    const text = JSON.stringify(value, (_, member: unknown) => (typeof member === 'bigint' ? `\0${member}` : member))
     return text.replace(/"\\u0000(-?\d+)"/g, '$1')
   }
 }

@@ -1,17 +1,17 @@
-/** Which tasks there are, and which worker runs them. */
+/** Determines the tasks of all connectors and which worker runs each task. */
 import { byCodeUnits } from '../../common/lists.ts'
-import { mostTasks } from './config.ts'
+import { maxTasks } from './config.ts'
 import { kindOf } from './connectors.ts'
 import type { StoredConnector } from './state.ts'
 
-/** Number of tasks of a connector. */
+/** Returns the number of tasks of a connector. */
 export function taskCount({ config, target }: StoredConnector): number {
   if (target === 'STOPPED') return 0
-  const wanted = kindOf(config) === 'sink' ? Math.floor(Number(config['tasks.max'])) : 1
-  return wanted >= 1 ? Math.min(wanted, mostTasks) : 1
+  const requested = kindOf(config) === 'sink' ? Math.floor(Number(config['tasks.max'])) : 1
+  return requested >= 1 ? Math.min(requested, maxTasks) : 1
 }
 
-/** A task, and the partition whose owner runs it. */
+/** A task, and the partition whose assigned worker runs it. */
 export interface PlacedTask {
   readonly name: string
   readonly task: number
@@ -20,8 +20,8 @@ export interface PlacedTask {
 }
 
 /**
- * Spreads tasks evenly over partitions, of which each worker has a range. The first tasks of all connectors come first,
- * so that those of one sink are far apart. A new connector moves few others.
+ * Spreads tasks evenly over the partitions, of which each worker is assigned a range. Tasks are sorted by number first,
+ * so the tasks of one sink end up far apart. Adding a connector moves few existing tasks.
  */
 export function placeTasks(
   connectors: ReadonlyMap<string, StoredConnector>,
@@ -32,9 +32,9 @@ export function placeTasks(
   )
   tasks.sort((a, b) => a.task - b.task || byCodeUnits(a.name, b.name))
   return new Map(
-    tasks.map((each, at) => [
-      `${each.name}/${each.task}`,
-      { ...each, partition: Math.floor(((at + 0.5) * partitions) / tasks.length) },
+    tasks.map((entry, index) => [
+      `${entry.name}/${entry.task}`,
+      { ...entry, partition: Math.floor(((index + 0.5) * partitions) / tasks.length) },
     ]),
   )
 }

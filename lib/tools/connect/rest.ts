@@ -1,4 +1,4 @@
-/** The REST API of Kafka Connect. Any worker answers for all of its group. */
+/** Kafka Connect's REST API. Any worker can serve requests for its whole group. */
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
 import type { Logger } from '../../common/ports.ts'
@@ -13,10 +13,10 @@ import { withoutSecrets } from './secrets.ts'
 import type { StoredConnector } from './state.ts'
 import { changeOffsets, readOffsets } from './stored-offsets.ts'
 import { ConfigError } from './types.ts'
-import { validationAnswer } from './validation.ts'
+import { validationResponse } from './validation.ts'
 import type { Worker } from './worker.ts'
 
-/** Version of the API. */
+/** The Kafka Connect version that the API reports. */
 const version = '4.3.1'
 
 const notFound = (message: string): HttpFailure => new HttpFailure(404, 'NOT_FOUND', message)
@@ -28,15 +28,15 @@ const newConnector = v.object({
   config: jsonObject,
   initial_state: v.nullish(v.picklist(['RUNNING', 'PAUSED', 'STOPPED'])),
 })
-const place = v.record(v.string(), v.union([v.string(), v.number(), v.boolean(), v.null()]))
+const sourcePlace = v.record(v.string(), v.union([v.string(), v.number(), v.boolean(), v.null()]))
 const offsetChanges = v.object({
   offsets: v.pipe(
-    v.array(v.object({ partition: place, offset: v.nullable(place) })),
+    v.array(v.object({ partition: sourcePlace, offset: v.nullable(sourcePlace) })),
     v.minLength(1, 'Partitions / offsets need to be provided for an alter offsets request'),
   ),
 })
 
-/** All routes, behind the guard of Samsa's other pages. */
+/** Creates the HTTP app, with the same host and origin checks as Samsa's other HTTP listeners. */
 export function connectApp(worker: Worker, allowedHosts: readonly string[], logger: Logger): Hono {
   const app = new Hono()
   app.use(guarded(allowedHosts, () => false))
@@ -64,26 +64,27 @@ export function connectApp(worker: Worker, allowedHosts: readonly string[], logg
 
 function addPlugins(app: Hono, { options: { environment, defaults } }: Worker): void {
   const plugins = connectors.flatMap(({ classes, name, kind }) =>
-    [...classes, name].map((each) => ({ class: each, type: kind, version })),
+    [...classes, name].map((className) => ({ class: className, type: kind, version })),
   )
   app.get('/connector-plugins', (context) => context.json(plugins))
   app.get('/connector-plugins/:name/config', (context) => {
     const name = context.req.param('name')
     const checked = checkConfig({ 'connector.class': name }, environment)
     if (checked.connector === undefined) throw notFound(`Unknown plugin ${name}.`)
-    return context.json(validationAnswer(name, {}, checked).configs.map(({ definition }) => definition))
+    return context.json(validationResponse(name, {}, checked).configs.map(({ definition }) => definition))
   })
   app.put('/connector-plugins/:name/config/validate', async (context) => {
     const name = context.req.param('name')
     const config = configOf(await body(context, jsonObject))
-    const wanted = config['connector.class']
-    if (wanted !== undefined && findConnector(wanted) !== findConnector(name))
-      throw badRequest(`Included connector type ${wanted} does not match request type ${name}`)
+    const className = config['connector.class']
+    if (className !== undefined && findConnector(className) !== findConnector(name))
+      throw badRequest(`Included connector type ${className} does not match request type ${name}`)
     const checked = checkConfig({ 'connector.class': name, ...defaults, ...config }, environment)
     const { connector, problems, texts } = checked
-    const found = problems.size === 0 ? await connector?.examine?.(settingValues(connector.settings, texts)) : undefined
-    const all = new Map([...problems, ...Object.entries(found ?? {})])
-    return context.json(validationAnswer(wanted ?? name, config, { ...checked, problems: all }))
+    const remoteProblems =
+      problems.size === 0 ? await connector?.examine?.(settingValues(connector.settings, texts)) : undefined
+    const all = new Map([...problems, ...Object.entries(remoteProblems ?? {})])
+    return context.json(validationResponse(className ?? name, config, { ...checked, problems: all }))
   })
 }
 
@@ -94,46 +95,47 @@ function addConnectors(app: Hono, worker: Worker): void {
     const expand = context.req.queries('expand') ?? []
     if (expand.length === 0) return context.json([...state.connectors.keys()])
     const entries = Array.from(state.connectors, ([name, connector]) => {
-      const status = expand.includes('status') && { status: statusOf(worker, name, connector) }
-      return [name, { ...status, ...(expand.includes('info') && { info: infoOf(worker, name, connector) }) }]
+      const status = expand.includes('status') && { status: connectorStatus(worker, name, connector) }
+      return [name, { ...status, ...(expand.includes('info') && { info: connectorInfo(worker, name, connector) }) }]
     })
     return context.json(Object.fromEntries(entries) as object)
   })
   app.post('/connectors', async (context) => {
     const { name, config, initial_state: initial } = await body(context, newConnector)
     const texts = configOf(config)
-    const wanted = name?.trim() ?? texts['name'] ?? ''
+    const connectorName = name?.trim() ?? texts['name'] ?? ''
     await state.refresh()
-    if (state.connectors.has(wanted)) throw new HttpFailure(409, 'CONFLICT', `Connector ${wanted} already exists`)
+    if (state.connectors.has(connectorName))
+      throw new HttpFailure(409, 'CONFLICT', `Connector ${connectorName} already exists`)
     const target = initial === 'RUNNING' ? 'STARTED' : (initial ?? undefined)
-    return context.json(infoOf(worker, wanted, await worker.put(wanted, texts, target)), 201)
+    return context.json(connectorInfo(worker, connectorName, await worker.put(connectorName, texts, target)), 201)
   })
   app.put('/connectors/:name/config', async (context) => {
     const name = context.req.param('name')
     const config = configOf(await body(context, jsonObject))
     await state.refresh()
     const status = state.connectors.has(name) ? 200 : 201
-    return context.json(infoOf(worker, name, await worker.put(name, config)), status)
+    return context.json(connectorInfo(worker, name, await worker.put(name, config)), status)
   })
 }
 
-/** Adds a route of a connector that must exist. Without a result, the answer has only its status. */
+/** Registers a route for an existing connector. If the handler returns undefined, the response has no body. */
 type Route = (
   method: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE',
   path: string,
   status: 200 | 202 | 204,
-  answer: (name: string, connector: StoredConnector, context: Context) => unknown,
+  handler: (name: string, connector: StoredConnector, context: Context) => unknown,
 ) => void
 
 function connectorRoute(app: Hono, { state }: Worker): Route {
-  return (method, path, status, answer) => {
+  return (method, path, status, handler) => {
     app.on(method, `/connectors/:name${path}`, async (context: Context) => {
       const name = context.req.param('name') ?? ''
       await state.refresh()
       const connector = state.connectors.get(name)
       if (connector === undefined) throw notFound(`Connector ${name} not found`)
       context.status(status)
-      const result = await answer(name, connector, context)
+      const result = await handler(name, connector, context)
       return result === undefined ? context.body(null) : context.json(result as object)
     })
   }
@@ -141,33 +143,33 @@ function connectorRoute(app: Hono, { state }: Worker): Route {
 
 function addActions(route: Route, worker: Worker): void {
   const { state } = worker
-  route('GET', '', 200, (name, connector) => infoOf(worker, name, connector))
+  route('GET', '', 200, (name, connector) => connectorInfo(worker, name, connector))
   route('DELETE', '', 204, (name) => state.deleteConnector(name))
-  route('GET', '/config', 200, (name, connector) => infoOf(worker, name, connector).config)
+  route('GET', '/config', 200, (name, connector) => connectorInfo(worker, name, connector).config)
   route('PATCH', '/config', 200, async (name, { config }, context) => {
     const changed = configOf({ ...config, ...(await body(context, jsonObject)) })
-    return infoOf(worker, name, await worker.put(name, changed))
+    return connectorInfo(worker, name, await worker.put(name, changed))
   })
   route('PUT', '/pause', 202, (name) => state.putTarget(name, 'PAUSED'))
   route('PUT', '/resume', 202, (name) => state.putTarget(name, 'STARTED'))
   route('PUT', '/stop', 204, (name) => state.putTarget(name, 'STOPPED'))
-  route('GET', '/status', 200, (name, connector) => statusOf(worker, name, connector))
+  route('GET', '/status', 200, (name, connector) => connectorStatus(worker, name, connector))
   route('POST', '/restart', 204, async (name, connector, context) => {
     const has = (flag: string): boolean => context.req.query(flag)?.toLowerCase() === 'true'
     await state.requestRestart({ name, onlyFailed: has('onlyFailed'), task: undefined })
     if (!has('includeTasks') && !has('onlyFailed')) return undefined
     context.status(202)
-    return statusOf(worker, name, connector)
+    return connectorStatus(worker, name, connector)
   })
   route('GET', '/tasks', 200, (name, connector) => {
-    const { config, tasks } = infoOf(worker, name, connector)
+    const { config, tasks } = connectorInfo(worker, name, connector)
     return tasks.map((id) => ({ id, config }))
   })
   route('GET', '/tasks/:task/status', 200, (name, connector, context) => {
     const task = context.req.param('task')
-    const found = statusOf(worker, name, connector).tasks.find(({ id }) => String(id) === task)
-    if (found === undefined) throw notFound(`No status found for task ${name}-${task}`)
-    return found
+    const taskStatus = connectorStatus(worker, name, connector).tasks.find(({ id }) => String(id) === task)
+    if (taskStatus === undefined) throw notFound(`No status found for task ${name}-${task}`)
+    return taskStatus
   })
   route('POST', '/tasks/:task/restart', 204, (name, connector, context) => {
     const task = Number(context.req.param('task'))
@@ -175,7 +177,7 @@ function addActions(route: Route, worker: Worker): void {
     return state.requestRestart({ name, onlyFailed: false, task })
   })
   route('GET', '/topics', 200, (name) => ({ [name]: { topics: state.topics(name) } }))
-  route('PUT', '/topics/reset', 202, (name) => state.forgetTopics(name))
+  route('PUT', '/topics/reset', 202, (name) => state.resetTopics(name))
 }
 
 function addOffsets(route: Route, worker: Worker): void {
@@ -199,17 +201,17 @@ function addOffsets(route: Route, worker: Worker): void {
   })
 }
 
-function infoOf({ options }: Worker, name: string, connector: StoredConnector) {
+function connectorInfo({ options }: Worker, name: string, connector: StoredConnector) {
   const { config } = connector
   const { settings } = checkConfig(config, options.environment)
   const tasks = Array.from({ length: taskCount(connector) }, (_, task) => ({ connector: name, task }))
   return { name, config: withoutSecrets(config, settings), tasks, type: kindOf(config) }
 }
 
-function statusOf({ state, options }: Worker, name: string, connector: StoredConnector) {
+function connectorStatus({ state, options }: Worker, name: string, connector: StoredConnector) {
   const tasks = Array.from({ length: taskCount(connector) }, (_, id) => {
-    const { state: of = 'UNASSIGNED', worker_id = '', trace, detail } = state.status(name, id) ?? {}
-    return { id, state: of, worker_id, version, ...(trace && { trace }), ...(detail && { detail }) }
+    const { state: taskState = 'UNASSIGNED', worker_id = '', trace, detail } = state.status(name, id) ?? {}
+    return { id, state: taskState, worker_id, version, ...(trace && { trace }), ...(detail && { detail }) }
   })
   const own = connector.target === 'STARTED' ? 'RUNNING' : connector.target
   const { workerId } = options

@@ -1,12 +1,12 @@
-/** Data of a schema as JSON, in the form of Connect's JsonConverter, and back. */
+/** Converts data to and from the JSON format of Kafka Connect's JsonConverter. */
 import { formatJson } from './json.ts'
 import type { Data, Schema } from './types.ts'
 
 const logical = (name: string): string => `org.apache.kafka.connect.data.${name}`
-/** Length of a day. */
+/** The number of milliseconds in a day. */
 export const dayMs = 86_400_000
 
-/** Connect's type of decimals, with a fixed scale. */
+/** The name of Connect's Decimal logical type, which has a fixed scale. */
 export const decimalName = logical('Decimal')
 
 /** Connect's logical types. */
@@ -16,17 +16,20 @@ export const logicalTypes = {
   timestamp: { type: 'int64', name: logical('Timestamp'), version: 1 },
 } as const satisfies Readonly<Record<string, Schema>>
 
-/** Remembers what was made of a schema: most records have that of the last one. */
+/** Memoizes a function per schema object, because most records share their schema with the previous record. */
 export function perSchema<T extends object | string>(make: (schema: Schema) => T): (schema: Schema) => T {
-  const known = new WeakMap<Schema, T>()
+  const cache = new WeakMap<Schema, T>()
   return (schema) => {
-    const made = known.get(schema) ?? make(schema)
-    known.set(schema, made)
-    return made
+    const result = cache.get(schema) ?? make(schema)
+    cache.set(schema, result)
+    return result
   }
 }
 
-/** With the members in the order of JsonConverter: the text of a key decides which partition its record is in. */
+/**
+ * Converts a schema to JSON. The property order must match JsonConverter's, because a key's bytes determine its
+ * partition.
+ */
 export function schemaJson(schema: Schema & { readonly field?: string }): object {
   const { type, fields, items, keys, values, optional = false, name, version, doc, parameters, field } = schema
   return {
@@ -39,7 +42,7 @@ export function schemaJson(schema: Schema & { readonly field?: string }): object
   }
 }
 
-/** What `JSON.parse` gives, as data of the schema. */
+/** Converts parsed JSON to data of the given schema. */
 export function fromJson(json: unknown, schema: Schema | undefined): Data {
   const value = (json ?? schema?.default ?? null) as Data
   if (value === null || schema === undefined) return value
@@ -50,38 +53,40 @@ export function fromJson(json: unknown, schema: Schema | undefined): Data {
   if (schema.type === 'bytes' && typeof value === 'string') return Buffer.from(value, 'base64')
   if (Array.isArray(value))
     return schema.type === 'map'
-      ? Object.fromEntries(value.map(([key, each]: [unknown, unknown]) => [String(key), fromJson(each, schema.values)]))
-      : value.map((each: unknown) => fromJson(each, schema.items))
+      ? Object.fromEntries(value.map(([key, item]: [unknown, unknown]) => [String(key), fromJson(item, schema.values)]))
+      : value.map((item: unknown) => fromJson(item, schema.items))
   if (typeof value !== 'object') return value
   const members = value as Readonly<Record<string, unknown>>
   if (schema.fields !== undefined)
     return Object.fromEntries(schema.fields.map((field) => [field.field, fromJson(members[field.field], field)]))
-  return Object.fromEntries(Object.entries(members).map(([key, each]) => [key, fromJson(each, schema.values)]))
+  return Object.fromEntries(Object.entries(members).map(([key, item]) => [key, fromJson(item, schema.values)]))
 }
 
-/** Days or milliseconds since 1970 as a Date, or as they are if they are beyond what that can hold. */
+/**
+ * Converts days or milliseconds since the Unix epoch to a Date. A value outside a Date's range is returned unchanged.
+ */
 export function dateOf(value: number | bigint, unitMs: number): Data {
   const date = new Date(Number(value) * unitMs)
   return Number.isNaN(date.getTime()) ? value : date
 }
 
-/** Text as it is, all else as JSON. */
+/** Returns a string unchanged, and any other data as JSON. */
 export function plainText(data: Data): string {
   return typeof data === 'string' ? data : formatJson(toJson(data, undefined))
 }
 
-/** Before the text of numbers in JSON that no other type holds exactly; `exactNumbers` takes it away. */
+/** A prefix that marks a string as an exact decimal number. `exactNumbers` turns marked strings into JSON numbers. */
 const numberMark = '\0'
 
-/** The text of JSON whose decimals are numbers. */
+/** Replaces the marked strings in serialized JSON with number literals. */
 export function exactNumbers(json: string): string {
   return json.replace(/"\\u0000(-?[\d.]+)"/g, '$1')
 }
 
-/** How JSON has decimals: as Connect does, or readable without their schema. */
+/** The JSON representation of decimals: base64 as in Connect, or a number or string that needs no schema to read. */
 export type DecimalFormat = 'base64' | 'number' | 'text'
 
-/** Data as plain JSON with bigints. */
+/** Converts data to a JSON value, which may contain bigints. */
 export function toJson(
   data: Data | undefined,
   schema: Schema | undefined,
@@ -89,7 +94,7 @@ export function toJson(
 ): unknown {
   if (data === null || data === undefined) return null
   if (typeof data === 'string' && decimals !== 'text' && schema?.name === decimalName) {
-    // There is no Decimal for NaN and infinities.
+    // Decimal cannot represent NaN or infinity.
     if (!/\d$/.test(data)) return null
     return decimals === 'number' ? numberMark + data : decimalBytes(data, scaleOf(schema)).toString('base64')
   }
@@ -97,21 +102,21 @@ export function toJson(
   if (data instanceof Date)
     return schema?.name === logicalTypes.date.name ? Math.floor(data.getTime() / dayMs) : data.getTime()
   if (Buffer.isBuffer(data)) return data.toString('base64')
-  if (Array.isArray(data)) return data.map((each: Data) => toJson(each, schema?.items, decimals))
+  if (Array.isArray(data)) return data.map((item: Data) => toJson(item, schema?.items, decimals))
   const members = data as Readonly<Record<string, Data>>
   if (schema?.fields !== undefined)
     return Object.fromEntries(
       schema.fields.map((field) => [field.field, toJson(members[field.field], field, decimals)]),
     )
-  return Object.fromEntries(Object.entries(members).map(([key, each]) => [key, toJson(each, schema?.values, decimals)]))
+  return Object.fromEntries(Object.entries(members).map(([key, item]) => [key, toJson(item, schema?.values, decimals)]))
 }
 
 const scaleOf = ({ parameters }: Schema): number => Number(parameters?.['scale'] ?? 0)
 
-/** Node.js reads and writes integers up to this size without a bigint, in a tenth of the time. */
+/** Node.js reads and writes integers of up to this many bytes without a bigint, which is ten times faster. */
 const shortBytes = 6
 
-/** The bytes are a signed integer, which is 10^scale times the number. */
+/** Decodes a Decimal. The bytes are a signed integer equal to the number times 10^scale. */
 function decimalText(bytes: Buffer, scale: number): string {
   const { length } = bytes
   const unscaled =
@@ -135,7 +140,7 @@ function decimalBytes(text: string, scale: number): Buffer {
     return bytes
   }
   const unscaled = BigInt(digits)
-  // One more bit for the sign.
+  // Add one bit for the sign.
   const size = Math.floor((unscaled < 0 ? -unscaled : unscaled).toString(2).length / 8) + 1
   return Buffer.from(
     BigInt.asUintN(size * 8, unscaled)

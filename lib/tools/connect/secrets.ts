@@ -1,9 +1,9 @@
-/** Keeps secrets out of logs and answers. */
+/** Redacts secrets from logs and REST API responses. */
 import type { Logger } from '../../common/ports.ts'
-import type { Config, Texts } from './settings.ts'
+import type { Config, ResolvedConfig } from './settings.ts'
 import type { Settings } from './types.ts'
 
-/** What stands for a secret in answers, as Kafka shows a password. */
+/** The replacement for a secret. Kafka shows passwords the same way. */
 const hidden = '[hidden]'
 const secretName = /passw|secret|token|credential|api\.?key|private.?key|keystore\.key|jaas|authorization\.header/i
 const secretInside =
@@ -13,36 +13,39 @@ const variablesOnly = /^(\$\{[^}]*\})+$/
 const secretsInside = (value: string): readonly string[] =>
   Array.from(value.matchAll(secretInside), ([, login, parameter, header]) => login ?? parameter ?? header ?? '')
 
-/** Variables may be shown: they only say where the secret is. */
+/** A value that consists only of variables is not a secret, because it only says where the secret is stored. */
 function isSecret(name: string, value: string, settings: Settings): boolean {
   if (value === '' || variablesOnly.test(value)) return false
   return settings[name]?.type === 'password' || secretName.test(name) || secretsInside(value).length > 0
 }
 
-/** A config for answers. */
+/** Returns a config with its secrets redacted. */
 export function withoutSecrets(config: Config, settings: Settings): Config {
   return Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key, isSecret(key, value, settings) ? hidden : value]),
   )
 }
 
-/** A config that was read from an answer, changed, and sent back has the secrets that are stored. */
+/** Restores the stored secrets in a config that a client has read in redacted form and sent back. */
 export function restoreSecrets(config: Config, stored: Config): Config {
   return Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key, value === hidden ? (stored[key] ?? value) : value]),
   )
 }
 
-/** Removes the secrets of a config from texts, such as messages of a database. `texts` has the values of variables. */
-export function secretRemover(config: Config, settings: Settings, texts: Texts): (text: string) => string {
+/**
+ * Returns a function that redacts a config's secrets from messages, such as database errors. `texts` is the resolved
+ * config.
+ */
+export function secretRemover(config: Config, settings: Settings, texts: ResolvedConfig): (text: string) => string {
   const secrets = [...texts].flatMap(([key, value]) =>
     value === config[key] && !isSecret(key, value, settings) ? [] : [value, ...secretsInside(value)],
   )
-  const longestFirst = secrets.filter((each) => each.length > 2).sort((a, b) => b.length - a.length)
+  const longestFirst = secrets.filter((secret) => secret.length > 2).sort((a, b) => b.length - a.length)
   return (text) => longestFirst.reduce((cleaned, secret) => cleaned.replaceAll(secret, hidden), text)
 }
 
-/** A logger that removes secrets from fields that are text. */
+/** Wraps a logger so that secrets are redacted from string fields. */
 export function loggerWithoutSecrets(logger: Logger, remove: (text: string) => string): Logger {
   const clean = (fields: object): object =>
     Object.fromEntries(

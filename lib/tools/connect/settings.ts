@@ -1,26 +1,28 @@
-/** Parses the settings that connectors and transforms declare, with Kafka's messages. */
+/** Parses the settings that connectors and transforms declare. Validation errors use Kafka's wording. */
 import { type ConfigValue, type ConfigValues, invalidValue, parseValue } from '../../config/define.ts'
 import { ConfigError, type Setting, type Settings } from './types.ts'
 
-/** A config as it is stored and shown. */
+/** A config as it is stored and displayed, with unresolved variables. */
 export type Config = Readonly<Record<string, string>>
 
-/** A config with the values of its variables. */
-export type Texts = ReadonlyMap<string, string>
+/** A config whose variables have been resolved. */
+export type ResolvedConfig = ReadonlyMap<string, string>
 
-/** Values, null for those with problems, and these problems by name. In the config, `prefix` is before each name. */
-export function parseSettings<S extends Settings>(settings: S, texts: Texts, prefix = '') {
+/**
+ * Parses the keys that start with `prefix`. Returns the values (null if invalid) and the errors, keyed by setting name.
+ */
+export function parseSettings<S extends Settings>(settings: S, texts: ResolvedConfig, prefix = '') {
   const problems = new Map<string, string>()
   const parse = (name: string, setting: Setting): ConfigValue => {
     const { type, isRequired, aliases, oneOf } = setting
-    const given = [name, ...aliases].map((each) => texts.get(prefix + each)).find((each) => each !== undefined)
+    const given = [name, ...aliases].map((key) => texts.get(prefix + key)).find((value) => value !== undefined)
     const text = given ?? setting.default
     if (given === undefined && isRequired)
       problems.set(name, `Missing required configuration "${prefix}${name}" which has no default value.`)
     else if (text !== null) {
-      const canonical = oneOf?.find((each) => each.toLowerCase() === text.trim().toLowerCase()) ?? text
+      const canonical = oneOf?.find((allowed) => allowed.toLowerCase() === text.trim().toLowerCase()) ?? text
       const parsed = parseValue(setting, canonical)
-      // Blanks around text are none of it, unless there is nothing else: a delimiter may be a tab.
+      // Values are trimmed unless they consist only of whitespace, because a delimiter may be a tab.
       if (parsed.problem === undefined) return parsed.value === '' ? canonical : parsed.value
       problems.set(name, invalidValue(prefix + name, type === 'password' ? '[hidden]' : text, parsed.problem))
     }
@@ -30,14 +32,14 @@ export function parseSettings<S extends Settings>(settings: S, texts: Texts, pre
   return { values: Object.fromEntries(values) as ConfigValues<S>, problems }
 }
 
-/** Throws ConfigError with all problems. */
-export function settingValues<S extends Settings>(settings: S, texts: Texts, prefix = ''): ConfigValues<S> {
+/** Parses settings, and throws a ConfigError that lists all errors. */
+export function settingValues<S extends Settings>(settings: S, texts: ResolvedConfig, prefix = ''): ConfigValues<S> {
   const { values, problems } = parseSettings(settings, texts, prefix)
   if (problems.size > 0) throw new ConfigError([...problems.values()].join('\n'))
   return values
 }
 
-/** All names that the settings have. */
+/** Returns the names and aliases of the settings. */
 export function settingNames(settings: Settings): readonly string[] {
   return Object.entries(settings).flatMap(([name, { aliases }]) => [name, ...aliases])
 }

@@ -1,35 +1,38 @@
-/** Records on their way to a sink. */
+/** A batch of records to be written to a sink. */
 import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import type { Offset } from '../../common/ids.ts'
 import type { SinkRecord } from './types.ts'
 
 /** An assigned partition. */
-export interface Held extends NamedPartition {
-  /** Start of the next write; -1: not known before the first record. */
+export interface OwnedPartition extends NamedPartition {
+  /** The offset at which the next write starts, or -1 until it is known. */
   from: Offset
-  /** -1: none. */
+  /** The group's committed offset, or -1 if there is none. */
   committed: Offset
 }
 
-/** Where a record comes from. */
+/** The consumed record and the partition that a sink record came from. */
 interface Origin {
   readonly consumed: ConsumedRecord
-  readonly held: Held
+  readonly held: OwnedPartition
 }
 
-/** What becomes one write. */
+/** The records of one write. */
 export interface Batch {
-  /** What is neither done nor rejected. */
+  /** The records that are neither written nor rejected yet. */
   readonly records: Map<SinkRecord, Origin>
   bytes: number
-  /** Records, also those left out, and chunks without any, such as the ends of transactions. */
+  /**
+   * The number of records consumed, including skipped ones. An empty chunk, such as a transaction marker, counts as
+   * one.
+   */
   taken: number
-  /** It covers the offsets below these. */
-  readonly ends: Map<Held, Offset>
+  /** For each partition, the offset after the last one that the batch covers. */
+  readonly ends: Map<OwnedPartition, Offset>
 }
 
-/** Makes one write of two batches, the later one last. */
+/** Appends a later batch to a batch. */
 export function addBatch(batch: Batch, later: Batch): void {
   for (const [record, origin] of later.records) batch.records.set(record, origin)
   for (const [held, end] of later.ends) batch.ends.set(held, end)

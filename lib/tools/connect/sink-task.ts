@@ -1,7 +1,7 @@
 /**
- * Runs a sink as a member of the group connect-NAME, as Kafka Connect does, so that a sink that was moved over goes on
- * where it was. Offsets are committed after each write; with sinks that keep them too, each record is written exactly
- * once.
+ * Runs a sink task. As in Kafka Connect, it consumes in the group connect-NAME, so a migrated sink resumes where it
+ * stopped. Offsets are committed after each write. Sinks that also store offsets in the target write each record
+ * exactly once.
  */
 import { fetchOffsets } from '../../client/admin/group-offsets.ts'
 import type { Truncation } from '../../client/api/records.ts'
@@ -13,7 +13,7 @@ import { GroupCoordinator } from '../../client/group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import type { Offset } from '../../common/ids.ts'
-import { addBatch, type Batch, type Held } from './sink-batch.ts'
+import { addBatch, type Batch, type OwnedPartition } from './sink-batch.ts'
 import { settingValues } from './settings.ts'
 import { Task, type TaskSetup } from './task.ts'
 import { OrderError, RetryError, type Sink, type SinkDefinition, type SinkRecord } from './types.ts'
@@ -21,24 +21,24 @@ import { firstOf, pause } from './waiting.ts'
 
 const timeoutMs = 30_000
 const sessionTimeoutMs = 10_000
-const retryMs = { first: 500, most: 60_000 }
-/** After this time, the status says that a write has no answer. */
-const silenceMs = 10_000
+const retryMs = { first: 500, max: 60_000 }
+/** After this time, the task's status reports that a write is not completing. */
+const slowWriteMs = 10_000
 /**
- * How long records wait for others without which they do not fit: for the next batch, and in all. In a single partition
- * these follow within the next transaction of their source.
+ * How long records that violate a constraint wait for the records they depend on: `next` per additional batch, and
+ * `max` in total. A single partition uses `alone`, because those records follow within the source's next transaction.
  */
-const orderMs = { next: 1000, alone: 2000, most: 10_000 }
+const orderMs = { next: 1000, alone: 2000, max: 10_000 }
 const orderRecords = 20_000
-/** Records that are larger together become several writes: one is written while the next is collected. */
+/** The size at which a batch is closed. One batch is written while the next is collected. */
 const writeBytes = 8 * 1024 * 1024
 
-/** Group of a sink's tasks. */
+/** Returns the consumer group of a sink's tasks. */
 export function sinkGroup(name: string, config: { readonly 'consumer.override.group.id'?: string | null }): string {
   return config['consumer.override.group.id'] ?? `connect-${name}`
 }
 
-/** Runs until `signal` ends it. Throws ConfigError, KafkaError, and what the sink throws. */
+/** Runs a sink task until `signal` is aborted. Throws ConfigError, KafkaError, and errors from the sink. */
 export async function runSink(definition: SinkDefinition, setup: TaskSetup, signal: AbortSignal): Promise<void> {
   const task = new Task(setup)
   try {
@@ -51,13 +51,13 @@ export async function runSink(definition: SinkDefinition, setup: TaskSetup, sign
 class SinkTask {
   readonly #task: Task
   /** Assigned partitions. */
-  readonly #held = new Map<string, Held>()
-  /** Of the batch that is being written. */
+  readonly #held = new Map<string, OwnedPartition>()
+  /** The pending records of the batch being written. */
   #records: Batch['records'] = new Map()
   #writing: Promise<void> = Promise.resolve()
-  /** Whether the status says so. */
+  /** Whether the task's status already reflects a successful write. */
   #hasWritten = false
-  /** Records that the log lost before they were written, by partition. */
+  /** Warnings about records that were deleted before they were written, keyed by partition. */
   readonly #missed = new Map<string, string>()
 
   constructor(task: Task) {
@@ -85,7 +85,7 @@ class SinkTask {
   async #reject(record: SinkRecord, error: Error): Promise<void> {
     const origin = this.#records.get(record)
     await this.#task.reject(error, 'TASK_PUT', origin && { ...origin.held, ...origin.consumed })
-    // A sink that keeps offsets commits next, and then the record does not come again.
+    // Flush the dead-letter record now. A sink that stores offsets commits next, and the record is never redelivered.
     await this.#task.flush()
     this.#records.delete(record)
   }
@@ -97,7 +97,7 @@ class SinkTask {
     const consumer: GroupConsumer = new GroupConsumer(this.#task.cluster, {
       groupId: sinkGroup(this.#task.setup.name, this.#task.config),
       topics,
-      // With the classic protocol the members choose how soon the others take over from one that was killed.
+      // The classic protocol lets members choose the session timeout, and thus how soon a crashed task is replaced.
       ...(topicRegex === '' ? { protocol: 'classic', sessionTimeoutMs } : { topicRegex }),
       offsetReset: reset === 'latest' ? 'latest' : 'earliest',
       commits: 'manual',
@@ -115,73 +115,77 @@ class SinkTask {
     return consumer
   }
 
-  /** As when retention deletes records while no worker runs. */
+  /** Reports records that were deleted before they were read, for example by retention while no worker was running. */
   #miss(reason: string): void {
-    this.#task.setup.logger.warn({ reason }, 'records missed')
+    this.#task.setup.logger.warn({ reason }, 'records were deleted before they were consumed')
     this.#missed.set(reason.replace(/ continues .*/, ''), `records were deleted before they were written: ${reason}`)
     this.#report('')
   }
 
-  /** For the status. What was missed stays there. */
+  /** Updates the task's status. Warnings about missed records are always included. */
   #report(detail: string): void {
-    this.#task.setup.report([detail, ...this.#missed.values()].filter((each) => each !== '').join('; '))
+    this.#task.setup.report([detail, ...this.#missed.values()].filter((message) => message !== '').join('; '))
   }
 
   /**
-   * A sink that keeps offsets may have written more than the group has committed, by one write at most. Any other
-   * committed offset was set on purpose, and counts.
+   * Positions newly assigned partitions. A sink that stores offsets can be at most one write ahead of the group's
+   * committed offset, and then resumes from its own. Any other committed offset was set deliberately and takes
+   * precedence.
    */
   async #assigned(consumer: GroupConsumer, sink: Sink, partitions: readonly NamedPartition[]): Promise<void> {
-    for (const each of partitions) this.#held.set(partitionKey(each), { ...each, from: -1, committed: -1 })
+    for (const partition of partitions)
+      this.#held.set(partitionKey(partition), { ...partition, from: -1, committed: -1 })
     if (sink.progress === undefined) return
     const coordinator = new GroupCoordinator(this.#task.cluster, sinkGroup(this.#task.setup.name, this.#task.config))
     const committed = await fetchOffsets(coordinator, partitions, timeoutMs, consumer.membership)
-    const written = new Map((await sink.progress(partitions)).map((each) => [partitionKey(each), each]))
-    for (const each of committed) {
-      const own = written.get(partitionKey(each))
-      const isAhead = own !== undefined && own.from <= each.offset && each.offset < own.to
-      const start = isAhead ? own.to : each.offset
-      if (isAhead) consumer.seek(each, start)
-      const held = this.#held.get(partitionKey(each))
-      if (held !== undefined) Object.assign(held, { from: start, committed: each.offset })
+    const written = new Map((await sink.progress(partitions)).map((progress) => [partitionKey(progress), progress]))
+    for (const commit of committed) {
+      const own = written.get(partitionKey(commit))
+      const isAhead = own !== undefined && own.from <= commit.offset && commit.offset < own.to
+      const start = isAhead ? own.to : commit.offset
+      if (isAhead) consumer.seek(commit, start)
+      const held = this.#held.get(partitionKey(commit))
+      if (held !== undefined) Object.assign(held, { from: start, committed: commit.offset })
     }
   }
 
-  /** The log has lost records: what it still has and is not written is read again, with what took their place. */
+  /**
+   * Handles log truncation by rereading from the first unwritten offset or the truncation point, whichever is lower.
+   */
   async #truncated(consumer: GroupConsumer, truncation: Truncation): Promise<void> {
     const { topic, partition, to } = truncation
     const key = partitionKey(truncation)
-    this.#task.setup.logger.warn({ reason: truncationText(truncation) }, 'records are gone from the log')
+    this.#task.setup.logger.warn({ reason: truncationText(truncation) }, 'the log was truncated')
     const old = this.#held.get(key)
     if (old === undefined) return
     consumer.pause(truncation)
     const held = { topic, partition, from: -1, committed: old.committed }
     this.#held.set(key, held)
     await this.#writing.catch(() => undefined)
-    // Otherwise it was revoked meanwhile.
+    // The partition may have been revoked in the meantime.
     if (!this.#isHeld(held)) return
     held.from = old.from < 0 ? to : Math.min(old.from, to)
     consumer.seek(truncation, held.from)
     consumer.resume(truncation)
   }
 
-  /** What is not written yet is left to the next owner. */
+  /** Waits for the write in flight. The partitions' next owner processes the remaining records. */
   async #revoked(partitions: readonly NamedPartition[]): Promise<void> {
-    for (const each of partitions) this.#held.delete(partitionKey(each))
+    for (const partition of partitions) this.#held.delete(partitionKey(partition))
     await this.#writing.catch(() => undefined)
   }
 
-  /** The next batch is collected while the last one is written. */
+  /** Writes batches in a loop, collecting the next batch while the current one is written. */
   async #copy(consumer: GroupConsumer, sink: Sink, signal: AbortSignal): Promise<void> {
     const batches = this.#batches(consumer, signal)
     const collect = (): Promise<IteratorResult<Batch, undefined>> => {
       const collected = batches.next()
-      // It is awaited later, if at all.
+      // Prevent an unhandled rejection. The promise is awaited later, if at all.
       collected.catch(() => undefined)
       return collected
     }
     let next = collect()
-    /** Adds the next batch, if it comes soon. */
+    /** Appends the next batch if it arrives in time. */
     const extend = async (batch: Batch): Promise<boolean> => {
       const { value: more } = (await firstOf(next, this.#task.setup.clock, orderMs.next, signal)) ?? {}
       if (more === undefined) return false
@@ -197,18 +201,18 @@ class SinkTask {
     }
   }
 
-  /** Many small chunks become one batch, as long as they come at once. */
+  /** Yields batches. Small chunks are combined for as long as they are available without waiting. */
   async *#batches(consumer: GroupConsumer, signal: AbortSignal): AsyncGenerator<Batch, undefined> {
-    const most = this.#task.config['consumer.override.max.poll.records']
+    const limit = this.#task.config['consumer.override.max.poll.records']
     let next = this.#next(consumer)
     for (;;) {
       const batch: Batch = { records: new Map(), bytes: 0, taken: 0, ends: new Map() }
-      while (batch.taken < most && batch.bytes < writeBytes) {
-        const found = await firstOf(next, this.#task.setup.clock, batch.taken === 0 ? undefined : 1, signal)
-        if (found === undefined) break
+      while (batch.taken < limit && batch.bytes < writeBytes) {
+        const fetched = await firstOf(next, this.#task.setup.clock, batch.taken === 0 ? undefined : 1, signal)
+        if (fetched === undefined) break
         next = this.#next(consumer)
         next.catch(() => undefined)
-        await this.#take(batch, found.chunk, found.held)
+        await this.#take(batch, fetched.chunk, fetched.held)
       }
       const hasEnded = batch.taken === 0
       if (hasEnded) return undefined
@@ -216,15 +220,15 @@ class SinkTask {
     }
   }
 
-  /** Releases the records at once: a rebalance must not wait for a sink that cannot write. */
+  /** Fetches a chunk and releases it immediately, so that a rebalance never waits for a sink that cannot write. */
   async #next(consumer: GroupConsumer) {
     const chunk = await consumer.next()
     consumer.release()
     return chunk && { chunk, held: this.#held.get(partitionKey(chunk)) }
   }
 
-  /** `held` is the partition as it was when the records came. */
-  async #take(batch: Batch, { records, nextOffset }: RecordChunk, held: Held | undefined): Promise<void> {
+  /** Adds a chunk to a batch. `held` is the partition's assignment at the time when the chunk was fetched. */
+  async #take(batch: Batch, { records, nextOffset }: RecordChunk, held: OwnedPartition | undefined): Promise<void> {
     if (held === undefined || !this.#isHeld(held)) return
     batch.taken += Math.max(1, records.length)
     for (const consumed of records) {
@@ -237,11 +241,11 @@ class SinkTask {
     batch.ends.set(held, nextOffset)
   }
 
-  #isHeld(held: Held): boolean {
+  #isHeld(held: OwnedPartition): boolean {
     return this.#held.get(partitionKey(held)) === held
   }
 
-  /** Writes the batch, again while the sink asks for that, and commits. */
+  /** Writes a batch and commits its offsets, retrying for as long as the sink asks for it. */
   async #write(
     consumer: GroupConsumer,
     sink: Sink,
@@ -258,9 +262,9 @@ class SinkTask {
       for (const [record, { held }] of records) if (!this.#isHeld(held)) records.delete(record)
       const { size } = records
       this.#writing = this.#attempt(consumer, sink, [...records.keys()], due)
-      const silence = clock.after(silenceMs, () => {
+      const silence = clock.after(slowWriteMs, () => {
         this.#hasWritten = false
-        this.#report(`the other side has not answered for ${silenceMs / 1000} s`)
+        this.#report(`the target has not responded for ${slowWriteMs / 1000} s`)
       })
       try {
         await this.#writing.finally(() => silence.cancel())
@@ -271,17 +275,17 @@ class SinkTask {
         if (error instanceof OrderError) {
           orderedAt = Math.min(orderedAt, clock.monotonic())
           const isAlone = this.#held.size === 1 && this.#task.config['tasks.max'] === 1
-          const mostMs = isAlone ? orderMs.alone : orderMs.most
-          const isOver = clock.monotonic() - orderedAt > mostMs || records.size > orderRecords
-          // Another task may write what they wait for, so they are tried once more after a pause.
+          const maxMs = isAlone ? orderMs.alone : orderMs.max
+          const isOver = clock.monotonic() - orderedAt > maxMs || records.size > orderRecords
+          // Another task may write the rows that these records depend on, so retry once more after a delay.
           if (!isOver && ((await extend()) || clock.monotonic() - orderedAt < 2 * orderMs.next)) continue
           for (const [record, reason] of error.reasons) await this.#reject(record, reason)
           continue
         }
         if (!(error instanceof RetryError)) throw error
         if (records.size < size) failures = 1
-        const pauseMs = error.afterMs ?? backoffMs(failures, retryMs.first, retryMs.most)
-        logger.warn({ reason: error.message, pauseMs }, 'the other side cannot write now')
+        const pauseMs = error.afterMs ?? backoffMs(failures, retryMs.first, retryMs.max)
+        logger.warn({ reason: error.message, pauseMs }, 'the target is not accepting writes; will retry')
         this.#report(error.message)
         await pause(pauseMs, signal, clock)
       }
@@ -292,10 +296,10 @@ class SinkTask {
     consumer: GroupConsumer,
     sink: Sink,
     records: readonly SinkRecord[],
-    due: readonly (readonly [Held, Offset])[],
+    due: readonly (readonly [OwnedPartition, Offset])[],
   ): Promise<void> {
     const partitions = due.map(([held]) => held)
-    // Exactly once relies on it that the group is one write behind at most.
+    // Exactly-once delivery requires the group's offsets to be at most one write behind the sink's.
     const late = partitions.filter(({ from, committed }) => from !== committed)
     if (sink.progress !== undefined && late.length > 0) await this.#commit(consumer, late)
     await this.#task.flush()
@@ -305,14 +309,14 @@ class SinkTask {
         due.map(([{ topic, partition, from }, to]) => ({ topic, partition, from, to })),
       )
     for (const [held, to] of due) held.from = to
-    // If it fails, the partitions have a new owner, or the next commit makes up for it.
+    // A failed commit is harmless: either the partitions have a new owner, or the next commit covers it.
     await this.#commit(consumer, partitions).catch((error: unknown) =>
-      this.#task.setup.logger.warn({ reason: String(error) }, 'offsets not committed'),
+      this.#task.setup.logger.warn({ reason: String(error) }, 'failed to commit offsets'),
     )
   }
 
-  /** Commits that all below `from` is written. */
-  async #commit(consumer: GroupConsumer, partitions: readonly Held[]): Promise<void> {
+  /** Commits each partition's `from` offset. All records below it have been written. */
+  async #commit(consumer: GroupConsumer, partitions: readonly OwnedPartition[]): Promise<void> {
     await consumer.commitOffsets(partitions.map(({ topic, partition, from }) => ({ topic, partition, offset: from })))
     for (const held of partitions) held.committed = held.from
   }

@@ -1,6 +1,6 @@
 /**
- * Runs a source: records and their source offsets are stored in one transaction, so that each record is written exactly
- * once. A newer task with the same transactional id fences this one.
+ * Runs a source task. Records and their source offsets are committed in one transaction, so each record is written
+ * exactly once. A newer task with the same transactional id fences this one.
  */
 import type { Cluster } from '../../client/cluster.ts'
 import type { Producer } from '../../client/producer/producer.ts'
@@ -10,28 +10,30 @@ import { sourceSettings } from './config.ts'
 import { formatJson } from './json.ts'
 import { settingValues } from './settings.ts'
 import { Task, type TaskSetup } from './task.ts'
-import { ensureTopic, mostBytes } from './topics.ts'
-import type { Source, SourceDefinition, SourceMark, SourcePlace, SourcePosition, SourceRecord } from './types.ts'
+import { ensureTopic, maxBytes } from './topics.ts'
+import type { Source, SourceDefinition, SourceMark, SourceCoordinates, SourcePosition, SourceRecord } from './types.ts'
 import { firstOf } from './waiting.ts'
 
 const timeoutMs = 60_000
-/** Batches that come at once share a transaction until it has this many records, or is old enough. */
+/** Batches that are available without waiting share a transaction, up to this many records or `transactionMs`. */
 const transactionRecords = 10_000
-/** It lasts ten times as long as the last commit, within these limits, so that a source rarely waits for commits. */
-const transactionMs = { least: 100, most: 1000 }
-/** Records up to this size are not checked: few topics take less. */
+/**
+ * A transaction lasts ten times as long as the previous commit took, within these limits, to keep commit overhead low.
+ */
+const transactionMs = { min: 100, max: 1000 }
+/** Records up to this size are not checked against `max.message.bytes`, because few topics have a lower limit. */
 const acceptedBytes = 100_000
-/** Of a batch with one record. */
+/** The overhead of a record batch that contains one record. */
 const batchOverhead = 100
-/** How long a source may take to end. */
+/** The time that a source gets to stop reading before it is closed. */
 const endMs = 5000
 
-/** The transactions of a source: their first fences the task that has written until now. */
+/** Creates a source's transactional producer. Its first transaction fences the source's previous task. */
 export function sourceTransactions(cluster: Cluster, workerGroup: string, name: string): TransactionalProducer {
   return new TransactionalProducer(cluster, `${workerGroup}-${name}-0`, timeoutMs, {})
 }
 
-/** Runs until `signal` ends it. Throws ConfigError, KafkaError, and what the source throws. */
+/** Runs a source task until `signal` is aborted. Throws ConfigError, KafkaError, and errors from the source. */
 export async function runSource(definition: SourceDefinition, setup: TaskSetup, signal: AbortSignal): Promise<void> {
   const task = new Task(setup)
   try {
@@ -45,7 +47,7 @@ class SourceTask {
   readonly #task: Task
   readonly #config: ConfigValues<typeof sourceSettings>
   readonly #transactions: TransactionalProducer
-  /** Of the open transaction. */
+  /** The latest position of each source partition in the open transaction. */
   readonly #positions = new Map<string, SourcePosition>()
   #records = 0
 
@@ -58,13 +60,13 @@ class SourceTask {
 
   async run(definition: SourceDefinition, signal: AbortSignal): Promise<void> {
     const { name, texts, state, started, clock } = this.#task.setup
-    // Ends what an earlier task has left open, so that the offsets are its last ones.
+    // This aborts any transaction that the previous task left open, so the offsets read below are final.
     const producer = await this.#transactions.begin()
     const ending = new AbortController()
     let source: Source | undefined
     let batches: AsyncIterator<readonly (SourceRecord | SourceMark)[]> | undefined
     try {
-      // An offset may lie behind the open transaction of another source, and would be missed.
+      // Wait for open transactions of other sources, which could otherwise hide this source's latest offset.
       await firstOf(state.refresh('readUncommitted'), clock, undefined, signal)
       if (signal.aborted) return
       source = await definition.open({
@@ -79,7 +81,7 @@ class SourceTask {
     } finally {
       ending.abort()
       await this.#transactions.abort().catch(() => undefined)
-      // The source may not be closed while it reads, unless that lasts.
+      // Let a read in progress finish before closing the source, but do not wait indefinitely.
       await firstOf(
         Promise.resolve(batches?.return?.()).catch(() => undefined),
         clock,
@@ -89,7 +91,7 @@ class SourceTask {
     }
   }
 
-  /** The source reads the next batch while the last one is stored. */
+  /** Produces batches in a loop. The source reads the next batch while the current one is committed. */
   async #copy(
     first: Producer,
     source: Source,
@@ -99,13 +101,13 @@ class SourceTask {
     const { clock } = this.#task.setup
     let producer = first
     let begunAt = 0
-    let lastingMs = transactionMs.least
+    let lastingMs = transactionMs.min
     let next = batches.next()
     for (;;) {
       const batch = await firstOf(next, clock, this.#records === 0 ? undefined : 1, signal)
       if (batch !== undefined && batch.done !== true) {
         next = batches.next()
-        // It is awaited later, if at all.
+        // Prevent an unhandled rejection. The promise is awaited later, if at all.
         next.catch(() => undefined)
         if (this.#records === 0) begunAt = clock.monotonic()
         await this.#send(producer, batch.value)
@@ -116,7 +118,7 @@ class SourceTask {
         const sentAt = clock.monotonic()
         await this.#commit(producer, positions)
         const commitMs = clock.monotonic() - sentAt
-        lastingMs = Math.min(transactionMs.most, Math.max(transactionMs.least, 10 * commitMs))
+        lastingMs = Math.min(transactionMs.max, Math.max(transactionMs.min, 10 * commitMs))
         await source.stored?.(positions)
         producer = await this.#transactions.begin()
       }
@@ -128,7 +130,7 @@ class SourceTask {
     const { name, task, state } = this.#task.setup
     const { cluster } = this.#task
     this.#records += records.length
-    let partition: SourcePlace | undefined
+    let partition: SourceCoordinates | undefined
     let key = ''
     for (const record of records) {
       if (record.position.partition !== partition) {
@@ -148,12 +150,12 @@ class SourceTask {
       }
       const size = (encoded.key?.length ?? 0) + (encoded.value?.length ?? 0) + batchOverhead
       if (size > acceptedBytes) {
-        // One record that the topic refuses would end every transaction.
-        const most = await mostBytes(cluster, topic)
-        if (size > most) {
+        // Reject an oversized record here. The broker would otherwise fail every transaction that contains it.
+        const limit = await maxBytes(cluster, topic)
+        if (size > limit) {
           const about = `record ${String(encoded.key).slice(0, 200)} for ${topic}`
           await this.#task.reject(
-            new Error(`${about} has ${size} bytes, and the topic takes ${most}: raise its max.message.bytes`),
+            new Error(`${about} has ${size} bytes, but the topic's limit is ${limit}: raise its max.message.bytes`),
           )
           continue
         }

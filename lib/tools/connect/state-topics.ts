@@ -1,4 +1,4 @@
-/** Follows compacted topics from their start. */
+/** Reads the workers' compacted state topics from the beginning, and keeps following them. */
 import { describeTopicsConfigs } from '../../client/admin/configs.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { NewTopic } from '../../client/admin/topics.ts'
@@ -11,10 +11,10 @@ import { ensureTopic } from './topics.ts'
 
 const timeoutMs = 30_000
 
-/** Called with each record; a value of null deletes the key. Throws for records that it cannot understand. */
+/** Called with each record. A null value deletes the key. It throws if a record is malformed. */
 type RecordListener = (topic: string, key: string, value: unknown) => void
 
-/** Call `start` first. */
+/** A reader of the state topics. `start` must be called first. */
 export class StateTopics {
   readonly #cluster: Cluster
   readonly #topics: readonly NewTopic[]
@@ -35,7 +35,7 @@ export class StateTopics {
     this.#consumer = new Consumer(cluster, { isolation: 'readCommitted', retryTimeoutMs: Infinity })
   }
 
-  /** Creates missing topics, and reads all. Throws KafkaError. */
+  /** Creates missing topics and reads all topics to their end. Throws KafkaError. */
   async start(): Promise<void> {
     const infos = await Promise.all(this.#topics.map((topic) => ensureTopic(this.#cluster, topic)))
     await this.#checkPolicies()
@@ -43,35 +43,35 @@ export class StateTopics {
       partitions.map(({ partition }) => ({ topic: name, partition })),
     )
     const starts = await this.#offsets(earliestTimestamp, 'readCommitted')
-    for (const each of starts) this.#positions.set(partitionKey(each), each.offset)
+    for (const start of starts) this.#positions.set(partitionKey(start), start.offset)
     this.#consumer.assign(starts)
     this.#following = this.#follow().finally(() => {
       this.#hasEnded = true
       this.#wake()
     })
-    // It is awaited later, if at all.
+    // Prevent an unhandled rejection. The promise is awaited later, if at all.
     this.#following.catch(() => undefined)
     await this.readToEnd('readCommitted')
   }
 
   /**
-   * Resolves once everything is read that was there before the call: up to the first open transaction, or with
-   * `readUncommitted` behind the ends of all of them. Throws KafkaError.
+   * Resolves once the reader has caught up with the end offsets at the time of the call: the last stable offsets, or
+   * with `readUncommitted` the high watermarks, which requires open transactions to finish. Throws KafkaError.
    */
   async readToEnd(isolation: Isolation): Promise<void> {
     const ends = await this.#offsets(latestTimestamp, isolation)
-    while (ends.some((each) => (this.#positions.get(partitionKey(each)) ?? 0) < each.offset)) {
+    while (ends.some((end) => (this.#positions.get(partitionKey(end)) ?? 0) < end.offset)) {
       if (this.#hasEnded) return this.#following
       await new Promise<void>((resolve) => this.#waiting.push(resolve))
     }
   }
 
-  /** Resolves after `close`. Throws KafkaError if the topics cannot be read any more. */
+  /** Resolves after `close`. Rejects with a KafkaError if the topics can no longer be read. */
   ended(): Promise<void> {
     return this.#following
   }
 
-  /** Number of partitions. */
+  /** Returns a topic's partition count. */
   count(name: string): number {
     return this.#partitions.filter(({ topic }) => topic === name).length
   }
@@ -80,20 +80,25 @@ export class StateTopics {
     this.#consumer.close()
   }
 
-  /** Retention would delete what did not change for a while. */
+  /**
+   * Warns about topics that are not compacted, because retention would delete entries that have not changed recently.
+   */
   async #checkPolicies(): Promise<void> {
     const names = this.#topics.map(({ name }) => name)
     for (const [topic, configs] of await describeTopicsConfigs(this.#cluster, names, ['cleanup.policy'], timeoutMs)) {
       const policy = configs.find(({ name }) => name === 'cleanup.policy')?.value
       if (policy !== 'compact')
-        this.#logger.warn({ topic, policy }, 'topic forgets connectors: set cleanup.policy=compact')
+        this.#logger.warn(
+          { topic, policy },
+          'retention may delete connector state from this topic: set cleanup.policy=compact',
+        )
     }
   }
 
   #offsets(timestamp: number, isolation: Isolation) {
-    const wanted = this.#partitions.map((each) => ({ ...each, timestamp }))
-    // Some brokers may not know new topics yet.
-    return this.#cluster.retryTopic(timeoutMs, () => listOffsets(this.#cluster, wanted, timeoutMs, isolation))
+    const queries = this.#partitions.map((partition) => ({ ...partition, timestamp }))
+    // Retry, because some brokers may not know about newly created topics yet.
+    return this.#cluster.retryTopic(timeoutMs, () => listOffsets(this.#cluster, queries, timeoutMs, isolation))
   }
 
   async #follow(): Promise<void> {
@@ -105,7 +110,10 @@ export class StateTopics {
         try {
           this.#listener(topic, String(key), value && parseJson(value.toString()))
         } catch (error) {
-          this.#logger.warn({ record: `${topic}/${partition}/${offset}`, reason: String(error) }, 'record ignored')
+          this.#logger.warn(
+            { record: `${topic}/${partition}/${offset}`, reason: String(error) },
+            'ignored a malformed record',
+          )
         }
       this.#positions.set(partitionKey(chunk), chunk.nextOffset)
       this.#wake()
@@ -113,6 +121,6 @@ export class StateTopics {
   }
 
   #wake(): void {
-    for (const go of this.#waiting.splice(0)) go()
+    for (const resume of this.#waiting.splice(0)) resume()
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What the workers of a group share: connectors, source offsets and statuses, in Kafka Connect's three topics and in
- * its form, so that either can go on where the other was.
+ * The state that a group of workers shares: connector configs, source offsets and statuses. It is stored in Kafka
+ * Connect's three topics and formats, so that Samsa and Kafka Connect can each take over from the other.
  */
 import type { Isolation } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -10,24 +10,33 @@ import type { ConfigValues } from '../../config/define.ts'
 import { formatJson, parseJson } from './json.ts'
 import type { Config } from './settings.ts'
 import { StateTopics } from './state-topics.ts'
-import { setting, type SourcePlace, type SourcePosition } from './types.ts'
+import { setting, type SourceCoordinates, type SourcePosition } from './types.ts'
 
-/** Where the state is, with the keys of Kafka Connect's workers. */
+/** The settings for the state topics, with the names that Kafka Connect workers use. */
 export const stateSettings = {
-  'config.storage.topic': setting('string', 'connect-configs', 'Topic of the connectors.'),
-  'config.storage.replication.factor': setting('int', '-1', 'Of that topic; -1: the default of the cluster.'),
-  'offset.storage.topic': setting('string', 'connect-offsets', 'Topic of the source offsets.'),
-  'offset.storage.replication.factor': setting('int', '-1', 'Of that topic.'),
-  'offset.storage.partitions': setting('int', '25', 'Of that topic: no more workers can share the tasks.', { min: 1 }),
-  'status.storage.topic': setting('string', 'connect-status', 'Topic of the statuses.'),
-  'status.storage.replication.factor': setting('int', '-1', 'Of that topic.'),
-  'status.storage.partitions': setting('int', '5', 'Of that topic.', { min: 1 }),
+  'config.storage.topic': setting('string', 'connect-configs', 'The topic that stores connector configs.'),
+  'config.storage.replication.factor': setting(
+    'int',
+    '-1',
+    'The replication factor of the config topic. -1 uses the cluster default.',
+  ),
+  'offset.storage.topic': setting('string', 'connect-offsets', 'The topic that stores source offsets.'),
+  'offset.storage.replication.factor': setting('int', '-1', 'The replication factor of the offset topic.'),
+  'offset.storage.partitions': setting(
+    'int',
+    '25',
+    'The partition count of the offset topic, which is also the maximum number of workers that can run tasks.',
+    { min: 1 },
+  ),
+  'status.storage.topic': setting('string', 'connect-status', 'The topic that stores task statuses.'),
+  'status.storage.replication.factor': setting('int', '-1', 'The replication factor of the status topic.'),
+  'status.storage.partitions': setting('int', '5', 'The partition count of the status topic.', { min: 1 }),
 } as const
 
-/** What a connector should do. A stopped one has no tasks. */
+/** The desired state of a connector. A stopped connector has no tasks. */
 export type TargetState = 'STARTED' | 'PAUSED' | 'STOPPED'
 
-/** A connector as it is stored. */
+/** A connector's stored config and target state. */
 export interface StoredConnector {
   readonly config: Config
   readonly target: TargetState
@@ -37,43 +46,43 @@ export interface StoredConnector {
 export interface TaskStatus {
   readonly state: 'RUNNING' | 'PAUSED' | 'FAILED' | 'RESTARTING' | 'UNASSIGNED'
   readonly worker_id: string
-  /** What went wrong. */
+  /** The error of a failed task. */
   readonly trace?: string | null
-  /** What the connector says of itself. */
+  /** A status message from the connector. */
   readonly detail?: string | null
 }
 
-/** Asks for tasks to start again: all, the failed ones, or one. */
+/** A request to restart all of a connector's tasks, only the failed tasks, or one task. */
 export interface RestartRequest {
   readonly name: string
   readonly onlyFailed: boolean
   readonly task: number | undefined
 }
 
-/** Called after changes by any worker. */
+/** Receives the config changes and restart requests made through any worker. */
 export interface StateListener {
   changed(): void
   restart(request: RestartRequest): void
 }
 
-/** Texts of Kafka Connect's keys. */
+/** The record keys that Kafka Connect uses. */
 const statusKey = (name: string, task: number): string => `status-task-${name}-${task}`
 const topicKey = (name: string, topic: string): string => `status-topic-${topic}:connector-${name}`
-const offsetKey = (name: string, partition: SourcePlace): string => formatJson([name, partition])
+const offsetKey = (name: string, partition: SourceCoordinates): string => formatJson([name, partition])
 
 const kinds = ['config', 'offset', 'status'] as const
 type Kind = (typeof kinds)[number]
 type Json = Readonly<Record<string, unknown>>
 
-type OffsetKey = readonly [name: string, partition: SourcePlace]
+type OffsetKey = readonly [name: string, partition: SourceCoordinates]
 
-/** Call `start` first. */
+/** An in-memory view of the state topics, with methods that write to them. `start` must be called first. */
 export class ConnectState {
   readonly #names: ConfigValues<typeof stateSettings>
   readonly #listener: StateListener
   readonly #log: StateTopics
   readonly #producer: Producer
-  /** What the topics hold: values by the keys of their records. */
+  /** The latest value of each key in each topic. */
   readonly #values: Readonly<Record<Kind, Map<string, Json>>> = {
     config: new Map(),
     offset: new Map(),
@@ -94,21 +103,21 @@ export class ConnectState {
     this.#log = new StateTopics(cluster, topics, (topic, key, value) => this.#take(topic, key, value as Json), logger)
   }
 
-  /** Throws KafkaError. */
+  /** Loads the state. Throws KafkaError. */
   async start(): Promise<void> {
     await this.#log.start()
     this.#isStarted = true
   }
 
   /**
-   * Resolves once everything is known that was committed before. What lies behind an open transaction comes with its
-   * end, which `readUncommitted` waits for. Throws KafkaError.
+   * Resolves once all previously committed state has been read. Records after an open transaction become visible only
+   * when it finishes; pass `readUncommitted` to wait for that. Throws KafkaError.
    */
   refresh(isolation: Isolation = 'readCommitted'): Promise<void> {
     return this.#log.readToEnd(isolation)
   }
 
-  /** Resolves after `close`. Throws KafkaError if the state cannot be read any more. */
+  /** Resolves after `close`. Rejects with a KafkaError if the state can no longer be read. */
   ended(): Promise<void> {
     return this.#log.ended()
   }
@@ -117,22 +126,22 @@ export class ConnectState {
     this.#log.close()
   }
 
-  /** Of the topic of source offsets. */
+  /** The partition count of the source offset topic. */
   get offsetPartitions(): number {
     return this.#log.count(this.#names['offset.storage.topic'])
   }
 
-  /** By name. */
+  /** All connectors, keyed by name. */
   get connectors(): ReadonlyMap<string, StoredConnector> {
     const { config: values } = this.#values
-    const found = new Map<string, StoredConnector>()
+    const connectors = new Map<string, StoredConnector>()
     for (const [key, { properties }] of values) {
       if (!key.startsWith('connector-') || properties === undefined) continue
       const name = key.slice('connector-'.length)
       const { state, 'state.v2': target = state } = values.get(`target-state-${name}`) ?? {}
-      found.set(name, { config: properties as Config, target: (target as TargetState | undefined) ?? 'STARTED' })
+      connectors.set(name, { config: properties as Config, target: (target as TargetState | undefined) ?? 'STARTED' })
     }
-    return found
+    return connectors
   }
 
   async putConnector(name: string, config: Config): Promise<void> {
@@ -140,14 +149,14 @@ export class ConnectState {
   }
 
   async putTarget(name: string, target: TargetState): Promise<void> {
-    // Workers before Kafka 3.5 know only the first field.
+    // Workers older than Kafka 3.5 understand only the `state` field.
     const state = target === 'STARTED' ? target : 'PAUSED'
     await this.#put('config', `target-state-${name}`, { state, 'state.v2': target })
   }
 
   async deleteConnector(name: string): Promise<void> {
     await this.#put('config', `connector-${name}`, null)
-    // Not before: a connector without a target state runs.
+    // Delete the target state second, because a connector without one would start running.
     await this.#put('config', `target-state-${name}`, null)
     for (let task = 0; this.status(name, task) !== undefined; task++)
       await this.#put('status', statusKey(name, task), null)
@@ -165,7 +174,7 @@ export class ConnectState {
     await this.#put('status', statusKey(name, task), { trace: null, ...status, generation: 0 })
   }
 
-  /** Topics that the connector has used. */
+  /** Returns the topics that a connector has used. */
   topics(name: string): readonly string[] {
     return Array.from(this.#values.status.values()).flatMap(({ topic }) => {
       const used = topic as { readonly name: string; readonly connector: string } | undefined
@@ -179,23 +188,23 @@ export class ConnectState {
     await this.#put('status', topicKey(name, topic), value)
   }
 
-  async forgetTopics(name: string): Promise<void> {
+  async resetTopics(name: string): Promise<void> {
     await Promise.all(this.topics(name).map((topic) => this.#put('status', topicKey(name, topic), null)))
   }
 
-  /** Source offsets of a connector. */
+  /** Returns the source offsets of a connector. */
   offsets(name: string): readonly SourcePosition[] {
     return Array.from(this.#values.offset, ([key, offset]) => ({ key: parseJson(key) as OffsetKey, offset }))
       .filter(({ key: [owner] }) => owner === name)
-      .map(({ key: [, partition], offset }) => ({ partition, offset: offset as SourcePlace }))
+      .map(({ key: [, partition], offset }) => ({ partition, offset: offset as SourceCoordinates }))
   }
 
-  offset(name: string, partition: SourcePlace): SourcePlace | undefined {
-    return this.#values.offset.get(offsetKey(name, partition)) as SourcePlace | undefined
+  offset(name: string, partition: SourceCoordinates): SourceCoordinates | undefined {
+    return this.#values.offset.get(offsetKey(name, partition)) as SourceCoordinates | undefined
   }
 
-  /** The record that stores a source offset, or deletes it. */
-  offsetRecord(name: string, partition: SourcePlace, offset: SourcePlace | null) {
+  /** Builds the record that stores a source offset, or deletes it if `offset` is null. */
+  offsetRecord(name: string, partition: SourceCoordinates, offset: SourceCoordinates | null) {
     const key = Buffer.from(offsetKey(name, partition))
     return { topic: this.#names['offset.storage.topic'], key, value: offset && Buffer.from(formatJson(offset)) }
   }
@@ -206,9 +215,9 @@ export class ConnectState {
   }
 
   #take(topic: string, key: string, value: Json | null): void {
-    const kind = kinds.find((each) => this.#names[`${each}.storage.topic`] === topic) ?? 'config'
+    const kind = kinds.find((candidate) => this.#names[`${candidate}.storage.topic`] === topic) ?? 'config'
     const values = this.#values[kind]
-    // Others may write spaces into JSON.
+    // Normalize the key, because other implementations may put whitespace into its JSON.
     const name = kind === 'offset' ? offsetKey(...(parseJson(key) as OffsetKey)) : key
     if (value === null) values.delete(name)
     else values.set(name, value)

@@ -1,22 +1,22 @@
-/** Offsets of connectors, as their REST API shows and changes them: source offsets, or those of the sink's group. */
+/** Reads and changes connector offsets for the REST API: source offsets, or the offsets of a sink's consumer group. */
 import { commitOffsets, deleteOffsets, fetchOffsets } from '../../client/admin/group-offsets.ts'
 import { GroupCoordinator } from '../../client/group-coordinator.ts'
 import { kindOf } from './connectors.ts'
 import { sinkGroup } from './sink-task.ts'
 import { sourceTransactions } from './source-task.ts'
 import type { StoredConnector } from './state.ts'
-import { ConfigError, type SourcePlace } from './types.ts'
+import { ConfigError, type SourceCoordinates } from './types.ts'
 import type { Worker } from './worker.ts'
 
 const timeoutMs = 10_000
 
-/** An offset to set; null deletes it. */
+/** An offset to set. A null offset is deleted. */
 export interface OffsetChange {
-  readonly partition: SourcePlace
-  readonly offset: SourcePlace | null
+  readonly partition: SourceCoordinates
+  readonly offset: SourceCoordinates | null
 }
 
-/** Throws KafkaError. */
+/** Reads a connector's offsets. Throws KafkaError. */
 export async function readOffsets(
   { cluster, state }: Worker,
   name: string,
@@ -30,7 +30,7 @@ export async function readOffsets(
   }))
 }
 
-/** The connector must be stopped. Throws ConfigError and KafkaError. */
+/** Changes the offsets of a stopped connector. Throws ConfigError and KafkaError. */
 export async function changeOffsets(
   { cluster, state, options }: Worker,
   name: string,
@@ -38,7 +38,7 @@ export async function changeOffsets(
   changes: readonly OffsetChange[],
 ): Promise<void> {
   if (kindOf(config) !== 'sink') {
-    // A task that has not ended yet is fenced: it would store its own offset afterwards.
+    // Fence any task that is still shutting down, so that it cannot overwrite the new offsets.
     const transactions = sourceTransactions(cluster, options.settings['group.id'], name)
     const producer = await transactions.begin()
     for (const { partition, offset } of changes) {
@@ -48,13 +48,13 @@ export async function changeOffsets(
     return transactions.commit()
   }
   const group = new GroupCoordinator(cluster, sinkGroup(name, config))
-  const wanted = changes.map(({ partition: { kafka_topic: topic, kafka_partition: partition }, offset }) => ({
+  const offsets = changes.map(({ partition: { kafka_topic: topic, kafka_partition: partition }, offset }) => ({
     topic: String(topic),
     partition: wholeNumber('kafka_partition', partition),
     offset: offset === null ? -1 : wholeNumber('kafka_offset', offset['kafka_offset']),
   }))
-  const set = wanted.filter(({ offset }) => offset >= 0)
-  const deleted = wanted.filter(({ offset }) => offset < 0)
+  const set = offsets.filter(({ offset }) => offset >= 0)
+  const deleted = offsets.filter(({ offset }) => offset < 0)
   const outcomes = [
     ...(set.length === 0 ? [] : await commitOffsets(group, set, timeoutMs)),
     ...(deleted.length === 0 ? [] : await deleteOffsets(group, deleted, timeoutMs)),
@@ -63,7 +63,7 @@ export async function changeOffsets(
   if (failure !== undefined) throw failure
 }
 
-function wholeNumber(name: string, value: SourcePlace[string] | undefined): number {
+function wholeNumber(name: string, value: SourceCoordinates[string] | undefined): number {
   if (/^\d{1,15}$/.test(String(value))) return Number(value)
   throw new ConfigError(`"${name}" must be a whole number.`)
 }

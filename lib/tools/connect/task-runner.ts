@@ -1,19 +1,19 @@
 /**
- * Keeps a task running: after a failure it starts again, with growing pauses. With a wrong config these are the longest
- * from the start: what it names may come later, such as a file with a password.
+ * Keeps a task running by restarting it with exponential backoff after a failure. A config error is retried too, at the
+ * maximum backoff, because something that the config refers to, such as a password file, may appear later.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Clock } from '../../common/ports.ts'
 import { ConfigError, RetryError } from './types.ts'
 import { pause } from './waiting.ts'
 
-/** After a task that ran for longer than the longest pause, they begin with the shortest again. */
-const restartMs = { first: 1000, most: 60_000 }
+/** The backoff limits. The backoff is reset once a task has run for longer than the maximum. */
+const restartMs = { first: 1000, max: 60_000 }
 
 type Work = (signal: AbortSignal) => Promise<void>
 type FailureListener = (error: unknown, retryMs: number) => void
 
-/** Starts on construction. */
+/** Runs one task, starting as soon as it is constructed. */
 export class TaskRunner {
   readonly #end = new AbortController()
   readonly #done: Promise<void>
@@ -26,7 +26,7 @@ export class TaskRunner {
     return this.#end.signal.aborted
   }
 
-  /** Resolves once the task has finished what it has begun. */
+  /** Stops the task, and resolves once its work in flight has finished. */
   async stop(): Promise<void> {
     this.#end.abort()
     await this.#done
@@ -37,14 +37,14 @@ export class TaskRunner {
     for (let failures = 1; !signal.aborted; failures++) {
       const begunAt = clock.monotonic()
       try {
-        // A source may have no more to read.
+        // A normal return means that a source has nothing more to read, so it is not restarted.
         return await work(signal)
       } catch (error) {
         if (signal.aborted) return
-        if (clock.monotonic() - begunAt >= restartMs.most) failures = 1
-        const asked = error instanceof RetryError ? error.afterMs : undefined
-        const least = error instanceof ConfigError ? restartMs.most : restartMs.first
-        const retryMs = asked ?? backoffMs(failures, least, restartMs.most)
+        if (clock.monotonic() - begunAt >= restartMs.max) failures = 1
+        const requestedMs = error instanceof RetryError ? error.afterMs : undefined
+        const initialMs = error instanceof ConfigError ? restartMs.max : restartMs.first
+        const retryMs = requestedMs ?? backoffMs(failures, initialMs, restartMs.max)
         failed(error, retryMs)
         await pause(retryMs, signal, clock)
       }

@@ -1,4 +1,4 @@
-/** What source and sink tasks have in common: how records become others, and what becomes of those that cannot. */
+/** The logic that source and sink tasks share: converters, transforms and error handling. */
 import type { Cluster } from '../../client/cluster.ts'
 import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
 import { Producer } from '../../client/producer/producer.ts'
@@ -8,39 +8,39 @@ import type { Clock, Logger } from '../../common/ports.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { sinkSettings } from './config.ts'
 import { type Converter, makeConverter } from './converters.ts'
-import { settingValues, type Texts } from './settings.ts'
+import { settingValues, type ResolvedConfig } from './settings.ts'
 import type { ConnectState } from './state.ts'
 import { ensureTopic } from './topics.ts'
 import { transformChain } from './transforms/chain.ts'
 import type { Transform } from './transforms/definition.ts'
 import type { SinkRecord, SourceRecord } from './types.ts'
 
-/** A task to run. */
+/** The parameters and dependencies of a task. */
 export interface TaskSetup {
-  /** Of the connector. */
+  /** The connector's name. */
   readonly name: string
   readonly task: number
-  /** With the worker's defaults. */
-  readonly texts: Texts
+  /** The resolved config, including the worker's defaults. */
+  readonly texts: ResolvedConfig
   readonly logger: Logger
   readonly clock: Clock
   readonly state: ConnectState
-  /** Group of the workers. */
+  /** The `group.id` of the workers. */
   readonly workerGroup: string
-  /** Connections of its own, for whoever closes them. */
+  /** Opens a new client. The caller must close it. */
   connect(): Cluster
   report(detail: string): void
-  /** Call once it reads or writes. */
+  /** Called by the task once it has started to read or write. */
   started(): void
 }
 
-/** Where a record failed, as Kafka Connect calls it. */
+/** The processing stage at which a record failed, with Kafka Connect's names. */
 type Stage = 'KEY_CONVERTER' | 'VALUE_CONVERTER' | 'HEADER_CONVERTER' | 'TRANSFORMATION' | 'TASK_PUT'
 
 /** A record as it was consumed. */
 type Consumed = ConsumedRecord & NamedPartition
 
-/** Close `cluster` in the end. */
+/** The record pipeline of a task. The caller must close `cluster`. */
 export class Task {
   readonly setup: TaskSetup
   readonly config: ConfigValues<typeof sinkSettings>
@@ -50,7 +50,7 @@ export class Task {
   readonly #producer: Producer
   readonly #deadLetters: Promise<unknown>[] = []
 
-  /** Throws ConfigError. */
+  /** @throws {ConfigError} If a converter or transform is misconfigured. */
   constructor(setup: TaskSetup) {
     const { texts } = setup
     const converter = (part: string): Converter => makeConverter(`${part}.converter`, texts)
@@ -62,7 +62,9 @@ export class Task {
     this.#producer = new Producer(this.cluster, { lingerMs: 0 })
   }
 
-  /** The record for a sink. Undefined if a transform drops it; a promise if it is rejected. */
+  /**
+   * Converts a consumed record for a sink. Returns undefined if a transform drops it, and a promise if it is rejected.
+   */
   decode({ topic, partition }: NamedPartition, consumed: ConsumedRecord): SinkRecord | undefined | Promise<undefined> {
     const converters = this.#converters
     let stage: Stage = 'KEY_CONVERTER'
@@ -71,7 +73,10 @@ export class Task {
       stage = 'VALUE_CONVERTER'
       const value = converters.value.decode(consumed.value)
       stage = 'HEADER_CONVERTER'
-      const headers = consumed.headers.map((each) => ({ key: each.key, ...converters.header.decode(each.value) }))
+      const headers = consumed.headers.map((recordHeader) => ({
+        key: recordHeader.key,
+        ...converters.header.decode(recordHeader.value),
+      }))
       stage = 'TRANSFORMATION'
       const { offset, timestamp } = consumed
       return this.#transform({ topic, partition, offset, timestamp, key, value, headers })
@@ -80,7 +85,10 @@ export class Task {
     }
   }
 
-  /** The record of a source for a producer. Undefined if a transform drops it; a promise if it is rejected. */
+  /**
+   * Converts a source record for the producer. Returns undefined if a transform drops it, and a promise if it is
+   * rejected.
+   */
   encode(record: SourceRecord) {
     const { key, value, header } = this.#converters
     try {
@@ -91,7 +99,7 @@ export class Task {
         topic,
         key: key.encode(changed.key),
         value: value.encode(changed.value),
-        headers: headers.map((each) => ({ key: each.key, value: header.encode(each) })),
+        headers: headers.map((recordHeader) => ({ key: recordHeader.key, value: header.encode(recordHeader) })),
         ...(timestamp !== undefined && { timestamp }),
         ...(partition !== undefined && { partition }),
       }
@@ -100,16 +108,20 @@ export class Task {
     }
   }
 
-  /** Throws with `errors.tolerance=none`. Only consumed records can become dead letters. */
+  /**
+   * Skips a bad record, or throws with `errors.tolerance=none`. Only consumed records can go to the dead-letter topic.
+   */
   async reject(error: unknown, stage?: Stage, record?: Consumed): Promise<void> {
     const { config } = this
-    const place = record && `${record.topic}/${record.partition}/${record.offset}`
+    const location = record && `${record.topic}/${record.partition}/${record.offset}`
     const reason = messageOf(error)
     if (config['errors.tolerance'] === 'none') {
-      const advice = 'errors.tolerance=all leaves such records out.'
-      throw new Error(`Bad record${place === undefined ? '' : ` ${place}`}: ${reason}\n${advice}`, { cause: error })
+      const advice = 'Set errors.tolerance=all to skip such records.'
+      throw new Error(`Bad record${location === undefined ? '' : ` ${location}`}: ${reason}\n${advice}`, {
+        cause: error,
+      })
     }
-    this.setup.logger.warn({ record: place, stage, reason }, 'record left out')
+    this.setup.logger.warn({ record: location, stage, reason }, 'skipped a bad record')
     const name = config['errors.deadletterqueue.topic.name']
     if (name === '' || record === undefined) return
     if (this.cluster.knownTopic(name) === undefined) {
@@ -124,12 +136,12 @@ export class Task {
     this.#deadLetters.push(sent)
   }
 
-  /** Resolves once all dead letters are stored. Call it before offsets are committed. Throws KafkaError. */
+  /** Resolves once all dead-letter records are acknowledged. Call it before committing offsets. Throws KafkaError. */
   async flush(): Promise<void> {
     await Promise.all(this.#deadLetters.splice(0))
   }
 
-  /** The names that Kafka Connect has for them. */
+  /** Builds the error headers of a dead-letter record, with Kafka Connect's names. */
   #headers(error: unknown, stage: Stage | undefined, { topic, partition, offset }: Consumed) {
     const { name, task, texts } = this.setup
     const { name: errorName, message, stack } = error instanceof Error ? error : new Error(String(error))

@@ -1,6 +1,6 @@
 /**
- * What a connector is: settings that it declares, and a source or sink that it opens. connectors/files/sink.ts is a
- * short example. A task calls one method at a time, except `stored`, which may come while `read` waits.
+ * The connector interface. A connector declares its settings and opens a source or a sink; connectors/files/sink.ts is
+ * a short example. A task calls one method at a time, except that `stored` may be called while `read` is waiting.
  */
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import {
@@ -13,13 +13,13 @@ import {
 import type { Clock, Logger } from '../../common/ports.ts'
 
 /**
- * Keys and values of records. Of Connect's logical types, Date and Timestamp are a Date, Time is a number of
- * milliseconds, and Decimal is text such as "12.50". An int64 that a number cannot hold exactly is a bigint.
+ * The data of a key or value. Connect's logical types Date and Timestamp are a Date, Time is a number of milliseconds,
+ * and Decimal is a string such as "12.50". An int64 that a number cannot hold exactly is a bigint.
  */
 export type Data =
   null | boolean | number | bigint | string | Buffer | Date | readonly Data[] | { readonly [field: string]: Data }
 
-/** Types of schemas, by their names in JSON. */
+/** The schema types, with the names that they have in JSON. */
 export type SchemaType = Integer | 'float' | 'double' | 'boolean' | 'string' | 'bytes' | 'array' | 'map' | 'struct'
 type Integer = 'int8' | 'int16' | 'int32' | 'int64'
 
@@ -27,17 +27,17 @@ type Integer = 'int8' | 'int16' | 'int32' | 'int64'
 export interface Schema {
   readonly type: SchemaType
   readonly optional?: boolean
-  /** Of a logical type, such as `org.apache.kafka.connect.data.Timestamp`, or of a struct. */
+  /** The name of a struct or of a logical type, such as `org.apache.kafka.connect.data.Timestamp`. */
   readonly name?: string
   readonly version?: number
   readonly doc?: string
   readonly parameters?: Readonly<Record<string, string>>
   readonly default?: unknown
-  /** Of a struct. */
+  /** The fields of a struct. */
   readonly fields?: readonly Field[]
-  /** Of an array. */
+  /** The element schema of an array. */
   readonly items?: Schema
-  /** Of a map. */
+  /** The key schema of a map. */
   readonly keys?: Schema
   readonly values?: Schema
 }
@@ -47,7 +47,7 @@ export interface Field extends Schema {
   readonly field: string
 }
 
-/** A key or value. Without a schema, data is what plain JSON holds. */
+/** A key or value. Without a schema, `data` contains only plain JSON types. */
 export interface Part {
   readonly data: Data
   readonly schema?: Schema | undefined
@@ -58,26 +58,26 @@ export interface Header extends Part {
   readonly key: string
 }
 
-/** What records of sources and sinks have in common. */
+/** The fields that source records and sink records share. */
 export interface ConnectRecord {
   readonly topic: string
   readonly key: Part
-  /** Data of null deletes the key. */
+  /** The record's value. Null data is a tombstone. */
   readonly value: Part
   readonly headers?: readonly Header[]
-  /** In ms since 1970. */
+  /** The timestamp in milliseconds since the Unix epoch. */
   readonly timestamp?: number | undefined
-  /** Of a source: by default chosen by the hash of the key. */
+  /** The partition. If a source omits it, it is chosen by the key's hash. */
   readonly partition?: number | undefined
 }
 
-/** Names a part of the other side, such as a file or table, or a place in it. Must be plain JSON. */
-export type SourcePlace = Readonly<Record<string, string | number | boolean | null>>
+/** A source partition (such as a file or table) or a source offset within it. It must be plain JSON. */
+export type SourceCoordinates = Readonly<Record<string, string | number | boolean | null>>
 
-/** Where a source continues after a record. */
+/** The position at which a source resumes after a record. */
 export interface SourcePosition {
-  readonly partition: SourcePlace
-  readonly offset: SourcePlace
+  readonly partition: SourceCoordinates
+  readonly offset: SourceCoordinates
 }
 
 /** A record that a source has read. */
@@ -85,64 +85,68 @@ export interface SourceRecord extends ConnectRecord {
   readonly position: SourcePosition
 }
 
-/** Stores a place without a record, as when nothing has changed for a while. */
+/** Commits a position without a record, for example when the source has been idle for a while. */
 export interface SourceMark {
   readonly position: SourcePosition
 }
 
 /** A record for a sink. */
 export interface SinkRecord extends ConnectRecord {
-  /** Transforms may have changed it. */
+  /** The topic, which transforms may have changed. */
   readonly topic: string
   readonly partition: number
   readonly offset: number
   readonly timestamp: number
 }
 
-/** Reads from the other side. */
+/** Reads from an external system. */
 export interface Source {
   /**
-   * Batches until `signal` ends it; `close` follows after five seconds at most. A batch is stored with its last
-   * positions in one transaction; small batches share one. The next batch is asked for while the last one may not be
-   * stored yet.
+   * Yields batches until `signal` is aborted; `close` is called at most five seconds later. Each batch is committed in
+   * one transaction with its last positions, and small batches may share a transaction. The next batch may be requested
+   * before the previous one is committed.
    */
   read(signal: AbortSignal): AsyncIterable<readonly (SourceRecord | SourceMark)[]>
-  /** Everything up to these positions is stored, so the other side may forget it. */
+  /** Called when all records up to these positions are committed, so that the external system can discard them. */
   stored?(positions: readonly SourcePosition[]): void | Promise<void>
   close?(): void | Promise<void>
 }
 
-/** The offsets of a partition that one `write` has covered: from `from` on, and below `to`. */
+/** The offset range [from, to) of a partition that one `write` covers. */
 export interface Progress extends NamedPartition {
   readonly from: number
   readonly to: number
 }
 
-/** Writes to the other side. */
+/** Writes to an external system. */
 export interface Sink {
   /**
-   * Resolves once the records are stored; the group's offsets are committed then, and records may come again after a
-   * failure. For exactly once, store `progress` in the same transaction, in one row for each topic and partition, and
-   * throw if the `to` of that row is not what this sink has last read or written: another task has taken over.
+   * Writes records, and resolves once they are stored. The group's offsets are committed afterwards, so records may be
+   * redelivered after a failure. For exactly-once delivery, store `progress` in the same transaction, with one row per
+   * partition. Throw if a row's `to` is not the value that this sink last read or wrote, because another task has then
+   * taken over.
    */
   write(records: readonly SinkRecord[], progress: readonly Progress[]): Promise<void>
-  /** For exactly once: the rows of these partitions. Called before their first records. */
+  /**
+   * For exactly-once delivery, reads the stored progress of partitions. It is called before their first records are
+   * written.
+   */
   readonly progress?: ((partitions: readonly NamedPartition[]) => Promise<readonly Progress[]>) | undefined
   close?(): void | Promise<void>
 }
 
-/** The config is wrong: the task fails, and starts again only after the longest pause, or with another config. */
+/** The config is invalid. The task fails, and restarts only after the maximum backoff or when the config changes. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError'
 }
 
 /**
- * The other side cannot do it now: after a pause, `write` gets the records again that are neither done nor rejected.
- * Sources, and sinks after any other error, are closed and opened again, with growing pauses.
+ * The external system is temporarily unavailable. After a backoff, `write` is called again with the records that are
+ * neither done nor rejected. A source, or a sink that throws any other error, is closed and reopened with backoff.
  */
 export class RetryError extends Error {
   override readonly name = 'RetryError'
-  /** What the other side asks for. */
+  /** The delay that the external system requested, if any. */
   readonly afterMs: number | undefined
 
   constructor(message: string, options: { readonly afterMs?: number | undefined; readonly cause?: unknown } = {}) {
@@ -152,121 +156,126 @@ export class RetryError extends Error {
 }
 
 /**
- * Nothing was written, since these records do not fit yet: another row has a unique value that they want, or the row is
- * missing that they refer to. Records that follow may change that.
+ * Nothing was written, because these records violate a unique or foreign key constraint. Later records may resolve the
+ * conflict.
  */
 export class OrderError extends Error {
   readonly reasons: ReadonlyMap<SinkRecord, Error>
 
   constructor(reasons: ReadonlyMap<SinkRecord, Error>) {
-    super(`${reasons.size} records do not fit yet: ${[...reasons.values()][0]?.message}`)
+    super(`${reasons.size} records cannot be written yet: ${[...reasons.values()][0]?.message}`)
     this.reasons = reasons
   }
 }
 
 /**
- * A setting. Its value is text of the config, parsed as Kafka does. The values of `oneOf` are allowed in any case; the
- * connector gets them as they are written here.
+ * The definition of a setting. Its value is parsed from a string as in Kafka. `oneOf` values are matched
+ * case-insensitively, and the connector receives them as spelled in the definition.
  */
 export interface Setting<
   T extends ConfigType = ConfigType,
   D extends string | null = string | null,
 > extends ConfigDefinition<T, D> {
   readonly isRequired: boolean
-  /** Other names that connectors of this kind have for it. */
+  /** Alternative names that other connectors of this kind use for the setting. */
   readonly aliases: readonly string[]
 }
 
-/** Settings by name. */
+/** Setting definitions keyed by name. */
 export type Settings = Readonly<Record<string, Setting>>
 
 /**
- * Declares a setting with the type that its value has. `standard` is its default as text; null: it may be left out;
- * undefined: it must be given. Passwords are of type `password`: they are never shown.
+ * Declares a setting. `defaultValue` is a string, or null if the setting is optional, or undefined if it is required.
+ * Values of type `password` are never displayed.
  */
 export function setting<T extends ConfigType, const D extends string | null | undefined>(
   type: T,
-  standard: D,
+  defaultValue: D,
   doc: string,
   { aliases = [], ...options }: ConfigOptions & { readonly aliases?: readonly string[] } = {},
 ): Setting<T, D extends string | null ? D : string> {
-  const isRequired = standard === undefined
-  const text = (isRequired ? '' : standard) as D extends string | null ? D : string
+  const isRequired = defaultValue === undefined
+  const text = (isRequired ? '' : defaultValue) as D extends string | null ? D : string
   const importance = isRequired ? 'high' : 'medium'
   return { ...define(type, text, doc, { importance, ...options }), isRequired, aliases }
 }
 
-/** A setting that would change records, and has no other value here. */
-export function fixed<const D extends string>(standard: D, refusal: string) {
-  return setting('string', standard, 'Refused, unless it is the default.', { refusal, importance: 'low' })
+/** Declares an unsupported setting that would change the records. Any value other than the default is rejected. */
+export function fixed<const D extends string>(defaultValue: D, refusal: string) {
+  return setting('string', defaultValue, 'Not supported. Only the default value is accepted.', {
+    refusal,
+    importance: 'low',
+  })
 }
 
-/** What a task gives its connector. */
+/** The context that a task passes to its connector. */
 export interface TaskContext<S extends Settings = Settings> {
-  /** Of the connector. */
+  /** The connector's name. */
   readonly name: string
-  /** Number of the task, from 0 on. */
+  /** The task's number, starting at 0. */
   readonly task: number
   readonly config: ConfigValues<S>
-  /** The whole config as text, for names that match `otherKeys`. */
+  /** The whole config as strings, for reading keys that match `otherKeys`. */
   readonly texts: ReadonlyMap<string, string>
   readonly logger: Logger
   readonly clock: Clock
-  /** A line for `samsa connect status`, such as how far the source is behind. */
+  /** Sets the message that `samsa connect status` shows for the task, such as the source's lag. */
   report(detail: string): void
 }
 
-/** What a source task gives its connector. */
+/** The context that a source task passes to its connector. */
 export interface SourceContext<S extends Settings = Settings> extends TaskContext<S> {
-  /** The offset that was last stored for this partition of the other side. */
-  offset(partition: SourcePlace): SourcePlace | undefined
+  /** Returns the last committed offset of a source partition. */
+  offset(partition: SourceCoordinates): SourceCoordinates | undefined
   /**
-   * Something on the other side can never become a record. Resolves if it may be left out, and is logged then; throws
-   * with `errors.tolerance=none`.
+   * Reports data that can never be converted to a record. Logs the error and resolves if the data may be skipped, and
+   * throws with `errors.tolerance=none`.
    */
   reject(reason: Error): Promise<void>
 }
 
-/** What a sink task gives its connector. */
+/** The context that a sink task passes to its connector. */
 export interface SinkContext<S extends Settings = Settings> extends TaskContext<S> {
-  /** This record is stored, though `write` may still throw a RetryError for others: it does not come again. */
+  /** Marks a record as written, so that it is not passed again if `write` throws a RetryError for other records. */
   readonly done: (record: SinkRecord) => void
   /**
-   * This record can never be written. Resolves if it may be left out: it is logged, and becomes a dead letter if the
-   * config says so. Throws with `errors.tolerance=none`.
+   * Reports a record that can never be written. If it may be skipped, it is logged and sent to the dead-letter topic,
+   * if one is configured. Throws with `errors.tolerance=none`.
    */
   reject(record: SinkRecord, reason: Error): Promise<void>
 }
 
 interface ConnectorDefinition<S extends Settings> {
-  /** Such as `sql-sink`. */
+  /** Samsa's name for the connector, such as `sql-sink`. */
   readonly name: string
-  /** Java classes whose configs it takes, with their packages. */
+  /** The fully qualified Java classes whose configs the connector accepts. */
   readonly classes: readonly string[]
   readonly settings: S
-  /** Further keys that are no mistake: read from `texts`, or without a meaning here. */
+  /** Matches additional keys that cause no warning, because the connector reads them from `texts` or ignores them. */
   readonly otherKeys?: RegExp
-  /** Problems between settings that are valid for themselves, by the key to change. */
+  /**
+   * Validates combinations of settings that are each valid on their own. Returns errors keyed by the setting to change.
+   */
   check?(config: ConfigValues<S>): Readonly<Record<string, string>>
-  /** The same for what only the other side knows, if that answers. For those who ask before they add a connector. */
+  /** Validates the config against the external system, if that is reachable. Only the validate endpoint calls it. */
   examine?(config: ConfigValues<S>): Promise<Readonly<Record<string, string>>>
 }
 
-/** A connector that reads. It has one task. */
+/** A source connector. It always runs one task. */
 export interface SourceDefinition<S extends Settings = Settings> extends ConnectorDefinition<S> {
   readonly kind: 'source'
-  /** Throws ConfigError; any other error is tried again. */
+  /** Opens the source. Throws ConfigError for an invalid config; any other error is retried with backoff. */
   open(context: SourceContext<S>): Promise<Source>
 }
 
-/** A connector that writes. Up to `tasks.max` tasks share the partitions. */
+/** A sink connector. Up to `tasks.max` tasks share the partitions. */
 export interface SinkDefinition<S extends Settings = Settings> extends ConnectorDefinition<S> {
   readonly kind: 'sink'
-  /** Throws ConfigError; any other error is tried again. */
+  /** Opens the sink. Throws ConfigError for an invalid config; any other error is retried with backoff. */
   open(context: SinkContext<S>): Promise<Sink>
 }
 
-/** Any connector. */
+/** A source or sink connector. */
 export type Connector = SourceDefinition | SinkDefinition
 
 /** Defines a source; the types of its settings are inferred. */

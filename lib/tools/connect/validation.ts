@@ -1,15 +1,15 @@
-/** The answer to a config that is validated, in Kafka Connect's form. */
+/** Builds the response of the config validation endpoint in Kafka Connect's format. */
 import type { CheckedConfig } from './config.ts'
 import { withoutSecrets } from './secrets.ts'
 import type { Config } from './settings.ts'
 
 const group = 'Common'
 
-/** Every setting with its definition, its value, and what is wrong with it. */
-export function validationAnswer(name: string, config: Config, { settings, problems, unknown }: CheckedConfig) {
+/** Lists every setting with its definition, its value and its errors. */
+export function validationResponse(name: string, config: Config, { settings, problems, unknown }: CheckedConfig) {
   const values = withoutSecrets(config, settings)
   const configs = Object.entries(settings).map(
-    ([key, { type, isRequired, default: text, importance, doc, oneOf }], at) => ({
+    ([key, { type, isRequired, default: text, importance, doc, oneOf }], index) => ({
       definition: {
         name: key,
         type: type.toUpperCase(),
@@ -18,7 +18,7 @@ export function validationAnswer(name: string, config: Config, { settings, probl
         importance: importance.toUpperCase(),
         documentation: doc,
         group,
-        order_in_group: at + 1,
+        order_in_group: index + 1,
         width: 'MEDIUM',
         display_name: key,
         dependents: [],

@@ -1,7 +1,7 @@
-/** Waits that a signal or a clock can end. */
+/** Waiting with a timeout or an abort signal. */
 import type { Clock } from '../../common/ports.ts'
 
-/** Resolves with undefined after `ms`, or when the signal is aborted. */
+/** Waits for a promise, but resolves with undefined once `ms` have passed or the signal is aborted. */
 export function firstOf<T>(
   promise: Promise<T>,
   clock: Clock,
@@ -11,7 +11,7 @@ export function firstOf<T>(
   return new Promise((resolve) => {
     const settle = (outcome: () => void) => () => {
       timer?.cancel()
-      // Promise.race would keep a reaction on a signal that lives as long as the task.
+      // Remove the listener. With Promise.race, listeners would pile up on a signal that lives as long as the task.
       signal?.removeEventListener('abort', stop)
       outcome()
     }
@@ -24,7 +24,7 @@ export function firstOf<T>(
   })
 }
 
-/** Waits, unless the signal is aborted first. */
+/** Sleeps for `ms`, or until the signal is aborted. */
 export async function pause(ms: number, signal: AbortSignal, clock: Clock): Promise<void> {
   await firstOf(new Promise(() => undefined), clock, ms, signal)
 }

@@ -1,7 +1,7 @@
 /**
- * Runs a share of the tasks. Workers are an ordinary consumer group on the topic of source offsets: whoever has the
- * partition that stands for a task runs it. Tasks go on during a rebalance; whoever takes over a source fences it, and
- * the tasks of a sink share their partitions by a group of their own.
+ * A connector worker. The workers form an ordinary consumer group on the source offset topic. Each task maps to a
+ * partition, and the worker that is assigned that partition runs the task. Tasks keep running during a rebalance: a
+ * source's new task fences the old one, and a sink's tasks coordinate through their own consumer group.
  */
 import type { Clock, Logger, Timer } from '../../common/ports.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -12,7 +12,7 @@ import type { ConfigValues } from '../../config/define.ts'
 import { checkConfig, type CheckedConfig, type Environment, resolveVariables } from './config.ts'
 import { type PlacedTask, placeTasks } from './placement.ts'
 import { loggerWithoutSecrets, restoreSecrets } from './secrets.ts'
-import type { Config, Texts } from './settings.ts'
+import type { Config, ResolvedConfig } from './settings.ts'
 import { runSink } from './sink-task.ts'
 import { runSource } from './source-task.ts'
 import {
@@ -28,81 +28,86 @@ import { TaskRunner } from './task-runner.ts'
 import { ConfigError, setting } from './types.ts'
 import { pause } from './waiting.ts'
 
-/** What a worker has, with the keys of Kafka Connect's workers. */
+/** The worker's settings, with the names that Kafka Connect workers use. */
 export const workerSettings = {
   ...stateSettings,
   'group.id': setting('string', 'connect-cluster', 'Workers with the same group share the connectors.'),
-  'session.timeout.ms': setting('int', '10000', 'After so long without a heartbeat, others take over.', { min: 1 }),
+  'session.timeout.ms': setting(
+    'int',
+    '10000',
+    "The time without a heartbeat after which other workers take over a worker's tasks.",
+    { min: 1 },
+  ),
 } as const
 
-/** Options fixed at start. */
+/** The options of a worker, which are fixed at startup. */
 export interface WorkerOptions {
   readonly settings: ConfigValues<typeof workerSettings>
-  /** Converters of connectors that name none. */
+  /** The default converter settings for connectors that specify none. */
   readonly defaults: Config
-  /** Address of its REST API. */
+  /** The address of the worker's REST API. */
   readonly workerId: string
   readonly environment: Environment
 }
 
-/** What a worker works with. */
-export interface WorkerPorts {
-  /** New connections, for whoever closes them. */
+/** Dependencies of a connector worker. */
+export interface WorkerDeps {
+  /** Opens a new client. The caller must close it. */
   connect(): Cluster
   readonly logger: Logger
   readonly clock: Clock
 }
 
-/** A rebalance mostly gives back what it revokes. */
+/** The delay before revoked tasks are stopped. A rebalance usually reassigns them to the same worker. */
 const revocationMs = 5000
-/** How often a task looks whether it is assigned again. */
+/** The interval at which a task that waits to start checks whether it is assigned to this worker again. */
 const assignmentMs = 200
 const fenced: ReadonlySet<KafkaError['code']> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
 
-/** Call `start` first. */
+/** Runs this worker's share of the tasks. `start` must be called first. */
 export class Worker {
   readonly state: ConnectState
   readonly options: WorkerOptions
   readonly cluster: Cluster
-  readonly #ports: WorkerPorts
+  readonly #deps: WorkerDeps
   readonly #assigned = new Set<number>()
   #placed: ReadonlyMap<string, PlacedTask> = new Map()
-  /** Also those that were stopped: they start again after their end, if they should run. */
+  /** The tasks, including stopped ones. A replacement starts only after its predecessor has finished. */
   readonly #tasks = new Map<string, { readonly revision: string; readonly runner: TaskRunner }>()
   #members: GroupConsumer | undefined
   #timer: Timer | undefined
   #isClosed = false
 
-  constructor(options: WorkerOptions, ports: WorkerPorts) {
+  constructor(options: WorkerOptions, deps: WorkerDeps) {
     this.options = options
-    this.#ports = ports
-    this.cluster = ports.connect()
-    const listener = { changed: () => this.#settle(), restart: (request: RestartRequest) => this.#restart(request) }
-    this.state = new ConnectState(this.cluster, options.settings, listener, ports.logger)
+    this.#deps = deps
+    this.cluster = deps.connect()
+    const listener = { changed: () => this.#reconcile(), restart: (request: RestartRequest) => this.#restart(request) }
+    this.state = new ConnectState(this.cluster, options.settings, listener, deps.logger)
   }
 
-  /** Throws KafkaError. */
+  /** Loads the shared state and joins the group. Throws KafkaError. */
   async start(): Promise<void> {
     await this.state.start()
     const revoked = (partitions: readonly NamedPartition[]): void => {
       for (const { partition } of partitions) this.#assigned.delete(partition)
       this.#timer?.cancel()
-      this.#timer = this.#ports.clock.after(revocationMs, () => this.#settle())
+      this.#timer = this.#deps.clock.after(revocationMs, () => this.#reconcile())
     }
     const members: GroupConsumer = new GroupConsumer(this.cluster, {
       groupId: this.options.settings['group.id'],
       topics: [this.options.settings['offset.storage.topic']],
-      // With the classic protocol the members choose how soon the others take over from one that was killed.
+      // The classic protocol lets members choose the session timeout, and thus how soon a crashed worker is replaced.
       protocol: 'classic',
       sessionTimeoutMs: this.options.settings['session.timeout.ms'],
       commits: 'manual',
       autoCommitMs: undefined,
       onAssigned: (partitions) => {
-        for (const each of partitions) {
-          members.pause(each)
-          this.#assigned.add(each.partition)
+        for (const assigned of partitions) {
+          members.pause(assigned)
+          this.#assigned.add(assigned.partition)
         }
-        this.#settle()
+        this.#reconcile()
       },
       onRevoked: revoked,
       onLost: revoked,
@@ -110,28 +115,28 @@ export class Worker {
     this.#members = members
   }
 
-  /** Adds or changes a connector. Throws ConfigError and KafkaError. */
+  /** Creates or updates a connector. Throws ConfigError and KafkaError. */
   async put(name: string, config: Config, target?: TargetState): Promise<StoredConnector> {
     const { state, options } = this
     await state.refresh()
     const stored = state.connectors.get(name)
-    const wanted: Config = { ...restoreSecrets(config, stored?.config ?? {}), name }
+    const newConfig: Config = { ...restoreSecrets(config, stored?.config ?? {}), name }
     if (name === '' || (config['name'] ?? name) !== name)
       throw new ConfigError(`The name "${name}" does not match "${config['name'] ?? ''}" in the config.`)
-    const { problems } = checkConfig({ ...options.defaults, ...wanted }, options.environment)
+    const { problems } = checkConfig({ ...options.defaults, ...newConfig }, options.environment)
     const count = `Connector configuration is invalid and contains the following ${problems.size} error(s):`
     if (problems.size > 0) throw new ConfigError([count, ...problems.values()].join('\n'))
     if (target !== undefined) await state.putTarget(name, target)
-    if (JSON.stringify(wanted) !== JSON.stringify(stored?.config)) await state.putConnector(name, wanted)
-    return { config: wanted, target: target ?? stored?.target ?? 'STARTED' }
+    if (JSON.stringify(newConfig) !== JSON.stringify(stored?.config)) await state.putConnector(name, newConfig)
+    return { config: newConfig, target: target ?? stored?.target ?? 'STARTED' }
   }
 
-  /** Resolves after `close`. Throws KafkaError if the worker cannot go on. */
+  /** Resolves after `close`. Rejects with a KafkaError if the worker cannot continue. */
   async ended(): Promise<void> {
     await Promise.race([this.#members?.next(), this.state.ended()])
   }
 
-  /** Ends the tasks, and leaves them to other workers. */
+  /** Stops the tasks and leaves the group, so that other workers take them over. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#timer?.cancel()
@@ -141,8 +146,8 @@ export class Worker {
     this.cluster.close()
   }
 
-  /** Starts and stops tasks, so that those run that should. */
-  #settle(): void {
+  /** Starts and stops tasks to match the current connectors and assignment. */
+  #reconcile(): void {
     if (this.#isClosed) return
     this.#placed = placeTasks(this.state.connectors, this.state.offsetPartitions)
     for (const [key, placed] of this.#placed) {
@@ -157,37 +162,37 @@ export class Worker {
 
   #begin(key: string, { name, task, connector }: PlacedTask, previous: Promise<void> | undefined): TaskRunner {
     const { options, state } = this
-    const { connect, clock } = this.#ports
+    const { connect, clock } = this.#deps
     const config = { ...options.defaults, ...connector.config }
-    let texts: Texts = new Map()
+    let texts: ResolvedConfig = new Map()
     let removeSecrets = (text: string): string => text
-    const logger = loggerWithoutSecrets(this.#ports.logger.child({ connector: name, task }), (text) =>
+    const logger = loggerWithoutSecrets(this.#deps.logger.child({ connector: name, task }), (text) =>
       removeSecrets(text),
     )
     const put = (status: Omit<TaskStatus, 'worker_id'>): void => {
-      // Its successor reports for itself.
+      // A stopped task must not overwrite the status of its successor.
       if (runner.isStopped) return
       state
         .putStatus(name, task, { ...status, worker_id: options.workerId })
-        .catch((error: unknown) => logger.warn({ reason: String(error) }, 'status not stored'))
+        .catch((error: unknown) => logger.warn({ reason: String(error) }, 'failed to store the task status'))
     }
-    /** Stays in the status until the task reports something else: it may soon fail in the same way. */
+    /** The last failure. It stays in the status until the task reports something else, since it may soon recur. */
     let failure: string | undefined
     const started = (): void => {
       logger.info({}, 'task started')
-      put({ state: 'RUNNING', ...(failure !== undefined && { detail: `started again after: ${failure}` }) })
+      put({ state: 'RUNNING', ...(failure !== undefined && { detail: `restarted after: ${failure}` }) })
     }
     const report = (detail: string): void => {
       failure = undefined
       put({ state: 'RUNNING', detail: removeSecrets(detail) })
-      // The other side may refuse a password that was changed in its file since the task began.
+      // Restart if a variable has changed. The task may be failing because its password file was updated.
       if (runner.isStopped || !haveChanged(texts, config, options.environment)) return
       void runner.stop()
-      this.#settle()
+      this.#reconcile()
     }
     const work = async (signal: AbortSignal): Promise<void> => {
       await previous
-      // During a rebalance tasks go on, but do not start: they would fence their successor.
+      // Running tasks continue during a rebalance, but none may start, because it could fence its successor.
       while (!signal.aborted && !this.#isMine(key)) await pause(assignmentMs, signal, clock)
       if (signal.aborted) return
       if (connector.target === 'PAUSED') return put({ state: 'PAUSED' })
@@ -199,7 +204,7 @@ export class Worker {
     }
     const runner: TaskRunner = new TaskRunner(work, clock, (error, retryMs) => {
       const trace = removeSecrets(errorText(error))
-      // Its successor runs, and reports for itself.
+      // A successor is running and reports its own status.
       if (error instanceof KafkaError && fenced.has(error.code)) return logger.warn({ reason: trace }, 'task fenced')
       logger.error({ reason: trace, retryMs }, 'task failed')
       failure = trace
@@ -209,12 +214,14 @@ export class Worker {
   }
 
   #restart({ name, onlyFailed, task }: RestartRequest): void {
-    for (const [key, each] of this.#placed) {
-      const isMeant =
-        task === undefined ? !onlyFailed || this.state.status(name, each.task)?.state === 'FAILED' : task === each.task
-      if (each.name === name && isMeant) void this.#tasks.get(key)?.runner.stop()
+    for (const [key, placed] of this.#placed) {
+      const isSelected =
+        task === undefined
+          ? !onlyFailed || this.state.status(name, placed.task)?.state === 'FAILED'
+          : task === placed.task
+      if (placed.name === name && isSelected) void this.#tasks.get(key)?.runner.stop()
     }
-    this.#settle()
+    this.#reconcile()
   }
 
   #isMine(key: string): boolean {
@@ -222,21 +229,21 @@ export class Worker {
   }
 }
 
-/** Throws ConfigError, and what the connector throws. */
+/** Runs a task. Throws ConfigError and errors from the connector. */
 async function runTask(checked: CheckedConfig, setup: TaskSetup, signal: AbortSignal): Promise<void> {
   const { connector, problems, unknown } = checked
   if (connector === undefined || problems.size > 0) throw new ConfigError([...problems.values()].join('\n'))
-  if (unknown.length > 0) setup.logger.warn({ keys: unknown }, 'these keys mean nothing to the connector')
+  if (unknown.length > 0) setup.logger.warn({ keys: unknown }, 'the connector ignores these unknown config keys')
   if (connector.kind === 'source') await runSource(connector, setup, signal)
   else await runSink(connector, setup, signal)
 }
 
-/** Whether variables of the config have other values than in these texts. */
-function haveChanged(texts: Texts, config: Config, environment: Environment): boolean {
+/** Returns whether the config's variables now resolve to different values than in `texts`. */
+function haveChanged(texts: ResolvedConfig, config: Config, environment: Environment): boolean {
   try {
     return [...resolveVariables(config, environment)].some(([key, value]) => texts.get(key) !== value)
   } catch {
-    return false // A file is being replaced.
+    return false // A referenced file is being replaced.
   }
 }
 

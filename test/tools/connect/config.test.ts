@@ -1,4 +1,4 @@
-/** Config files, variables, checks, and secrets. */
+/** Connector config files, variables, validation and secret redaction. */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -12,7 +12,7 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 const log = { 'connector.class': 'FileStreamSource', file: 'access.log', topic: 'access-log' }
 
-t.test('files as people have them', (t) => {
+t.test('parses properties files, and JSON files with and without the config wrapper', (t) => {
   const properties = 'name=access\n# a comment\nconnector.class=FileStreamSource\nfile=access.log\ntopic=access-log\n'
   const parsed = [
     ['a/x.properties', properties],
@@ -24,12 +24,12 @@ t.test('files as people have them', (t) => {
     assertMatch(t, config, log)
   }
   t.equal(parsed[2]?.config['tasks.max'], '1')
-  assertThrows(t, () => parseConnectorFile('x.json', '{'), /not JSON/)
-  assertThrows(t, () => parseConnectorFile('x.json', '{"a":{}}'), /"a" must be text/)
+  assertThrows(t, () => parseConnectorFile('x.json', '{'), /not valid JSON/)
+  assertThrows(t, () => parseConnectorFile('x.json', '{"a":{}}'), /"a" must be a string/)
   t.end()
 })
 
-t.test('a delimiter may be a tab', (t) => {
+t.test('accepts a tab as the CSV delimiter', (t) => {
   const { config } = parseConnectorFile('x.properties', 'file=x\ntopic=t \ncsv.delimiter=\\t\n')
   assertMatch(t, settingValues(fileSource.settings, new Map(Object.entries(config))), {
     'csv.delimiter': '\t',
@@ -38,7 +38,7 @@ t.test('a delimiter may be a tab', (t) => {
   t.end()
 })
 
-t.test('variables', async (t) => {
+t.test('resolves environment and file variables, and reports missing ones', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const path = join(folder, 'secrets.properties')
@@ -52,10 +52,10 @@ t.test('variables', async (t) => {
     ],
   )
   assertThrows(t, () => resolveVariables(config, {}), /a: the environment variable NAME is not set/)
-  assertThrows(t, () => resolveVariables({ a: '${file:/none:x}' }, {}), /there is no \/none:x/)
+  assertThrows(t, () => resolveVariables({ a: '${file:/none:x}' }, {}), /cannot read x from \/none/)
 })
 
-t.test('checks', (t) => {
+t.test('reports invalid settings and unknown keys', (t) => {
   assertMatch(t, checkConfig(log, {}), { problems: new Map(), unknown: [] })
   t.strictSame(checkConfig({ ...log, topics: 'x', fiel: 'y', 'config.action.reload': 'none' }, {}).unknown, [
     'topics',
@@ -75,7 +75,7 @@ t.test('checks', (t) => {
   t.end()
 })
 
-t.test('secrets', (t) => {
+t.test('redacts secrets from configs, messages and logs', (t) => {
   const config = {
     'connector.class': 'FileStreamSink',
     'connection.password': 'top secret',
@@ -92,7 +92,7 @@ t.test('secrets', (t) => {
     headers: '[hidden]',
     file: 'x',
   })
-  t.strictSame(restoreSecrets(shown, config), config, 'what was hidden stays as it is stored')
+  t.strictSame(restoreSecrets(shown, config), config, 'redacted values are restored from the stored config')
   const { removeSecrets } = checkConfig(config, { KEY: 'abcdef' })
   const text = 'login of a with hunter2 failed, top secret, abcdef'
   const cleaned = 'login of a with [hidden] failed, [hidden], [hidden]'

@@ -1,4 +1,4 @@
-/** Converters, with the bytes that Kafka Connect writes and reads. */
+/** Checks that converters read and write the same bytes as Kafka Connect. */
 import t from 'tap'
 import { makeConverter } from '../../../lib/tools/connect/converters.ts'
 import type { Data, Schema } from '../../../lib/tools/connect/types.ts'
@@ -9,7 +9,7 @@ const converter = (name: string, settings: Readonly<Record<string, string>> = {}
 const json = converter('org.apache.kafka.connect.json.JsonConverter')
 const plain = converter('')
 
-t.test('JSON with schemas has the form of JsonConverter', (t) => {
+t.test('reads and writes JSON with schemas in the format of JsonConverter', (t) => {
   const logical = (name: string) => ({ name: `org.apache.kafka.connect.data.${name}`, version: 1 })
   const schema: Schema = {
     type: 'struct',
@@ -45,7 +45,7 @@ t.test('JSON with schemas has the form of JsonConverter', (t) => {
     const expected = JSON.stringify({ schema, payload }).replace('"ID"', '9007199254740993')
     t.equal(String(bytes), expected)
     t.strictSame(json.decode(bytes).data, data)
-    t.strictSame(plain.decode(bytes).data, data, 'without a setting too')
+    t.strictSame(plain.decode(bytes).data, data, 'the default converter reads it too')
   }
   const price = { data: '12.50', schema: { type: 'bytes', ...logical('Decimal'), parameters: { scale: '2' } } } as const
   const numeric = { 'value.converter.schemas.enable': 'false', 'value.converter.decimal.format': 'NUMERIC' }
@@ -56,20 +56,20 @@ t.test('JSON with schemas has the form of JsonConverter', (t) => {
   t.equal(
     String(json.encode({ data: { id: 1 }, schema: unordered })),
     '{"schema":{"type":"struct","fields":[{"type":"int32","optional":false,"field":"id"}],"optional":false,"name":"Key"},"payload":{"id":1}}',
-    'the same bytes as from Kafka Connect, for the sake of partitions',
+    'the bytes match Kafka Connect, so keys map to the same partitions',
   )
   const row = {
     data: { price: '12.50' },
     schema: { type: 'struct', fields: [{ field: 'price', ...price.schema }] },
   } as const
-  t.equal(String(plain.encode(row)), '{"price":"12.50"}', 'readable without its schema')
+  t.equal(String(plain.encode(row)), '{"price":"12.50"}', 'the default converter writes decimals as readable strings')
   t.equal(json.encode({ data: null }), null)
-  t.strictSame(json.decode(Buffer.from('{"id":1}')).data, { id: 1 }, 'plain JSON is no error')
+  t.strictSame(json.decode(Buffer.from('{"id":1}')).data, { id: 1 }, 'plain JSON is accepted')
   assertThrows(t, () => json.decode(Buffer.from('text')), /is not valid JSON/)
   t.end()
 })
 
-t.test('text, bytes and JSON as they are', (t) => {
+t.test('passes text, bytes and schemaless JSON through unchanged', (t) => {
   const cases: readonly [string, Data][] = [
     ['text', 'text'],
     ['42', '42'],

@@ -1,6 +1,6 @@
 /**
- * Real database servers, where they are installed, with data below a temporary folder. DATABASE_BIN names the folder
- * with the programs of another version of PostgreSQL, MariaDB or MySQL.
+ * Starts real database servers, if they are installed, with their data in a temporary folder. DATABASE_BIN selects a
+ * folder with the binaries of another version of PostgreSQL, MariaDB or MySQL.
  */
 import { execFileSync } from 'node:child_process'
 import { chown } from 'node:fs/promises'
@@ -16,17 +16,17 @@ import { until } from '../../support/waiting.ts'
 /** A server that listens on loopback. */
 export interface DatabaseServer {
   readonly port: number
-  /** Of its first database, for the user that may do everything. */
+  /** The URL of the default database, with the superuser's credentials. */
   readonly url: string
-  /** A connection, for whoever closes it. */
+  /** Opens a connection. The caller must close it. */
   connect(): Promise<Database>
-  /** SIGKILL, and the same server again. */
+  /** Kills the server with SIGKILL and restarts it. */
   crash(): Promise<void>
   stop(): Promise<void>
 }
 
 const ports = Number(process.env['DATABASE_PORTS'] ?? 0)
-/** Ports are searched from DATABASE_PORTS on, if that is set; each process has ten of the next thousand. */
+/** If DATABASE_PORTS is set, ports are allocated from there. Each process gets ten of the next thousand. */
 let firstPort = ports === 0 ? 0 : ports + 10 * (process.pid % 100)
 
 async function nextPort(): Promise<number> {
@@ -34,20 +34,20 @@ async function nextPort(): Promise<number> {
   return port ?? freePort()
 }
 
-/** Servers refuse to run as root. */
+/** Returns the user to run a server as, because database servers refuse to run as root. */
 async function userFor(name: string): Promise<{ readonly uid?: number; readonly gid?: number }> {
   if (process.getuid?.() !== 0) return {}
   const { stdout } = await runChild('id', ['-u', name])
   return { uid: Number(stdout), gid: Number((await runChild('id', ['-g', name])).stdout) }
 }
 
-/** A program of DATABASE_BIN, if it is there. */
+/** Returns the path of a binary in DATABASE_BIN, if it exists. */
 function chosen(program: string): string | undefined {
   const path = join(process.env['DATABASE_BIN'] ?? '/none', program)
   return existsSync(path) ? path : undefined
 }
 
-/** Debian keeps them off the PATH. */
+/** Finds the folder of the PostgreSQL binaries, which Debian does not put on the PATH. */
 function postgresPrograms(): string | undefined {
   if (chosen('initdb') !== undefined) return process.env['DATABASE_BIN']
   try {
@@ -59,13 +59,13 @@ function postgresPrograms(): string | undefined {
 }
 
 const postgres = postgresPrograms()
-/** Of the server that `startPostgres` starts, such as 15; 0 without one. */
+/** The major version that `startPostgres` starts, such as 15, or 0 if PostgreSQL is not installed. */
 export const postgresVersion =
   postgres === undefined
     ? 0
     : Number(/ (\d+)/.exec(execFileSync(join(postgres, 'postgres'), ['--version'], { encoding: 'utf8' }))?.[1])
 
-/** Undefined where PostgreSQL is not installed. With a primary server, its replica. */
+/** Starts PostgreSQL, as a replica if `primary` is given. Returns undefined if it is not installed. */
 export async function startPostgres(primary?: DatabaseServer): Promise<DatabaseServer | undefined> {
   if (postgres === undefined) return undefined
   return startServer('postgres', (folder, port) => {
@@ -85,7 +85,7 @@ export async function startPostgres(primary?: DatabaseServer): Promise<DatabaseS
   })
 }
 
-/** Undefined where MariaDB is not installed. MySQL takes its place if DATABASE_BIN has that. */
+/** Starts MariaDB, or MySQL if DATABASE_BIN contains it. Returns undefined if neither is installed. */
 export async function startMariadb(): Promise<DatabaseServer | undefined> {
   const mysqld = chosen('mariadbd') === undefined ? chosen('mysqld') : undefined
   const program = mysqld ?? chosen('mariadbd') ?? 'mariadbd'
@@ -126,15 +126,15 @@ async function startServer(
   const { create, start, url } = commands(folder, port)
   const owner = await userFor(user)
   if (owner.uid !== undefined) await chown(folder, owner.uid, owner.gid ?? owner.uid)
-  // A server that starts deletes the temporary tables of others.
+  // Use a private TMPDIR, because a starting server deletes other servers' temporary tables.
   const options = { ...owner, cwd: folder, env: { ...process.env, TMPDIR: folder } }
   const created = await runChild(create[0] ?? '', create.slice(1), options)
-  if (created.code !== 0) throw new Error(`no database: ${created.stdout}${created.stderr}`)
+  if (created.code !== 0) throw new Error(`cannot initialize the database: ${created.stdout}${created.stderr}`)
   let child: Child | undefined
   const connect = () => openDatabase(parseAddress(url))
   const begin = (): Promise<void> =>
-    until(`${start[0]} answers`, async () => {
-      // After a crash its children may still hold the folder.
+    until(`${start[0]} accepts connections`, async () => {
+      // Retry the start, because after a crash the old child processes may still lock the data directory.
       if (child === undefined || child.ending() !== undefined)
         child = await startChild(start[0] ?? '', start.slice(1), { ...options, stdio: 'ignore' })
       const database = await connect().catch(() => undefined)

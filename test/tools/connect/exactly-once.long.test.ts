@@ -1,4 +1,4 @@
-/** Workers and tasks that are killed at any time: what promises exactly once loses nothing, and doubles nothing. */
+/** Kills workers and tasks at arbitrary points, and checks that exactly-once connectors lose and duplicate nothing. */
 import { appendFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -45,7 +45,7 @@ t.teardown(() => {
   return Promise.all([cluster.stop(), removeFolder(folder)])
 })
 
-t.test('two workers: the one that reads a file hangs; when it is back, the other is killed', async (t) => {
+t.test('a file source writes each line once when its worker hangs and the successor is then killed', async (t) => {
   const file = join(folder, 'numbers')
   const config = join(folder, 'numbers.properties')
   const own = join(folder, 'worker.properties')
@@ -55,7 +55,7 @@ t.test('two workers: the one that reads a file hangs; when it is back, the other
   const workers = [await startWorker(bootstrap, own, config), await startWorker(bootstrap, own)]
   const ownerBeside = (other?: WorkerProcess): Promise<WorkerProcess> =>
     until('a worker reads the file', async () => {
-      const asked = workers.find((each) => each !== other)
+      const asked = workers.find((candidate) => candidate !== other)
       const { json } = (await asked?.ask('GET', '/connectors/numbers/status')) ?? {}
       const [task] = (json as { tasks?: { state: string; worker_id: string }[] }).tasks ?? []
       const owner = workers.find(({ url }) => url.endsWith(task?.worker_id ?? '?'))
@@ -85,17 +85,17 @@ t.test('two workers: the one that reads a file hangs; when it is back, the other
   await Promise.all(workers.map(({ child }) => child.ended))
 })
 
-t.test('a sink that keeps offsets fails at any point', async (t) => {
+t.test('a sink that stores offsets writes each record once, wherever it fails', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const count = 3000
-  for (let at = 0; at < count; at += 100)
+  for (let start = 0; start < count; start += 100)
     await producer.send(
       'events',
-      Array.from({ length: 100 }, (_, each) => ({ value: String(at + each), partition: 0 })),
+      Array.from({ length: 100 }, (_, index) => ({ value: String(start + index), partition: 0 })),
     )
   await producer.close()
 
-  // What a database would hold: rows, and the offsets of the transaction that wrote them.
+  // These variables model a database: its rows, and the offsets of the transaction that wrote them.
   const rows: string[] = []
   let stored: Progress | undefined
   let writes = 0
@@ -133,7 +133,7 @@ t.test('a sink that keeps offsets fails at any point', async (t) => {
   )
 })
 
-t.test('large records become several writes', async (t) => {
+t.test('splits large records over several writes', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const value = Buffer.alloc(900_000)
   await producer.send(
@@ -150,10 +150,10 @@ t.test('large records become several writes', async (t) => {
     open: () =>
       Promise.resolve({
         async write(records) {
-          // Meanwhile more are fetched.
+          // Delay the first write, so that more records are fetched in the meantime.
           if (writes.length === 0) await new Promise((resolve) => setTimeout(resolve, 500))
           writes.push(records.length)
-          if (writes.reduce((sum, each) => sum + each) === 36) stop.abort()
+          if (writes.reduce((sum, size) => sum + size) === 36) stop.abort()
         },
         close: nothing,
       }),
@@ -166,10 +166,10 @@ t.test('large records become several writes', async (t) => {
   t.ok(Math.max(...writes) < 20, String(writes))
 })
 
-t.test('the next records are read while a sink writes', async (t) => {
+t.test('reads the next records while a sink is writing', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   await producer.send('ahead', { value: '{}', partition: 0 })
-  const refused: object[] = []
+  const rejected: object[] = []
   const written: unknown[] = []
   const stop = new AbortController()
   const definition = defineSink({
@@ -183,7 +183,7 @@ t.test('the next records are read while a sink writes', async (t) => {
           if (written.length > 1) return stop.abort()
           await producer.send('ahead', { value: 'no JSON', partition: 0 })
           await producer.send('ahead', { value: '[]', partition: 0 })
-          await until('the second record is refused', () => refused.length === 1)
+          await until('the second record is rejected', () => rejected.length === 1)
         },
         close: nothing,
       }),
@@ -194,14 +194,14 @@ t.test('the next records are read while a sink writes', async (t) => {
     ['value.converter', 'JsonConverter'],
     ['errors.tolerance', 'all'],
   ])
-  const logger = { ...silentLogger, warn: (fields: object) => void refused.push(fields) }
+  const logger = { ...silentLogger, warn: (fields: object) => void rejected.push(fields) }
   await runSink(definition, { ...task, name: 'ahead', texts, logger }, stop.signal)
   t.strictSame(written, [{}, []])
   await producer.close()
 })
 
 t.test(
-  'a sink is killed after it has committed: what it left out is a dead letter, what was deleted is logged',
+  'keeps the dead-letter record of a sink that is killed after its commit, and logs deleted records',
   async (t) => {
     const admin = new Admin({ bootstrapServers: bootstrap })
     await admin.alterGroupOffsets('connect-killed', [{ topic: 'events', partition: 0, nextOffset: 0 }])
@@ -233,44 +233,47 @@ t.test(
     ])
     const killed = { ...task, name: 'killed', texts, logger, connect: () => own }
     await runSink(definition, killed, stop.signal).catch(nothing)
-    t.strictSame(await within('a dead letter is there', valuesOf(bootstrap, 'refused', 1), 10_000), ['100'])
+    t.strictSame(await within('the dead-letter record arrives', valuesOf(bootstrap, 'refused', 1), 10_000), ['100'])
     assertMatch(t, warnings[0], { reason: /continues at offset 100 instead of 0/ })
   },
 )
 
-t.test('after a RetryError, what was rejected does not come again, and the status says why', async (t) => {
-  const writes: (readonly unknown[])[] = []
-  const details: string[] = []
-  const stop = new AbortController()
-  const definition = defineSink({
-    name: 'busy',
-    classes: [],
-    settings: {},
-    open: ({ reject, done }) =>
-      Promise.resolve({
-        async write(records) {
-          writes.push(records.map(({ value }) => value.data))
-          if (writes.length > 1) return stop.abort()
-          const [first, second] = records
-          if (first !== undefined) await reject(first, new Error('refused'))
-          if (second !== undefined) done(second)
-          throw new RetryError('the database is busy', { afterMs: 1 })
-        },
-      }),
-  })
-  const texts = new Map([
-    ['connector.class', 'busy'],
-    ['topics', 'events'],
-    ['errors.tolerance', 'all'],
-  ])
-  const report = (detail: string): void => void details.push(detail)
-  await runSink(definition, { ...task, name: 'busy', texts, report }, stop.signal)
-  t.ok((writes[0]?.length ?? 0) > 2)
-  t.strictSame(writes[1], writes[0]?.slice(2))
-  t.strictSame(details, ['the database is busy', ''])
-})
+t.test(
+  'does not redeliver rejected or written records after a RetryError, and reports the error in the status',
+  async (t) => {
+    const writes: (readonly unknown[])[] = []
+    const details: string[] = []
+    const stop = new AbortController()
+    const definition = defineSink({
+      name: 'busy',
+      classes: [],
+      settings: {},
+      open: ({ reject, done }) =>
+        Promise.resolve({
+          async write(records) {
+            writes.push(records.map(({ value }) => value.data))
+            if (writes.length > 1) return stop.abort()
+            const [first, second] = records
+            if (first !== undefined) await reject(first, new Error('refused'))
+            if (second !== undefined) done(second)
+            throw new RetryError('the database is busy', { afterMs: 1 })
+          },
+        }),
+    })
+    const texts = new Map([
+      ['connector.class', 'busy'],
+      ['topics', 'events'],
+      ['errors.tolerance', 'all'],
+    ])
+    const report = (detail: string): void => void details.push(detail)
+    await runSink(definition, { ...task, name: 'busy', texts, report }, stop.signal)
+    t.ok((writes[0]?.length ?? 0) > 2)
+    t.strictSame(writes[1], writes[0]?.slice(2))
+    t.strictSame(details, ['the database is busy', ''])
+  },
+)
 
-t.test('the status says which records were deleted before a sink had them', async (t) => {
+t.test('reports in the status that records were deleted before the sink consumed them', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const send = (...values: readonly string[]) =>
     producer.send(
@@ -314,26 +317,26 @@ t.test('the status says which records were deleted before a sink had them', asyn
   await Promise.all([producer.close(), admin.close()])
 })
 
-t.test('an offset behind the open transaction of another source is found', async (t) => {
+t.test("finds a source offset that was committed after another source's open transaction", async (t) => {
   const state = new ConnectState(shared, names, { changed: nothing, restart: nothing }, silentLogger)
   await state.start()
   const transactions = ['open', 'late'].map((name) => sourceTransactions(shared, 'w', name))
   const place = { filename: 'x' }
-  for (const each of transactions) {
-    const { topic, ...record } = state.offsetRecord('late', place, { position: transactions.indexOf(each) })
-    const producer = await each.begin()
+  for (const transaction of transactions) {
+    const { topic, ...record } = state.offsetRecord('late', place, { position: transactions.indexOf(transaction) })
+    const producer = await transaction.begin()
     await producer.append(topic, { ...record, partition: 0 })
     await producer.flush()
   }
   const [open, late] = transactions
   await late?.commit()
-  let found: unknown
+  let storedOffset: unknown
   const definition = defineSource({
     name: 'late',
     classes: [],
     settings: {},
     open(context) {
-      found = context.offset(place)
+      storedOffset = context.offset(place)
       return Promise.resolve({
         async *read() {
           yield await Promise.resolve([])
@@ -346,11 +349,11 @@ t.test('an offset behind the open transaction of another source is found', async
   await Promise.race([reading, new Promise((resolve) => setTimeout(resolve, 300))])
   await open?.abort()
   await reading
-  t.strictSame(found, { position: 1 })
+  t.strictSame(storedOffset, { position: 1 })
   state.close()
 })
 
-t.test('a task that is stopped while it starts has no status', async (t) => {
+t.test('stores no status for a task that is stopped while it is starting', async (t) => {
   const own = ['config', 'offset', 'status'].map((kind): [string, string] => [`${kind}.storage.topic`, `own-${kind}`])
   const settings = settingValues(workerSettings, new Map([...own, ['group.id', 'own']]))
   let connections = 0
@@ -377,7 +380,7 @@ t.test('a task that is stopped while it starts has no status', async (t) => {
   state.close()
 })
 
-t.test('a source whose task fails ends before it is closed', async (t) => {
+t.test('stops reading from a source before closing it when its task fails', async (t) => {
   const events: string[] = []
   const position = { partition: {}, offset: {} }
   const definition = defineSource({
@@ -403,7 +406,7 @@ t.test('a source whose task fails ends before it is closed', async (t) => {
   t.strictSame(events, ['ended', 'closed'])
 })
 
-t.test('a paused connector does not run while it is deleted', async (t) => {
+t.test('does not start a paused connector while deleting it', async (t) => {
   const targets: (string | undefined)[] = []
   const changed = (): void => void targets.push(state.connectors.get('paused')?.target)
   const state = new ConnectState(shared, names, { changed, restart: nothing }, silentLogger)

@@ -1,4 +1,4 @@
-/** Files as spreadsheets, Windows and programs write them. */
+/** Tests the file connectors with files from spreadsheets, Windows tools and applications. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -15,7 +15,7 @@ type Context = SourceContext<typeof fileSource.settings>
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 
-/** Reads a file until `count` values have come, or the source fails. */
+/** Reads a file until `count` values have arrived. Returns the error message if the source fails. */
 async function valuesOf(bytes: Buffer | string, settings: Partial<Context['config']>, count = 1) {
   const file = join(folder, 'file')
   await writeFile(file, bytes)
@@ -36,7 +36,7 @@ async function valuesOf(bytes: Buffer | string, settings: Partial<Context['confi
   const values: Data[] = []
   try {
     for await (const records of source.read(ended.signal)) {
-      values.push(...records.flatMap((each) => ('value' in each ? each.value.data : [])))
+      values.push(...records.flatMap((record) => ('value' in record ? record.value.data : [])))
       if (values.length >= count) break
     }
     return values
@@ -48,16 +48,20 @@ async function valuesOf(bytes: Buffer | string, settings: Partial<Context['confi
   }
 }
 
-t.test('CSV of spreadsheets', async (t) => {
+t.test('reads CSV files exported by spreadsheets', async (t) => {
   const anna = [{ id: '007', name: 'Müller; Anna', amount: '12,50' }]
   const semicolons = { format: 'csv', 'csv.delimiter': ';' }
   const text = 'id;name;amount\r\n007;"Müller; Anna";12,50\r\n'
-  t.strictSame(await valuesOf(`\uFEFF${text}`, semicolons), anna, 'a byte-order mark is no part of the first name')
+  t.strictSame(
+    await valuesOf(`\uFEFF${text}`, semicolons),
+    anna,
+    'a byte-order mark is not part of the first column name',
+  )
   t.strictSame(await valuesOf(Buffer.from(text, 'latin1'), { ...semicolons, encoding: 'windows-1252' }), anna)
   const euro = Buffer.from('price\n5 \x80\n', 'latin1')
   t.strictSame(await valuesOf(euro, { format: 'csv', encoding: 'windows-1252' }), [{ price: '5 €' }])
   const spaced = 'id, name \n,\n  \n1,Ann\n'
-  t.strictSame(await valuesOf(spaced, { format: 'csv' }), [{ id: '1', name: 'Ann' }], 'empty rows are no records')
+  t.strictSame(await valuesOf(spaced, { format: 'csv' }), [{ id: '1', name: 'Ann' }], 'empty rows are skipped')
   t.strictSame(
     await valuesOf('id,name\n1,5" pipe\n2,"a ""b"",\nc"\n3,x\n', { format: 'csv' }, 3),
     [
@@ -65,44 +69,51 @@ t.test('CSV of spreadsheets', async (t) => {
       { id: '2', name: 'a "b",\nc' },
       { id: '3', name: 'x' },
     ],
-    'a quote inside a field hides no line end',
+    'a quote inside an unquoted field does not hide a line break',
   )
 })
 
-t.test('what cannot be read is an error that names the setting', async (t) => {
+t.test('explains why a file cannot be read, and names the setting to change', async (t) => {
   const latin = Buffer.from('id,name\n1,José\n', 'latin1')
   t.equal(
     await valuesOf(latin, { format: 'csv' }),
     'FILE has a line that is not UTF-8: set encoding=windows-1252, or convert the file: 1,Jos\uFFFD',
   )
-  t.equal(await valuesOf('a;b\n1;2\n', { format: 'csv' }), 'FILE has a first line without ",": set csv.delimiter=;.')
+  t.equal(
+    await valuesOf('a;b\n1;2\n', { format: 'csv' }),
+    'FILE has a header line without the delimiter ",": set csv.delimiter=;.',
+  )
   t.equal(
     await valuesOf('a,b\n1,2,3\n', { format: 'csv' }),
-    'FILE has a line with 3 fields, but the first line names 2: 1,2,3',
+    'FILE has a line with 3 fields, but the header has 2: 1,2,3',
   )
   t.equal(await valuesOf('{"a":1\n', { format: 'ndjson' }), 'FILE has a line that is not JSON: {"a":1')
 })
 
-t.test('CSV as it should not be', async (t) => {
+t.test('handles CSV with a sep= line, duplicate columns, an unclosed quote or UTF-16', async (t) => {
   const csv = { format: 'csv' }
   t.strictSame(await valuesOf('sep=;\r\nid;name\r\n1;"a;b"\r\n', csv), [{ id: '1', name: 'a;b' }])
   const twice = await valuesOf('id,name,name\n1,Ann,Lee\n', csv)
-  t.strictSame(twice, [{ id: '1', name: 'Ann', name_2: 'Lee' }], 'two columns of one name')
+  t.strictSame(twice, [{ id: '1', name: 'Ann', name_2: 'Lee' }], 'duplicate column names are numbered')
   t.equal(
     await valuesOf('id,size\n1,"5 inches\n2,"6"\n3,"7"\n', csv, 3),
-    'FILE has a quote that nothing closes: 1,"5 inches',
-    'a quote that swallows other rows',
+    'FILE has an unclosed quote: 1,"5 inches',
+    'an unclosed quote does not swallow the following rows',
   )
   t.equal(await valuesOf(Buffer.from('\uFEFFid\n1\n', 'utf16le'), csv), 'FILE is UTF-16: convert it to UTF-8.')
 })
 
-t.test('lines and NDJSON of Windows', async (t) => {
+t.test('reads lines and NDJSON with Windows line breaks and a byte-order mark', async (t) => {
   t.strictSame(await valuesOf('\uFEFFone\r\n\r\ntwo\r\n', {}, 3), ['one', '', 'two'])
   const json = '\uFEFF{"a":1}\r\n\r\n{"a":2}'
-  t.strictSame(await valuesOf(json, { format: 'ndjson' }, 2), [{ a: 1 }, { a: 2 }], 'the last object needs no line end')
+  t.strictSame(
+    await valuesOf(json, { format: 'ndjson' }, 2),
+    [{ a: 1 }, { a: 2 }],
+    'the last object needs no line break',
+  )
 })
 
-t.test('a sink adds whole lines, and waits while the disk is full', async (t) => {
+t.test('the sink appends whole lines, and asks for a retry when the disk is full', async (t) => {
   const write = async (path: string): Promise<void> => {
     const sink = await fileSink.open({
       ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },
@@ -118,5 +129,5 @@ t.test('a sink adds whole lines, and waits while the disk is full', async (t) =>
   await write(path)
   t.equal(await readFile(path, 'utf8'), 'name,id\nAda,1\n')
   if (process.platform !== 'linux') return void t.pass('a full disk', { skip: 'only Linux has /dev/full' })
-  await assertRejects(t, write('/dev/full'), { name: 'RetryError', message: /^\/dev\/full cannot be written: ENOSPC/ })
+  await assertRejects(t, write('/dev/full'), { name: 'RetryError', message: /^Cannot write to \/dev\/full: ENOSPC/ })
 })

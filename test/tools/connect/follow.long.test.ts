@@ -1,6 +1,6 @@
 /**
- * A table of PostgreSQL through a topic into another table, while workers, nodes and the database are killed in turn.
- * In the end both tables are equal. It prints rows per second; ROWS sets the size of the table.
+ * Replicates a PostgreSQL table through a topic into another table while workers, nodes and the database are killed in
+ * turn. Both tables must be equal at the end. The test prints rows per second; ROWS sets the table size.
  */
 import t from 'tap'
 import { startCluster } from '../../support/cluster-processes.ts'
@@ -38,7 +38,7 @@ const sink = {
   'delete.enabled': 'true',
 }
 
-/** Inserts, updates and deletes until `isDone`; goes on after the database was killed. */
+/** Inserts, updates and deletes rows until `isDone`, reconnecting after the database is killed. */
 async function change(server: DatabaseServer, isDone: () => boolean): Promise<number> {
   let changes = 0
   let next = 10 * rows
@@ -62,7 +62,7 @@ async function change(server: DatabaseServer, isDone: () => boolean): Promise<nu
         await new Promise((resolve) => setTimeout(resolve, 50))
       }
     } catch {
-      // It was killed.
+      // The database was killed.
     } finally {
       await database.close().catch(() => undefined)
     }
@@ -70,7 +70,7 @@ async function change(server: DatabaseServer, isDone: () => boolean): Promise<nu
   return changes
 }
 
-/** Number and checksum of all rows. */
+/** Returns a table's row count and checksum. */
 async function stateOf(server: DatabaseServer, name: string): Promise<string> {
   const database = await server.connect()
   const { rows } = await database
@@ -84,79 +84,83 @@ async function stateOf(server: DatabaseServer, name: string): Promise<string> {
 const server = await startPostgres()
 t.teardown(() => server?.stop())
 
-t.test('kills', { skip: server === undefined && 'PostgreSQL is not installed' }, async (t) => {
-  if (server === undefined) return
-  const database = await server.connect()
-  await database.run(`create table items ${table}`)
-  await database.run(`create table copies ${table}`)
-  await database.run(`insert into items select id, ${newRow}, repeat('x', 100) from generate_series(1, ${rows}) id`)
-  await database.close()
-
-  const cluster = await startCluster()
-  t.teardown(() => cluster.end())
-  const bootstrap = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
-  const workers = [await startWorker(bootstrap), await startWorker(bootstrap)]
-  t.teardown(() => workers.forEach(({ child }) => child.process.kill('SIGKILL')))
-
-  const begun = performance.now()
-  const login = { 'database.hostname': '127.0.0.1', 'database.port': String(server.port) }
-  t.equal((await workers[0]!.ask('PUT', '/connectors/items/config', { ...source, ...login })).status, 201)
-  t.equal(
-    (await workers[0]!.ask('PUT', '/connectors/copies/config', { ...sink, 'connection.url': server.url })).status,
-    201,
-  )
-  const count = async (): Promise<number> => {
+t.test(
+  'the copy of a table converges while workers, nodes and the database are killed',
+  { skip: server === undefined && 'PostgreSQL is not installed' },
+  async (t) => {
+    if (server === undefined) return
     const database = await server.connect()
-    const result = await database.run('select count(*) as n from copies').finally(() => database.close())
-    return Number(result.rows[0]?.['n'])
-  }
-  const log = (): string => workers.map(({ child }) => child.stderr().slice(-3000)).join('\n')
-  await until(
-    `${rows} rows are copied`,
-    async () => {
-      await new Promise((resolve) => setTimeout(resolve, 200))
-      return (await count()) === rows
-    },
-    60_000 + rows,
-  ).catch((error: unknown) => {
-    throw new Error(`${String(error)}\n${log()}`)
-  })
-  const snapshotSeconds = (performance.now() - begun) / 1000
-  t.comment(`${rows} rows in ${snapshotSeconds.toFixed(1)} s: ${Math.round(rows / snapshotSeconds)} rows/s`)
+    await database.run(`create table items ${table}`)
+    await database.run(`create table copies ${table}`)
+    await database.run(`insert into items select id, ${newRow}, repeat('x', 100) from generate_series(1, ${rows}) id`)
+    await database.close()
 
-  let isDone = false
-  const changing = change(server, () => isDone)
-  const end = performance.now() + seconds * 1000
-  let kills = 0
-  while (performance.now() < end) {
-    await new Promise((resolve) => setTimeout(resolve, killEveryMs))
-    const turn = kills++ % 3
-    const which = Math.floor(kills / 3)
-    if (turn === 0) {
-      const at = which % workers.length
-      workers[at]!.child.process.kill('SIGKILL')
-      await workers[at]!.child.ended
-      workers[at] = await startWorker(bootstrap)
-    } else if (turn === 1) {
-      const node = cluster.nodes[which % cluster.nodes.length]!
-      await node.kill()
-      await node.start()
-    } else await server.crash()
-  }
-  isDone = true
-  const changes = await changing
-  const wanted = await stateOf(server, 'items')
-  const caughtUpFrom = performance.now()
-  await until(
-    `both tables are equal: ${wanted}`,
-    async () => {
-      await new Promise((resolve) => setTimeout(resolve, 200))
-      return (await stateOf(server, 'copies')) === wanted
-    },
-    200_000,
-  ).catch((error: unknown) => {
-    throw new Error(`${String(error)}\n${log()}`)
-  })
-  const behind = ((performance.now() - caughtUpFrom) / 1000).toFixed(1)
-  t.comment(`${changes} changes, ${kills} kills; equal ${behind} s after the last change: ${wanted}`)
-})
+    const cluster = await startCluster()
+    t.teardown(() => cluster.end())
+    const bootstrap = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
+    const workers = [await startWorker(bootstrap), await startWorker(bootstrap)]
+    t.teardown(() => workers.forEach(({ child }) => child.process.kill('SIGKILL')))
+
+    const begun = performance.now()
+    const login = { 'database.hostname': '127.0.0.1', 'database.port': String(server.port) }
+    t.equal((await workers[0]!.ask('PUT', '/connectors/items/config', { ...source, ...login })).status, 201)
+    t.equal(
+      (await workers[0]!.ask('PUT', '/connectors/copies/config', { ...sink, 'connection.url': server.url })).status,
+      201,
+    )
+    const count = async (): Promise<number> => {
+      const database = await server.connect()
+      const result = await database.run('select count(*) as n from copies').finally(() => database.close())
+      return Number(result.rows[0]?.['n'])
+    }
+    const log = (): string => workers.map(({ child }) => child.stderr().slice(-3000)).join('\n')
+    await until(
+      `${rows} rows are copied`,
+      async () => {
+        await new Promise((resolve) => setTimeout(resolve, 200))
+        return (await count()) === rows
+      },
+      60_000 + rows,
+    ).catch((error: unknown) => {
+      throw new Error(`${String(error)}\n${log()}`)
+    })
+    const snapshotSeconds = (performance.now() - begun) / 1000
+    t.comment(`${rows} rows in ${snapshotSeconds.toFixed(1)} s: ${Math.round(rows / snapshotSeconds)} rows/s`)
+
+    let isDone = false
+    const changing = change(server, () => isDone)
+    const end = performance.now() + seconds * 1000
+    let kills = 0
+    while (performance.now() < end) {
+      await new Promise((resolve) => setTimeout(resolve, killEveryMs))
+      const turn = kills++ % 3
+      const which = Math.floor(kills / 3)
+      if (turn === 0) {
+        const index = which % workers.length
+        workers[index]!.child.process.kill('SIGKILL')
+        await workers[index]!.child.ended
+        workers[index] = await startWorker(bootstrap)
+      } else if (turn === 1) {
+        const node = cluster.nodes[which % cluster.nodes.length]!
+        await node.kill()
+        await node.start()
+      } else await server.crash()
+    }
+    isDone = true
+    const changes = await changing
+    const expected = await stateOf(server, 'items')
+    const caughtUpFrom = performance.now()
+    await until(
+      `both tables are equal: ${expected}`,
+      async () => {
+        await new Promise((resolve) => setTimeout(resolve, 200))
+        return (await stateOf(server, 'copies')) === expected
+      },
+      200_000,
+    ).catch((error: unknown) => {
+      throw new Error(`${String(error)}\n${log()}`)
+    })
+    const behind = ((performance.now() - caughtUpFrom) / 1000).toFixed(1)
+    t.comment(`${changes} changes, ${kills} kills; equal ${behind} s after the last change: ${expected}`)
+  },
+)

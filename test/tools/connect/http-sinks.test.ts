@@ -1,4 +1,4 @@
-/** The HTTP and search sinks with servers that are busy, refuse some records, or lose their connections. */
+/** Tests the HTTP and search sinks against servers that are overloaded, reject records or drop connections. */
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import t from 'tap'
@@ -16,10 +16,10 @@ interface Request {
   readonly body: string
 }
 
-type Answer = { readonly status: number; readonly body?: string; readonly headers?: Record<string, string> }
+type Reply = { readonly status: number; readonly body?: string; readonly headers?: Record<string, string> }
 
-/** A server that keeps what it gets, and answers as told. `undefined` cuts the connection. */
-async function serve(t: Tap, answer: (request: Request, number: number) => Answer | undefined) {
+/** Starts a server that records its requests. If `respond` returns undefined, the connection is dropped. */
+async function serve(t: Tap, respond: (request: Request, number: number) => Reply | undefined) {
   const requests: Request[] = []
   const server = createServer((message, response) => {
     const chunks: Buffer[] = []
@@ -28,9 +28,9 @@ async function serve(t: Tap, answer: (request: Request, number: number) => Answe
       const body = Buffer.concat(chunks).toString()
       const request = { line: `${message.method} ${message.url}`, headers: message.headers, body }
       requests.push(request)
-      const wanted = answer(request, requests.length)
-      if (wanted === undefined) message.socket.destroy()
-      else response.writeHead(wanted.status, wanted.headers).end(wanted.body)
+      const reply = respond(request, requests.length)
+      if (reply === undefined) message.socket.destroy()
+      else response.writeHead(reply.status, reply.headers).end(reply.body)
     })
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -40,7 +40,7 @@ async function serve(t: Tap, answer: (request: Request, number: number) => Answe
 
 type Tap = Pick<typeof t, 'teardown'>
 
-/** Writes as a task does, but without pauses: after a RetryError, what is neither done nor rejected comes again. */
+/** Opens a sink and retries its writes like a task, but without backoff. */
 async function open(definition: SinkDefinition, config: Readonly<Record<string, string>>) {
   const rejected: string[] = []
   const left = new Set<SinkRecord>()
@@ -72,7 +72,7 @@ async function open(definition: SinkDefinition, config: Readonly<Record<string, 
     rejected,
     write: (...records: readonly SinkRecord[]) => {
       left.clear()
-      for (const each of records) left.add(each)
+      for (const pending of records) left.add(pending)
       return write()
     },
   }
@@ -82,7 +82,7 @@ function record(offset: number, key: Data, value: Data): SinkRecord {
   return { topic: 'Alerts', partition: 0, offset, timestamp: 0, key: { data: key }, value: { data: value } }
 }
 
-t.test('each record is a request, and retries follow what the server asks for', async (t) => {
+t.test('sends one request per record, and retries after 429 and a dropped connection', async (t) => {
   const server = await serve(t, (_, number) =>
     number === 1 ? { status: 429, headers: { 'retry-after': '0' } } : number === 2 ? undefined : { status: 200 },
   )
@@ -104,14 +104,14 @@ t.test('each record is a request, and retries follow what the server asks for', 
   })
 })
 
-t.test('a refused batch is sent again one by one', async (t) => {
+t.test('resends a rejected batch record by record', async (t) => {
   const server = await serve(t, ({ body }) => ({ status: body.includes('bad') ? 400 : 204 }))
   const { write, rejected } = await open(httpSink, {
     'http.api.url': server.url,
     'batch.max.size': '3',
     'batch.json.as.array': 'true',
   })
-  await write(...['a', 'bad', 'c', 'd'].map((name, at) => record(at, null, { name })), record(4, '..', null))
+  await write(...['a', 'bad', 'c', 'd'].map((name, index) => record(index, null, { name })), record(4, '..', null))
   t.strictSame(
     server.requests.map(({ body }) => body),
     [
@@ -125,7 +125,7 @@ t.test('a refused batch is sent again one by one', async (t) => {
   assertMatch(t, rejected, [/^1: POST .* 400/])
 })
 
-t.test('what was sent before a failure is not sent again', async (t) => {
+t.test('does not resend records that were accepted before a failure', async (t) => {
   const server = await serve(t, (_, number) => ({ status: number === 2 ? 503 : 200 }))
   const { write } = await open(httpSink, { 'http.url': server.url })
   await write(record(0, null, 'a'), record(1, null, 'b'))
@@ -135,7 +135,7 @@ t.test('what was sent before a failure is not sent again', async (t) => {
   )
 })
 
-t.test('tokens of OAuth are fetched, and again when they end', async (t) => {
+t.test('fetches an OAuth token, and a new one when it expires', async (t) => {
   let token = 0
   const server = await serve(t, ({ line, headers }) => {
     if (line === 'POST /token') return { status: 200, body: `{"access_token":"t${++token}"}` }
@@ -152,7 +152,7 @@ t.test('tokens of OAuth are fetched, and again when they end', async (t) => {
   t.equal(server.requests.length, 4)
 })
 
-t.test('search: keys are documents, and only busy operations are sent again', async (t) => {
+t.test('the search sink uses keys as document ids, and retries only throttled operations', async (t) => {
   const server = await serve(t, ({ body }, number) => {
     const operations = body.split('\n').filter((line) => /^{"(index|delete)"/.test(line))
     const items = operations.map((line) => {
@@ -192,17 +192,20 @@ t.test('search: keys are documents, and only busy operations are sent again', as
     body: /^{"index":{"_index":"alerts","_id":"busy"[^\n]*\n{"id":2}\n$/,
   })
   t.equal(server.requests.length, 2)
-  t.strictSame(rejected, ['9: Only objects can be documents.', '7: {"type":"some_error"}'])
+  t.strictSame(rejected, [
+    '9: The record value must be an object to be indexed as a document.',
+    '7: {"type":"some_error"}',
+  ])
 })
 
-t.test('an address that refuses everything is a pause, not a fault of the records', async (t) => {
+t.test('retries instead of rejecting records when the endpoint rejects every request', async (t) => {
   const server = await serve(t, (_, number) => ({ status: [403, 404, 302][number - 1] ?? 200 }))
   const { write, rejected } = await open(httpSink, { 'http.url': server.url, 'batch.max.size': '10' })
   await write(record(0, null, 'a'), record(1, null, 'b'))
   t.strictSame([server.requests.length, server.requests[3]?.body, rejected], [4, 'a\nb\n', []])
 })
 
-t.test('search: what is wrong with an index or one key costs no other document', async (t) => {
+t.test('the search sink loses no other documents when an index is blocked or one key is too long', async (t) => {
   const blocked = {
     type: 'cluster_block_exception',
     reason: 'index [alerts] blocked by: [FORBIDDEN/8/index write (api)]',
@@ -210,10 +213,10 @@ t.test('search: what is wrong with an index or one key costs no other document',
   const stream = { type: 'illegal_argument_exception', reason: 'only write ops with an op_type of create are allowed' }
   const server = await serve(t, ({ body }, number) => {
     const lines = body.trim().split('\n')
-    // Elasticsearch refuses the whole request.
+    // Elasticsearch rejects the whole request.
     if (lines.some((line) => line.includes('long'.repeat(150)))) return { status: 400, body: 'id is too long' }
     const items = lines
-      .filter((_, at) => at % 2 === 0)
+      .filter((_, index) => index % 2 === 0)
       .map((line) =>
         number < 5
           ? { index: { status: 403, error: blocked } }

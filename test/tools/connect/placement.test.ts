@@ -1,13 +1,17 @@
-/** How workers share tasks, with the ranges of partitions that their group gives them. */
+/** Tests how tasks are distributed over workers, given the partition ranges that the group assigns. */
 import t from 'tap'
 import { assignRanges } from '../../../lib/client/consumer/range-assignor.ts'
 import { placeTasks } from '../../../lib/tools/connect/placement.ts'
 
 const partitions = 25
 
-/** The tasks of each worker. */
+/** Returns the tasks of each worker. */
 function shares(connectors: Readonly<Record<string, number>>, workers: number): readonly string[][] {
-  const members = Array.from({ length: workers }, (_, at) => ({ memberId: `${at}`, instanceId: null, topics: ['t'] }))
+  const members = Array.from({ length: workers }, (_, index) => ({
+    memberId: `${index}`,
+    instanceId: null,
+    topics: ['t'],
+  }))
   const owned = [...assignRanges(members, new Map([['t', partitions]])).values()]
   const stored = Object.entries(connectors).map(([name, tasks]) => {
     const config = { 'connector.class': 'file-sink', 'tasks.max': String(tasks) }
@@ -23,7 +27,7 @@ function shares(connectors: Readonly<Record<string, number>>, workers: number): 
 t.test('no worker is idle while another has two tasks', (t) => {
   for (let workers = 1; workers <= 8; workers++)
     for (let tasks = 1; tasks <= 30; tasks++) {
-      const names = Object.fromEntries(Array.from({ length: tasks }, (_, at) => [`c${at}`, 1]))
+      const names = Object.fromEntries(Array.from({ length: tasks }, (_, index) => [`c${index}`, 1]))
       const counts = shares(names, workers).map(({ length }) => length)
       if (Math.min(...counts) === 0 && Math.max(...counts) > 1) t.fail(`${tasks} tasks: ${counts.join(' ')}`)
     }
@@ -33,12 +37,12 @@ t.test('no worker is idle while another has two tasks', (t) => {
       ['a/0', 'b/0'],
       ['c/0', 'a/1'],
     ],
-    'tasks of one sink are far apart',
+    'the tasks of one sink run on different workers',
   )
   t.end()
 })
 
-t.test('a new connector moves few tasks', (t) => {
+t.test('adding a connector moves few existing tasks', (t) => {
   const before = { b: 1, c: 1, d: 1, e: 1, f: 1, g: 1 }
   const moved = shares({ a: 1, ...before }, 3).flatMap((tasks, worker) =>
     tasks.filter((task) => task !== 'a/0' && !shares(before, 3)[worker]?.includes(task)),

@@ -1,6 +1,7 @@
 /**
- * `node dist-test/tools/connect/planted-bugs.bench.js` plants bugs in the connectors, and says which of them random
- * tables find. Arguments select them by name. Each takes some seconds, so no test runs it.
+ * `node dist-test/tools/connect/planted-bugs.bench.js` plants bugs in the connectors and reports which of them the
+ * random-table test detects. Arguments select bugs by name. Each takes several seconds, so this is not part of the
+ * suite.
  */
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -10,30 +11,46 @@ import type { roundTrip } from './round-trip.ts'
 
 const postgres = 'lib/tools/connect/connectors/postgres'
 const mutants: Readonly<Record<string, readonly [file: string, find: string, replace: string]>> = {
-  'microseconds are thousandths': [
+  'microseconds are padded like milliseconds': [
     `${postgres}/times.ts`,
     "text.slice(9).padEnd(6, '0')",
     "text.slice(9).padEnd(3, '0')",
   ],
-  'money is never owed': [`${postgres}/values.ts`, "(text.startsWith('-') ? '-' : '')", "''"],
-  'long values get lost with the key': [
+  'money loses its sign': [`${postgres}/values.ts`, "(text.startsWith('-') ? '-' : '')", "''"],
+  'unchanged large values are lost when the key changes': [
     `${postgres}/events.ts`,
-    'isNews || (before !== undefined && this.idOf(before) !== this.idOf(after))',
-    'isNews',
+    'mayBeUnseen || (before !== undefined && this.idOf(before) !== this.idOf(after))',
+    'mayBeUnseen',
   ],
-  'the old key stays': [`${postgres}/events.ts`, "(row.kind === 'd' || isMoved)", "(row.kind === 'd')"],
-  'keys are always primary': [
+  'a key change does not delete the old key': [
+    `${postgres}/events.ts`,
+    "(row.kind === 'd' || isMoved)",
+    "(row.kind === 'd')",
+  ],
+  'the replica identity index is ignored': [
     `${postgres}/recorder.ts`,
-    'identity.length === 0 ? (known?.keys ?? [])',
-    'identity.length >= 0 ? (known?.keys ?? []).map(() => "id")',
+    'identity.length === 0 ? (current?.keys ?? [])',
+    'identity.length >= 0 ? (current?.keys ?? []).map(() => "id")',
   ],
-  'partitions have topics of their own': [`${postgres}/capture.ts`, '...(table.ancestors ?? [])', ''],
-  'years before Christ are one off': [`${postgres}/times.ts`, 'isBeforeChrist ? 1 - year', 'isBeforeChrist ? -year'],
-  'there is no 24:00': [`${postgres}/times.ts`, 'return seconds * 1_000_000', 'return (seconds % 86_400) * 1_000_000'],
-  'bits are turned around': [`${postgres}/values.ts`, ", 'hex').reverse()", ", 'hex')"],
-  'lists have no nulls': [`${postgres}/values.ts`, 'value === null ? null : read', "value === null ? 'NULL' : read"],
-  'placeholders of bytes are values': [`${postgres}/placeholder.ts`, 'return data.equals(bytes)', 'return false'],
-  'long values become null in an upsert': [
+  'partitions get their own topics': [`${postgres}/capture.ts`, '...(table.ancestors ?? [])', ''],
+  'BC years are off by one': [`${postgres}/times.ts`, 'isBc ? 1 - year', 'isBc ? -year'],
+  '24:00 becomes 00:00': [
+    `${postgres}/times.ts`,
+    'return seconds * 1_000_000',
+    'return (seconds % 86_400) * 1_000_000',
+  ],
+  'bit strings have the wrong byte order': [`${postgres}/values.ts`, ", 'hex').reverse()", ", 'hex')"],
+  'nulls in arrays become strings': [
+    `${postgres}/values.ts`,
+    'value === null ? null : read',
+    "value === null ? 'NULL' : read",
+  ],
+  'binary placeholders are written as values': [
+    `${postgres}/placeholder.ts`,
+    'return data.equals(bytes)',
+    'return false',
+  ],
+  'unchanged large values become null in an upsert': [
     'lib/tools/connect/connectors/sql/table.ts',
     'isKept ? unchanged',
     'isKept ? null',
@@ -42,10 +59,10 @@ const mutants: Readonly<Record<string, readonly [file: string, find: string, rep
 
 const server = await startPostgres()
 if (server === undefined) throw new Error('PostgreSQL is not installed.')
-const wanted = process.argv.slice(2)
+const names = process.argv.slice(2)
 let seed = Number(process.env['SEED'] ?? 1)
-let found = 0
-const chosen = Object.entries(mutants).filter(([name]) => wanted.length === 0 || wanted.includes(name))
+let detected = 0
+const chosen = Object.entries(mutants).filter(([name]) => names.length === 0 || names.includes(name))
 for (const [name, [file, find, replace]] of chosen) {
   const outfile = resolve(`dist-test/mutants/round-trip-${seed}.js`)
   const options = { entryPoints: ['test/tools/connect/round-trip.ts'], outfile, packages: 'external' as const }
@@ -60,9 +77,9 @@ for (const [name, [file, find, replace]] of chosen) {
         return String(error)
       },
     )
-  if (what !== undefined) found++
+  if (what !== undefined) detected++
   console.log(`${what === undefined ? 'SURVIVES' : 'found   '} ${name}: ${what?.slice(0, 200) ?? ''}`)
 }
-console.log(`${found} of ${chosen.length} found`)
+console.log(`${detected} of ${chosen.length} found`)
 await server.stop()
-process.exit(found === chosen.length ? 0 : 1)
+process.exit(detected === chosen.length ? 0 : 1)

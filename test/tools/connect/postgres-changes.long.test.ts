@@ -1,4 +1,4 @@
-/** Changes of a real PostgreSQL: snapshot, replication, and what happens when either side is killed. */
+/** Tests change data capture on a real PostgreSQL: snapshots, streaming, and crashes of either side. */
 import t from 'tap'
 import { postgresChanges } from '../../../lib/tools/connect/connectors/postgres-changes.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
@@ -14,13 +14,13 @@ t.teardown(() => server?.stop())
 
 const needed = { skip: server === undefined && 'PostgreSQL is not installed' }
 
-t.test('PostgreSQL', needed, async (t) => {
+t.test('captures the rows and changes of a PostgreSQL database', needed, async (t) => {
   if (server === undefined) return
   const database = await server.connect()
   const run = (sql: string) => database.run(sql)
   t.teardown(() => database.close())
 
-  await t.test('rows and changes become events', async (t) => {
+  await t.test('converts existing rows and changes to events', async (t) => {
     await run(`create table orders (id int primary key, note text, price numeric(10,2), at timestamp, zoned timestamptz,
       day date, tags text[], doc jsonb, raw bytea, big bigint, ok boolean, secret text)`)
     await run(`insert into orders values (1, 'first', 12.5, '2026-12-23 19:00:00.123456', '2026-12-23 20:00:00+01', '2026-12-23',
@@ -75,7 +75,7 @@ t.test('PostgreSQL', needed, async (t) => {
     await task.stop()
   })
 
-  await t.test('kills lose and double nothing', async (t) => {
+  await t.test('loses and duplicates no changes when the task or the server is killed', async (t) => {
     await run('create table counted (id int primary key, large text)')
     await run("insert into counted select id, 'x' from generate_series(1, 9000) id")
     const config = { 'table.include.list': 'public.counted', 'slot.name': 'counted', 'publication.name': 'counted' }
@@ -94,8 +94,8 @@ t.test('PostgreSQL', needed, async (t) => {
       return new Set([...early, ...task.records].map(({ key }) => JSON.stringify(key.data))).size === expected
     })
     await until(
-      'their insertions came as well',
-      () => task.records.filter((each) => payload(each)?.['op'] === 'c').length === 10,
+      'the inserts have been streamed too',
+      () => task.records.filter((record) => payload(record)?.['op'] === 'c').length === 10,
     )
     const begun = task.records.length
     await server.crash()
@@ -106,10 +106,10 @@ t.test('PostgreSQL', needed, async (t) => {
     const ids = task.records.slice(begun).map(({ key }) => (key.data as { id: number }).id)
     t.strictSame(
       ids,
-      Array.from({ length: 12_000 }, (_, at) => 10_001 + at),
+      Array.from({ length: 12_000 }, (_, index) => 10_001 + index),
     )
 
-    // A transaction that is larger than a batch, of which only a part was stored.
+    // Stop in the middle of a transaction that is larger than a batch.
     const last = new SourceTask(server)
     last.offset = task.offset
     await again.run("insert into counted select id, 'x' from generate_series(30001, 60000) id")
@@ -123,23 +123,23 @@ t.test('PostgreSQL', needed, async (t) => {
     await rest.stop()
     t.strictSame(
       [...last.records, ...rest.records].map(({ key }) => (key.data as { id: number }).id),
-      Array.from({ length: 30_000 }, (_, at) => 30_001 + at),
+      Array.from({ length: 30_000 }, (_, index) => 30_001 + index),
     )
     await again.close()
   })
 })
 
-t.test('a wrong expression is named', needed, async (t) => {
+t.test('reports invalid and unmatched table patterns', needed, async (t) => {
   if (server === undefined) return
   const wrong = new SourceTask(server).start({ 'table.include.list': 'public.(orders' })
   await assertRejects(t, wrong, { name: 'ConfigError', message: /^table\.include\.list: / })
   const texts = taskTexts(server, { 'table.include.list': 'public.order' })
   assertMatch(t, await postgresChanges.examine?.(settingValues(postgresChanges.settings, texts)), {
-    'table.include.list': 'table.include.list: no table is called public.order; did you mean public.orders?',
+    'table.include.list': 'table.include.list: no table matches public.order; did you mean public.orders?',
   })
 })
 
-t.test('large rows come a few at a time, in the snapshot and later', needed, async (t) => {
+t.test('delivers large rows in small batches, both in the snapshot and in the stream', needed, async (t) => {
   if (server === undefined) return
   const database = await server.connect()
   const run = (sql: string) => database.run(sql)
@@ -158,7 +158,7 @@ t.test('large rows come a few at a time, in the snapshot and later', needed, asy
   await database.close()
 })
 
-t.test('a snapshot that Debezium has not ended begins again', needed, async (t) => {
+t.test('restarts a snapshot that Debezium left incomplete', needed, async (t) => {
   if (server === undefined) return
   const database = await server.connect()
   await database.run('create table moved (id int primary key)')
@@ -176,7 +176,7 @@ t.test('a snapshot that Debezium has not ended begins again', needed, async (t) 
   await database.close()
 })
 
-t.test('a snapshot whose slot was lost begins again', needed, async (t) => {
+t.test('restarts a snapshot whose replication slot was invalidated', needed, async (t) => {
   if (server === undefined) return
   const database = await server.connect()
   const run = (sql: string) => database.run(sql)
@@ -190,7 +190,7 @@ t.test('a snapshot whose slot was lost begins again', needed, async (t) => {
   await run("update kept set note = 'new' where id = 1")
   await run("alter system set max_slot_wal_keep_size = '1MB'")
   await run('select pg_reload_conf()')
-  await until('the server drops its log', async () => {
+  await until('the server has invalidated the slot', async () => {
     await run('create table if not exists filler (id int)')
     await run('insert into filler values (1)')
     await run('select pg_switch_wal()')
@@ -208,7 +208,7 @@ t.test('a snapshot whose slot was lost begins again', needed, async (t) => {
 })
 
 t.test(
-  'generated columns that are published',
+  'captures generated columns if the publication includes them',
   { skip: postgresVersion < 18 && 'only from PostgreSQL 18 on' },
   async (t) => {
     if (server === undefined) return
@@ -233,7 +233,7 @@ t.test(
   },
 )
 
-t.test('what the server does not send is looked up, left out or named', needed, async (t) => {
+t.test('looks up, skips or reports values that the server does not send', needed, async (t) => {
   if (server === undefined) return
   const database = await server.connect()
   const run = async (...statements: readonly string[]) => {
@@ -304,13 +304,13 @@ t.test('what the server does not send is looked up, left out or named', needed, 
   t.ok(sold > 0)
   t.strictSame(changes('bought'), [])
   const unsent =
-    'PostgreSQL does not send customer of rows that are deleted or get another key: alter table "far"."bought" replica identity full.'
+    'PostgreSQL does not send customer for rows that are deleted or change their key: alter table "far"."bought" replica identity full.'
   t.strictSame(task.rejected, [unsent, unsent])
   assertMatch(
     t,
     task.reports.at(-1),
-    containing('table.include.list: no table is called far.sails; did you mean far.sales?'),
+    containing('table.include.list: no table matches far.sails; did you mean far.sales?'),
   )
-  assertMatch(t, task.reports.at(-1), containing('"far"."coded" was truncated: copies keep its rows'))
+  assertMatch(t, task.reports.at(-1), containing('"far"."coded" was truncated, but downstream copies keep its rows'))
   await database.close()
 })

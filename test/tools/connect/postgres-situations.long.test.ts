@@ -1,4 +1,4 @@
-/** What people report of connectors that read PostgreSQL's log: each lost rows, or stood still without a word. */
+/** Scenarios reported for other PostgreSQL CDC connectors, in which they lost rows or got stuck without any message. */
 import t, { type Test } from 'tap'
 import type { Database } from '../../../lib/tools/connect/connectors/sql/database.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
@@ -14,7 +14,7 @@ t.teardown(() => server?.stop())
 type Run = (...statements: readonly string[]) => Promise<void>
 type Config = Readonly<Record<string, string>>
 
-/** A test with a connection. The slot and the publication have its name. */
+/** Declares a test with a database connection. `name` is used for both the slot and the publication. */
 function situation(
   title: string,
   name: string,
@@ -32,7 +32,7 @@ function situation(
   })
 }
 
-/** Connections that have just ended may still have it. */
+/** Drops a slot, retrying while a connection that has just closed still holds it. */
 async function dropSlot(run: Run, name: string): Promise<void> {
   const drop = () =>
     run(`select pg_drop_replication_slot('${name}')`).then(
@@ -42,7 +42,7 @@ async function dropSlot(run: Run, name: string): Promise<void> {
   await until(`slot ${name} is free`, drop)
 }
 
-/** Rows that were read or changed, as "r 1". */
+/** Summarizes a task's events as operation and field value, such as "r 1". */
 const rowsOf = ({ records }: SourceTask, field = 'id'): readonly string[] =>
   records.flatMap((record) => {
     const event = payload(record)
@@ -50,73 +50,81 @@ const rowsOf = ({ records }: SourceTask, field = 'id'): readonly string[] =>
     return event === null ? [] : [event['op'], row?.[field]].join(' ')
   })
 
-situation('a slot that was made anew, and a log that was restored', 'anew', async (t, run, config, server) => {
-  await run('create table anew (id int primary key)', 'insert into anew values (1)')
-  const all = { ...config, 'table.include.list': 'public.anew' }
-  const task = new SourceTask(server)
-  await task.start(all)
-  await task.has(1)
-  await run('insert into anew values (2)')
-  await task.has(2)
-  await task.stop()
-  const startWith = async (offset: SourceTask['offset'], more: Config = {}) => {
-    const next = new SourceTask(server)
-    next.offset = offset
-    await next.start({ ...all, ...more })
-    return next
-  }
-  const ahead = await startWith({ ...task.offset, lsn: Number(task.offset?.['lsn']) + 1e9 })
-  await assertRejects(t, ahead.has(1), {
-    name: 'ConfigError',
-    message: /log ends before the last change that was copied/,
-  })
-  const other = await startWith({ ...task.offset, server: '1' })
-  await assertRejects(t, other.has(1), /another server than before/)
-  await run('insert into anew values (3)')
-  await dropSlot(run, 'anew')
-  await run("select pg_create_logical_replication_slot('anew', 'pgoutput')", 'insert into anew values (4)')
-  await assertRejects(
-    t,
-    (await startWith(task.offset)).has(1),
-    /are lost with the replication slot anew: it was made anew/,
-  )
-  const again = await startWith(task.offset, { 'snapshot.mode': 'when_needed' })
-  await again.has(5)
-  await again.stop()
-  t.strictSame(rowsOf(again), ['r 1', 'r 2', 'r 3', 'r 4', 'c 4'])
-  await dropSlot(run, 'anew')
-  await run("select pg_create_logical_replication_slot('anew', 'test_decoding')")
-  await assertRejects(
-    t,
-    (await startWith(undefined)).has(1),
-    /slot anew is for test_decoding .*: set another slot.name/,
-  )
-})
+situation(
+  'detects lost changes after a slot is recreated or a backup is restored',
+  'recreated',
+  async (t, run, config, server) => {
+    await run('create table recreated (id int primary key)', 'insert into recreated values (1)')
+    const all = { ...config, 'table.include.list': 'public.recreated' }
+    const task = new SourceTask(server)
+    await task.start(all)
+    await task.has(1)
+    await run('insert into recreated values (2)')
+    await task.has(2)
+    await task.stop()
+    const startWith = async (offset: SourceTask['offset'], more: Config = {}) => {
+      const next = new SourceTask(server)
+      next.offset = offset
+      await next.start({ ...all, ...more })
+      return next
+    }
+    const ahead = await startWith({ ...task.offset, lsn: Number(task.offset?.['lsn']) + 1e9 })
+    await assertRejects(t, ahead.has(1), {
+      name: 'ConfigError',
+      message: /WAL ends before the last captured change/,
+    })
+    const other = await startWith({ ...task.offset, server: '1' })
+    await assertRejects(t, other.has(1), /a different server than before/)
+    await run('insert into recreated values (3)')
+    await dropSlot(run, 'recreated')
+    await run("select pg_create_logical_replication_slot('recreated', 'pgoutput')", 'insert into recreated values (4)')
+    await assertRejects(
+      t,
+      (await startWith(task.offset)).has(1),
+      /replication slot recreated, so changes have been lost: the slot was recreated/,
+    )
+    const again = await startWith(task.offset, { 'snapshot.mode': 'when_needed' })
+    await again.has(5)
+    await again.stop()
+    t.strictSame(rowsOf(again), ['r 1', 'r 2', 'r 3', 'r 4', 'c 4'])
+    await dropSlot(run, 'recreated')
+    await run("select pg_create_logical_replication_slot('recreated', 'test_decoding')")
+    await assertRejects(
+      t,
+      (await startWith(undefined)).has(1),
+      /slot recreated is for test_decoding .*\. Set a different slot.name/,
+    )
+  },
+)
 
-situation('a replica that takes over without the last changes', 'failover', async (t, run, config, server) => {
-  await run('create table owned (id int primary key)', 'insert into owned values (1)')
-  const all = { ...config, 'table.include.list': 'public.owned' }
-  const task = new SourceTask(server)
-  await task.start(all)
-  await task.has(1)
-  const replica = await startPostgres(server)
-  if (replica === undefined) return
-  const database = await replica.connect()
-  await database.run('select pg_promote()')
-  await run('insert into owned values (2)')
-  await task.has(2)
-  await task.stop()
-  await database.run("select pg_create_logical_replication_slot('failover', 'pgoutput')")
-  await database.run('insert into owned select generate_series(10, 9999)')
-  const next = new SourceTask(replica)
-  next.offset = task.offset
-  await next.start(all)
-  await assertRejects(t, next.has(1), /a replica has taken over that lacks the last changes that were copied/)
-  await database.close()
-  await replica.stop()
-})
+situation(
+  'detects a failover to a replica that is missing the last changes',
+  'failover',
+  async (t, run, config, server) => {
+    await run('create table owned (id int primary key)', 'insert into owned values (1)')
+    const all = { ...config, 'table.include.list': 'public.owned' }
+    const task = new SourceTask(server)
+    await task.start(all)
+    await task.has(1)
+    const replica = await startPostgres(server)
+    if (replica === undefined) return
+    const database = await replica.connect()
+    await database.run('select pg_promote()')
+    await run('insert into owned values (2)')
+    await task.has(2)
+    await task.stop()
+    await database.run("select pg_create_logical_replication_slot('failover', 'pgoutput')")
+    await database.run('insert into owned select generate_series(10, 9999)')
+    const next = new SourceTask(replica)
+    next.offset = task.offset
+    await next.start(all)
+    await assertRejects(t, next.has(1), /a replica was promoted that is missing the last captured changes/)
+    await database.close()
+    await replica.stop()
+  },
+)
 
-situation('tables that the config has later are read', 'later', async (t, run, config, server) => {
+situation('takes a snapshot of tables that are added to the config later', 'later', async (t, run, config, server) => {
   await run('create table early (id int primary key)', 'create table late (id int primary key)')
   await run('insert into early values (1)', 'insert into late values (2)')
   const task = new SourceTask(server)
@@ -134,7 +142,7 @@ situation('tables that the config has later are read', 'later', async (t, run, c
   t.strictSame(rowsOf(next), ['r 2', 'c 3', 'c 4'])
 })
 
-situation('tables that are made anew and renamed while they are followed', 'swap', async (t, run, config, server) => {
+situation('takes a snapshot of a table that is swapped in by a rename', 'swap', async (t, run, config, server) => {
   for (const mode of ['all_tables', 'filtered']) {
     const own = { 'publication.autocreate.mode': mode, 'publication.name': mode, 'slot.name': mode }
     await run('create table swapped (id int primary key)', 'insert into swapped values (1)')
@@ -148,7 +156,7 @@ situation('tables that are made anew and renamed while they are followed', 'swap
       'alter table next rename to swapped',
       "insert into swapped values (2, 'new')",
     )
-    const notes = () => new Set(rowsOf(task, 'note').filter((each) => each.endsWith('new'))).size
+    const notes = () => new Set(rowsOf(task, 'note').filter((row) => row.endsWith('new'))).size
     await task.until(
       'all rows of the new table',
       () => notes() > 0 && rowsOf(task).includes('r 1') && new Set(rowsOf(task)).has('r 2'),
@@ -157,48 +165,60 @@ situation('tables that are made anew and renamed while they are followed', 'swap
     await task.stop()
     await run('drop table swapped, previous', `drop publication ${mode}`)
   }
-  t.pass('both were read')
-})
-
-situation('applications may change tables without a key', 'keyless', async (t, run, config, server) => {
-  await run('create table keyless (id int)', 'create table untouched (id int)')
-  await run('insert into keyless values (1)', 'insert into untouched values (1)')
-  const task = new SourceTask(server)
-  await task.start({ ...config, 'table.include.list': 'public.keyless' })
-  await task.has(1)
-  await run(
-    'insert into keyless values (2)',
-    'update keyless set id = 3',
-    'delete from keyless',
-    'delete from untouched',
-  )
-  await task.has(2)
-  await task.stop()
-  t.strictSame(rowsOf(task), ['r 1', 'c 2'])
-  assertMatch(t, task.reports.join('\n'), /"public"."keyless" has no key, so only its new rows are copied: alter table/)
-})
-
-situation('the status names the transaction that it waits for', 'waiting', async (t, run, config, server) => {
-  await run('create table waiting (id int primary key)')
-  const other = await server.connect()
-  await other.run('begin')
-  await other.run('insert into waiting values (1)')
-  const task = new SourceTask(server)
-  await task.start({ ...config, 'table.include.list': 'public.waiting' })
-  await task.until(
-    'a reason',
-    () => /waits for the open transaction of process \d+ \(samsa\)/.test(task.reports.join()),
-    60_000,
-  )
-  await other.run('commit')
-  await task.has(1)
-  await task.stop()
-  await other.close()
-  t.strictSame(rowsOf(task), ['r 1'])
+  t.pass('the new table was captured in both publication modes')
 })
 
 situation(
-  'limits and policies for applications do not hold for snapshots',
+  'does not prevent applications from updating tables without a key',
+  'keyless',
+  async (t, run, config, server) => {
+    await run('create table keyless (id int)', 'create table untouched (id int)')
+    await run('insert into keyless values (1)', 'insert into untouched values (1)')
+    const task = new SourceTask(server)
+    await task.start({ ...config, 'table.include.list': 'public.keyless' })
+    await task.has(1)
+    await run(
+      'insert into keyless values (2)',
+      'update keyless set id = 3',
+      'delete from keyless',
+      'delete from untouched',
+    )
+    await task.has(2)
+    await task.stop()
+    t.strictSame(rowsOf(task), ['r 1', 'c 2'])
+    assertMatch(
+      t,
+      task.reports.join('\n'),
+      /"public"."keyless" has no key, so only its new rows are copied: alter table/,
+    )
+  },
+)
+
+situation(
+  'reports the open transaction that blocks the creation of the slot',
+  'waiting',
+  async (t, run, config, server) => {
+    await run('create table waiting (id int primary key)')
+    const other = await server.connect()
+    await other.run('begin')
+    await other.run('insert into waiting values (1)')
+    const task = new SourceTask(server)
+    await task.start({ ...config, 'table.include.list': 'public.waiting' })
+    await task.until(
+      'a reason',
+      () => /waiting for the open transaction of process \d+ \(samsa\)/.test(task.reports.join()),
+      60_000,
+    )
+    await other.run('commit')
+    await task.has(1)
+    await task.stop()
+    await other.close()
+    t.strictSame(rowsOf(task), ['r 1'])
+  },
+)
+
+situation(
+  'ignores statement timeouts, and does not take a partial snapshot under row-level security',
   'limits',
   async (t, run, config, server) => {
     await run(
@@ -222,16 +242,18 @@ situation(
     const own = { 'slot.name': 'hidden', 'publication.name': 'hidden', 'table.include.list': 'public.hidden' }
     await reader.start({ ...own, 'database.user': 'reader' })
     await reader.until('a reason', () =>
-      reader.reports.join().includes('the database refuses: query would be affected by row-level security'),
+      reader.reports
+        .join()
+        .includes('the database rejected the request: query would be affected by row-level security'),
     )
-    t.strictSame(rowsOf(reader), [], 'no row instead of some')
+    t.strictSame(rowsOf(reader), [], 'no rows are captured instead of only the visible ones')
     await run('alter role reader bypassrls')
     await reader.has(2)
     await reader.stop()
   },
 )
 
-situation('types and keys that change', 'changing', async (t, run, config, server) => {
+situation('follows changes to column types, names and primary keys', 'changing', async (t, run, config, server) => {
   await run("create type mood as enum ('calm')", 'create table changing (id int primary key, mood mood, n int)')
   await run("insert into changing values (1, 'calm', 1)")
   const task = new SourceTask(server)
@@ -264,30 +286,34 @@ situation('types and keys that change', 'changing', async (t, run, config, serve
   )
 })
 
-situation('rows that changed and went before a snapshot came to them', 'gone', async (t, run, config, server) => {
-  await run(
-    'create table gone_a (id int primary key)',
-    'create table gone_b (id int primary key, n int, note text not null)',
-    'alter table gone_b alter note set storage external',
-    'insert into gone_a values (1)',
-    "insert into gone_b select id, 0, repeat('x', 5000) from generate_series(2, 4) id",
-  )
-  const all = { ...config, 'table.include.list': 'public.gone_a,public.gone_b' }
-  const task = new SourceTask(server)
-  await task.start(all, 1)
-  await task.has(1)
-  await task.stop()
-  // PostgreSQL does not send the note again, and the task has not stored it.
-  await run('update gone_b set n = 1', 'delete from gone_b where id = 2', 'update gone_b set id = 5 where id = 3')
-  const next = new SourceTask(server)
-  next.offset = task.offset
-  await next.start(all)
-  await run('insert into gone_a values (6)')
-  await next.until('the last row', () => rowsOf(next).includes('c 6'), 60_000)
-  await next.stop()
-  const notes = next.records.flatMap((record) => {
-    const row = payload(record)?.['after'] as { readonly id: number; readonly note?: string } | null | undefined
-    return row?.note === undefined ? [] : [`${row.id} ${row.note.length}`]
-  })
-  t.strictSame([...new Set(notes)].sort(), ['4 5000', '5 5000'], 'each row is whole')
-})
+situation(
+  'emits only complete rows for changes made before the snapshot reached their table',
+  'gone',
+  async (t, run, config, server) => {
+    await run(
+      'create table gone_a (id int primary key)',
+      'create table gone_b (id int primary key, n int, note text not null)',
+      'alter table gone_b alter note set storage external',
+      'insert into gone_a values (1)',
+      "insert into gone_b select id, 0, repeat('x', 5000) from generate_series(2, 4) id",
+    )
+    const all = { ...config, 'table.include.list': 'public.gone_a,public.gone_b' }
+    const task = new SourceTask(server)
+    await task.start(all, 1)
+    await task.has(1)
+    await task.stop()
+    // PostgreSQL does not resend the unchanged note, and the task has never read it.
+    await run('update gone_b set n = 1', 'delete from gone_b where id = 2', 'update gone_b set id = 5 where id = 3')
+    const next = new SourceTask(server)
+    next.offset = task.offset
+    await next.start(all)
+    await run('insert into gone_a values (6)')
+    await next.until('the last row', () => rowsOf(next).includes('c 6'), 60_000)
+    await next.stop()
+    const notes = next.records.flatMap((record) => {
+      const row = payload(record)?.['after'] as { readonly id: number; readonly note?: string } | null | undefined
+      return row?.note === undefined ? [] : [`${row.id} ${row.note.length}`]
+    })
+    t.strictSame([...new Set(notes)].sort(), ['4 5000', '5 5000'], 'every row is complete')
+  },
+)

@@ -1,6 +1,6 @@
-/** Types of PostgreSQL with values, and statements for a table of each. */
+/** Sample values for each PostgreSQL type, and the statements that create and change one table per type. */
 
-/** Types that tables below use; the extensions come with the server. */
+/** Creates the custom types that the tables use. The extensions ship with the server. */
 export const setup = [
   'create extension if not exists citext',
   'create extension if not exists hstore',
@@ -14,7 +14,7 @@ export const setup = [
   'create domain moment as timestamp(3)',
 ]
 
-/** A type with values as text: two ordinary ones, then others. */
+/** A type with sample values as text: two ordinary values followed by edge cases. */
 export type TypeCase = readonly [type: string, first: string, second: string, ...others: string[]]
 
 export const types: readonly TypeCase[] = [
@@ -161,23 +161,23 @@ export const types: readonly TypeCase[] = [
   ['pair[]', '{"(1,\\"a b\\")",NULL}', '{}'],
 ]
 
-/** Name of the table for a type. */
-export const tableOf = (at: number): string => `type_${String(at).padStart(2, '0')}`
+/** Returns the name of the table for the type at this index. */
+export const tableOf = (index: number): string => `type_${String(index).padStart(2, '0')}`
 
 const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`
 
-/** Before the snapshot: a table with a value and a null. */
-export function creation([type, first]: TypeCase, at: number): readonly string[] {
-  const table = tableOf(at)
+/** Returns the statements to run before the snapshot. They create a table with one value and one null. */
+export function creation([type, first]: TypeCase, index: number): readonly string[] {
+  const table = tableOf(index)
   return [
     `create table ${table} (id int primary key, v ${type}, n int)`,
     `insert into ${table} values (1, ${literal(first)}, 0), (2, null, 0)`,
   ]
 }
 
-/** After it: changes of every kind, and other values. */
-export function operations([, first, second, ...others]: TypeCase, at: number): readonly string[] {
-  const table = tableOf(at)
+/** Returns the statements to run after the snapshot: every kind of change, and the edge cases. */
+export function operations([, first, second, ...others]: TypeCase, index: number): readonly string[] {
+  const table = tableOf(index)
   return [
     `insert into ${table} values (3, ${literal(second)}, 0), (4, null, 0)`,
     `update ${table} set v = ${literal(second)} where id = 1`,
@@ -190,6 +190,6 @@ export function operations([, first, second, ...others]: TypeCase, at: number): 
     `update ${table} set n = 2 where id = 6`,
     `delete from ${table} where id = 6`,
     'commit',
-    ...others.map((value, at) => `insert into ${table} values (${at + 7}, ${literal(value)}, 0)`),
+    ...others.map((value, position) => `insert into ${table} values (${position + 7}, ${literal(value)}, 0)`),
   ]
 }

@@ -1,4 +1,4 @@
-/** Configs from public documentation, and those of docs/connect.md, run by a worker as they are but for addresses. */
+/** Runs configs from public documentation and from docs/connect.md in a worker, changing only their addresses. */
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -28,7 +28,7 @@ process.env['SHOP_PASSWORD'] = 'secret'
 const worker = await startWorker(bootstrap)
 const producer = new Producer({ bootstrapServers: bootstrap, allowAutoTopicCreation: true })
 
-/** Bodies by path; `_bulk` gets the answer that it needs. */
+/** The requests that the mock server has received. It responds to all of them like a successful `_bulk` request. */
 const received: { readonly path: string; readonly login: string | undefined; readonly body: string }[] = []
 const server = createServer((request, response) => {
   const chunks: Buffer[] = []
@@ -70,8 +70,8 @@ async function add({ name, config, unknown = [] }: PublishedConfig): Promise<voi
       .replace(/PG_HOST|PG_PORT|PG|MYSQL|HTTP|FOLDER|127.0.0.1:5432|^5432$/, (word) => addresses[word] ?? word)
       .replace(/http:..127.0.0.1:(8000|9200)/, http),
   ])
-  const answer = await worker.ask('POST', '/connectors', { name, config: Object.fromEntries(own) as object })
-  t.equal(answer.status, 201, JSON.stringify(answer.json))
+  const response = await worker.ask('POST', '/connectors', { name, config: Object.fromEntries(own) as object })
+  t.equal(response.status, 201, JSON.stringify(response.json))
   await until(`${name} runs\n${worker.child.stderr()}`, async () => {
     const { json } = await worker.ask('GET', `/connectors/${name}/status`)
     return JSON.stringify(json).includes('"tasks":[{"id":0,"state":"RUNNING"')
@@ -79,36 +79,36 @@ async function add({ name, config, unknown = [] }: PublishedConfig): Promise<voi
   const warnings = worker.child
     .stderr()
     .split('\n')
-    .filter((line) => line.includes('mean nothing') && line.includes(`"${name}"`))
-  // A task that is started again gives its warning again.
+    .filter((line) => line.includes('unknown config keys') && line.includes(`"${name}"`))
+  // A restarted task repeats its warning.
   const [warning, ...others] = new Set(warnings.map((line) => /"keys":\[.*?\]/.exec(line)?.[0]))
   t.strictSame(others, [])
   for (const key of unknown) assertMatch(t, warning, containing(key))
   if (unknown.length === 0) t.equal(warning, undefined)
 }
 
-/** Runs a query until it gives these rows. */
+/** Polls a query until it returns these rows. */
 async function hasRows(url: string, sql: string, rows: readonly object[]): Promise<void> {
-  let found: unknown
+  let actual: unknown
   await until(
     `${sql} gives ${JSON.stringify(rows)}\n${worker.child.stderr()}`,
     async () => {
       const database = await openDatabase(parseAddress(url))
-      found = (await database.run(sql).catch(() => undefined))?.rows
+      actual = (await database.run(sql).catch(() => undefined))?.rows
       await database.close()
-      return JSON.stringify(found) === JSON.stringify(rows)
+      return JSON.stringify(actual) === JSON.stringify(rows)
     },
     30_000,
   ).catch((error: unknown) => {
-    throw new Error(`${String(error)}, not ${JSON.stringify(found)}`)
+    throw new Error(`${String(error)}, not ${JSON.stringify(actual)}`)
   })
 }
 
 const page = await readFile('docs/connect.md', 'utf8')
-/** The examples of docs/connect.md, by name. */
+/** The example configs in docs/connect.md, keyed by connector name. */
 const examples = new Map(
   Array.from(page.matchAll(/^```json\n([^]*?)^```/gm), ([, text = '']) => JSON.parse(text) as PublishedConfig).map(
-    (each) => [each.name, each],
+    (example) => [example.name, example],
   ),
 )
 async function addExample(name: string): Promise<void> {
@@ -123,11 +123,11 @@ const withSchema = (fields: readonly object[], payload: object | null): string =
 const send = (topic: string, ...records: readonly { readonly key?: string; readonly value: string | null }[]) =>
   producer.send(
     topic,
-    records.map((each) => ({ ...each, partition: 0 })),
+    records.map((record) => ({ ...record, partition: 0 })),
   )
 const isReceived = (path: string, part: string): Promise<unknown> =>
   until(`${path} gets ${part}\n${worker.child.stderr()}`, () =>
-    received.find((each) => each.path === path && each.body.includes(part)),
+    received.find((request) => request.path === path && request.body.includes(part)),
   )
 
 const row = [
@@ -152,7 +152,7 @@ await send(
   { key: key(2), value: null },
 )
 
-t.test('files, SQLite, HTTP and searches', async (t) => {
+t.test('runs published configs of the file, SQLite, HTTP and search sinks', async (t) => {
   await send('connect-test', { value: 'foo' })
   await add(published.fileSink)
   await until(
@@ -186,69 +186,78 @@ t.test('files, SQLite, HTTP and searches', async (t) => {
   )
 })
 
-t.test('docs/connect.md: HTTP and searches', async () => {
+t.test('runs the HTTP and search examples in docs/connect.md', async () => {
   await send('alerts', { value: '{"alert":1}' })
   await addExample('hook')
   await isReceived('/hook', '{"alert":1}')
   await addExample('search')
 })
 
-t.test('PostgreSQL', { skip: postgres === undefined && 'PostgreSQL is not installed' }, async (t) => {
-  if (postgres === undefined) return
-  const database = await postgres.connect()
-  for (const sql of [
-    'create user postgresuser superuser',
-    'create database inventory',
-    'create database users',
-    'create schema inventory',
-    'create table inventory.products (id int primary key, name text)',
-    "insert into inventory.products values (101, 'scooter')",
-    'create table other (id int primary key)',
-    'insert into other values (1)',
-  ])
-    await database.run(sql)
+t.test(
+  'runs published configs for PostgreSQL',
+  { skip: postgres === undefined && 'PostgreSQL is not installed' },
+  async (t) => {
+    if (postgres === undefined) return
+    const database = await postgres.connect()
+    for (const sql of [
+      'create user postgresuser superuser',
+      'create database inventory',
+      'create database users',
+      'create schema inventory',
+      'create table inventory.products (id int primary key, name text)',
+      "insert into inventory.products values (101, 'scooter')",
+      'create table other (id int primary key)',
+      'insert into other values (1)',
+    ])
+      await database.run(sql)
 
-  await database.run("create user shop replication password 'secret'")
-  await database.run('create database shop owner shop')
-  await database.close()
-  const shop = postgres.url.replace('/postgres?', '/shop?')
-  await send('orders', { key: '7', value: '{"product":"bar"}' })
-  await addExample('orders-to-postgres')
-  await hasRows(shop, 'select id, product from orders order by id', [
-    { id: '7', product: 'bar' },
-    { id: '999', product: 'foo' },
-  ])
-  await addExample('shop-changes')
-  assertMatch(t, JSON.parse((await valuesOf(bootstrap, 'shop.public.orders', 2))[0] ?? ''), { id: '7', product: 'bar' })
-  t.equal(examples.size, 0, 'all examples are run')
+    await database.run("create user shop replication password 'secret'")
+    await database.run('create database shop owner shop')
+    await database.close()
+    const shop = postgres.url.replace('/postgres?', '/shop?')
+    await send('orders', { key: '7', value: '{"product":"bar"}' })
+    await addExample('orders-to-postgres')
+    await hasRows(shop, 'select id, product from orders order by id', [
+      { id: '7', product: 'bar' },
+      { id: '999', product: 'foo' },
+    ])
+    await addExample('shop-changes')
+    assertMatch(t, JSON.parse((await valuesOf(bootstrap, 'shop.public.orders', 2))[0] ?? ''), {
+      id: '7',
+      product: 'bar',
+    })
+    t.equal(examples.size, 0, 'all examples are run')
 
-  await add(published.debeziumToPostgres)
-  await hasRows(postgres.url.replace('/postgres?', '/inventory?'), 'select * from customers', [{ id: 1, email: 'ada' }])
+    await add(published.debeziumToPostgres)
+    await hasRows(postgres.url.replace('/postgres?', '/inventory?'), 'select * from customers', [
+      { id: 1, email: 'ada' },
+    ])
 
-  await add(published.debeziumTutorial)
-  const [product = ''] = await valuesOf(bootstrap, 'dbserver1.inventory.products', 1)
-  assertMatch(t, JSON.parse(product), { before: null, after: { id: 101, name: 'scooter' }, op: 'r' })
+    await add(published.debeziumTutorial)
+    const [product = ''] = await valuesOf(bootstrap, 'dbserver1.inventory.products', 1)
+    assertMatch(t, JSON.parse(product), { before: null, after: { id: 101, name: 'scooter' }, op: 'r' })
 
-  const users = await openDatabase(parseAddress(postgres.url.replace('/postgres?', '/users?')))
-  await users.run('create table "user" (id int primary key, name text)')
-  await users.run(`insert into "user" values (1, 'Ada')`)
-  await worker.ask('DELETE', '/connectors/inventory-connector') // Both have the default slot, one for each server.
-  const free = await postgres.connect()
-  await until('the slot is free', async () => {
-    await free.run("select pg_drop_replication_slot('debezium')").catch(() => undefined)
-    return (await free.run("select 1 from pg_replication_slots where slot_name = 'debezium'")).rows.length === 0
-  })
-  await free.close()
-  await add(published.debeziumUnwrapped)
-  t.strictSame(JSON.parse((await valuesOf(bootstrap, 'user.public.user', 1))[0] ?? ''), {
-    id: 1,
-    name: 'Ada',
-    __op: 'r',
-  })
-  await users.close()
-})
+    const users = await openDatabase(parseAddress(postgres.url.replace('/postgres?', '/users?')))
+    await users.run('create table "user" (id int primary key, name text)')
+    await users.run(`insert into "user" values (1, 'Ada')`)
+    await worker.ask('DELETE', '/connectors/inventory-connector') // The next connector uses the same default slot name, which must be unique per server.
+    const free = await postgres.connect()
+    await until('the slot is free', async () => {
+      await free.run("select pg_drop_replication_slot('debezium')").catch(() => undefined)
+      return (await free.run("select 1 from pg_replication_slots where slot_name = 'debezium'")).rows.length === 0
+    })
+    await free.close()
+    await add(published.debeziumUnwrapped)
+    t.strictSame(JSON.parse((await valuesOf(bootstrap, 'user.public.user', 1))[0] ?? ''), {
+      id: 1,
+      name: 'Ada',
+      __op: 'r',
+    })
+    await users.close()
+  },
+)
 
-t.test('MySQL', { skip: mariadb === undefined && 'MariaDB is not installed' }, async () => {
+t.test('runs a published config for MySQL', { skip: mariadb === undefined && 'MariaDB is not installed' }, async () => {
   if (mariadb === undefined) return
   const database = await mariadb.connect()
   await database.run('create database demo')

@@ -1,9 +1,9 @@
 /**
- * Configs that people find in public documentation, with their keys and values as they are. Only addresses stand for
- * those of a test: PG, MYSQL, HTTP and FOLDER. `unknown` lists the keys that a worker names in its warning.
+ * Configs from public documentation with their original keys and values. Only the addresses are replaced, by the
+ * placeholders PG, MYSQL, HTTP and FOLDER. `unknown` lists the keys that the worker is expected to warn about.
  */
 
-/** A config and what it is tried with. */
+/** A config and where it was published. */
 export interface PublishedConfig {
   readonly from: string
   readonly name: string
@@ -15,7 +15,7 @@ const json = 'org.apache.kafka.connect.json.JsonConverter'
 const string = 'org.apache.kafka.connect.storage.StringConverter'
 const unwrap = 'io.debezium.transforms.ExtractNewRecordState'
 
-/** By a name for the test. */
+/** The configs, keyed by the names that the tests use. */
 export const published = {
   fileSink: {
     from: "Apache Kafka's quickstart",

@@ -1,33 +1,33 @@
-/** Random tables of PostgreSQL, with any types and keys, and random statements that change their rows. */
+/** Generates random PostgreSQL tables with arbitrary types and keys, and random statements that change their rows. */
 import type { Seeded } from '../../support/seed.ts'
 import { postgresVersion } from './databases.ts'
 import { types as allTypes } from './postgres-types.ts'
 
-/** A column; its values are SQL. */
+/** A column with sample values as SQL expressions. */
 interface Column {
   readonly name: string
   readonly type: string
   readonly values: readonly string[]
-  /** So long that PostgreSQL stores them apart, and does not send them with changes of other columns. */
+  /** Values that are large enough for TOAST storage, so PostgreSQL omits them when only other columns change. */
   readonly long: readonly string[]
   readonly isNeeded: boolean
 }
 
-/** How the server names rows that are deleted. */
+/** The replica identity of a table. */
 type Identity = 'default' | 'index' | 'full' | 'full without a primary key'
 
-/** A table. */
+/** A generated table. */
 export interface RandomTable {
   readonly name: string
   readonly identity: Identity
-  /** For `message.key.columns`. */
+  /** The key columns, for `message.key.columns`. */
   readonly key: readonly string[]
   readonly columns: readonly Column[]
-  /** In the database that is copied. */
+  /** The statements that create the table in the source database. */
   readonly create: readonly string[]
-  /** The copy, made by hand: it has only the key of the records. */
+  /** The statement that creates the copy, whose only constraint is on the record key. */
   readonly createCopy: string
-  /** Comes later; the copy has it from the start. */
+  /** A statement that adds a column partway through the test. The copy has that column from the start. */
   readonly addColumn: string
 }
 
@@ -35,29 +35,37 @@ const newTypes: Readonly<Record<string, number>> = { int4multirange: 14, 'numeri
 const types = allTypes.filter(([type]) => (newTypes[type] ?? 0) <= postgresVersion)
 const keyTypes =
   /^(smallint|integer|bigint|oid|numeric|numeric\(10,2\)|text|varchar\(20\)|char\(5\)|citext|bytea|date|time|timestamp|timestamp\(3\)|timestamptz|interval|bit\(5\)|varbit|uuid|inet|ltree|mood|whole|price|nested|label|moment)$/
-const longValues: Readonly<Record<string, (at: number) => string>> = {
-  text: (at) => `repeat('long ${at} ', 900)`,
-  jsonb: (at) => `to_jsonb(repeat('long ${at} ', 900))`,
-  json: (at) => `to_json(repeat('long ${at} ', 900))`,
-  bytea: (at) => `decode(repeat('0${at}ff', 2500), 'hex')`,
-  citext: (at) => `repeat('Long ${at} ', 900)`,
-  hstore: (at) => `hstore('a', repeat('long ${at} ', 900))`,
-  'text[]': (at) => `array_fill('long ${at}'::text, array[900])`,
-  'integer[]': (at) => `array_fill(${at}, array[1500])`,
-  'bigint[]': (at) => `array_fill(${at}::bigint, array[1000])`,
-  'boolean[]': (at) => `array_fill(${at > 4}, array[6000])`,
-  'numeric(10,2)[]': (at) => `array_fill(${at}.25::numeric(10,2), array[1000])`,
-  'date[]': (at) => `array_fill('2026-12-0${at + 1}'::date, array[1500])`,
-  'bytea[]': (at) => `array_fill('\\x0${at}'::bytea, array[900])`,
+const longValues: Readonly<Record<string, (index: number) => string>> = {
+  text: (index) => `repeat('long ${index} ', 900)`,
+  jsonb: (index) => `to_jsonb(repeat('long ${index} ', 900))`,
+  json: (index) => `to_json(repeat('long ${index} ', 900))`,
+  bytea: (index) => `decode(repeat('0${index}ff', 2500), 'hex')`,
+  citext: (index) => `repeat('Long ${index} ', 900)`,
+  hstore: (index) => `hstore('a', repeat('long ${index} ', 900))`,
+  'text[]': (index) => `array_fill('long ${index}'::text, array[900])`,
+  'integer[]': (index) => `array_fill(${index}, array[1500])`,
+  'bigint[]': (index) => `array_fill(${index}::bigint, array[1000])`,
+  'boolean[]': (index) => `array_fill(${index > 4}, array[6000])`,
+  'numeric(10,2)[]': (index) => `array_fill(${index}.25::numeric(10,2), array[1000])`,
+  'date[]': (index) => `array_fill('2026-12-0${index + 1}'::date, array[1500])`,
+  'bytea[]': (index) => `array_fill('\\x0${index}'::bytea, array[900])`,
 }
 const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`
 const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`
 const list = (names: readonly string[]): string => names.map(quote).join(', ')
 
-function column(random: Seeded, at: number, isKey: boolean): Column {
-  const [type, ...texts] = random.pick(isKey ? types.filter(([each]) => keyTypes.test(each)) : types)
-  const name = random.pick([`c${at}`, `c${at}`, `C ${at}`, `c.${at}`, `größe${at}`, `"${at}"`, `select${at}`])
-  // With a scale, there is no NaN in Connect.
+function column(random: Seeded, index: number, isKey: boolean): Column {
+  const [type, ...texts] = random.pick(isKey ? types.filter(([candidate]) => keyTypes.test(candidate)) : types)
+  const name = random.pick([
+    `c${index}`,
+    `c${index}`,
+    `C ${index}`,
+    `c.${index}`,
+    `größe${index}`,
+    `"${index}"`,
+    `select${index}`,
+  ])
+  // Connect's Decimal, which is used for numerics with a scale, cannot represent NaN.
   const values = texts.filter((text) => text !== 'NaN' || type === 'numeric').map(literal)
   const long = isKey ? undefined : longValues[type]
   return {
@@ -69,9 +77,9 @@ function column(random: Seeded, at: number, isKey: boolean): Column {
   }
 }
 
-/** `at` makes its name. */
-export function randomTable(random: Seeded, at: number): RandomTable {
-  const name = `t${at}`
+/** Generates a table. `index` determines its name. */
+export function randomTable(random: Seeded, index: number): RandomTable {
+  const name = `t${index}`
   const id: Column = {
     name: 'id',
     type: 'int',
@@ -92,18 +100,18 @@ export function randomTable(random: Seeded, at: number): RandomTable {
   ])
   const hasCode = identity === 'index' || identity === 'full without a primary key'
   const columns = [...keys, ...(hasCode ? [code] : []), ...others]
-  const key = hasCode ? ['code'] : keys.map((each) => each.name)
+  const key = hasCode ? ['code'] : keys.map((entry) => entry.name)
   const added = column(random, 9, false)
   const isPartitioned = random.below(6) === 0 && !hasCode
   const generated = random.below(4) === 0 ? ['"made" text generated always as (id || \'!\') stored'] : []
-  const definition = (each: Column): string => `${quote(each.name)} ${each.type}${each.isNeeded ? ' not null' : ''}`
+  const definition = (entry: Column): string => `${quote(entry.name)} ${entry.type}${entry.isNeeded ? ' not null' : ''}`
   const body = [...columns.map(definition), ...generated].join(', ')
   const primary =
-    identity === 'full without a primary key' ? '' : `, primary key (${list(keys.map((each) => each.name))})`
+    identity === 'full without a primary key' ? '' : `, primary key (${list(keys.map((entry) => entry.name))})`
   const identities = { default: [], index: [`alter table ${name} replica identity using index ${name}_code_key`] }
   const whole = columns
     .filter(({ long }) => long.length > 0)
-    .map((each) => `alter ${quote(each.name)} set storage external`)
+    .map((entry) => `alter ${quote(entry.name)} set storage external`)
   const parts = ['', '_a'].map((_, part) => part)
   return {
     name,
@@ -130,7 +138,7 @@ export function randomTable(random: Seeded, at: number): RandomTable {
   }
 }
 
-/** One statement or transaction. Some fail, as in life. `hasAll`: whether the last column is there. */
+/** Generates a statement or transaction, which may fail. `hasAll` is true once the extra column has been added. */
 export function randomStatement(random: Seeded, { name, columns: all, key }: RandomTable, hasAll: boolean): string {
   const columns = hasAll ? all : all.slice(0, -1)
   const value = (column: Column): string =>
@@ -145,8 +153,8 @@ export function randomStatement(random: Seeded, { name, columns: all, key }: Ran
   const keys = columns.filter((column) => column.name === 'id' || key.includes(column.name))
   const rest = columns.filter((column) => !keys.includes(column))
   const insert = (): string =>
-    `insert into ${name} (${list(columns.map((each) => each.name))}) values (${columns.map(value).join(', ')})`
-  const one = (): string => {
+    `insert into ${name} (${list(columns.map((entry) => entry.name))}) values (${columns.map(value).join(', ')})`
+  const single = (): string => {
     switch (random.below(10)) {
       case 0:
       case 1:
@@ -168,7 +176,7 @@ export function randomStatement(random: Seeded, { name, columns: all, key }: Ran
     case 0:
       return [
         'begin',
-        ...Array.from({ length: 2 + random.below(5) }, one),
+        ...Array.from({ length: 2 + random.below(5) }, single),
         random.pick(['commit', 'commit', 'rollback']),
       ].join(';\n')
     case 1:
@@ -182,6 +190,6 @@ export function randomStatement(random: Seeded, { name, columns: all, key }: Ran
         'commit',
       ].join(';\n')
     default:
-      return one()
+      return single()
   }
 }

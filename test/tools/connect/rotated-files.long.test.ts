@@ -1,6 +1,6 @@
 /**
- * Every line arrives once: random writers rotate logs in all the ways that people do, and the source is stopped at any
- * time.
+ * Checks that every line arrives exactly once while logs are rotated in all the usual ways and the source is stopped at
+ * random times.
  */
 import { appendFile, copyFile, mkdir, readdir, rename, symlink, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ import { systemClock } from '../../../lib/common/system-ports.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { fileSource } from '../../../lib/tools/connect/connectors/files/source.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
-import type { SourcePlace } from '../../../lib/tools/connect/types.ts'
+import type { SourceCoordinates } from '../../../lib/tools/connect/types.ts'
 import { runChild } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
@@ -20,14 +20,14 @@ t.setTimeout(120_000)
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 
-/** Pauses are short, so that old files are left soon. */
+/** A clock with shortened timers, so that the source polls quickly. */
 const clock = { ...systemClock, after: (ms: number, callback: () => void) => systemClock.after(ms / 50, callback) }
 
-/** Reads until `stop`, and goes on at the last offset. */
+/** Runs a file source until `stop`. The next `start` resumes from the last offset. */
 class Reader {
   readonly lines: string[] = []
   readonly #path: string
-  #offset: SourcePlace | undefined
+  #offset: SourceCoordinates | undefined
   #ending = new AbortController()
   #reading: Promise<void> = Promise.resolve()
 
@@ -50,7 +50,7 @@ class Reader {
     this.#ending = new AbortController()
     this.#reading = (async () => {
       for await (const records of source.read(this.#ending.signal)) {
-        this.lines.push(...records.flatMap((each) => ('value' in each ? (each.value.data as string) : [])))
+        this.lines.push(...records.flatMap((record) => ('value' in record ? (record.value.data as string) : [])))
         this.#offset = records.at(-1)?.position.offset ?? this.#offset
       }
       await source.close?.()
@@ -66,11 +66,11 @@ class Reader {
 const { below, pick } = seeded(chooseSeed())
 
 for (let run = 0; run < 3; run++)
-  t.test(`log ${run}`, async (t) => {
+  t.test(`reads every line once across random rotations and restarts, run ${run}`, async (t) => {
     const own = join(folder, String(run))
     await mkdir(own)
     const path = join(own, 'app.log')
-    // As in Kubernetes.
+    // The first run reads through a symbolic link, as with Kubernetes container logs.
     const link = join(folder, `link ${run}.log`)
     await symlink(path, link)
     const written: string[] = []
@@ -80,14 +80,14 @@ for (let run = 0; run < 3; run++)
         written.push(`${written.length} ${'x'.repeat(300)}`)
         return `${written.at(-1)}\n`
       }).join('')
-    /** Files that were changed at the same moment have no order. */
+    /** Waits briefly, because files with the same modification time cannot be ordered. */
     const laterMoment = () => new Promise((resolve) => setTimeout(resolve, 10))
     const shift = async (): Promise<void> => {
       await laterMoment()
       for (const name of (await readdir(own)).sort((a, b) => b.localeCompare(a, 'en', { numeric: true })))
         if (name !== 'app.log') await rename(join(own, name), `${path}.${Number(name.slice(8)) + 1}`)
     }
-    /** A file that nobody has seen before cannot be told from its successor. */
+    /** Lets the source read from the file first, because a file that it has never seen looks like its successor. */
     const beSeen = async (): Promise<void> => {
       if (!isRunning) return
       await appendFile(path, lines(1))
@@ -119,7 +119,7 @@ for (let run = 0; run < 3; run++)
         await truncate(path)
         await appendFile(path, lines(1 + below(40)))
       },
-      /** By a copy, as editors and rsync do, or by a new file; the old one is gone. */
+      /** Replaces the file with a copy, as editors and rsync do, or with a new file. The old file is deleted. */
       async replace() {
         await beSeen()
         if (below(2) === 0) await copyFile(path, `${path}~`)
@@ -161,27 +161,27 @@ for (let run = 0; run < 3; run++)
     t.strictSame(numbers, [...written.keys()], done.join())
   })
 
-t.test('logs that were compressed while nobody read them', async (t) => {
+t.test('reads logs that were rotated and compressed while the source was stopped', async (t) => {
   const own = join(folder, 'compressed')
   await mkdir(own)
   const path = join(own, 'app.log')
-  const lines = Array.from({ length: 6 }, (_, at) => `${at} ${'x'.repeat(300)}`)
-  const append = (at: number) => appendFile(path, `${lines[at]}\n`)
+  const lines = Array.from({ length: 6 }, (_, index) => `${index} ${'x'.repeat(300)}`)
+  const append = (index: number) => appendFile(path, `${lines[index]}\n`)
   const reader = new Reader(path)
   await append(0)
   await reader.start()
   await until('the first line is read', () => reader.lines.length === 1)
   await reader.stop()
   await append(1)
-  for (const at of [2, 3, 4]) {
+  for (const index of [2, 3, 4]) {
     await new Promise((resolve) => setTimeout(resolve, 10))
     await rename(`${path}.2.gz`, `${path}.3.gz`).catch(() => undefined)
-    if (at > 2) {
+    if (index > 2) {
       await rename(`${path}.1`, `${path}.2`)
       await runChild('gzip', [`${path}.2`])
     }
     await rename(path, `${path}.1`)
-    await append(at)
+    await append(index)
   }
   await reader.start()
   await until('all lines are read', () => reader.lines.length >= 5)
@@ -191,7 +191,7 @@ t.test('logs that were compressed while nobody read them', async (t) => {
   t.strictSame(reader.lines, lines)
 })
 
-t.test('a file that an editor or rsync has replaced goes on where it was', async (t) => {
+t.test('resumes in a file that an editor or rsync has replaced with a copy', async (t) => {
   const path = join(folder, 'replaced.log')
   const [old, added] = ['old '.repeat(100), 'added']
   const reader = new Reader(path)

@@ -1,4 +1,4 @@
-/** Random tables are equal to their copies. With even seeds, the database crashes twice. */
+/** Replicates random tables and compares them with their copies. With an even seed, the database crashes twice. */
 import t from 'tap'
 import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { startPostgres } from './databases.ts'
@@ -12,14 +12,18 @@ t.setTimeout(60_000 + roundCount * (30_000 + tables * statements * 20))
 const server = await startPostgres()
 t.teardown(() => server?.stop())
 
-t.test('random tables', { skip: server === undefined && 'PostgreSQL is not installed' }, async (t) => {
-  if (server === undefined) return
-  const first = chooseSeed()
-  for (let round = 0; round < roundCount; round++) {
-    const seed = first + round
-    const crashes = seed % 2 === 0 ? 2 : 0
-    const { differing, rows, records } = await roundTrip(server, { seed, tables, statements, crashes })
-    t.strictSame(differing, [], repeatRoundCommand(seed))
-    t.comment(`${records} records, ${rows} rows`)
-  }
-})
+t.test(
+  'random tables are equal to their copies',
+  { skip: server === undefined && 'PostgreSQL is not installed' },
+  async (t) => {
+    if (server === undefined) return
+    const first = chooseSeed()
+    for (let round = 0; round < roundCount; round++) {
+      const seed = first + round
+      const crashes = seed % 2 === 0 ? 2 : 0
+      const { differing, rows, records } = await roundTrip(server, { seed, tables, statements, crashes })
+      t.strictSame(differing, [], repeatRoundCommand(seed))
+      t.comment(`${records} records, ${rows} rows`)
+    }
+  },
+)

@@ -1,6 +1,6 @@
 /**
- * Random tables of one database, copied into another by the connector for changes and the SQL sink, with JsonConverter
- * and partitions in between, but without a cluster.
+ * Replicates random tables from one database to another with the PostgreSQL source and the SQL sink. The records pass
+ * through JsonConverter and simulated partitions, but no cluster is involved.
  */
 import { spawn } from 'node:child_process'
 import { systemClock } from '../../../lib/common/system-ports.ts'
@@ -15,24 +15,24 @@ import { setup } from './postgres-types.ts'
 import { randomStatement, randomTable } from './random-tables.ts'
 import { payload, SourceTask } from './source-tasks.ts'
 
-/** What to do with a new pair of databases. */
+/** The parameters of one run, which uses a new pair of databases. */
 export interface RoundTrip {
   readonly seed: number
   readonly tables: number
-  /** For each table. */
+  /** The number of statements per table. */
   readonly statements: number
-  /** How often the server is killed meanwhile; the connector's task is replaced more often. */
+  /** The number of server crashes. With crashes, the source task is also restarted several times. */
   readonly crashes: number
 }
 
-/** What came out: one line for each table that differs. */
+/** The result of a run. `differing` has one line per table that differs from its copy. */
 export interface Outcome {
   readonly differing: readonly string[]
   readonly rows: number
   readonly records: number
 }
 
-/** Deletes the databases in the end. */
+/** Runs one round trip, and drops its databases afterwards. */
 export async function roundTrip(
   server: DatabaseServer,
   { seed, tables, statements, crashes }: RoundTrip,
@@ -40,23 +40,23 @@ export async function roundTrip(
   const random = seeded(seed)
   const [from, to] = [`source_${seed}`, `copy_${seed}`]
   await run(server, 'postgres', [`create database ${from}`, `create database ${to}`])
-  const made = Array.from({ length: tables }, (_, at) => randomTable(random, at))
+  const generated = Array.from({ length: tables }, (_, index) => randomTable(random, index))
   await run(server, from, [
     ...setup,
     'create schema parts',
-    ...made.flatMap(({ create }) => create),
+    ...generated.flatMap(({ create }) => create),
     'create table done (id int primary key)',
   ])
   await run(server, to, [
     ...setup,
-    ...made.map(({ createCopy }) => createCopy),
+    ...generated.map(({ createCopy }) => createCopy),
     'create table done (id int primary key)',
   ])
   const change = (count: number, hasAll: boolean) =>
     run(
       server,
       from,
-      made.flatMap((table) => Array.from({ length: count }, () => randomStatement(random, table, hasAll))),
+      generated.flatMap((table) => Array.from({ length: count }, () => randomStatement(random, table, hasAll))),
       true,
     )
   await change(Math.ceil(statements / 10), false)
@@ -65,9 +65,9 @@ export async function roundTrip(
     'database.dbname': from,
     'schema.include.list': 'public',
     'slot.name': from,
-    'message.key.columns': made
+    'message.key.columns': generated
       .map(({ name, key }) => `public.${name}:${key.join()}`)
-      .filter((_, at) => made[at]?.identity === 'full without a primary key')
+      .filter((_, index) => generated[index]?.identity === 'full without a primary key')
       .join(';'),
   }
   let task = new SourceTask(server)
@@ -87,22 +87,22 @@ export async function roundTrip(
       await run(
         server,
         from,
-        made.map(({ addColumn }) => addColumn),
+        generated.map(({ addColumn }) => addColumn),
       )
     await change(Math.ceil((0.9 * statements) / rounds), round >= rounds / 2)
     if (crashes > 0 && round % 4 === 1) await server.crash()
     if (crashes === 0) continue
-    // Otherwise a busy machine would only see tasks that have not begun.
+    // Wait for a record, or on a busy machine every task would be restarted before it had done anything.
     if (round % 2 === 0) await task.until('a record', () => task.records.length > 0, 10_000).catch(() => undefined)
     await replace()
   }
-  // A row that a snapshot has read may come before changes of others; the second one comes last.
-  for (const [at, ops] of ['rc', 'c'].entries()) {
-    await run(server, from, [`insert into done values (${at})`])
+  // The first marker row may come from the snapshot, ahead of other changes. The second is certain to come last.
+  for (const [index, ops] of ['rc', 'c'].entries()) {
+    await run(server, from, [`insert into done values (${index})`])
     const isDone = (record: SourceRecord): boolean => {
       const event = payload(record)
       const row = event?.['after'] as { readonly id?: number } | null | undefined
-      return record.topic === 'shop.public.done' && row?.id === at && ops.includes(event?.['op'] as string)
+      return record.topic === 'shop.public.done' && row?.id === index && ops.includes(event?.['op'] as string)
     }
     await task.until('the last record', () => task.records.some(isDone), 120_000)
   }
@@ -110,24 +110,24 @@ export async function roundTrip(
   records.push(...task.records)
   await write(server, to, records, random)
 
-  const rows = made.map(({ name, columns }) => {
+  const rows = generated.map(({ name, columns }) => {
     const row = `row(${columns.map((column) => `"${column.name.replaceAll('"', '""')}"`).join()})::text`
     return `select '${name} ' || left(r, 300) || ' ' || md5(r) from (select ${row} r from ${name}) x`
   })
   const read = async (database: string) => new Set((await run(server, database, rows)).trim().split('\n'))
-  const [wanted, found] = await Promise.all([read(from), read(to)])
-  const differing = made.flatMap(({ name, columns, identity }) => {
-    const missing = [...wanted].find((line) => line.startsWith(`${name} `) && !found.has(line))
-    const extra = [...found].find((line) => line.startsWith(`${name} `) && !wanted.has(line))
+  const [expected, actual] = await Promise.all([read(from), read(to)])
+  const differing = generated.flatMap(({ name, columns, identity }) => {
+    const missing = [...expected].find((line) => line.startsWith(`${name} `) && !actual.has(line))
+    const extra = [...actual].find((line) => line.startsWith(`${name} `) && !expected.has(line))
     const types = columns.map((column) => column.type).join()
     return missing === extra ? [] : `seed ${seed}, ${name} (${identity}; ${types}): ${missing} became ${extra}`
   })
   await run(server, from, [`select pg_drop_replication_slot('${from}')`])
   await run(server, 'postgres', [`drop database ${from} with (force)`, `drop database ${to} with (force)`])
-  return { differing, rows: wanted.size, records: records.length }
+  return { differing, rows: expected.size, records: records.length }
 }
 
-/** As a consumer would: some records of one partition after the other. */
+/** Writes records to the sink as a consumer would, taking a few from each partition in turn. */
 async function write(
   server: DatabaseServer,
   database: string,
@@ -185,7 +185,7 @@ async function write(
   await sink.close?.()
 }
 
-/** Returns what `psql` prints. Statements may fail only if `isLax`. */
+/** Runs statements with `psql` and returns its output. Statements may fail only if `isLax` is set. */
 function run(server: DatabaseServer, database: string, statements: readonly string[], isLax = false): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn('psql', [
@@ -199,7 +199,7 @@ function run(server: DatabaseServer, database: string, statements: readonly stri
     child.stdout.on('data', (chunk: Buffer) => output.push(chunk))
     child.stderr.on('data', (chunk: Buffer) => errors.push(chunk))
     child.on('error', reject)
-    // If it ends early, its own error says why.
+    // If psql exits early, its own error message is more useful than EPIPE.
     child.stdin.on('error', () => undefined)
     child.on('close', (code) =>
       code === 0 || isLax

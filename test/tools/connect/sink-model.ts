@@ -1,6 +1,7 @@
 /**
- * Random rows with unique columns change in a model. The SQL sink gets their records, in many forms and over several
- * partitions, and its table must come out the same; only records that cannot fit are left out.
+ * Applies random changes to a model of a table with unique columns. The SQL sink receives them as records in various
+ * formats across several partitions. Its table must end up equal to the model, and only invalid records may be
+ * rejected.
  */
 import { systemClock } from '../../../lib/common/system-ports.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
@@ -15,7 +16,7 @@ interface Row {
   seat: string
   code: number | null
   note: string | null
-  /** Microseconds. */
+  /** A timestamp in microseconds. */
   at: number
   day: number
   raw: string
@@ -23,12 +24,12 @@ interface Row {
   extra: string
 }
 
-/** Equal for many collations, and all different. */
+/** Distinct keys that many collations treat as equal. */
 const keys = ['a', 'A', 'ä', 'a ', 'b', 'B', 'c', 'd', 'e', '🚀', '🎉', 'ß', 'ss']
 const placeholder = '__debezium_unavailable_value'
 const partitions = 3
 
-/** What the databases call the columns, and how their values are read back. */
+/** The column types for each database, and the expressions that read the values back. */
 const dialects = {
   postgresql: {
     types: {
@@ -68,8 +69,8 @@ const dialects = {
   },
 } as const
 
-/** Returns what is wrong, if anything. The table has the name of the seed. */
-export async function faultOf(seed: number, url: string): Promise<string | undefined> {
+/** Runs one history, and returns a description of the mismatch, if any. The table is named after the seed. */
+export async function findMismatch(seed: number, url: string): Promise<string | undefined> {
   const database = await openDatabase(parseAddress(url))
   try {
     return await new Run(seeded(seed), url, database).run()
@@ -87,11 +88,16 @@ class Run {
   readonly #records: SinkRecord[][] = Array.from({ length: partitions }, () => [])
   readonly #bad = new Set<SinkRecord>()
   #next = 0
-  /** Columns that the sink makes have the types of schemas. */
+  /** Whether the test creates the table. Otherwise the sink creates it from the records' schemas. */
   #isHandMade = true
-  /** From this offset on, the topic has only the last record of each key: rows exchange their values at once. */
+  /**
+   * From this offset on, only the last record of each key is delivered, so rows swap values without an intermediate
+   * step.
+   */
   #compactedFrom = Infinity
-  /** Some tables have no time near today, which would tell the unit of the others. */
+  /**
+   * The timestamps to choose from. In some runs none is close to today, so the sink cannot infer their unit from one.
+   */
   readonly #times: readonly number[]
 
   constructor(random: Seeded, url: string, database: Database) {
@@ -119,24 +125,24 @@ class Run {
       for (let step = 0; step < 5; step++) this.#step()
     }
     const rejected = await this.#deliver()
-    const wrong = [...new Set([...rejected].filter((each) => !this.#bad.has(each)))]
+    const wrong = [...new Set([...rejected].filter((candidate) => !this.#bad.has(candidate)))]
     if (wrong.length > 0)
-      return `left out: ${JSON.stringify(
+      return `wrongly rejected: ${JSON.stringify(
         wrong.map(({ key, value }) => [key.data, value.data]),
         plain,
       )}`
-    if (rejected.size < this.#bad.size) return `${this.#bad.size - rejected.size} records that cannot fit were written`
+    if (rejected.size < this.#bad.size) return `${this.#bad.size - rejected.size} invalid records were written`
     const { rows } = await this.#database.run(
       `select id, seat, code, note, ${Object.entries(columns)
         .map(([name, sql]) => `${sql} as ${name}`)
         .join()} from ${this.#table}`,
     )
-    const found = rows.map((row) => lineOf(String(row['id']), row as unknown as Row)).sort()
+    const actual = rows.map((row) => lineOf(String(row['id']), row as unknown as Row)).sort()
     const expected = Array.from(this.#rows, ([id, row]) => lineOf(id, row)).sort()
-    const at = Array.from({ length: Math.max(found.length, expected.length) }, (_, each) => each).find(
-      (each) => found[each] !== expected[each],
+    const mismatch = Array.from({ length: Math.max(actual.length, expected.length) }, (_, index) => index).find(
+      (index) => actual[index] !== expected[index],
     )
-    if (at !== undefined) return `expected ${expected[at]}\n   found ${found[at]}`
+    if (mismatch !== undefined) return `expected ${expected[mismatch]}\n   found ${actual[mismatch]}`
     await this.#database.run(`drop table ${this.#table}`)
     return undefined
   }
@@ -148,7 +154,7 @@ class Run {
     const kind = below(10)
     if (kind === 0 && row !== undefined) this.#remove(one)
     else if (kind < 4 && row !== undefined && second !== undefined && row !== second) {
-      // Two rows exchange their seats, by way of a free one.
+      // Two rows swap their seats through a temporary value.
       const { seat } = row
       this.#put(one, { ...row, seat: `free ${this.#next}` })
       this.#put(other, { ...second, seat })
@@ -165,7 +171,7 @@ class Run {
   #row(): Row {
     const { below, pick, bytes } = this.#random
     const code = below(2) === 0 ? null : 1000 + below(30_000)
-    const isFree = [...this.#rows.values()].every((each) => each.code !== code)
+    const isFree = [...this.#rows.values()].every((existing) => existing.code !== code)
     return {
       seat: `seat ${this.#next}`,
       code: isFree ? code : null,
@@ -217,7 +223,7 @@ class Run {
     this.#send(id, undefined, true)
   }
 
-  /** Of a key of its own. */
+  /** Sends an invalid record with a unique key. */
   #sendBad(): void {
     const whole = {
       seat: [`bad ${this.#next}`],
@@ -237,7 +243,7 @@ class Run {
       { day: ['2026-02-30'] },
       { other: ['a column that is not there'] },
     ])
-    // Some columns hold long texts.
+    // Skip the overlong value, because some column types accept it.
     if ('seat' in wrong && wrong['seat']?.[0] !== null) return
     this.#bad.add(this.#send(`bad ${this.#next}`, { ...whole, ...wrong }, true))
   }
@@ -255,12 +261,12 @@ class Run {
     return record
   }
 
-  /** As a task does: records that do not fit yet wait for the next batch. */
+  /** Delivers records like a task: records that violate a constraint are retried with the next batch. */
   async #deliver(): Promise<ReadonlySet<SinkRecord>> {
-    for (const [at, all] of this.#records.entries())
-      this.#records[at] = all.filter(
+    for (const [partition, all] of this.#records.entries())
+      this.#records[partition] = all.filter(
         ({ key, offset }, own) =>
-          offset < this.#compactedFrom || !all.some((each, later) => later > own && each.key.data === key.data),
+          offset < this.#compactedFrom || !all.some((other, later) => later > own && other.key.data === key.data),
       )
     const rejected = new Set<SinkRecord>()
     let batch: SinkRecord[] = []
@@ -272,7 +278,7 @@ class Run {
     )
     const reject = (record: SinkRecord): Promise<void> => {
       rejected.add(record)
-      batch = batch.filter((each) => each !== record)
+      batch = batch.filter((candidate) => candidate !== record)
       return Promise.resolve()
     }
     const sink = await sqlSink.open({
@@ -282,7 +288,7 @@ class Run {
     })
     try {
       for (;;) {
-        const waiting = this.#records.filter((each) => each.length > 0)
+        const waiting = this.#records.filter((records) => records.length > 0)
         if (waiting.length === 0 && batch.length === 0) return rejected
         const chunk = waiting.length === 0 ? [] : this.#random.pick(waiting).splice(0, 1 + this.#random.below(30))
         batch.push(...chunk)

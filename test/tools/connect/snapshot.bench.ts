@@ -1,9 +1,8 @@
 /**
- * `ROWS=200000 node dist-test/tools/connect/snapshot.bench.js`: rows per second from a table of PostgreSQL into a
- * topic, then from there into another table, with the CPU time of the worker. With the argument `both` that happens at
- * once.
- * KAFKA_CONNECT=LIBS,PLUGINS reads the table with Debezium, in a worker of Kafka Connect: the folder of its jars, and
- * one with a folder for each plugin.
+ * `ROWS=200000 node dist-test/tools/connect/snapshot.bench.js` measures rows per second and worker CPU time for copying
+ * a PostgreSQL table into a topic, and then from the topic into another table. With the argument `both`, the two steps
+ * run concurrently. KAFKA_CONNECT=LIBS,PLUGINS uses Debezium on Kafka Connect instead, where LIBS is the folder of
+ * Kafka's jars and PLUGINS has one folder per plugin.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -64,17 +63,17 @@ async function startKafkaConnect(jars: string, pluginPath: string): Promise<Work
   await writeFile(
     file,
     Object.entries(settings)
-      .map((each) => `${each.join('=')}\n`)
+      .map((entry) => `${entry.join('=')}\n`)
       .join(''),
   )
   const classes = ['-cp', join(jars, '*'), 'org.apache.kafka.connect.cli.ConnectDistributed']
   const child = await startChild('java', ['-Xmx2g', ...classes, file])
   const url = `http://127.0.0.1:${port}`
-  const answers = async (): Promise<boolean> => {
+  const responds = async (): Promise<boolean> => {
     if (child.ending() !== undefined) throw new Error(`${child.stdout()}${child.stderr()}`)
     return (await ask(url, 'GET', '/connectors').catch(() => undefined))?.status === 200
   }
-  await until('Kafka Connect answers', answers, limitMs).catch((error: unknown) => {
+  await until('Kafka Connect responds', responds, limitMs).catch((error: unknown) => {
     throw new Error(`${String(error)}\n${child.stdout()}${child.stderr()}`)
   })
   return { url, child, ask: (method, path, body) => ask(url, method, path, body) }

@@ -1,16 +1,16 @@
-/** Tasks of the connector for changes in PostgreSQL, without a cluster: they store everything at once. */
+/** Runs the PostgreSQL source without a cluster. Every batch counts as committed immediately. */
 import { systemClock } from '../../../lib/common/system-ports.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { postgresChanges } from '../../../lib/tools/connect/connectors/postgres-changes.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
-import type { Data, SourcePlace, SourceRecord } from '../../../lib/tools/connect/types.ts'
+import type { Data, SourceCoordinates, SourceRecord } from '../../../lib/tools/connect/types.ts'
 import { until, within } from '../../support/waiting.ts'
 import type { DatabaseServer } from './databases.ts'
 
-/** The event of a record; null after a deletion. */
+/** Returns the change event of a record, or null for a tombstone. */
 export const payload = ({ value }: SourceRecord) => value.data as Readonly<Record<string, Data>> | null
 
-/** A config with what every task needs. */
+/** Returns a config with the connection settings that every task needs. */
 export const taskTexts = ({ port }: DatabaseServer, config: Readonly<Record<string, string>>) =>
   new Map(
     Object.entries({
@@ -23,16 +23,16 @@ export const taskTexts = ({ port }: DatabaseServer, config: Readonly<Record<stri
     }),
   )
 
-/** Start it once. */
+/** A source task. It can be started only once. */
 export class SourceTask {
   readonly records: SourceRecord[] = []
-  /** Numbers of records. */
+  /** The size of each batch. */
   readonly batches: number[] = []
-  /** What the status has said. */
+  /** The status messages that the source has reported. */
   readonly reports: string[] = []
-  /** Why rows were left out; undefined: that ends the task. */
+  /** The reasons why rows were skipped. If undefined, a bad row fails the task. */
   readonly rejected: string[] | undefined
-  offset: SourcePlace | undefined
+  offset: SourceCoordinates | undefined
   readonly #server: DatabaseServer
   readonly #end = new AbortController()
   #done: Promise<void> = Promise.resolve()
@@ -61,7 +61,7 @@ export class SourceTask {
     })
     this.#done = (async () => {
       for await (const batch of source.read(this.#end.signal)) {
-        const records = batch.filter((each) => 'topic' in each)
+        const records = batch.filter((item) => 'topic' in item)
         this.records.push(...records)
         this.batches.push(records.length)
         const position = batch.at(-1)?.position
@@ -77,7 +77,7 @@ export class SourceTask {
     return this.until(`${count} records, not ${this.records.length}`, () => this.records.length >= count)
   }
 
-  /** Throws what the task throws. */
+  /** Waits for a condition, and throws if the task fails first. */
   until(what: string, condition: () => boolean, limitMs = 20_000): Promise<unknown> {
     const work = async (): Promise<boolean> => {
       await Promise.race([this.#done, new Promise((resolve) => setTimeout(resolve, 5))])
@@ -88,6 +88,6 @@ export class SourceTask {
 
   async stop(): Promise<void> {
     this.#end.abort()
-    await within('it ends by itself', this.#done, 3000)
+    await within('the source stops', this.#done, 3000)
   }
 }

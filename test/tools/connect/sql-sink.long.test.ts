@@ -1,4 +1,4 @@
-/** The SQL sink with a real database of each kind that is installed; SQLite always is. */
+/** Tests the SQL sink with SQLite, and with PostgreSQL and MariaDB if they are installed. */
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -53,7 +53,7 @@ async function write(sink: Sink, ...records: readonly SinkRecord[]): Promise<voi
   await sink.write(records, [{ topic: records[0]?.topic ?? '', partition: 0, from, to }])
 }
 
-/** Rows as text, since databases differ in what they return. */
+/** Returns rows as text, because the drivers return different types. */
 async function rowsOf(database: Database, sql: string): Promise<readonly string[]> {
   const { rows } = await database.run(sql)
   return rows.map((row) =>
@@ -70,7 +70,7 @@ async function rowsOf(database: Database, sql: string): Promise<readonly string[
 }
 
 function testSink(t: Test, url: string): void {
-  t.test('plain JSON makes tables and columns', async (t) => {
+  t.test('creates tables and columns from schemaless JSON', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const sink = await open(url, {})
     await write(
@@ -90,7 +90,7 @@ function testSink(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('rows follow their keys, also within one write', async (t) => {
+  t.test('upserts and deletes rows by key, including within one write', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const config = { 'insert.mode': 'upsert', 'pk.mode': 'record_key', 'pk.fields': 'id', 'delete.enabled': 'true' }
     const sink = await open(url, config)
@@ -111,36 +111,36 @@ function testSink(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('bad records are rejected alone', async (t) => {
+  t.test('rejects only the bad records of a batch', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const sink = await open(url, { 'pk.mode': 'record_value', 'pk.fields': 'id' })
     rejected.length = 0
-    const records = Array.from({ length: 40 }, (_, at) => record('alone', null, { id: at === 17 ? 3 : at }))
+    const records = Array.from({ length: 40 }, (_, index) => record('alone', null, { id: index === 17 ? 3 : index }))
     await write(sink, ...records, record('alone', null, 'text'))
     t.equal(rejected.length, 2, rejected.join('\n'))
-    t.ok(rejected.some((each) => each.startsWith(`${records[17]?.offset}: `)))
+    t.ok(rejected.some((reason) => reason.startsWith(`${records[17]?.offset}: `)))
     t.strictSame(await rowsOf(database, 'select count(*) as n from alone'), ['39'])
     await sink.close?.()
     await database.close()
   })
 
-  t.test('a write counts once, and only from the task that has the partition', async (t) => {
+  t.test('fences a task whose partition has been taken over', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const [old, successor] = [await open(url, {}), await open(url, {})]
     const partitions = [{ topic: 'once', partition: 0 }]
     t.strictSame(await old.progress?.(partitions), [])
     await write(old, record('once', null, { id: 1 }))
-    const [found] = (await successor.progress?.(partitions)) ?? []
-    t.equal(found?.to, next)
+    const [stored] = (await successor.progress?.(partitions)) ?? []
+    t.equal(stored?.to, next)
     await write(successor, record('once', null, { id: 2 }))
-    await assertRejects(t, write(old, record('once', null, { id: 2 })), /Another task writes once\/0/)
+    await assertRejects(t, write(old, record('once', null, { id: 2 })), /Another task is writing once\/0/)
     t.strictSame(await rowsOf(database, 'select id from once order by id'), ['1', '2'])
-    for (const each of [old, successor, database]) await each.close?.()
+    for (const resource of [old, successor, database]) await resource.close?.()
   })
 }
 
 function testColumns(t: Test, url: string): void {
-  t.test('schemas name the types', async (t) => {
+  t.test('derives column types from schemas', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const sink = await open(url, { 'table.name.format': 'typed' })
     const fields = [
@@ -180,7 +180,7 @@ function testColumns(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('plain JSON and lists fit the columns that there are', async (t) => {
+  t.test('converts schemaless JSON and arrays to the types of existing columns', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const { kind } = database
     const [time, list] =
@@ -210,11 +210,11 @@ function testColumns(t: Test, url: string): void {
 
 const upsert = { 'insert.mode': 'upsert', 'pk.mode': 'record_key', 'pk.fields': 'id', 'auto.evolve': 'false' }
 
-/** A table as people make it. */
-function testHandMade(t: Test, url: string): void {
+/** Tests with tables that the user has created. */
+function testExistingTables(t: Test, url: string): void {
   const { kind } = parseAddress(url)
 
-  t.test('one record that does not fit is left out, with its column', async (t) => {
+  t.test('skips an invalid record and names the column in the error', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run(`create table plain (id varchar(20) primary key, n int, name varchar(3), kind char(1) not null)`)
     const sink = await open(url, upsert)
@@ -228,19 +228,23 @@ function testHandMade(t: Test, url: string): void {
       record('plain', 'e', { n: 2 }),
       record('plain', 'f', { n: 3, kind: 'x', note: null }),
     )
-    assertMatch(t, rejected.join('\n'), /Column n .*: "1.5" is no integer/)
+    assertMatch(t, rejected.join('\n'), /Column n .*: "1.5" is not an integer/)
     assertMatch(t, rejected.join('\n'), /has no column note: add it/)
     assertMatch(t, rejected.join('\n'), /Column name .*: longer than 3 characters/)
     t.equal(rejected.length, 4)
     t.strictSame(await rowsOf(database, 'select id, n from plain order by id'), ['a|1', 'f|3'])
     await database.run('alter table plain add note varchar(9)')
     await write(sink, record('plain', 'g', { n: 4, kind: 'x', note: 'new' }))
-    t.strictSame(await rowsOf(database, "select note from plain where id = 'g'"), ['new'], 'a column that came later')
+    t.strictSame(
+      await rowsOf(database, "select note from plain where id = 'g'"),
+      ['new'],
+      'a column added later is used',
+    )
     await sink.close?.()
     await database.close()
   })
 
-  t.test('a row may come before the one that it refers to', async (t) => {
+  t.test('accepts a row before the row that its foreign key refers to', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run('create table parents (id varchar(9) primary key)')
     await database.run(
@@ -248,14 +252,17 @@ function testHandMade(t: Test, url: string): void {
     )
     const sink = await open(url, upsert)
     const [child, orphan] = [record('children', 'a', { parent: 'p' }), record('children', 'b', { parent: 'q' })]
-    await assertRejects(t, write(sink, orphan), { name: 'Error', message: /1 records do not fit yet: .*foreign key/ })
+    await assertRejects(t, write(sink, orphan), {
+      name: 'Error',
+      message: /1 records cannot be written yet: .*foreign key/,
+    })
     await write(sink, child, record('parents', 'p', { id: 'p' }))
     t.strictSame(await rowsOf(database, 'select * from children'), ['a|p'])
     await sink.close?.()
     await database.close()
   })
 
-  t.test('numbers without a schema are times of the same unit', async (t) => {
+  t.test('uses one time unit for all schemaless numbers in a column', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run(`create table moments (id int, at ${kind === 'mysql' ? 'datetime' : 'timestamp'})`)
     const sink = await open(url, { 'auto.evolve': 'false' })
@@ -269,12 +276,12 @@ function testHandMade(t: Test, url: string): void {
   })
 }
 
-/** What only one of the databases has. */
-function testSpecialities(t: Test, url: string): void {
+/** Tests of behaviour that is specific to one database. */
+function testDialectDetails(t: Test, url: string): void {
   const { kind } = parseAddress(url)
 
   if (kind === 'postgresql')
-    t.test('times that only PostgreSQL has', async (t) => {
+    t.test('writes infinite, BC and far-future times to PostgreSQL', async (t) => {
       const database = await openDatabase(parseAddress(url))
       await database.run('create table ages (id text primary key, at timestamp, zoned timestamptz, day date)')
       const sink = await open(url, upsert)
@@ -304,7 +311,7 @@ function testSpecialities(t: Test, url: string): void {
     })
 
   if (kind === 'postgresql')
-    t.test('names without quotes are in small letters', async (t) => {
+    t.test('uses lowercase names when identifiers are not quoted', async (t) => {
       const database = await openDatabase(parseAddress(url))
       await database.run('create table small (id text primary key, fullname text)')
       const sink = await open(url, { ...upsert, 'auto.evolve': 'true', 'quote.sql.identifiers': 'never' })
@@ -315,7 +322,7 @@ function testSpecialities(t: Test, url: string): void {
     })
 
   if (kind === 'mysql')
-    t.test('characters that a column lacks', async (t) => {
+    t.test("rejects characters that the column's character set cannot represent", async (t) => {
       const database = await openDatabase(parseAddress(url))
       await database.run('create table western (id varchar(20) primary key, note text) character set latin1')
       const sink = await open(url, { ...upsert, 'delete.enabled': 'true' })
@@ -323,14 +330,14 @@ function testSpecialities(t: Test, url: string): void {
       await write(sink, record('western', 'a', { note: 'é' }), record('western', 'b', { note: '🚀' }))
       assertMatch(t, rejected, [/column \S*note.*: alter table `western` convert to character set utf8mb4$/])
       await write(sink, record('western', '🚀', null), record('western', 'ключ', null))
-      t.equal(rejected.length, 1, 'a row that cannot be there is deleted')
+      t.equal(rejected.length, 1, 'deleting a key that cannot exist is not an error')
       t.strictSame(await rowsOf(database, 'select * from western'), ['a|é'])
       await sink.close?.()
       await database.close()
     })
 
   if (kind === 'mysql')
-    t.test('keys that are equal for a table never overwrite or delete each other', async (t) => {
+    t.test('never overwrites or deletes a row whose key is equal only under the collation', async (t) => {
       const database = await openDatabase(parseAddress(url))
       await database.run(
         'create table loose (id varchar(20) collate utf8mb4_general_ci primary key, said text) charset utf8mb4',
@@ -340,7 +347,7 @@ function testSpecialities(t: Test, url: string): void {
       await assertRejects(
         t,
         write(sink, record('loose', 'AB', { said: 'large' })),
-        /a key that the collation takes for the same/,
+        /a key that the collation treats as equal/,
       )
       await write(sink, record('loose', 'AB', null))
       t.strictSame(await rowsOf(database, 'select * from loose'), ['ab|small'])
@@ -349,14 +356,14 @@ function testSpecialities(t: Test, url: string): void {
     })
 
   if (kind === 'mysql')
-    t.test('statements are no larger than the server takes', async (t) => {
+    t.test('keeps statements within max_allowed_packet', async (t) => {
       const database = await openDatabase(parseAddress(url))
       await database.run('set global max_allowed_packet = 1048576')
       const sink = await open(url, {})
       rejected.length = 0
       const records = Array.from({ length: 300 }, (_, id) => record('wide', null, { id, text: 'ü'.repeat(5000) }))
       await write(sink, ...records, record('wide', null, { id: 300, text: 'x'.repeat(1_100_000) }))
-      assertMatch(t, rejected, [/takes only \d+ bytes/])
+      assertMatch(t, rejected, [/exceeds the server's limit of \d+ bytes/])
       t.strictSame(await rowsOf(database, 'select count(*) as n from wide'), ['300'])
       await sink.close?.()
       await database.run('set global max_allowed_packet = 16777216')
@@ -364,19 +371,19 @@ function testSpecialities(t: Test, url: string): void {
     })
 }
 
-/** What people report of JDBC sinks. */
+/** Scenarios reported for other JDBC sinks. */
 function testSituations(t: Test, url: string): void {
   const { kind } = parseAddress(url)
 
   if (kind === 'postgresql')
-    t.test('after a failover, the old connection leads to a server that only reads', async (t) => {
+    t.test('reconnects when a failover leaves it connected to a read-only server', async (t) => {
       const database = await openDatabase(parseAddress(url))
       const sink = await open(url, {})
       await write(sink, record('failover', null, { id: 1 }))
       await database.run('alter role postgres set default_transaction_read_only = off')
       await database.run('alter system set default_transaction_read_only = on')
       await database.run('select pg_reload_conf()')
-      await until('it only reads', async () => {
+      await until('the server is read-only', async () => {
         const { rows } = await database.run('show transaction_read_only')
         return rows[0]?.['transaction_read_only'] === 'on'
       })
@@ -393,7 +400,7 @@ function testSituations(t: Test, url: string): void {
     })
 
   if (kind === 'postgresql')
-    t.test('a pooler gets no options that it refuses', async (t) => {
+    t.test('sends no startup options that a connection pooler would reject', async (t) => {
       const pooler = createServer().listen(0, '127.0.0.1')
       await once(pooler, 'listening')
       const { port } = pooler.address() as AddressInfo
@@ -403,14 +410,14 @@ function testSituations(t: Test, url: string): void {
       const names = startup
         .toString('latin1', 8)
         .split('\0')
-        .filter((_, at) => at % 2 === 0)
+        .filter((_, index) => index % 2 === 0)
       t.strictSame(names.filter(Boolean).sort(), ['application_name', 'client_encoding', 'database', 'user'])
       socket.destroy()
       await connecting
       pooler.close()
     })
 
-  t.test('names that are too long for the database', async (t) => {
+  t.test('handles names that are too long for the database', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const sink = await open(url, { 'errors.tolerance': 'all' })
     rejected.length = 0
@@ -419,7 +426,7 @@ function testSituations(t: Test, url: string): void {
     await write(sink, record('long', null, { id: 3, [`${long}city`]: 'Rome' }))
     await write(sink, record('long', null, { id: 4, [`${long}city`]: 'Rome', [`${long}zip`]: '00118' }))
     const isCut = kind === 'postgresql'
-    assertMatch(t, rejected, isCut ? [/Several fields would be in column/] : Array(3).fill(/no name as long as/))
+    assertMatch(t, rejected, isCut ? [/Several fields map to column/] : Array(3).fill(/is too long for MySQL/))
     const cities = isCut ? `"${long.slice(0, 63)}"` : 'null'
     t.strictSame(
       await rowsOf(
@@ -438,7 +445,7 @@ t.teardown(async () => {
   for (const server of Object.values(servers)) await server?.stop()
 })
 
-t.test('SQLite', (t) => {
+t.test('writes to SQLite', (t) => {
   const url = `jdbc:sqlite:${join(folder, 'test.db')}`
   testSink(t, url)
   testColumns(t, url)
@@ -447,7 +454,7 @@ t.test('SQLite', (t) => {
 
 const withoutPostgres = servers.PostgreSQL === undefined && 'PostgreSQL is not installed'
 
-t.test('tasks that start together all keep offsets', { skip: withoutPostgres }, async (t) => {
+t.test('tasks that start concurrently all store their offsets', { skip: withoutPostgres }, async (t) => {
   for (let round = 0; round < 5; round++) {
     const config = { 'offsets.table': `offsets_${round}` }
     const sinks = await Promise.all(Array.from({ length: 8 }, () => open(servers.PostgreSQL?.url ?? '', config)))
@@ -457,18 +464,18 @@ t.test('tasks that start together all keep offsets', { skip: withoutPostgres }, 
 })
 
 for (const [name, server] of Object.entries(servers))
-  t.test(name, { skip: server === undefined && `${name} is not installed` }, (t) => {
+  t.test(`writes to ${name}`, { skip: server === undefined && `${name} is not installed` }, (t) => {
     testSink(t, server?.url ?? '')
     testColumns(t, server?.url ?? '')
-    testHandMade(t, server?.url ?? '')
-    testSpecialities(t, server?.url ?? '')
+    testExistingTables(t, server?.url ?? '')
+    testDialectDetails(t, server?.url ?? '')
     testSituations(t, server?.url ?? '')
-    t.test('a server that is gone without a word is missed soon', async (t) => {
+    t.test('enables TCP keepalive to detect a dead server quickly', async (t) => {
       const database = await server?.connect()
       const port = server?.port.toString(16).toUpperCase().padStart(4, '0')
       const sockets = await readFile('/proc/net/tcp', 'utf8').catch(() => '')
       const timers = [...sockets.matchAll(new RegExp(`:${port} 01 \\S+ 02:(\\S+)`, 'g'))].map(([, ticks]) => ticks)
-      for (const ticks of timers) t.ok(parseInt(ticks ?? '', 16) <= 1000, 'the connection is tested after ten seconds')
+      for (const ticks of timers) t.ok(parseInt(ticks ?? '', 16) <= 1000, 'keepalive probes start within ten seconds')
       await database?.close()
     })
     t.end()

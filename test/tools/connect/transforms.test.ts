@@ -1,4 +1,4 @@
-/** Single message transforms, with configs as people have them. */
+/** Tests single message transforms with typical configs. */
 import t from 'tap'
 import { transformChain } from '../../../lib/tools/connect/transforms/chain.ts'
 import { ConfigError, type ConnectRecord, type Data, type Schema } from '../../../lib/tools/connect/types.ts'
@@ -6,7 +6,7 @@ import { assertMatch, assertThrows } from '../../support/assertions.ts'
 
 const kafka = 'org.apache.kafka.connect.transforms.'
 
-/** One transform of the value, unless the type says otherwise. */
+/** Builds a chain with a single transform. */
 function chain(type: string, settings: Readonly<Record<string, string>> = {}) {
   const own = Object.entries(settings).map(([key, value]): [string, string] => [`transforms.t.${key}`, value])
   const full = type.includes('.') ? type : kafka + type
@@ -24,7 +24,7 @@ const record = (data: Data, more: Partial<ConnectRecord> = {}): ConnectRecord =>
 
 const order = { id: 7, customer: { name: 'Ada', city: 'London' }, price: '12.50' }
 
-t.test('values without a schema', (t) => {
+t.test('transforms schemaless values', (t) => {
   const cases: readonly [string, Readonly<Record<string, string>>, Data, Data][] = [
     ['Cast$Value', { spec: 'id:string,price:float64' }, order, { ...order, id: '7', price: 12.5 }],
     ['Cast$Value', { spec: 'int8' }, 300, 44],
@@ -70,20 +70,20 @@ t.test('values without a schema', (t) => {
   ]
   for (const [type, settings, value, expected] of cases)
     t.strictSame(chain(type, settings)(record(value))?.value.data, expected, `${type} ${JSON.stringify(settings)}`)
-  t.equal(chain('ReplaceField$Value', { exclude: 'id' })(record(null))?.value.data, null, 'deletions stay')
+  t.equal(chain('ReplaceField$Value', { exclude: 'id' })(record(null))?.value.data, null, 'tombstones pass through')
   assertThrows(t, () => chain('Cast$Value', { spec: 'int8' })(record('300')), /out of range/)
-  assertThrows(t, () => chain('Flatten$Value')(record('text')), /has fields/)
-  assertThrows(t, () => chain('TimestampConverter$Value', { 'target.type': 'unix' })(record(order)), /no time/)
+  assertThrows(t, () => chain('Flatten$Value')(record('text')), /Expected an object with fields/)
+  assertThrows(t, () => chain('TimestampConverter$Value', { 'target.type': 'unix' })(record(order)), /not a valid time/)
   t.end()
 })
 
-t.test('topics, keys and headers', (t) => {
+t.test('transforms topics, keys and headers', (t) => {
   const { topic } = chain('RegexRouter', { regex: '(o)rders', replacement: '$1-new' })(record(order)) ?? {}
   t.equal(topic, 'o-new')
   t.equal(
     chain('RegexRouter', { regex: 'order', replacement: 'x' })(record(order))?.topic,
     'orders',
-    'matches the whole',
+    'the pattern must match the whole topic name',
   )
   t.equal(chain('RegexRouter', { regex: 'orders', replacement: '$0-new' })(record(order))?.topic, 'orders-new')
   t.equal(chain('TimestampRouter', { 'timestamp.format': 'yyyy-MM' })(record(order))?.topic, 'orders-2026-12')
@@ -107,7 +107,7 @@ t.test('topics, keys and headers', (t) => {
   t.end()
 })
 
-t.test('schemas follow the fields', (t) => {
+t.test('updates the schema when fields change', (t) => {
   const schema: Schema = {
     type: 'struct',
     fields: [
@@ -131,18 +131,18 @@ t.test('schemas follow the fields', (t) => {
   const [first, second] = [1, 2].map(
     (id) => apply(record(null, { value: { data: { ...value, id }, schema } }))?.value.schema,
   )
-  t.equal(first, second, 'made once')
+  t.equal(first, second, 'the new schema is cached')
   t.end()
 })
 
-t.test("Debezium's change events", (t) => {
+t.test("unwraps Debezium's change events", (t) => {
   const unwrap = 'io.debezium.transforms.ExtractNewRecordState'
   const source = { table: 'orders', ts_ms: 5, lsn: 9 }
   const update = { before: { id: 1, a: 'x' }, after: { id: 1, a: 'y' }, source, op: 'u', ts_ms: 6 }
   const deletion = { before: { id: 1, a: 'y' }, after: null, source, op: 'd', ts_ms: 7 }
   const values = (settings: Readonly<Record<string, string>>): (Data | undefined)[] =>
     [update, deletion, null].map((value) => chain(unwrap, settings)(record(value))?.value.data)
-  t.strictSame(values({}), [{ id: 1, a: 'y' }, undefined, null], 'the tombstone stays')
+  t.strictSame(values({}), [{ id: 1, a: 'y' }, undefined, null], 'the tombstone is kept')
   t.strictSame(values({ 'drop.tombstones': 'false', 'delete.handling.mode': 'none' }), [{ id: 1, a: 'y' }, null, null])
   t.strictSame(
     values({ 'delete.tombstone.handling.mode': 'rewrite', 'add.fields': 'op,table,source.ts_ms,lsn:place' }),
@@ -152,11 +152,11 @@ t.test("Debezium's change events", (t) => {
       undefined,
     ],
   )
-  t.strictSame(chain(unwrap)(record({ ts_ms: 1 }))?.value.data, { ts_ms: 1 }, 'heartbeats pass')
+  t.strictSame(chain(unwrap)(record({ ts_ms: 1 }))?.value.data, { ts_ms: 1 }, 'heartbeats pass through')
   t.end()
 })
 
-t.test('predicates, and what is wrong with a config', (t) => {
+t.test('applies predicates, and reports invalid configs', (t) => {
   const config = {
     transforms: 'drop',
     'transforms.drop.type': `${kafka}Filter`,
@@ -172,9 +172,9 @@ t.test('predicates, and what is wrong with a config', (t) => {
   t.ok(Object.keys(config).every((key) => names.includes(key) || ['transforms', 'predicates'].includes(key)))
   const problems: readonly [string, Readonly<Record<string, string>>, RegExp][] = [
     ['Cast$Value', {}, /"transforms\.t\.spec"/],
-    ['constructor', {}, /there is no transform "constructor"/],
+    ['constructor', {}, /unknown transform "constructor"/],
     ['Cast$Value', { spec: 'id:number' }, /not one of int8/],
-    ['SetSchemaMetadata$Value', {}, /there is no transform "SetSchemaMetadata"/],
+    ['SetSchemaMetadata$Value', {}, /unknown transform "SetSchemaMetadata"/],
     ['TimestampRouter', { 'timestamp.format': 'EEE' }, /"E"/],
   ]
   for (const [type, settings, message] of problems) {

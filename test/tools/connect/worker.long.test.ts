@@ -1,4 +1,4 @@
-/** Workers with files on both sides: the REST API, restarts, dead letters, and sinks that were moved over. */
+/** Tests workers with file connectors: the REST API, restarts, dead-letter topics and migration from Kafka Connect. */
 import { once } from 'node:events'
 import { appendFile, readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
@@ -20,7 +20,7 @@ t.setTimeout(240_000)
 const cluster = await createCluster({ topics: { theirs: {} } })
 const folder = await temporaryFolder()
 const { bootstrap } = cluster
-// The leader may not know the topics yet that the worker has just created.
+// Simulate a leader that does not yet know a topic that the worker has just created.
 cluster.fail({ api: 'ListOffsets', topic: 'connect-status', error: 'UNKNOWN_TOPIC_OR_PARTITION', times: 1 })
 const worker = await startWorker(bootstrap)
 const { ask } = worker
@@ -31,7 +31,7 @@ t.teardown(async () => {
   await removeFolder(folder)
 })
 
-const at = (name: string): string => join(folder, name)
+const pathOf = (name: string): string => join(folder, name)
 const hasState = (name: string, state: string): Promise<unknown> =>
   until(`${name} is ${state}\n${worker.child.stderr()}`, async () => {
     const { json } = await ask('GET', `/connectors/${name}/status`)
@@ -39,30 +39,30 @@ const hasState = (name: string, state: string): Promise<unknown> =>
   })
 const hasLines = (name: string, lines: readonly string[]): Promise<unknown> =>
   until(`${name} has ${lines.length} lines`, async () => {
-    const found = await readFile(at(name), 'utf8').catch(() => '')
-    return found === lines.map((line) => `${line}\n`).join('')
+    const content = await readFile(pathOf(name), 'utf8').catch(() => '')
+    return content === lines.map((line) => `${line}\n`).join('')
   })
 
-t.test('lines of a growing file, through a topic, into another file', async (t) => {
-  await writeFile(at('in.log'), 'one\ntwo\nunfinished')
-  const source = { 'connector.class': 'FileStreamSource', file: at('in.log'), topic: 'lines' }
+t.test('copies a growing file through a topic, and supports pause, resume and offset changes', async (t) => {
+  await writeFile(pathOf('in.log'), 'one\ntwo\nunfinished')
+  const source = { 'connector.class': 'FileStreamSource', file: pathOf('in.log'), topic: 'lines' }
   assertMatch(t, await ask('POST', '/connectors', { name: 'in', config: source }), {
     status: 201,
     json: { name: 'in', config: { ...source, name: 'in' }, tasks: [{ connector: 'in', task: 0 }], type: 'source' },
   })
-  const sink = { 'connector.class': 'FileStreamSink', file: at('out.log'), topics: 'lines' }
+  const sink = { 'connector.class': 'FileStreamSink', file: pathOf('out.log'), topics: 'lines' }
   t.equal((await ask('PUT', '/connectors/out/config', sink)).status, 201)
   await hasLines('out.log', ['one', 'two'])
-  await appendFile(at('in.log'), ' line\nfour\n')
+  await appendFile(pathOf('in.log'), ' line\nfour\n')
   await hasLines('out.log', ['one', 'two', 'unfinished line', 'four'])
 
   assertMatch(t, (await ask('GET', '/connectors/in/offsets')).json, {
-    offsets: [{ partition: { filename: at('in.log') }, offset: { position: 29 } }],
+    offsets: [{ partition: { filename: pathOf('in.log') }, offset: { position: 29 } }],
   })
   assertMatch(t, (await ask('GET', '/connectors/in/topics')).json, { in: { topics: ['lines'] } })
   t.equal((await ask('PUT', '/connectors/out/pause')).status, 202)
   await hasState('out', 'PAUSED')
-  await appendFile(at('in.log'), 'five\n')
+  await appendFile(pathOf('in.log'), 'five\n')
   t.equal((await valuesOf(bootstrap, 'lines', 5)).length, 5)
   t.equal((await ask('PUT', '/connectors/out/resume')).status, 202)
   await hasLines('out.log', ['one', 'two', 'unfinished line', 'four', 'five'])
@@ -80,20 +80,20 @@ t.test('lines of a growing file, through a topic, into another file', async (t) 
   await ask('PUT', '/connectors/out/resume')
   await until(
     'the first line is written again',
-    async () => (await readFile(at('out.log'), 'utf8')).split('one').length === 3,
+    async () => (await readFile(pathOf('out.log'), 'utf8')).split('one').length === 3,
   )
 
   await ask('PUT', '/connectors/in/stop')
   const connection = openCluster({ bootstrapServers: bootstrap })
   const late = sourceTransactions(connection, 'connect-cluster', 'in')
   await (await late.begin()).append('connect-offsets', { key: Buffer.from('["in",{}]'), value: null })
-  const first = { offsets: [{ partition: { filename: at('in.log') }, offset: { position: 0 } }] }
+  const first = { offsets: [{ partition: { filename: pathOf('in.log') }, offset: { position: 0 } }] }
   t.equal((await ask('PATCH', '/connectors/in/offsets', first)).status, 200)
   await assertRejects(
     t,
     late.commit(),
     { message: 'PRODUCER_FENCED' },
-    'a task that has not ended yet cannot store its offset any more',
+    'a task that is still shutting down cannot commit its offset',
   )
   t.strictSame((await ask('GET', '/connectors/in/offsets')).json, first)
   connection.close()
@@ -101,30 +101,30 @@ t.test('lines of a growing file, through a topic, into another file', async (t) 
   t.strictSame((await ask('GET', '/connectors')).json, [])
 })
 
-t.test('a record that its topic does not take is left out alone', async (t) => {
-  await writeFile(at('long.log'), `one\n${'x'.repeat(2_000_000)}\nthree\n`)
-  const config = { 'connector.class': 'FileStreamSource', file: at('long.log'), topic: 'long' }
+t.test("skips only the record that exceeds the topic's size limit", async (t) => {
+  await writeFile(pathOf('long.log'), `one\n${'x'.repeat(2_000_000)}\nthree\n`)
+  const config = { 'connector.class': 'FileStreamSource', file: pathOf('long.log'), topic: 'long' }
   await ask('PUT', '/connectors/long/config', config)
   await hasState('long', 'FAILED')
   const { json } = await ask('GET', '/connectors/long/status')
   assertMatch(
     t,
     JSON.stringify(json),
-    /for long has 2000100 bytes, and the topic takes 1048588: raise its max.message.bytes/,
+    /for long has 2000100 bytes, but the topic's limit is 1048588: raise its max.message.bytes/,
   )
   await ask('PUT', '/connectors/long/config', { ...config, 'errors.tolerance': 'all' })
   t.strictSame(await valuesOf(bootstrap, 'long', 2), ['one', 'three'])
   await ask('DELETE', '/connectors/long')
 })
 
-t.test('a sink that was moved over goes on where it was', async (t) => {
+t.test("a migrated sink resumes from its group's committed offset", async (t) => {
   await producer.send(
     'moved',
     ['a', 'b', 'c'].map((value) => ({ value, partition: 0 })),
   )
   const admin = new Admin({ bootstrapServers: bootstrap })
   await admin.alterGroupOffsets('connect-archive', [{ topic: 'moved', partition: 0, nextOffset: 2 }])
-  const config = { 'connector.class': 'FileStreamSink', file: at('moved.log'), topics: 'moved' }
+  const config = { 'connector.class': 'FileStreamSink', file: pathOf('moved.log'), topics: 'moved' }
   await ask('PUT', '/connectors/archive/config', config)
   await hasLines('moved.log', ['c'])
   await until(
@@ -132,16 +132,16 @@ t.test('a sink that was moved over goes on where it was', async (t) => {
     async () => (await admin.listGroupOffsets('connect-archive'))[0]?.nextOffset === 3,
   )
   await admin.close()
-  t.equal(await readFile(at('moved.log'), 'utf8'), 'c\n', 'only the third record is written')
-  const { topics: _, ...rest } = { ...config, file: at('all.log'), 'topics.regex': 'mov.*' }
+  t.equal(await readFile(pathOf('moved.log'), 'utf8'), 'c\n', 'only the third record is written')
+  const { topics: _, ...rest } = { ...config, file: pathOf('all.log'), 'topics.regex': 'mov.*' }
   await ask('PUT', '/connectors/all/config', rest)
   await hasLines('all.log', ['a', 'b', 'c'])
 })
 
-t.test('bad records become dead letters', async (t) => {
+t.test('sends bad records to the dead-letter topic', async (t) => {
   const config = {
     'connector.class': 'FileStreamSink',
-    file: at('good.csv'),
+    file: pathOf('good.csv'),
     topics: 'mixed',
     format: 'csv',
     'errors.tolerance': 'all',
@@ -170,15 +170,15 @@ t.test('bad records become dead letters', async (t) => {
       '__connect.errors.task.id': '0',
       '__connect.errors.stage': 'TASK_PUT',
       '__connect.errors.class.name': 'FileStreamSink',
-      '__connect.errors.exception.message': 'CSV needs objects.',
+      '__connect.errors.exception.message': 'The CSV format needs record values that are objects.',
     })
     break
   }
   await consumer.close()
 })
 
-t.test('a failed task starts again by itself', async (t) => {
-  const config = { 'connector.class': 'FileStreamSink', file: at('later/out.log'), topics: 'moved' }
+t.test('restarts a failed task automatically', async (t) => {
+  const config = { 'connector.class': 'FileStreamSink', file: pathOf('later/out.log'), topics: 'moved' }
   await ask('PUT', '/connectors/later/config', config)
   await hasState('later', 'FAILED')
   assertMatch(t, (await ask('GET', '/connectors/later/tasks/0/status')).json, {
@@ -187,44 +187,44 @@ t.test('a failed task starts again by itself', async (t) => {
     trace: /ENOENT/,
   })
   const { mkdir } = await import('node:fs/promises')
-  await mkdir(at('later'))
+  await mkdir(pathOf('later'))
   await hasLines('later/out.log', ['a', 'b', 'c'])
   await hasState('later', 'RUNNING')
 })
 
-t.test('a password that was changed in its file is read again', async (t) => {
+t.test('picks up a password that was changed in its file', async (t) => {
   const logins: (string | undefined)[] = []
   const server = createServer(({ headers: { authorization } }, response) => {
     logins.push(authorization)
     response.writeHead(authorization === 'new' ? 200 : 401).end()
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  await writeFile(at('secrets'), 'token=old\n')
+  await writeFile(pathOf('secrets'), 'token=old\n')
   await producer.send('secret', { value: 'x' })
   await ask('PUT', '/connectors/secret/config', {
     'connector.class': 'http-sink',
     topics: 'secret',
     'http.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     'http.authorization.type': 'static',
-    'http.headers.authorization': `\${file:${at('secrets')}:token}`,
+    'http.headers.authorization': `\${file:${pathOf('secrets')}:token}`,
   })
-  await until('the old one is refused', () => logins.includes('old'))
-  await writeFile(at('secrets'), 'token=new\n')
-  t.ok(await until('the new one is used', () => logins.includes('new')))
+  await until('the old password has been sent', () => logins.includes('old'))
+  await writeFile(pathOf('secrets'), 'token=new\n')
+  t.ok(await until('the new password has been sent', () => logins.includes('new')))
   await ask('DELETE', '/connectors/secret')
   server.close()
 })
 
-t.test('what is refused', async (t) => {
+t.test('rejects invalid configs, unknown and duplicate connectors, and cross-origin requests', async (t) => {
   const config = { 'connector.class': 'FileStreamSource', topic: 'x' }
   assertMatch(t, await ask('POST', '/connectors', { name: 'bad', config, initial_state: 'STOPPED' }), {
     status: 400,
     json: { error_code: 400, message: /contains the following 1 error\(s\):\nMissing required configuration "file"/ },
   })
-  const good = { 'connector.class': 'FileStreamSink', file: at('bad.log'), topics: 'moved' }
+  const good = { 'connector.class': 'FileStreamSink', file: pathOf('bad.log'), topics: 'moved' }
   await ask('PUT', '/connectors/bad/config', good)
   const { json } = await ask('GET', '/connectors/bad/status')
-  assertMatch(t, json, { connector: { state: 'RUNNING' } }, 'nothing is left of the refused one')
+  assertMatch(t, json, { connector: { state: 'RUNNING' } }, 'the rejected request left no state behind')
   assertMatch(t, await ask('GET', '/connectors/none'), {
     status: 404,
     json: { error_code: 404, message: 'Connector none not found' },
@@ -239,50 +239,59 @@ t.test('what is refused', async (t) => {
     json: { name: 'FileStreamSource', error_count: 1 },
   })
   const foreign = await fetch(`${worker.url}/connectors`, { headers: { origin: 'http://evil.example' } })
-  t.equal(foreign.status, 403, 'pages of others')
+  t.equal(foreign.status, 403, 'requests from other origins are rejected')
 })
 
-t.test('the state of workers of Kafka Connect is taken over', async (t) => {
-  await writeFile(at('theirs.log'), 'one\ntwo\nthree\n')
+t.test('takes over the state topics of Kafka Connect workers', async (t) => {
+  await writeFile(pathOf('theirs.log'), 'one\ntwo\nthree\n')
   const topics = { 'config.storage.topic': 'their-configs', 'offset.storage.topic': 'their-offsets' }
   const admin = new Admin({ bootstrapServers: bootstrap })
   await admin.createTopic('their-configs', { partitions: 1 })
   await admin.createTopic('their-offsets', { partitions: 5 })
   await admin.close()
-  const properties = { 'connector.class': 'FileStreamSource', file: at('theirs.log'), topic: 'theirs', name: 'theirs' }
+  const properties = {
+    'connector.class': 'FileStreamSource',
+    file: pathOf('theirs.log'),
+    topic: 'theirs',
+    name: 'theirs',
+  }
   const records: readonly [string, string, object][] = [
     ['their-configs', 'connector-theirs', { properties }],
     ['their-configs', 'task-theirs-0', { properties }],
     ['their-configs', 'commit-theirs', { tasks: 1 }],
     ['their-configs', 'session-key', { key: 'x', algorithm: 'HmacSHA256', 'creation-timestamp': 1 }],
     ['their-configs', 'target-state-theirs', { state: 'STARTED', 'state.v2': 'STARTED' }],
-    ['their-offsets', JSON.stringify(['theirs', { filename: at('theirs.log') }]), { position: 4 }],
+    ['their-offsets', JSON.stringify(['theirs', { filename: pathOf('theirs.log') }]), { position: 4 }],
     ['their-offsets', 'of another program', {}],
   ]
   for (const [topic, key, value] of records) await producer.send(topic, { key, value: JSON.stringify(value) })
   const settings = { ...topics, 'group.id': 'theirs', 'status.storage.topic': 'their-status' }
   await writeFile(
-    at('worker.properties'),
+    pathOf('worker.properties'),
     Object.entries(settings)
-      .map((each) => `${each.join('=')}\n`)
+      .map((entry) => `${entry.join('=')}\n`)
       .join(''),
   )
   const port = await freePort()
-  const answered = until('it answers', () =>
+  const answered = until('the REST API responds', () =>
     askAt(`http://127.0.0.1:${port}`, 'GET', '/connectors').catch(() => undefined),
   )
-  const { child } = await startWorker(bootstrap, at('worker.properties'), '--port', String(port))
-  t.strictSame((await answered).json, ['theirs'], 'not before it knows the connectors')
-  const forgetful = [...child.stderr().matchAll(/"topic":"([^"]+)".*cleanup\.policy=compact/g)].map(
+  const { child } = await startWorker(bootstrap, pathOf('worker.properties'), '--port', String(port))
+  t.strictSame((await answered).json, ['theirs'], 'the first response already includes the connectors')
+  const uncompacted = [...child.stderr().matchAll(/"topic":"([^"]+)".*cleanup\.policy=compact/g)].map(
     ([, topic]) => topic,
   )
-  t.strictSame(forgetful.sort(), ['their-configs', 'their-offsets'], 'their retention is named')
+  t.strictSame(
+    uncompacted.sort(),
+    ['their-configs', 'their-offsets'],
+    'the worker warns about topics that are not compacted',
+  )
   t.strictSame(await valuesOf(bootstrap, 'theirs', 2), ['two', 'three'])
   child.process.kill('SIGTERM')
   await child.ended
 })
 
-t.test('the worker ends, though a server does not answer', async (t) => {
+t.test('the worker shuts down even if a target server does not respond', async (t) => {
   let isAsked = false
   const silent = createServer(() => void (isAsked = true)).listen(0, '127.0.0.1')
   await once(silent, 'listening')
@@ -291,8 +300,8 @@ t.test('the worker ends, though a server does not answer', async (t) => {
   await producer.send('held', { value: 'x' })
   const config = { topics: 'held', 'http.url': `http://127.0.0.1:${port}`, 'http.timeout': 1000 }
   await ask('PUT', '/connectors/held/config', { 'connector.class': 'http-sink', ...config })
-  await until('it sends the record', () => isAsked)
+  await until('the sink has sent the record', () => isAsked)
   worker.child.process.kill('SIGTERM')
-  assertMatch(t, await until('it has ended', () => worker.child.ending(), 60_000), { code: 0 })
+  assertMatch(t, await until('the worker has exited', () => worker.child.ending(), 60_000), { code: 0 })
   silent.close()
 })

@@ -1,14 +1,14 @@
-/** Workers as processes of their own, and what they have written. */
+/** Helpers that start workers as child processes and read what they have produced. */
 import { Admin, Consumer, text } from '../../../lib/client/index.ts'
 import { type Child, startChild } from '../../support/children.ts'
 import { program } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-/** `samsa connect run`, with its REST API on a free port. */
+/** A `samsa connect run` process with its REST API on a free port. */
 export interface WorkerProcess {
   readonly url: string
   readonly child: Child
-  /** Sends a request, and returns the status and the JSON of the answer. */
+  /** Sends a request, and returns the status and JSON body of the response. */
   ask(method: string, path: string, body?: object): Promise<{ readonly status: number; readonly json: unknown }>
 }
 
@@ -16,26 +16,26 @@ export interface WorkerProcess {
 export async function startWorker(bootstrap: string, ...args: readonly string[]): Promise<WorkerProcess> {
   const all = [program, 'connect', 'run', '--port', '0', '--json', '--bootstrap', bootstrap, ...args]
   const child = await startChild(process.execPath, all, { env: { ...process.env, NO_COLOR: '1' } })
-  const url = await until('the worker has its port', () => {
-    if (child.ending() !== undefined) throw new Error(`the worker ended: ${child.stderr()}`)
+  const url = await until('the worker has printed its URL', () => {
+    if (child.ending() !== undefined) throw new Error(`the worker exited: ${child.stderr()}`)
     return /"url":"([^"]+)"/.exec(child.stdout())?.[1]
   })
   return { url, child, ask: (method, path, body) => ask(url, method, path, body) }
 }
 
-/** Asks a REST API. */
+/** Sends a request to a REST API. */
 export async function ask(url: string, method: string, path: string, body?: object) {
   const response = await fetch(url + path, {
     method,
     ...(body !== undefined && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
   })
-  const answer = await response.text()
-  return { status: response.status, json: answer === '' ? undefined : (JSON.parse(answer) as unknown) }
+  const content = await response.text()
+  return { status: response.status, json: content === '' ? undefined : (JSON.parse(content) as unknown) }
 }
 
-/** The committed values of a topic, once there are `count`, and whatever follows at once. */
+/** Reads a topic's committed values until there are at least `count` and the consumer has caught up. */
 export async function valuesOf(bootstrapServers: string, topic: string, count: number): Promise<readonly string[]> {
-  // A connector that runs may not have created it yet.
+  // A running connector may not have created the topic yet.
   const admin = new Admin({ bootstrapServers })
   await until(`topic ${topic} exists`, async () => (await admin.listTopics()).includes(topic))
   await admin.close()

@@ -1,55 +1,66 @@
-/** Sends records to an HTTP address. Takes the configs of Aiven's and Confluent's HTTP sinks. */
+/** Sends records to an HTTP endpoint. Accepts the configs of Aiven's and Confluent's HTTP sinks. */
 import { parseJson } from '../json.ts'
 import { plainText } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
-import { type Answer, basicLogin, send } from './requests.ts'
+import { type HttpResponse, basicAuthorization, send } from './requests.ts'
 
 const settings = {
   'http.url': setting(
     'string',
     undefined,
-    'The address; ${topic}, ${key} and ${FIELD} stand for those of the record.',
+    'The URL. ${topic}, ${key} and ${FIELD} are replaced with the topic, the key or a field of the record.',
     { aliases: ['http.api.url'] },
   ),
-  'http.method': setting('string', 'POST', 'The method.', {
+  'http.method': setting('string', 'POST', 'The HTTP method.', {
     oneOf: ['POST', 'PUT', 'PATCH'],
     aliases: ['request.method'],
   }),
-  'http.authorization.type': setting('string', 'none', 'How to log in; static: by http.headers.authorization.', {
-    oneOf: ['none', 'static', 'basic', 'oauth2'],
-    aliases: ['auth.type'],
+  'http.authorization.type': setting(
+    'string',
+    'none',
+    'The authentication method. static sends the value of http.headers.authorization.',
+    {
+      oneOf: ['none', 'static', 'basic', 'oauth2'],
+      aliases: ['auth.type'],
+    },
+  ),
+  'http.headers.authorization': setting('password', null, 'The value of the Authorization header.'),
+  'connection.user': setting('string', '', 'The user name for basic authentication.'),
+  'connection.password': setting('password', '', 'The password for basic authentication.'),
+  'oauth2.access.token.url': setting('string', null, 'The URL of the OAuth 2 token endpoint.', {
+    aliases: ['oauth2.token.url'],
   }),
-  'http.headers.authorization': setting('password', null, 'The header authorization.'),
-  'connection.user': setting('string', '', 'For basic.'),
-  'connection.password': setting('password', '', 'For basic.'),
-  'oauth2.access.token.url': setting('string', null, 'Where tokens come from.', { aliases: ['oauth2.token.url'] }),
-  'oauth2.client.id': setting('string', '', 'The client.'),
-  'oauth2.client.secret': setting('password', '', 'Its secret.'),
-  'oauth2.client.scope': setting('string', null, 'The scope of tokens.'),
-  'http.headers.content.type': setting('string', null, 'The header content-type; by default that of the body.'),
-  'http.headers.additional': setting('list', '', 'More headers, as NAME:VALUE.'),
-  headers: setting('string', '', 'The same with Confluent, separated by header.separator.'),
-  'header.separator': setting('string', '|', 'Between headers.'),
+  'oauth2.client.id': setting('string', '', 'The OAuth 2 client id.'),
+  'oauth2.client.secret': setting('password', '', 'The OAuth 2 client secret.'),
+  'oauth2.client.scope': setting('string', null, 'The OAuth 2 scope to request.'),
+  'http.headers.content.type': setting(
+    'string',
+    null,
+    'The Content-Type header. By default it is derived from the body.',
+  ),
+  'http.headers.additional': setting('list', '', 'Additional headers, each as NAME:VALUE.'),
+  headers: setting('string', '', "Additional headers in Confluent's format, separated by header.separator."),
+  'header.separator': setting('string', '|', 'The separator between the entries of headers.'),
   'batching.enabled': setting(
     'boolean',
     null,
-    'Whether requests have many records; by default if batch.max.size says so.',
+    'Whether a request can contain several records. By default, batching is on if batch.max.size is set.',
   ),
-  'batch.max.size': setting('int', null, 'Most records of a request.', { min: 1 }),
-  'batch.prefix': setting('string', null, 'Before the records of a batch.'),
-  'batch.separator': setting('string', null, 'Between them.'),
-  'batch.suffix': setting('string', null, 'After them.'),
+  'batch.max.size': setting('int', null, 'The maximum number of records per request.', { min: 1 }),
+  'batch.prefix': setting('string', null, 'The text that precedes the records of a batch.'),
+  'batch.separator': setting('string', null, 'The text between the records of a batch.'),
+  'batch.suffix': setting('string', null, 'The text that follows the records of a batch.'),
   'batch.json.as.array': setting('boolean', 'false', 'Whether a batch is a JSON array.'),
-  'behavior.on.null.values': setting('string', 'ignore', 'What happens to records without a value.', {
+  'behavior.on.null.values': setting('string', 'ignore', 'How to handle records with a null value.', {
     oneOf: ['ignore', 'log', 'delete', 'fail'],
   }),
-  'http.timeout': setting('int', '30', 'Seconds until a request has failed.', { min: 1 }),
+  'http.timeout': setting('int', '30', 'The request timeout in seconds.', { min: 1 }),
 } as const
 
 type Context = SinkContext<typeof settings>
 
-/** See docs/connect.md. */
+/** The HTTP sink connector. See docs/connect.md. */
 export const httpSink = defineSink({
   name: 'http-sink',
   classes: ['io.aiven.kafka.connect.http.HttpSinkConnector', 'io.confluent.connect.http.HttpSinkConnector'],
@@ -58,7 +69,7 @@ export const httpSink = defineSink({
     /^(confluent\..*|request\.body\.format|ssl\.enabled|max\.(outstanding\.records|retries)|(kafka\.)?retry\.backoff\.ms)$/,
   check: (config) =>
     config['http.authorization.type'] === 'oauth2' && config['oauth2.access.token.url'] === null
-      ? { 'oauth2.access.token.url': 'Where do tokens come from?' }
+      ? { 'oauth2.access.token.url': 'http.authorization.type=oauth2 needs the URL of a token endpoint.' }
       : {},
   open: (context) => Promise.resolve(new HttpSink(context)),
 })
@@ -85,7 +96,7 @@ class HttpSink implements Sink {
     for (const record of records) {
       let url: string
       try {
-        url = urlOf(config['http.url'], record)
+        url = expandUrl(config['http.url'], record)
         if (record.value.data === null && config['behavior.on.null.values'] === 'fail')
           throw new TypeError('The record has no value.')
       } catch (error) {
@@ -97,12 +108,14 @@ class HttpSink implements Sink {
       if (record.value.data !== null) batch.push(record)
       else if (config['behavior.on.null.values'] === 'delete') await this.#send('DELETE', url, [record])
       else if (config['behavior.on.null.values'] === 'log')
-        logger.info({ topic: record.topic, offset: record.offset }, 'record without a value')
+        logger.info({ topic: record.topic, offset: record.offset }, 'skipped a record with a null value')
     }
     await flush()
   }
 
-  /** A batch that is refused is sent again one by one, so that only the records at fault are rejected. */
+  /**
+   * Sends a batch. If the server rejects it, the records are resent one by one, so that only the bad ones are rejected.
+   */
   async #send(method: string, url: string, records: readonly SinkRecord[]): Promise<void> {
     const { config } = this.#context
     const [first, ...others] = records
@@ -119,14 +132,15 @@ class HttpSink implements Sink {
     const isGone = method === 'DELETE' && status === 404
     if (status < 300 || isGone) return records.forEach(this.#context.done)
     const error = new Error(`${method} ${url}: ${status} ${text.slice(0, 500)}`)
-    // The address or the login is wrong, for every record; unless each has an address of its own.
-    const isOwn = status === 404 && config['http.url'].includes('${')
-    if (!isOwn && /^(3..|401|403|404|405|407|408|425)$/.test(String(status))) throw new RetryError(error.message)
+    // These statuses mean a wrong URL or wrong credentials, not a bad record. The exception is 404 for a per-record
+    // URL.
+    const isRecordUrl = status === 404 && config['http.url'].includes('${')
+    if (!isRecordUrl && /^(3..|401|403|404|405|407|408|425)$/.test(String(status))) throw new RetryError(error.message)
     if (others.length === 0) return this.#context.reject(first, error)
     for (const record of records) await this.#send(method, url, [record])
   }
 
-  #request(url: string, request: RequestInit): Promise<Answer> {
+  #request(url: string, request: RequestInit): Promise<HttpResponse> {
     const { config, clock } = this.#context
     return send(url, request, config['http.timeout'] * 1000, clock)
   }
@@ -152,14 +166,14 @@ class HttpSink implements Sink {
       'content-type': config['http.headers.content.type'] ?? (isJson ? 'application/json' : 'text/plain'),
     })
     const more = [...config['http.headers.additional'], ...config.headers.split(config['header.separator'])]
-    for (const each of more) {
-      const [, name, value] = /^\s*([^:\s]+)\s*:\s*(.*)$/.exec(each) ?? []
+    for (const header of more) {
+      const [, name, value] = /^\s*([^:\s]+)\s*:\s*(.*)$/.exec(header) ?? []
       if (name !== undefined && value !== undefined) headers.set(name, value)
     }
     const type = config['http.authorization.type']
     if (type === 'static') headers.set('authorization', config['http.headers.authorization'] ?? '')
     if (type === 'basic')
-      headers.set('authorization', basicLogin(config['connection.user'], config['connection.password']))
+      headers.set('authorization', basicAuthorization(config['connection.user'], config['connection.password']))
     if (type === 'oauth2') headers.set('authorization', `Bearer ${(this.#token ??= await this.#newToken())}`)
     return headers
   }
@@ -169,23 +183,25 @@ class HttpSink implements Sink {
     const scope = config['oauth2.client.scope']
     const request = {
       method: 'POST',
-      headers: { authorization: basicLogin(config['oauth2.client.id'], config['oauth2.client.secret']) },
+      headers: { authorization: basicAuthorization(config['oauth2.client.id'], config['oauth2.client.secret']) },
       body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== null && { scope }) }),
     }
     const { status, text } = await this.#request(config['oauth2.access.token.url'] ?? '', request)
     const token = status < 400 ? (parseJson(text) as { readonly access_token?: unknown }).access_token : undefined
-    if (typeof token !== 'string') throw new Error(`No token from ${config['oauth2.access.token.url']}: ${status}`)
+    if (typeof token !== 'string')
+      throw new Error(`Cannot get a token from ${config['oauth2.access.token.url']}: status ${status}`)
     return token
   }
 }
 
-/** Throws for a record that would lead to another path. */
-function urlOf(template: string, { topic, key, value }: SinkRecord): string {
+/** Fills in the URL template. Throws if a value would change the structure of the path. */
+function expandUrl(template: string, { topic, key, value }: SinkRecord): string {
   return template.replace(/\$\{([^}]+)\}/g, (_, name: string) => {
     const field = isFields(value.data) ? value.data[name] : undefined
     const data = name === 'topic' ? topic : name === 'key' ? key.data : field
     const text = plainText(data ?? null)
-    if (text === '' || text === '.' || text === '..') throw new TypeError(`"${text}" is no ${name} for an address.`)
+    if (text === '' || text === '.' || text === '..')
+      throw new TypeError(`The ${name} "${text}" cannot be used in a URL.`)
     return encodeURIComponent(text)
   })
 }

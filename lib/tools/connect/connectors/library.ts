@@ -1,6 +1,6 @@
-/** Loads the libraries of connectors, which Samsa does not install. */
+/** Loads the optional libraries that connectors need and that are not installed with Samsa. */
 
-/** Throws an error that says what to install. `name` is that of the package. */
+/** Imports a package. If it is missing, throws an error that says how to install it. */
 export async function loadLibrary<T>(name: string, version: string | number): Promise<T> {
   try {
     return (await import(name)) as T

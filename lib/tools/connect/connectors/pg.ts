@@ -1,13 +1,15 @@
-/** The library `pg`, as far as connectors use it. */
+/** Loads the `pg` library, and declares the parts of its API that connectors use. */
 import { loadLibrary } from './library.ts'
 import type { DatabaseAddress } from './sql/address.ts'
 
-/** Until a connection to a database has failed. */
+/** The timeout for connecting to a database. */
 export const connectTimeoutMs = 10_000
-/** Until a silent connection is tested: the system alone would miss a server that is gone for two hours. */
+/**
+ * The idle time before TCP keepalive probes start. With the system default, a dead server goes unnoticed for two hours.
+ */
 export const keepAliveMs = 10_000
 
-/** A connection. */
+/** A connection to PostgreSQL. */
 export interface PgClient {
   connect(): Promise<void>
   end(): Promise<void>
@@ -17,7 +19,7 @@ export interface PgClient {
     readonly values?: readonly unknown[]
     readonly rowMode?: 'array'
   }): Promise<{ readonly rows: readonly unknown[]; readonly rowCount: number | null }>
-  /** On the server. */
+  /** The process id of the server's backend for this connection. */
   readonly processID: number
   readonly connection: {
     on(event: 'copyData', listener: (message: { readonly chunk: Buffer }) => void): void
@@ -26,7 +28,7 @@ export interface PgClient {
   }
 }
 
-/** A statement that keeps no rows, for `PgClient.query`. */
+/** A query that streams its rows instead of buffering them. It is passed to `PgClient.query`. */
 export interface RowQuery {
   readonly text: string
   on(event: 'row', listener: (row: readonly (string | null)[]) => void): void
@@ -40,13 +42,13 @@ interface Pg {
   readonly types: { getTypeParser(typeId: number): (text: string) => unknown }
 }
 
-/** Throws an error that says what to install. */
+/** Imports `pg`. If it is missing, throws an error that says how to install it. */
 export async function loadPg(): Promise<Pg> {
   return (await loadLibrary<{ readonly default: Pg }>('pg', 8)).default
 }
 
-/** A new connection. `more` are options of `pg`. Throws what the library throws. */
-export async function connectPostgres({ kind: _, ...login }: DatabaseAddress, more: object): Promise<PgClient> {
+/** Opens a connection with additional `pg` options. Errors of the library are passed on. */
+export async function connectPostgres({ kind: _, ...login }: DatabaseAddress, extraOptions: object): Promise<PgClient> {
   const { Client } = await loadPg()
   const client = new Client({
     ...login,
@@ -54,9 +56,9 @@ export async function connectPostgres({ kind: _, ...login }: DatabaseAddress, mo
     connectionTimeoutMillis: connectTimeoutMs,
     keepAlive: true,
     keepAliveInitialDelayMillis: keepAliveMs,
-    ...more,
+    ...extraOptions,
   })
-  client.on('error', () => undefined) // Queries fail with it as well.
+  client.on('error', () => undefined) // Pending queries fail with the same error.
   await client.connect()
   return client
 }

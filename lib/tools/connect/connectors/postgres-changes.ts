@@ -1,7 +1,7 @@
 /**
- * Reads the tables of a PostgreSQL database, then follows their changes through a replication slot. Takes the configs
- * of Debezium. The slot exists before the first row is read, so a snapshot that was interrupted goes on where it was:
- * what changed in the meantime comes again as changes.
+ * Change data capture for PostgreSQL: takes a snapshot of the tables, then streams their changes from a replication
+ * slot. Accepts Debezium's configs. The slot is created before the first row is read, so an interrupted snapshot can
+ * resume where it stopped; rows that changed in the meantime arrive as change events.
  */
 import { backoffMs } from '../../../common/backoff.ts'
 import {
@@ -29,16 +29,16 @@ import {
   type Table,
 } from './postgres/catalog.ts'
 import { followChanges } from './postgres/following.ts'
-import { isLogOffset, type LogOffset, lossOf, type Offset } from './postgres/offsets.ts'
+import { isLogOffset, type LogOffset, findLossReason, type Offset } from './postgres/offsets.ts'
 import { type Context, Recorder, type Step } from './postgres/recorder.ts'
 import { ReplicationStream } from './postgres/replication.ts'
 import { postgresSettings } from './postgres/settings.ts'
 import { beginSnapshot, readSnapshot, rowSources } from './postgres/snapshot.ts'
 import { TypeCatalog } from './postgres/types.ts'
 import type { ValueOptions } from './postgres/values.ts'
-import { faultOf, isDisconnected } from './sql/faults.ts'
+import { classifyError, isDisconnected } from './sql/error-kinds.ts'
 
-/** See docs/connect.md. */
+/** The PostgreSQL change data capture connector. See docs/connect.md. */
 export const postgresChanges = defineSource({
   name: 'postgres-changes',
   classes: ['io.debezium.connector.postgresql.PostgresConnector'],
@@ -48,17 +48,17 @@ export const postgresChanges = defineSource({
   async examine(config) {
     const client = await connect(config).catch(() => undefined)
     if (client === undefined) return {}
-    const misfits = await readTables(client).then(
-      (tables) => new Capture(config).misfits(tables),
+    const unmatchedIncludes = await readTables(client).then(
+      (tables) => new Capture(config).unmatchedIncludes(tables),
       () => [],
     )
     await client.end()
-    return misfits.length === 0 ? {} : { 'table.include.list': misfits.join('; ') }
+    return unmatchedIncludes.length === 0 ? {} : { 'table.include.list': unmatchedIncludes.join('; ') }
   },
   async open(context) {
     const masked = [...context.texts.keys()].find((key) => /^column\.(mask|truncate)\./.test(key))
     if (masked !== undefined)
-      throw new ConfigError(`${masked} is not supported; column.exclude.list leaves columns out.`)
+      throw new ConfigError(`${masked} is not supported. Use column.exclude.list to omit columns.`)
     const { types } = await loadPg()
     return new PostgresChanges(context, types.getTypeParser(arrayOfText))
   },
@@ -66,25 +66,27 @@ export const postgresChanges = defineSource({
 
 type Batch = readonly (SourceRecord | SourceMark)[]
 
-const retryMs = { first: 500, most: 30_000 }
-/** Until the status says more: less in the beginning. */
-const reportMs = { first: 1000, most: 10_000 }
-/** How often it looks whether a mark is stored. */
+const retryMs = { first: 500, max: 30_000 }
+/** The interval between status updates, which starts short and grows. */
+const reportMs = { first: 1000, max: 10_000 }
+/** The interval for checking whether an offset has been committed. */
 const storedMs = 10
-/** Text of values that does not depend on the server's settings, and all rows or an error. */
+/**
+ * Session options that make value formats independent of server settings, and turn row-level filtering into an error.
+ */
 const session =
   '-c standard_conforming_strings=on -c timezone=UTC -c datestyle=ISO -c intervalstyle=iso_8601 -c extra_float_digits=3 -c bytea_output=hex -c row_security=off'
 const arrayOfText = 1009
-/** What chooses tables. */
+/** The settings that select tables. */
 const choices = ['schema.include.list', 'schema.exclude.list', 'table.include.list', 'table.exclude.list'] as const
 
 class PostgresChanges implements Source {
   readonly #context: Context
   readonly #parseArray: (text: string) => unknown
   readonly #capture: Capture
-  /** What the status says, by subject. */
+  /** The messages in the task's status, keyed by subject. */
   readonly #notes = new Map<string, string>()
-  /** Of the last batch, and of the last one that is stored. */
+  /** The offset of the last batch returned. `#stored` is the offset of the last batch committed. */
   #offset: Offset | undefined
   #stored: Offset | undefined
   #stream: ReplicationStream | undefined
@@ -94,14 +96,14 @@ class PostgresChanges implements Source {
     this.#parseArray = parseArray
     this.#capture = new Capture(context.config)
     const offset = context.offset(this.#partition)
-    // Debezium begins a snapshot again of which it has not sent all.
+    // Like Debezium, restart a snapshot that Debezium left incomplete.
     const isPartial =
       Boolean(offset?.['snapshot']) && !(offset?.['last_snapshot_record'] ?? offset?.['snapshot_completed'])
     this.#offset = isPartial ? undefined : (offset as Offset | undefined)
     this.#stored = this.#offset
   }
 
-  /** Connects again by itself. */
+  /** Reads the snapshot and the changes, and reconnects after transient errors. */
   async *read(signal: AbortSignal): AsyncGenerator<Batch> {
     const { logger, clock, report } = this.#context
     for (let failures = 1; !signal.aborted; failures++) {
@@ -109,7 +111,7 @@ class PostgresChanges implements Source {
       const connection = new AbortController()
       signal.addEventListener('abort', () => connection.abort(), { signal: connection.signal })
       try {
-        const hasEnded = yield* this.#readOn(connection.signal)
+        const hasEnded = yield* this.#connectAndRead(connection.signal)
         if (hasEnded) return
         continue
       } catch (error) {
@@ -118,16 +120,16 @@ class PostgresChanges implements Source {
           throw new ConfigError(
             `A ${(error as Error).message.replace('does not exist', 'was missing')} when rows were changed, so the server cannot send them: drop the replication slot, and delete the connector's offsets for a new snapshot.`,
           )
-        if (faultOf(error) !== 'pause') throw error
+        if (classifyError(error) !== 'pause') throw error
         if (before !== this.#offset) failures = 1
-        const reason = `${isDisconnected(error) ? 'connection to the database lost' : 'the database refuses'}: ${(error as Error).message}`
-        logger.warn({ reason }, 'changes cannot be read now')
+        const reason = `${isDisconnected(error) ? 'connection to the database lost' : 'the database rejected the request'}: ${(error as Error).message}`
+        logger.warn({ reason }, 'cannot read changes; will retry')
         report(reason)
         this.#notes.set('failure', reason)
       } finally {
         connection.abort()
       }
-      await pause(backoffMs(failures, retryMs.first, retryMs.most), signal, clock)
+      await pause(backoffMs(failures, retryMs.first, retryMs.max), signal, clock)
     }
   }
 
@@ -140,8 +142,11 @@ class PostgresChanges implements Source {
     return { server: this.#context.config['topic.prefix'] }
   }
 
-  /** Connected until `signal` ends it. Returns false to connect again, since tables have changed. */
-  async *#readOn(signal: AbortSignal): AsyncGenerator<Batch, boolean> {
+  /**
+   * Connects and reads until `signal` is aborted. Returns false if the caller must reconnect because tables have
+   * changed.
+   */
+  async *#connectAndRead(signal: AbortSignal): AsyncGenerator<Batch, boolean> {
     const { config, clock } = this.#context
     const { 'slot.name': name, 'snapshot.mode': mode } = config
     const client = await connect(config)
@@ -152,29 +157,29 @@ class PostgresChanges implements Source {
     void this.#reportState(client, replication.processID, signal)
     const server = await readServer(replication)
     const slot = await this.#findSlot(client, replication, server)
-    const { wanted, names, statements, missing } = await this.#plan(client)
+    const { captured, names, statements, missing } = await this.#plan(client)
     const readsRows = mode !== 'never' && mode !== 'no_data'
-    const unread = readsRows && isLogOffset(this.#offset) ? this.#unread(this.#offset, wanted, missing) : []
+    const unread = readsRows && isLogOffset(this.#offset) ? this.#unread(this.#offset, captured, missing) : []
     if (isLogOffset(this.#offset) && unread.length > 0) {
       yield* this.#record([{ events: [], offset: { ...this.#offset, unread: JSON.stringify(unread.map(quoted)) } }])
-      // Once the publication has them, nothing else says that their rows are still to be read.
+      // Commit the list first. Once the tables are in the publication, it is the only record that they need a snapshot.
       while (this.#stored !== this.#offset && !signal.aborted) await pause(storedMs, signal, clock)
     }
     for (const text of statements)
       await client.query({ text }).catch((error: unknown) => {
-        if (slot === undefined || faultOf(error) !== 'pause' || isDisconnected(error)) throw error
-        this.#say(text, `cannot ${text}: ${(error as Error).message}`)
+        if (slot === undefined || classifyError(error) !== 'pause' || isDisconnected(error)) throw error
+        this.#warn(text, `cannot ${text}: ${(error as Error).message}`)
       })
     await replication.query({ text: beginSnapshot })
-    // Either slot waits until all transactions have ended that began before the publication had their tables.
+    // Creating a slot waits for all transactions that started before the tables were added to the publication.
     let start = slot?.start
     if (start === undefined) start = await createSlot(client, replication, name)
     else if (unread.length > 0) await createSlot(client, replication, `samsa_${replication.processID}`, 'TEMPORARY')
-    // Tables may have changed before the slot began.
+    // Read the tables again, because they may have changed before the slot's starting point.
     const tables = await readTables(client)
     const byId = new Map(tables.map((table) => [table.id, table]))
     const options = await this.#valueOptions(client, replication)
-    const recorder = new Recorder(this.#context, this.#capture, (subject, text) => this.#say(subject, text), options)
+    const recorder = new Recorder(this.#context, this.#capture, (subject, text) => this.#warn(subject, text), options)
     const { id, timeline } = server
     const choice = JSON.stringify(Object.fromEntries(choices.map((key) => [key, config[key]])))
     const { unread: _, ...begin }: LogOffset = isLogOffset(this.#offset)
@@ -183,14 +188,14 @@ class PostgresChanges implements Source {
     const end: LogOffset = { ...begin, server: id, timeline, choice }
     const isAddition = isLogOffset(this.#offset)
     if (!isAddition || unread.length > 0) {
-      const chosen = (isAddition ? unread : readsRows ? wanted : []).flatMap(({ id }) => byId.get(id) ?? [])
+      const chosen = (isAddition ? unread : readsRows ? captured : []).flatMap(({ id }) => byId.get(id) ?? [])
       const sources = await rowSources(client, recorder, chosen, names, isAddition)
       yield* this.#record(readSnapshot(replication, recorder, sources, tables, this.#offset, end))
     }
     await replication.query({ text: 'commit' })
     await replication.end()
     if (mode === 'initial_only') return true
-    // The last connection may have seen later tables than those that the first changes are of.
+    // Use a new connection, because the previous one may have cached table definitions newer than the first changes.
     const stream = new ReplicationStream(await connect(config, { replication: 'database' }), clock)
     whenAborted(signal, () => stream.close())
     this.#stream = stream
@@ -201,7 +206,7 @@ class PostgresChanges implements Source {
     return false
   }
 
-  /** Without events, only the offset is stored. */
+  /** Converts steps to batches. A step without events stores only its offset. */
   async *#record(steps: AsyncIterable<Step<Offset>> | readonly Step<Offset>[]): AsyncGenerator<Batch> {
     for await (const { events, offset } of steps) {
       this.#offset = offset
@@ -210,61 +215,71 @@ class PostgresChanges implements Source {
     }
   }
 
-  /** What to copy, and what the publications lack for that. */
+  /** Determines which tables to capture, and which statements add them to the publications. */
   async #plan(client: PgClient) {
     const { config } = this.#context
     const tables = await readTables(client)
-    for (const [at, misfit] of this.#capture.misfits(tables).entries()) this.#say(`name ${at}`, misfit)
-    const wanted = tables.filter((table) => !table.isPartitioned && this.#capture.nameOf(table) !== undefined)
-    for (const table of wanted.filter(({ hasIdentity }) => !hasIdentity).map(quoted))
-      this.#say(
+    for (const [index, warning] of this.#capture.unmatchedIncludes(tables).entries())
+      this.#warn(`name ${index}`, warning)
+    const captured = tables.filter((table) => !table.isPartitioned && this.#capture.nameOf(table) !== undefined)
+    for (const table of captured.filter(({ hasIdentity }) => !hasIdentity).map(quoted))
+      this.#warn(
         table,
         `${table} has no key, so only its new rows are copied: alter table ${table} replica identity full`,
       )
     const { 'publication.name': publication, 'publication.autocreate.mode': mode } = config
-    return { wanted, ...(await planPublications(client, publication, mode, wanted)) }
+    return { captured, ...(await planPublications(client, publication, mode, captured)) }
   }
 
-  /** Undefined if a new one is needed, with a new snapshot. */
+  /** Returns the replication slot, or undefined if a new slot and a new snapshot are needed. */
   async #findSlot(client: PgClient, replication: PgClient, server: Server): Promise<Slot | undefined> {
     const { 'slot.name': name, 'snapshot.mode': mode, 'database.dbname': database } = this.#context.config
     const slot = await readSlot(client, name)
     if (slot !== undefined && (slot.plugin !== 'pgoutput' || slot.database !== database))
       throw new ConfigError(
-        `The replication slot ${name} is for ${slot.plugin ?? 'replicas'} and the database ${slot.database ?? 'as a whole'}, not for pgoutput and ${database}: set another slot.name.`,
+        `The replication slot ${name} is for ${slot.plugin ?? 'physical replication'} and ${slot.database === null ? 'the whole server' : `the database ${slot.database}`}, not for pgoutput and the database ${database}. Set a different slot.name.`,
       )
     if (!isLogOffset(this.#offset)) {
-      // Rows that a snapshot has read before may have changed since.
+      // Without the slot, changes to rows that the snapshot has already read are lost, so it must restart.
       if (slot === undefined) this.#offset = undefined
       return slot
     }
-    const loss = await lossOf(this.#offset, server, slot, replication)
+    const loss = await findLossReason(this.#offset, server, slot, replication)
     if (loss === undefined) return slot
-    const reason = `Changes after the last one that was copied are lost with the replication slot ${name}: ${loss}.`
+    const reason = `Cannot resume from the replication slot ${name}, so changes have been lost: ${loss}.`
     if (mode !== 'when_needed')
       throw new ConfigError(
         `${reason} Delete the connector's offsets for a new snapshot, or set snapshot.mode=when_needed.`,
       )
-    this.#say('loss', `${reason} All rows are read again; copies keep those that were deleted meanwhile`)
+    this.#warn(
+      'loss',
+      `${reason} Taking a new snapshot; rows that were deleted in the meantime remain in downstream copies`,
+    )
     this.#offset = undefined
     return slot
   }
 
-  /** Tables whose changes come, but not their rows: the config did not have them before, or the publications. */
-  #unread({ choice, unread = '[]' }: LogOffset, wanted: readonly Table[], missing: readonly Table[]): readonly Table[] {
+  /**
+   * Returns the tables that still need a snapshot, because they were only just added to the config or the publications.
+   */
+  #unread(
+    { choice, unread = '[]' }: LogOffset,
+    captured: readonly Table[],
+    missing: readonly Table[],
+  ): readonly Table[] {
     const before =
       choice === undefined ? this.#capture : new Capture({ ...this.#context.config, ...(JSON.parse(choice) as object) })
     const names = new Set([...(JSON.parse(unread) as string[]), ...missing.map(quoted)])
-    return wanted.filter((table) => names.has(quoted(table)) || before.nameOf(table) === undefined)
+    return captured.filter((table) => names.has(quoted(table)) || before.nameOf(table) === undefined)
   }
 
   async #valueOptions(client: PgClient, replication: PgClient): Promise<ValueOptions> {
     const { config } = this.#context
     const types = new TypeCatalog()
     await types.read(client)
-    // Stored without a point: only the server's own locale tells where it is.
+    // `money` is stored without a decimal point. Only the server's own locale determines its scale.
     const [money] = await readJson<{ readonly digits: number }>(client, 'select scale(0::money::numeric) as digits')
-    for (const each of [client, replication]) await each.query({ text: "set lc_monetary = 'C'" })
+    for (const connection of [client, replication]) await connection.query({ text: "set lc_monetary = 'C'" })
     return {
       decimals: config['decimal.handling.mode'],
       times: config['time.precision.mode'],
@@ -276,44 +291,48 @@ class PostgresChanges implements Source {
     }
   }
 
-  /** For the log, and for the status until the task ends. */
-  #say(subject: string, text: string): void {
+  /** Logs a warning and keeps it in the task's status until the task stops. */
+  #warn(subject: string, text: string): void {
     if (this.#notes.get(subject) === text) return
-    this.#context.logger.warn({ reason: text }, 'not everything is copied')
+    this.#context.logger.warn({ reason: text }, 'some data cannot be captured')
     this.#notes.set(subject, text)
     this.#context.report([...this.#notes.values()].join('; '))
   }
 
-  /** Says what the server waits for, or keeps for this connector, and notices new tables, until `signal` ends it. */
+  /** Reports the slot's retained WAL or what blocks its creation, and detects new tables, until `signal` is aborted. */
   async #reportState(client: PgClient, backend: number, signal: AbortSignal): Promise<void> {
     const { config, clock, report } = this.#context
     const name = config['slot.name']
-    let known: string | undefined
+    let lastTables: string | undefined
     let last = ''
     for (let reports = 1; !signal.aborted; reports++) {
       const reading = readState(client, name, backend).catch(() => undefined)
-      const state = await firstOf(reading, clock, reportMs.most, signal)
+      const state = await firstOf(reading, clock, reportMs.max, signal)
       const own =
         state === undefined
-          ? 'the database does not answer'
+          ? 'the database is not responding'
           : state.waitsFor === null
-            ? `slot ${name} keeps ${state.keeps ?? 'nothing'} of the server's log`
-            : `waits for ${state.waitsFor}`
-      if (state !== undefined && state.tables !== known && (known === undefined || this.#stream !== undefined)) {
-        const plan = known === undefined ? undefined : await this.#plan(client).catch(() => undefined)
+            ? `slot ${name} retains ${state.keeps ?? '0 bytes'} of WAL`
+            : `waiting for ${state.waitsFor}`
+      if (
+        state !== undefined &&
+        state.tables !== lastTables &&
+        (lastTables === undefined || this.#stream !== undefined)
+      ) {
+        const plan = lastTables === undefined ? undefined : await this.#plan(client).catch(() => undefined)
         if (plan !== undefined && plan.missing.length > 0) this.#stream?.interrupt()
-        known = state.tables
+        lastTables = state.tables
       }
-      // By then, a server that refuses everything has done so again.
+      // Clear the last failure now. If the server were still failing, it would have caused another reconnect by now.
       if (reports === 3) this.#notes.delete('failure')
       const text = [own, ...this.#notes.values()].join('; ')
       if (text !== last && !signal.aborted) report((last = text))
-      await pause(backoffMs(reports, reportMs.first, reportMs.most), signal, clock)
+      await pause(backoffMs(reports, reportMs.first, reportMs.max), signal, clock)
     }
   }
 }
 
-async function connect(config: Context['config'], more: object = {}): Promise<PgClient> {
+async function connect(config: Context['config'], extraOptions: object = {}): Promise<PgClient> {
   const mode = config['database.sslmode']
   const client = await connectPostgres(
     {
@@ -325,9 +344,9 @@ async function connect(config: Context['config'], more: object = {}): Promise<Pg
       password: config['database.password'] ?? undefined,
       ssl: /^(require|verify)/.test(mode) ? { rejectUnauthorized: mode !== 'require' } : undefined,
     },
-    { options: session, types: { getTypeParser: () => String }, ...more },
+    { options: session, types: { getTypeParser: () => String }, ...extraOptions },
   )
-  // Limits for applications would end a snapshot again and again.
+  // Disable timeouts that are meant for applications, since they would abort every attempt at a long snapshot.
   await client.query({
     text: "select set_config(name, '0', false) from pg_settings where name ~ '^(statement|lock|transaction|idle_.*session)_timeout$'",
   })

@@ -1,15 +1,18 @@
-/** Requests of the sinks that write over HTTP. */
+/** HTTP requests for the HTTP sink and the search sink. */
 import type { Clock } from '../../../common/ports.ts'
 import { RetryError } from '../types.ts'
 
-/** An answer with its text. */
-export interface Answer {
+/** The status and body of an HTTP response. */
+export interface HttpResponse {
   readonly status: number
   readonly text: string
 }
 
-/** Throws RetryError if the server is busy (429, 5xx) or out of reach. All other answers are the caller's. */
-export async function send(url: string, request: RequestInit, timeoutMs: number, clock: Clock): Promise<Answer> {
+/**
+ * Sends a request. Throws RetryError if the server is unreachable or returns 429 or 5xx, and returns any other
+ * response.
+ */
+export async function send(url: string, request: RequestInit, timeoutMs: number, clock: Clock): Promise<HttpResponse> {
   const { origin } = new URL(url)
   let response: Response
   let text: string
@@ -18,22 +21,22 @@ export async function send(url: string, request: RequestInit, timeoutMs: number,
     text = await response.text()
   } catch (cause) {
     const reason = cause instanceof Error && cause.cause instanceof Error ? cause.cause.message : String(cause)
-    throw new RetryError(`${origin} does not answer: ${reason}`, { cause })
+    throw new RetryError(`${origin} is not responding: ${reason}`, { cause })
   }
   const { status, headers } = response
   if (status !== 429 && status < 500) return { status, text }
   const afterMs = retryAfterMs(headers.get('retry-after'), clock.now())
-  throw new RetryError(`${origin} does not take records: ${status} ${text.slice(0, 500)}`, { afterMs })
+  throw new RetryError(`${origin} is not accepting records: ${status} ${text.slice(0, 500)}`, { afterMs })
 }
 
-/** Seconds, or a date. */
+/** Parses a Retry-After header, which contains either seconds or a date. */
 function retryAfterMs(header: string | null, now: number): number | undefined {
   if (header === null) return undefined
   const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - now
   return Number.isNaN(ms) ? undefined : Math.max(0, ms)
 }
 
-/** Value of the header `authorization` for a user and password. */
-export function basicLogin(user: string, password: string): string {
+/** Returns the Authorization header for basic authentication. */
+export function basicAuthorization(user: string, password: string): string {
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`
 }

@@ -1,47 +1,57 @@
-/** Writes records to indexes of Elasticsearch and OpenSearch. Takes the configs of their sinks. */
+/** Writes records to Elasticsearch or OpenSearch indexes. Accepts the configs of their Kafka Connect sinks. */
 import { formatJson, parseJson } from '../json.ts'
 import { plainText, toJson } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
 import { isUnavailable } from './postgres/placeholder.ts'
-import { basicLogin, send } from './requests.ts'
+import { basicAuthorization, send } from './requests.ts'
 
 const settings = {
-  'connection.url': setting('list', undefined, 'Addresses of the nodes; the next one is tried after a failure.'),
-  'connection.username': setting('string', null, 'Who logs in.'),
-  'connection.password': setting('password', null, 'The password.'),
-  'key.ignore': setting('boolean', 'false', 'Whether each record is a document of its own, instead of each key.', {
+  'connection.url': setting('list', undefined, 'The URLs of the nodes. After a failure, the next one is tried.'),
+  'connection.username': setting('string', null, 'The user name for basic authentication.'),
+  'connection.password': setting('password', null, 'The password for basic authentication.'),
+  'key.ignore': setting('boolean', 'false', 'Whether to create one document per record instead of one per key.', {
     importance: 'high',
   }),
   'topic.key.ignore': setting('list', '', 'Topics for which keys are ignored.'),
-  'write.method': setting('string', 'insert', 'upsert: fields that a record lacks stay.', {
-    oneOf: ['insert', 'upsert'],
-  }),
-  'behavior.on.null.values': setting('string', 'fail', 'What happens to records without a value.', {
+  'write.method': setting(
+    'string',
+    'insert',
+    'upsert keeps the fields that a record does not contain; insert replaces the document.',
+    {
+      oneOf: ['insert', 'upsert'],
+    },
+  ),
+  'behavior.on.null.values': setting('string', 'fail', 'How to handle records with a null value.', {
     oneOf: ['ignore', 'delete', 'fail'],
   }),
-  'behavior.on.malformed.documents': setting('string', 'fail', 'What happens to documents that are refused.', {
+  'behavior.on.malformed.documents': setting('string', 'fail', 'How to handle documents that the server rejects.', {
     oneOf: ['ignore', 'warn', 'fail', 'report'],
   }),
-  'drop.invalid.message': setting('boolean', 'false', 'Whether records that are no objects are left out.'),
-  'topic.index.map': setting('list', '', 'Indexes of topics, as TOPIC:INDEX.', {
+  'drop.invalid.message': setting('boolean', 'false', 'Whether to skip records that cannot be converted to documents.'),
+  'topic.index.map': setting('list', '', 'The index of each topic, as TOPIC:INDEX.', {
     aliases: ['topic.to.external.resource.mapping'],
   }),
-  'external.resource.usage': setting('string', 'index', 'datastream: documents are only added.', {
-    oneOf: ['index', 'alias_index', 'datastream', 'alias_datastream', 'disabled'],
-  }),
+  'external.resource.usage': setting(
+    'string',
+    'index',
+    'The kind of target. With datastream, documents can only be added.',
+    {
+      oneOf: ['index', 'alias_index', 'datastream', 'alias_datastream', 'disabled'],
+    },
+  ),
   'data.stream.type': setting('string', 'none', 'Writes to the data stream TYPE-DATASET-NAMESPACE.', {
     oneOf: ['none', 'logs', 'metrics', 'traces'],
   }),
-  'data.stream.dataset': setting('string', '${topic}', 'Part of its name.'),
-  'data.stream.namespace': setting('string', 'default', 'Part of its name.'),
-  'batch.size': setting('int', '2000', 'Most documents of a request.', { min: 1 }),
-  'read.timeout.ms': setting('int', '30000', 'Until a request has failed.', { min: 1 }),
+  'data.stream.dataset': setting('string', '${topic}', 'The DATASET part of the data stream name.'),
+  'data.stream.namespace': setting('string', 'default', 'The NAMESPACE part of the data stream name.'),
+  'batch.size': setting('int', '2000', 'The maximum number of documents per request.', { min: 1 }),
+  'read.timeout.ms': setting('int', '30000', 'The request timeout in milliseconds.', { min: 1 }),
 } as const
 
 type Context = SinkContext<typeof settings>
 
-/** See docs/connect.md. */
+/** The Elasticsearch and OpenSearch sink connector. See docs/connect.md. */
 export const searchSink = defineSink({
   name: 'search-sink',
   classes: [
@@ -56,34 +66,34 @@ export const searchSink = defineSink({
   open: (context) => Promise.resolve(new SearchSink(context)),
 })
 
-/** A document to write or delete, as `_bulk` takes it. */
+/** One write or delete in the format of the `_bulk` API. */
 interface Operation {
   readonly record: SinkRecord
   readonly index: string
   readonly lines: string
 }
 
-/** What `_bulk` says of one operation. */
+/** The result of one operation in a `_bulk` response. */
 interface Outcome {
   readonly status: number
   readonly error?: { readonly type?: string; readonly reason?: string }
 }
 
-/** Errors with the status 400 that are not the document's: the index is closed, or the cluster has too many shards. */
+/** Errors with status 400 that the document did not cause, such as a closed index or too many shards. */
 const serverErrors = /^(index_closed|validation|cluster_block|process_cluster_event_timeout)_exception$/
-/** Data streams only take new documents. */
+/** Matches the error of a data stream, which accepts only `create` operations. */
 const onlyCreates = /op_type of create/
 
 class SearchSink implements Sink {
   readonly #context: Context
   readonly #indexes: ReadonlyMap<string, string>
-  /** Of the node in use. */
+  /** The index in `connection.url` of the node in use. */
   #node = 0
   readonly #streams = new Set<string>()
 
   constructor(context: Context) {
     this.#context = context
-    this.#indexes = new Map(context.config['topic.index.map'].map((each) => each.split(':') as [string, string]))
+    this.#indexes = new Map(context.config['topic.index.map'].map((mapping) => mapping.split(':') as [string, string]))
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
@@ -98,16 +108,19 @@ class SearchSink implements Sink {
         if (!config['drop.invalid.message']) await reject(record, error as Error)
       }
     }
-    for (let at = 0; at < operations.length; at += config['batch.size'])
-      await this.#send(operations.slice(at, at + config['batch.size']))
+    for (let start = 0; start < operations.length; start += config['batch.size'])
+      await this.#send(operations.slice(start, start + config['batch.size']))
   }
 
-  /** Throws RetryError if the server does not take some of them now: it is busy, full, or refuses all of an index. */
+  /**
+   * Sends operations. Throws RetryError if some must be retried because the server is overloaded, full or blocks the
+   * index.
+   */
   async #send(operations: readonly Operation[]): Promise<void> {
     const outcomes = await this.#bulk(operations)
     const left: unknown[] = []
-    for (const [at, { record, index }] of operations.entries()) {
-      const { status, error } = outcomes[at] ?? { status: 503 }
+    for (const [position, { record, index }] of operations.entries()) {
+      const { status, error } = outcomes[position] ?? { status: 503 }
       const conflict = 409
       const isStored = status < 300 || status === conflict || (status === 404 && error === undefined)
       const isStream = !this.#streams.has(index) && onlyCreates.test(error?.reason ?? '')
@@ -118,7 +131,7 @@ class SearchSink implements Sink {
         this.#context.done(record)
       }
     }
-    if (left.length > 0) throw new RetryError(`${left.length} documents were not taken: ${formatJson(left[0])}`)
+    if (left.length > 0) throw new RetryError(`${left.length} documents were not accepted: ${formatJson(left[0])}`)
   }
 
   async #bulk(operations: readonly Operation[]): Promise<readonly Outcome[]> {
@@ -127,19 +140,19 @@ class SearchSink implements Sink {
     const url = urls[this.#node % urls.length] ?? ''
     const headers = {
       'content-type': 'application/x-ndjson',
-      ...(user !== null && { authorization: basicLogin(user, password ?? '') }),
+      ...(user !== null && { authorization: basicAuthorization(user, password ?? '') }),
     }
     const base = /^https?:/.test(url) ? url : `http://${url}`
     const request = { method: 'POST', headers, body: operations.map(({ lines }) => lines).join('') }
     try {
       const { status, text } = await send(`${base.replace(/\/$/, '')}/_bulk`, request, config['read.timeout.ms'], clock)
-      // One key of more than 512 bytes makes the whole request invalid.
-      const isRefused = status === 400 || status === 413
-      if (isRefused && operations.length > 1) {
+      // A single id longer than 512 bytes invalidates the whole request, so bisect the request to find it.
+      const isRejected = status === 400 || status === 413
+      if (isRejected && operations.length > 1) {
         const half = Math.ceil(operations.length / 2)
         return [...(await this.#bulk(operations.slice(0, half))), ...(await this.#bulk(operations.slice(half)))]
       }
-      if (isRefused) return [{ status: 400, error: { reason: `${status} ${text.slice(0, 500)}` } }]
+      if (isRejected) return [{ status: 400, error: { reason: `${status} ${text.slice(0, 500)}` } }]
       if (status >= 400) throw new RetryError(`${base}/_bulk: ${status} ${text.slice(0, 500)}`)
       const { items } = parseJson(text) as { readonly items: readonly Readonly<Record<string, Outcome>>[] }
       return items.flatMap((item) => Object.values(item))
@@ -158,8 +171,8 @@ class SearchSink implements Sink {
   }
 
   /**
-   * Versions are offsets, so that an older state never replaces a newer one. Undefined if there is nothing to do.
-   * Throws for records that cannot be documents.
+   * Returns a record's `_bulk` lines, or undefined if there is nothing to do. The offset is used as the document
+   * version, so an older record never overwrites a newer one. Throws if the record cannot become a document.
    */
   #linesOf(record: SinkRecord, _index: string): string | undefined {
     const { config } = this.#context
@@ -180,14 +193,14 @@ class SearchSink implements Sink {
       if (behavior === 'fail') throw new TypeError('The record has no value: see behavior.on.null.values.')
       return behavior === 'ignore' || ignoresKey ? undefined : line({ delete: { _index, _id, ...version } })
     }
-    if (!isFields(value)) throw new TypeError('Only objects can be documents.')
+    if (!isFields(value)) throw new TypeError('The record value must be an object to be indexed as a document.')
     const document = toJson(value, undefined) as object
     if (isStream)
       return line({ create: { _index, _id } }) + line({ '@timestamp': new Date(timestamp).toISOString(), ...document })
     if (config['write.method'] === 'upsert') {
-      // The document keeps what an update has left alone.
-      const known = Object.fromEntries(Object.entries(document).filter(([name]) => !isUnavailable(value[name])))
-      return line({ update: { _index, _id, retry_on_conflict: 3 } }) + line({ doc: known, doc_as_upsert: true })
+      // Omit placeholders, so that the document keeps the values that the update did not change.
+      const available = Object.fromEntries(Object.entries(document).filter(([name]) => !isUnavailable(value[name])))
+      return line({ update: { _index, _id, retry_on_conflict: 3 } }) + line({ doc: available, doc_as_upsert: true })
     }
     return line({ index: { _index, _id, ...version } }) + line(document)
   }
@@ -197,6 +210,6 @@ class SearchSink implements Sink {
     const behavior = config['behavior.on.malformed.documents']
     const reason = formatJson(error)
     if (behavior === 'fail' || behavior === 'report') return reject(record, new Error(reason))
-    if (behavior === 'warn') logger.warn({ topic: record.topic, offset: record.offset, reason }, 'document refused')
+    if (behavior === 'warn') logger.warn({ topic: record.topic, offset: record.offset, reason }, 'document rejected')
   }
 }

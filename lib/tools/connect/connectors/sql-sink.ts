@@ -1,4 +1,4 @@
-/** Writes records to tables of PostgreSQL, MySQL, MariaDB and SQLite. Takes the configs of JDBC sinks. */
+/** Writes records to PostgreSQL, MySQL, MariaDB or SQLite tables. Accepts the configs of JDBC sinks. */
 import {
   ConfigError,
   defineSink,
@@ -11,14 +11,14 @@ import {
 } from '../types.ts'
 import { type DatabaseAddress, parseAddress } from './sql/address.ts'
 import { applySteps, idOf, type Step } from './sql/apply.ts'
-import { type Change, changeOf } from './sql/changes.ts'
+import { type Change, toChange } from './sql/changes.ts'
 import { type Database, openDatabase } from './sql/database.ts'
-import { faultOf, isDisconnected } from './sql/faults.ts'
+import { classifyError, isDisconnected } from './sql/error-kinds.ts'
 import { OffsetTable } from './sql/offsets.ts'
 import { sqlSettings } from './sql/settings.ts'
 import { type InsertMode, Table } from './sql/table.ts'
 
-/** See docs/connect.md. */
+/** The SQL sink connector. See docs/connect.md. */
 export const sqlSink = defineSink({
   name: 'sql-sink',
   classes: [
@@ -32,7 +32,7 @@ export const sqlSink = defineSink({
   check(config) {
     const { 'insert.mode': mode, 'pk.mode': key } = config
     if (!/^[\w.]*$/.test(config['offsets.table']))
-      return { 'offsets.table': 'Its name may have letters, digits, underscores and dots.' }
+      return { 'offsets.table': 'The name may contain only letters, digits, underscores and dots.' }
     if (key === 'none' && mode !== 'insert')
       return { 'pk.mode': `insert.mode=${mode} needs a key: set pk.mode and pk.fields.` }
     return key !== 'record_key' && config['delete.enabled']
@@ -48,8 +48,8 @@ async function openSink(context: Context): Promise<Sink> {
   const { config, logger, name } = context
   const address = addressOf(config)
   const database = await openDatabase(address)
-  const wanted = config['offsets.table']
-  const offsets = wanted === '' ? undefined : new OffsetTable(wanted, name)
+  const tableName = config['offsets.table']
+  const offsets = tableName === '' ? undefined : new OffsetTable(tableName, name)
   try {
     await offsets?.create(database)
     return new SqlSink(context, address, database, offsets)
@@ -58,7 +58,10 @@ async function openSink(context: Context): Promise<Sink> {
       await database.close().catch(() => undefined)
       throw error
     }
-    logger.warn({ reason: String(error) }, 'no table for offsets: after a failure, records may be written again')
+    logger.warn(
+      { reason: String(error) },
+      'cannot create the offsets table; records may be written twice after a failure',
+    )
     return new SqlSink(context, address, database, undefined)
   }
 }
@@ -68,10 +71,10 @@ class SqlSink implements Sink {
   readonly #address: DatabaseAddress
   readonly #offsets: OffsetTable | undefined
   readonly progress: Sink['progress']
-  /** Undefined after it took no records. */
+  /** The connection, or undefined after a failure until the sink reconnects. */
   #database: Database | undefined
   readonly #tables = new Map<string, Table>()
-  /** What tables would be called if PostgreSQL did not cut their names. */
+  /** Maps each table name to the full name that it had before PostgreSQL truncated it. */
   readonly #names = new Map<string, string>()
 
   constructor(context: Context, address: DatabaseAddress, database: Database, offsets: OffsetTable | undefined) {
@@ -81,9 +84,9 @@ class SqlSink implements Sink {
     this.#offsets = offsets
     if (offsets !== undefined)
       this.progress = async (partitions) => {
-        const found = await offsets.read(await this.#connect(), partitions)
-        offsets.learn(found)
-        return found
+        const stored = await offsets.read(await this.#connect(), partitions)
+        offsets.learn(stored)
+        return stored
       }
   }
 
@@ -97,7 +100,7 @@ class SqlSink implements Sink {
         const mode = this.#context.config['insert.mode'] as InsertMode
         const waiting = await applySteps(database, steps, mode, this.#context.reject)
         if (waiting.size > 0) throw new OrderError(waiting)
-        // If the answer is lost, the next write finds other offsets than it has learnt, and the task starts again.
+        // If the response is lost, the next write finds unexpected offsets in the table, and the task restarts.
         await database.run('commit')
       } catch (error) {
         if (!isDisconnected(error)) await database.run('rollback').catch(() => undefined)
@@ -105,14 +108,14 @@ class SqlSink implements Sink {
       }
       this.#offsets?.learn(progress)
     } catch (error) {
-      const fault = error instanceof OrderError ? undefined : faultOf(error)
+      const fault = error instanceof OrderError ? undefined : classifyError(error)
       if (fault !== 'pause' && fault !== 'table') throw error
-      // After a failover, only a new connection leads to the server that takes records.
+      // Reconnect, because after a failover only a new connection reaches the new primary.
       await this.close()
       const { host, port, database } = this.#address
-      const place = host === '' ? database : `${host}${port === undefined ? '' : `:${port}`}`
-      const what = isDisconnected(error) ? 'does not answer' : 'does not take records now'
-      const reason = fault === 'table' ? 'A table has changed' : `The database ${place} ${what}`
+      const location = host === '' ? database : `${host}${port === undefined ? '' : `:${port}`}`
+      const problem = isDisconnected(error) ? 'is not responding' : 'is not accepting writes'
+      const reason = fault === 'table' ? 'A table has changed' : `The database ${location} ${problem}`
       throw new RetryError(`${reason}: ${(error as Error).message}`, { cause: error })
     }
   }
@@ -128,13 +131,13 @@ class SqlSink implements Sink {
     return (this.#database ??= await openDatabase(this.#address))
   }
 
-  /** Reads the records, and makes the tables fit. */
+  /** Converts records to steps, and creates or alters tables as needed. */
   async #plan(database: Database, records: readonly SinkRecord[]): Promise<readonly Step[]> {
     const { config, reject } = this.#context
     const changes: (Change & Pick<Step, 'record' | 'table'>)[] = []
     for (const record of records) {
       try {
-        const change = changeOf(record, config)
+        const change = toChange(record, config)
         if (change === undefined) continue
         const table = this.#tableOf(database, record.topic, [...change.key.keys()])
         table.need(change.row ?? change.key)
@@ -143,7 +146,7 @@ class SqlSink implements Sink {
         await reject(record, error as Error)
       }
     }
-    for (const table of new Set(changes.map((each) => each.table))) await table.fit()
+    for (const table of new Set(changes.map((change) => change.table))) await table.fit()
     const steps: Step[] = []
     for (const { record, table, key, row } of changes) {
       try {
@@ -156,10 +159,13 @@ class SqlSink implements Sink {
     return steps
   }
 
-  /** Dots separate database, schema and table, as in Kafka Connect; the last two count. Debezium has no dots there. */
+  /**
+   * Returns a topic's table. As in Kafka Connect, dots separate database, schema and table, and the last two parts are
+   * used. With Debezium's connector class, dots in the topic name become underscores.
+   */
   #tableOf(database: Database, topic: string, keys: readonly string[]): Table {
-    const known = this.#tables.get(topic)
-    if (known !== undefined) return known
+    const cached = this.#tables.get(topic)
+    if (cached !== undefined) return cached
     const { config, texts } = this.#context
     const isDebezium = texts.get('connector.class')?.startsWith('io.debezium.') === true
     const name = config['table.name.format'].replaceAll('${topic}', isDebezium ? topic.replaceAll('.', '_') : topic)
@@ -168,18 +174,18 @@ class SqlSink implements Sink {
       mayCreate: isBasic || config['auto.create'],
       mayExtend: isBasic || config['auto.evolve'],
       isUnquoted: /never|false/.test(config['quote.sql.identifiers']),
-      mostRows: config['batch.size'],
+      maxRows: config['batch.size'],
     })
     const other = this.#names.get(table.name) ?? name
     if (other.toLowerCase() !== name.toLowerCase())
-      throw new Error(`The table for ${name} would be that of ${other}, as PostgreSQL cuts their names`)
+      throw new Error(`${name} and ${other} would map to the same table, because PostgreSQL truncates long names`)
     this.#names.set(table.name, name)
     this.#tables.set(topic, table)
     return table
   }
 }
 
-/** Throws ConfigError. */
+/** Parses the connection settings. Throws ConfigError. */
 function addressOf(config: Context['config']): DatabaseAddress {
   const { 'connection.url': url, 'connection.user': user, 'connection.password': password } = config
   try {

@@ -1,6 +1,6 @@
-/** The transforms of a config, one after the other, with their predicates. */
+/** Builds the chain of transforms and predicates that a config defines. */
 import { splitList } from '../../../config/define.ts'
-import { settingNames, type Texts, settingValues } from '../settings.ts'
+import { settingNames, type ResolvedConfig, settingValues } from '../settings.ts'
 import { ConfigError, type ConnectRecord, setting } from '../types.ts'
 import type { Definition, Transform } from './definition.ts'
 import { fieldTransforms } from './fields.ts'
@@ -13,14 +13,14 @@ const transforms: Definitions<Transform> = { ...fieldTransforms, ...recordTransf
 
 const predicates: Definitions<Predicate> = {
   TopicNameMatches: {
-    settings: { pattern: setting('string', undefined, 'Matches the whole topic.') },
+    settings: { pattern: setting('string', undefined, 'A regular expression that must match the whole topic name.') },
     make({ pattern }) {
       const whole = wholeMatch('pattern', String(pattern))
       return ({ topic }) => whole.test(topic)
     },
   },
   HasHeaderKey: {
-    settings: { name: setting('string', undefined, 'Of the header.') },
+    settings: { name: setting('string', undefined, 'The name of the header.') },
     make:
       ({ name }) =>
       ({ headers = [] }) =>
@@ -35,39 +35,38 @@ const predicates: Definitions<Predicate> = {
   },
 }
 
-/** What all of them have. */
+/** The settings of every transform. */
 const common = {
-  type: setting('string', undefined, 'Its class.'),
-  predicate: setting('string', null, 'Alias of the predicate for the records that it changes.'),
-  negate: setting('boolean', 'false', 'Whether it changes all others.'),
+  type: setting('string', undefined, 'The class of the transform or predicate.'),
+  predicate: setting('string', null, 'The alias of the predicate that selects the records to transform.'),
+  negate: setting('boolean', 'false', 'Whether to transform the records that do not match the predicate instead.'),
 } as const
 
-/** What the transforms of a config do, and the names of all their settings. Throws ConfigError. */
-export function transformChain(texts: Texts) {
+/** Returns a function that applies a config's transforms, and the names of all their settings. Throws ConfigError. */
+export function transformChain(texts: ResolvedConfig) {
   const names: string[] = []
-  const make = <T>(kind: 'transform' | 'predicate', alias: string, known: Definitions<T>) => {
+  const make = <T>(kind: 'transform' | 'predicate', alias: string, definitions: Definitions<T>) => {
     const prefix = `${kind}s.${alias}.`
     const { type, predicate, negate } = settingValues(common, texts, prefix)
-    // `org.apache.kafka.connect.transforms.InsertField$Value` is InsertField for the value.
+    // For example, `org.apache.kafka.connect.transforms.InsertField$Value` applies InsertField to the value.
     const [className = '', side] = type.slice(type.lastIndexOf('.') + 1).split('$')
-    const definition = Object.hasOwn(known, className) ? known[className] : undefined
+    const definition = Object.hasOwn(definitions, className) ? definitions[className] : undefined
     if (definition === undefined)
       throw new ConfigError(
-        `${prefix}type: there is no ${kind} "${className}"; Samsa has ${Object.keys(known).join(', ')}.`,
+        `${prefix}type: unknown ${kind} "${className}". Available ${kind}s: ${Object.keys(definitions).join(', ')}.`,
       )
     names.push(...settingNames({ ...common, ...definition.settings }).map((name) => prefix + name))
     const config = settingValues(definition.settings, texts, prefix)
     return { apply: definition.make(config, side === 'Key' ? 'key' : 'value'), predicate, negate }
   }
-  const known = new Map(
+  const predicatesByAlias = new Map(
     splitList(texts.get('predicates') ?? '').map((alias) => [alias, make('predicate', alias, predicates).apply]),
   )
   const steps = splitList(texts.get('transforms') ?? '').map((alias): Transform => {
     const { apply, predicate: name, negate } = make('transform', alias, transforms)
     if (name === null) return apply
-    const predicate = known.get(name)
-    if (predicate === undefined)
-      throw new ConfigError(`transforms.${alias}.predicate: there is no predicate "${name}".`)
+    const predicate = predicatesByAlias.get(name)
+    if (predicate === undefined) throw new ConfigError(`transforms.${alias}.predicate: unknown predicate "${name}".`)
     return (record) => (predicate(record) === negate ? record : apply(record))
   })
   const apply = <R extends ConnectRecord>(record: R): R | undefined =>

@@ -1,4 +1,4 @@
-/** Dates as text in UTC, with the patterns of Java's SimpleDateFormat that people use: yyyy-MM-dd'T'HH:mm:ss.SSSXXX. */
+/** Formats and parses UTC dates with the common patterns of Java's SimpleDateFormat: yyyy-MM-dd'T'HH:mm:ss.SSSXXX. */
 import { ConfigError } from '../types.ts'
 
 const token = /'((?:[^']|'')*)'|([A-Za-z])\2*|[^A-Za-z']+/g
@@ -15,11 +15,13 @@ const numbers: Readonly<Record<string, (date: Date) => number>> = {
   S: (date) => date.getUTCMilliseconds(),
 }
 
-/** Both directions of a pattern. Throws ConfigError for letters that are not supported. */
+/** Compiles a pattern into a formatter and a parser. Throws ConfigError for unsupported pattern letters. */
 export function dateFormat(pattern: string) {
   const parts = Array.from(pattern.matchAll(token), ([text, quoted, letter]) => {
     if (letter !== undefined && numbers[letter] === undefined && !isZone(letter))
-      throw new ConfigError(`"${pattern}" has "${letter}"; Samsa knows y, M, d, H, m, s, S, X, Z and z.`)
+      throw new ConfigError(
+        `"${pattern}" contains the unsupported letter "${letter}". Samsa supports y, M, d, H, m, s, S, X, Z and z.`,
+      )
     return { text: quoted === undefined ? text : quoted.replaceAll("''", "'") || "'", letter }
   })
   const letters = parts.flatMap(({ letter }) => letter ?? [])
@@ -27,15 +29,15 @@ export function dateFormat(pattern: string) {
   return {
     format: (date: Date): string =>
       parts.map(({ text, letter }) => (letter === undefined ? text : write(date, text, letter))).join(''),
-    /** Throws TypeError. */
+    /** Throws TypeError if the text does not match the pattern. */
     parse(text: string): Date {
-      const found = shape.exec(text)
-      if (found === null) throw new TypeError(`"${text}" does not fit the format ${pattern}.`)
-      const value = new Map(letters.map((letter, at) => [isZone(letter) ? 'X' : letter, found[at + 1] ?? '']))
+      const match = shape.exec(text)
+      if (match === null) throw new TypeError(`"${text}" does not match the format ${pattern}.`)
+      const value = new Map(letters.map((letter, index) => [isZone(letter) ? 'X' : letter, match[index + 1] ?? '']))
       const number = (letter: string, standard: number): number => Number(value.get(letter) ?? standard)
       const month = months.indexOf(value.get('M') ?? '') + 1 || number('M', 1)
       const year = number('y', 1970)
-      // Date.UTC takes 50 to 99 for years of the last century.
+      // Date.UTC maps two-digit years to the 1900s, which is right only for 50 to 99.
       const day = Date.UTC(year < 50 ? year + 2000 : year, month - 1, number('d', 1))
       const ms = ((number('H', 0) * 60 + number('m', 0)) * 60 + number('s', 0)) * 1000 + number('S', 0)
       return new Date(day + ms - zoneMs(value.get('X')))
@@ -43,7 +45,7 @@ export function dateFormat(pattern: string) {
   }
 }
 
-/** With one group for each letter. */
+/** Returns the regular expression for one part of a pattern. A run of pattern letters becomes one capture group. */
 function shapeOf(text: string, letter: string | undefined): string {
   if (letter === undefined) return text.replace(/[.*+?^${}()|[\]\\/-]/g, '\\$&')
   if (isZone(letter)) return '(Z|UTC|GMT|[+-]\\d\\d:?(?:\\d\\d)?)'

@@ -1,22 +1,22 @@
-/** What a single message transform is, and the fields that most of them change. */
+/** The definition of a single message transform (SMT), and helpers for changing the fields of keys and values. */
 import type { ConfigValues } from '../../../config/define.ts'
 import { perSchema } from '../schema-json.ts'
 import type { ConnectRecord, Data, Field, Part, Schema, Settings } from '../types.ts'
 
-/** The part of a record that `$Key` or `$Value` behind the name of a transform names. */
+/** The part of a record that a transform changes, selected by the `$Key` or `$Value` suffix of its class. */
 export type Side = 'key' | 'value'
 
-/** Returns the changed record, or undefined to drop it. Throws for records that it cannot change. */
+/** Returns the transformed record, or undefined to drop it. Throws if the record cannot be transformed. */
 export type Transform = <R extends ConnectRecord>(record: R) => R | undefined
 
 /** A transform or predicate with its settings. */
 export interface Definition<T, S extends Settings = Settings> {
   readonly settings: S
-  /** Throws ConfigError. */
+  /** Creates an instance. Throws ConfigError. */
   make(config: ConfigValues<S>, side: Side): T
 }
 
-/** A transform of records. */
+/** Defines a transform of whole records. */
 export function defineTransform<const S extends Settings>(
   settings: S,
   make: Definition<Transform, S>['make'],
@@ -24,7 +24,7 @@ export function defineTransform<const S extends Settings>(
   return { settings, make }
 }
 
-/** A transform of the key or of the value, unless that is null. Entries become an object again. */
+/** Defines a transform of the key or the value, which skips nulls. Returned entries are converted back to an object. */
 export function defineForPart<const S extends Settings>(
   settings: S,
   make: (config: ConfigValues<S>) => (part: Part, record: ConnectRecord) => Part | readonly Entry[],
@@ -44,7 +44,7 @@ export function defineForPart<const S extends Settings>(
 /** A struct, or a JSON object. */
 export type Fields = Readonly<Record<string, Data>>
 
-/** Whether the data has fields. */
+/** Returns whether data is a struct or a JSON object. */
 export function isFields(data: Data | undefined): data is Fields {
   return (
     typeof data === 'object' &&
@@ -55,13 +55,13 @@ export function isFields(data: Data | undefined): data is Fields {
   )
 }
 
-/** Throws TypeError if the data has no fields. */
+/** Returns the fields of a key or value. Throws TypeError if it is not an object. */
 export function fieldsOf({ data }: Part): Fields {
   if (isFields(data)) return data
-  throw new TypeError(`Only an object has fields, and this is ${data === null ? 'null' : `a ${typeof data}`}.`)
+  throw new TypeError(`Expected an object with fields, but got ${data === null ? 'null' : `a ${typeof data}`}.`)
 }
 
-/** Schemas of fields, by name. */
+/** Field schemas keyed by field name. */
 export type FieldSchemas = Readonly<Record<string, Schema | undefined>>
 
 const noSchemas: FieldSchemas = {}
@@ -69,7 +69,7 @@ const schemasByName = perSchema(({ fields = [] }): FieldSchemas =>
   Object.fromEntries(fields.map(({ field, ...schema }): [string, Schema] => [field, schema])),
 )
 
-/** The schemas of a struct's fields. */
+/** Returns the schemas of a struct's fields. */
 export function fieldSchemas(schema: Schema | undefined): FieldSchemas {
   return schema === undefined ? noSchemas : schemasByName(schema)
 }
@@ -77,35 +77,35 @@ export function fieldSchemas(schema: Schema | undefined): FieldSchemas {
 /** A field of an object. */
 export type Entry = readonly [name: string, data: Data, schema?: Schema | undefined]
 
-/** Throws TypeError if the data has no fields. */
+/** Returns the fields of a key or value as entries. Throws TypeError if it is not an object. */
 export function entriesOf(part: Part): readonly Entry[] {
   const schemas = fieldSchemas(part.schema)
   return Object.entries(fieldsOf(part)).map(([name, data]) => [name, data, schemas[name]])
 }
 
-/** The entry with this name; null if there is none. */
+/** Returns the entry with this name, or an entry with null data if there is none. */
 export function entryOf(entries: readonly Entry[], name: string): Entry {
-  return entries.find(([each]) => each === name) ?? [name, null]
+  return entries.find(([field]) => field === name) ?? [name, null]
 }
 
 /** Adds entries, or replaces those with the same names. */
 export function withEntries(entries: readonly Entry[], added: readonly Entry[]): readonly Entry[] {
-  return [...entries.filter(([name]) => added.every(([each]) => each !== name)), ...added]
+  return [...entries.filter(([name]) => added.every(([field]) => field !== name)), ...added]
 }
 
-/** Makes an object of entries. It has a schema if the part had one that it comes from. */
+/** Returns a function that builds an object from entries. The result has a schema if the original part had one. */
 export function objectMaker(): (before: Schema | undefined, entries: readonly Entry[]) => Part {
   // Records with the same fields share their schema.
   const schemasByNames = perSchema(() => new Map<string, Schema>())
   return (before, entries) => {
-    const data = Object.fromEntries(entries.map(([name, each]) => [name, each]))
+    const data = Object.fromEntries(entries.map(([name, value]) => [name, value]))
     if (before === undefined) return { data }
-    const made = schemasByNames(before)
+    const cache = schemasByNames(before)
     const names = entries.map(([name]) => name).join('\0')
-    let schema = made.get(names)
+    let schema = cache.get(names)
     if (schema === undefined) {
-      const fields = entries.map(([field, each, own]): Field => ({ ...(own ?? inferredSchema(each)), field }))
-      made.set(names, (schema = { ...before, type: 'struct', fields }))
+      const fields = entries.map(([field, value, own]): Field => ({ ...(own ?? inferredSchema(value)), field }))
+      cache.set(names, (schema = { ...before, type: 'struct', fields }))
     }
     return { data, schema }
   }

@@ -19,13 +19,13 @@ const casts: ReadonlyMap<string, Schema> = new Map([
   ['float64', optional('double')],
 ])
 
-/** Splits members of the form `a:b`. */
+/** Parses list items of the form `a:b` into a map. */
 function pairs(name: string, members: readonly string[]): ReadonlyMap<string, string> {
   return new Map(
     members.map((member) => {
-      const at = member.lastIndexOf(':')
-      if (at <= 0) throw new ConfigError(`${name}: "${member}" must have the form NAME:VALUE.`)
-      return [member.slice(0, at), member.slice(at + 1)]
+      const colon = member.lastIndexOf(':')
+      if (colon <= 0) throw new ConfigError(`${name}: "${member}" must have the form NAME:VALUE.`)
+      return [member.slice(0, colon), member.slice(colon + 1)]
     }),
   )
 }
@@ -34,13 +34,13 @@ function castTo(data: Data, to: string): Data {
   if (data === null) return null
   const time = data instanceof Date ? (to === 'string' ? data.toISOString() : data.getTime()) : data
   const plain = Buffer.isBuffer(time) ? time.toString('base64') : time
-  if (typeof plain === 'object') throw new TypeError(`An object or a list cannot become ${to}.`)
+  if (typeof plain === 'object') throw new TypeError(`Cannot cast an object or an array to ${to}.`)
   if (to === 'string') return String(plain)
   if (to === 'boolean') return typeof plain === 'string' ? plain.toLowerCase() === 'true' : Boolean(plain)
   const number = typeof plain === 'string' && plain.trim() === '' ? NaN : Number(plain)
   const bits = Number(/^int(\d+)$/.exec(to)?.[1] ?? 0)
   if (Number.isNaN(number) || (bits > 0 && typeof plain === 'string' && !/^[+-]?\d+$/.test(plain)))
-    throw new TypeError(`"${plain}" is no ${to}.`)
+    throw new TypeError(`"${plain}" is not a valid ${to}.`)
   if (bits === 0) return to === 'float32' ? Math.fround(number) : number
   const exact = BigInt(typeof plain === 'number' ? Math.trunc(plain) : plain)
   const fitting = BigInt.asIntN(bits, exact)
@@ -56,7 +56,7 @@ function masked(data: Data, replacement: string | null): Data {
   return Buffer.isBuffer(data) ? Buffer.alloc(0) : Array.isArray(data) ? [] : {}
 }
 
-const fieldFor = (what: string) => setting('string', null, `Field for ${what}.`)
+const fieldFor = (what: string) => setting('string', null, `The name of the field to insert for ${what}.`)
 const insertField = defineForPart(
   {
     'topic.field': fieldFor("the record's topic"),
@@ -64,7 +64,7 @@ const insertField = defineForPart(
     'offset.field': fieldFor("the record's offset"),
     'timestamp.field': fieldFor("the record's timestamp"),
     'static.field': fieldFor('static.value'),
-    'static.value': setting('string', null, 'A text.'),
+    'static.value': setting('string', null, 'The value of the static field.'),
   },
   (config) => {
     const { 'static.value': text } = config
@@ -76,10 +76,10 @@ const insertField = defineForPart(
       [config['timestamp.field'], timestamp, ({ timestamp: ms }) => ms],
       [config['static.field'], optional('string'), () => text],
     ]
-    const wanted = all.filter(([name]) => name !== null)
-    if (wanted.length === 0) throw new ConfigError('No field insertion configured')
+    const configured = all.filter(([name]) => name !== null)
+    if (configured.length === 0) throw new ConfigError('No field insertion configured')
     return (part, record) => {
-      const added = wanted.map(([name, schema, read]): Entry => {
+      const added = configured.map(([name, schema, read]): Entry => {
         const data = read(record) ?? null
         const isTime = schema === timestamp && part.schema !== undefined && data !== null
         return [(name ?? '').replace(/[!?]$/, ''), isTime ? new Date(Number(data)) : data, schema]
@@ -100,10 +100,12 @@ const timestampTypes = {
 
 const timestampConverter = defineForPart(
   {
-    field: setting('string', '', 'The field; by default the whole is a time.'),
-    'target.type': setting('string', undefined, 'What it becomes.', { oneOf: Object.keys(timestampTypes) }),
-    format: setting('string', '', "Of text, such as yyyy-MM-dd'T'HH:mm:ss."),
-    'unix.precision': setting('string', 'milliseconds', 'Of numbers.', { oneOf: Object.keys(perMs) }),
+    field: setting('string', '', 'The field to convert. By default, the whole key or value is converted.'),
+    'target.type': setting('string', undefined, 'The type to convert to.', { oneOf: Object.keys(timestampTypes) }),
+    format: setting('string', '', "The format of strings, such as yyyy-MM-dd'T'HH:mm:ss."),
+    'unix.precision': setting('string', 'milliseconds', 'The unit of numeric timestamps.', {
+      oneOf: Object.keys(perMs),
+    }),
   },
   ({ field, 'target.type': type, format: pattern, 'unix.precision': precision }) => {
     if (type === 'string' && pattern === '') throw new ConfigError('target.type=string needs a format.')
@@ -113,7 +115,7 @@ const timestampConverter = defineForPart(
       if (data === null) return null
       const date =
         data instanceof Date ? data : typeof data === 'string' ? format.parse(data) : new Date(Number(data) / factor)
-      if (Number.isNaN(date.getTime())) throw new TypeError(`A ${typeof data} of this value is no time.`)
+      if (Number.isNaN(date.getTime())) throw new TypeError(`This ${typeof data} is not a valid time.`)
       if (type === 'string') return format.format(date)
       if (type === 'unix') return Math.floor(date.getTime() * factor)
       const day = Math.floor(date.getTime() / dayMs) * dayMs
@@ -128,27 +130,32 @@ const timestampConverter = defineForPart(
   },
 )
 
-/** By the last part of their class names. */
+/** The transforms of keys and values, keyed by simple class name. */
 export const fieldTransforms = {
-  Cast: defineForPart({ spec: setting('list', undefined, 'FIELD:TYPE,… or one type.') }, ({ spec }) => {
-    const [whole] = spec.length === 1 && !spec[0]?.includes(':') ? spec : []
-    const types = pairs('spec', whole === undefined ? spec : [])
-    const unknown = [whole ?? 'string', ...types.values()].find((type) => !casts.has(type))
-    if (unknown !== undefined)
-      throw new ConfigError(`spec: "${unknown}" is not one of ${[...casts.keys()].join(', ')}.`)
-    if (whole !== undefined)
-      return ({ data, schema }) => ({ data: castTo(data, whole), schema: schema && casts.get(whole) })
-    return (part) =>
-      entriesOf(part).map((entry) => {
-        const type = types.get(entry[0])
-        return type === undefined ? entry : [entry[0], castTo(entry[1], type), casts.get(type)]
-      })
-  }),
+  Cast: defineForPart(
+    { spec: setting('list', undefined, 'The casts as FIELD:TYPE,…, or a single type for the whole key or value.') },
+    ({ spec }) => {
+      const [whole] = spec.length === 1 && !spec[0]?.includes(':') ? spec : []
+      const types = pairs('spec', whole === undefined ? spec : [])
+      const unknown = [whole ?? 'string', ...types.values()].find((type) => !casts.has(type))
+      if (unknown !== undefined)
+        throw new ConfigError(`spec: "${unknown}" is not one of ${[...casts.keys()].join(', ')}.`)
+      if (whole !== undefined)
+        return ({ data, schema }) => ({ data: castTo(data, whole), schema: schema && casts.get(whole) })
+      return (part) =>
+        entriesOf(part).map((entry) => {
+          const type = types.get(entry[0])
+          return type === undefined ? entry : [entry[0], castTo(entry[1], type), casts.get(type)]
+        })
+    },
+  ),
 
   ExtractField: defineForPart(
     {
-      field: setting('string', undefined, 'The field that replaces the whole.'),
-      'field.syntax.version': setting('string', 'V1', 'V2 takes paths such as customer.id.', { oneOf: ['V1', 'V2'] }),
+      field: setting('string', undefined, 'The field that replaces the whole key or value.'),
+      'field.syntax.version': setting('string', 'V1', 'The syntax of field. V2 accepts paths such as customer.id.', {
+        oneOf: ['V1', 'V2'],
+      }),
     },
     ({ field, 'field.syntax.version': version }) => {
       const names = Array.from(field.matchAll(/`([^`]*)`|[^.]+/g), ([text, quoted]) => quoted ?? text)
@@ -158,16 +165,19 @@ export const fieldTransforms = {
     },
   ),
 
-  Flatten: defineForPart({ delimiter: setting('string', '.', 'Between the names of a path.') }, ({ delimiter }) => {
-    const flat = (part: Part, prefix: string): readonly Entry[] =>
-      entriesOf(part).flatMap(([name, data, schema]): readonly Entry[] =>
-        isFields(data) ? flat({ data, schema }, prefix + name + delimiter) : [[prefix + name, data, schema]],
-      )
-    return (part) => flat(part, '')
-  }),
+  Flatten: defineForPart(
+    { delimiter: setting('string', '.', 'The delimiter between the names of nested fields.') },
+    ({ delimiter }) => {
+      const flat = (part: Part, prefix: string): readonly Entry[] =>
+        entriesOf(part).flatMap(([name, data, schema]): readonly Entry[] =>
+          isFields(data) ? flat({ data, schema }, prefix + name + delimiter) : [[prefix + name, data, schema]],
+        )
+      return (part) => flat(part, '')
+    },
+  ),
 
   HoistField: defineForPart(
-    { field: setting('string', undefined, 'The only field of the new object.') },
+    { field: setting('string', undefined, 'The name of the field that wraps the key or value.') },
     ({ field }) => {
       const hoisted = perSchema((schema): Schema => ({ type: 'struct', fields: [{ ...schema, field }] }))
       return ({ data, schema }) => ({ data: { [field]: data }, schema: schema && hoisted(schema) })
@@ -178,8 +188,8 @@ export const fieldTransforms = {
 
   MaskField: defineForPart(
     {
-      fields: setting('list', undefined, 'Fields to mask.'),
-      replacement: setting('string', null, 'Instead of 0 and empty text.'),
+      fields: setting('list', undefined, 'The fields to mask.'),
+      replacement: setting('string', null, 'The value to use instead of 0 or an empty string.'),
     },
     ({ fields, replacement }) =>
       (part) =>
@@ -192,9 +202,9 @@ export const fieldTransforms = {
 
   ReplaceField: defineForPart(
     {
-      exclude: setting('list', '', 'Fields to drop.', { aliases: ['blacklist'] }),
+      exclude: setting('list', '', 'The fields to drop.', { aliases: ['blacklist'] }),
       include: setting('list', '', 'The only fields to keep.', { aliases: ['whitelist'] }),
-      renames: setting('list', '', 'OLD:NEW,…'),
+      renames: setting('list', '', 'The fields to rename, as OLD:NEW,…'),
     },
     ({ exclude, include, renames }) => {
       const names = pairs('renames', renames)

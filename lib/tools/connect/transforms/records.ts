@@ -12,7 +12,7 @@ import {
   withEntries,
 } from './definition.ts'
 
-/** Java's expression for a whole text. Throws ConfigError. */
+/** Compiles a regular expression that must match a whole string, like Java's `matches`. Throws ConfigError. */
 export function wholeMatch(name: string, pattern: string, flags = ''): RegExp {
   try {
     return new RegExp(`^(?:${pattern})$`, flags)
@@ -23,19 +23,21 @@ export function wholeMatch(name: string, pattern: string, flags = ''): RegExp {
 
 const headerFrom = defineTransform(
   {
-    fields: setting('list', undefined, 'Fields to copy or move.'),
-    headers: setting('list', undefined, 'Their headers, in the same order.'),
-    operation: setting('string', undefined, 'Whether the fields stay.', { oneOf: ['move', 'copy'] }),
+    fields: setting('list', undefined, 'The fields to copy or move.'),
+    headers: setting('list', undefined, 'The header names, in the same order as the fields.'),
+    operation: setting('string', undefined, 'Whether the fields are copied or moved to the headers.', {
+      oneOf: ['move', 'copy'],
+    }),
   },
   ({ fields, headers, operation }, side) => {
     if (fields.length !== headers.length)
-      throw new ConfigError('fields and headers must have the same number of members.')
+      throw new ConfigError('fields and headers must have the same number of entries.')
     const toObject = objectMaker()
     return (record) => {
       const entries = entriesOf(record[side])
-      const added = fields.map((name, at): Header => {
+      const added = fields.map((name, index): Header => {
         const [, data, schema] = entryOf(entries, name)
-        return { key: headers[at] ?? name, data, schema }
+        return { key: headers[index] ?? name, data, schema }
       })
       const rest = entries.filter(([name]) => !fields.includes(name))
       const changed = operation === 'move' ? { ...record, [side]: toObject(record[side].schema, rest) } : record
@@ -46,8 +48,8 @@ const headerFrom = defineTransform(
 
 const timestampRouter = defineTransform(
   {
-    'topic.format': setting('string', '${topic}-${timestamp}', 'The new name.'),
-    'timestamp.format': setting('string', 'yyyyMMdd', 'Of its timestamp.'),
+    'topic.format': setting('string', '${topic}-${timestamp}', 'The format of the new topic name.'),
+    'timestamp.format': setting('string', 'yyyyMMdd', 'The format of the timestamp in the topic name.'),
   },
   ({ 'topic.format': target, 'timestamp.format': pattern }) => {
     const { format } = dateFormat(pattern)
@@ -59,28 +61,39 @@ const timestampRouter = defineTransform(
   },
 )
 
-/** Reads metadata of a change event, such as `op`, `table` of its source, `source.ts_ms`, or `op:operation`. */
+/**
+ * Returns a reader for change event metadata, such as `op`, `table`, `source.ts_ms`, or `op:operation` to rename it.
+ */
 function metadataReader(names: readonly string[], prefix: string): (event: Data) => readonly Entry[] {
-  const wanted = names.map((name) => {
+  const selectors = names.map((name) => {
     const [path = '', target = path.replaceAll('.', '_')] = name.split(':')
     return { name: prefix + target, path: path.split('.') }
   })
-  const at = (data: Data, path: readonly string[]): Data =>
-    path.reduce<Data>((found, name) => (isFields(found) ? (found[name] ?? null) : null), data)
-  return (event) => wanted.map(({ name, path }) => [name, at(event, path) ?? at(event, ['source', ...path])])
+  const lookUp = (data: Data, path: readonly string[]): Data =>
+    path.reduce<Data>((current, name) => (isFields(current) ? (current[name] ?? null) : null), data)
+  return (event) => selectors.map(({ name, path }) => [name, lookUp(event, path) ?? lookUp(event, ['source', ...path])])
 }
 
 const extractNewRecordState = defineTransform(
   {
-    'delete.tombstone.handling.mode': setting('string', 'tombstone', 'What deletions become.', {
+    'delete.tombstone.handling.mode': setting('string', 'tombstone', 'How delete events and tombstones are handled.', {
       oneOf: ['drop', 'tombstone', 'rewrite', 'rewrite-with-tombstone', 'delete-to-tombstone'],
     }),
-    'drop.tombstones': setting('boolean', null, 'Of earlier versions.'),
-    'delete.handling.mode': setting('string', null, 'Of earlier versions.', { oneOf: ['drop', 'none', 'rewrite'] }),
-    'add.fields': setting('list', '', 'Metadata to add, such as op,table,source.ts_ms.'),
-    'add.fields.prefix': setting('string', '__', 'Before the names of these fields.'),
-    'add.headers': setting('list', '', 'Metadata to add as headers.'),
-    'add.headers.prefix': setting('string', '__', 'Before the names of these headers.'),
+    'drop.tombstones': setting(
+      'boolean',
+      null,
+      'Whether to drop tombstones. Older Debezium versions use this setting.',
+    ),
+    'delete.handling.mode': setting(
+      'string',
+      null,
+      'How delete events are handled. Older Debezium versions use this setting.',
+      { oneOf: ['drop', 'none', 'rewrite'] },
+    ),
+    'add.fields': setting('list', '', 'The metadata to add as fields, such as op,table,source.ts_ms.'),
+    'add.fields.prefix': setting('string', '__', 'The prefix of the added fields.'),
+    'add.headers': setting('list', '', 'The metadata to add as headers.'),
+    'add.headers.prefix': setting('string', '__', 'The prefix of the added headers.'),
   },
   (config) => {
     const { 'drop.tombstones': drops, 'delete.handling.mode': earlier } = config
@@ -111,10 +124,10 @@ const extractNewRecordState = defineTransform(
   },
 )
 
-/** By the last part of their class names. */
+/** The transforms of whole records, keyed by simple class name. */
 export const recordTransforms = {
   DropHeaders: defineTransform(
-    { headers: setting('list', undefined, 'Headers to drop.') },
+    { headers: setting('list', undefined, 'The headers to drop.') },
     ({ headers: dropped }) =>
       (record) => ({ ...record, headers: (record.headers ?? []).filter(({ key }) => !dropped.includes(key)) }),
   ),
@@ -124,15 +137,18 @@ export const recordTransforms = {
   HeaderFrom: headerFrom,
 
   InsertHeader: defineTransform(
-    { header: setting('string', undefined, 'Its name.'), 'value.literal': setting('string', undefined, 'Its value.') },
+    {
+      header: setting('string', undefined, 'The name of the header.'),
+      'value.literal': setting('string', undefined, 'The value of the header.'),
+    },
     ({ header: key, 'value.literal': data }) =>
       (record) => ({ ...record, headers: [...(record.headers ?? []), { key, data }] }),
   ),
 
   RegexRouter: defineTransform(
     {
-      regex: setting('string', undefined, 'Matches the whole topic.'),
-      replacement: setting('string', undefined, 'Its new name, with $1 for the first group.'),
+      regex: setting('string', undefined, 'A regular expression that must match the whole topic name.'),
+      replacement: setting('string', undefined, 'The new topic name. $1 refers to the first capture group.'),
     },
     ({ regex, replacement }) => {
       const pattern = wholeMatch('regex', regex)
@@ -143,14 +159,17 @@ export const recordTransforms = {
 
   TimestampRouter: timestampRouter,
 
-  ValueToKey: defineTransform({ fields: setting('list', undefined, 'Fields of the value.') }, ({ fields }) => {
-    const toObject = objectMaker()
-    return (record) => {
-      const entries = entriesOf(record.value)
-      const chosen = fields.map((name) => entryOf(entries, name))
-      return { ...record, key: toObject(record.value.schema, chosen) }
-    }
-  }),
+  ValueToKey: defineTransform(
+    { fields: setting('list', undefined, 'The fields of the value that form the key.') },
+    ({ fields }) => {
+      const toObject = objectMaker()
+      return (record) => {
+        const entries = entriesOf(record.value)
+        const chosen = fields.map((name) => entryOf(entries, name))
+        return { ...record, key: toObject(record.value.schema, chosen) }
+      }
+    },
+  ),
 
   ExtractNewRecordState: extractNewRecordState,
 }

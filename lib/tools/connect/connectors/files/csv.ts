@@ -1,64 +1,70 @@
-/** CSV as in RFC 4180: quotes around what has delimiters, quotes or line ends. */
+/** Parses and formats CSV (RFC 4180). Fields that contain delimiters, quotes or line breaks are quoted. */
 
-/** A record, and where it ends. */
+/** A parsed record and the index at which it ends. */
 export interface CsvRecord {
   readonly fields: readonly string[]
   readonly end: number
-  /** A field begins with a quote and does not end with one: `fields` is the first line alone. */
+  /** Set if a quoted field is never closed. `fields` then holds only the record's first line. */
   readonly isUnclosed?: true
 }
 
-/** What else ends a record: the end of the text, and a quote in its first line that nothing closes. */
+/**
+ * Options for incomplete input. With `isLast`, the end of the text ends a record. With `mayStayOpen`, an unclosed quote
+ * is reported as a malformed record instead of being left for later input to close.
+ */
 export interface CsvEnds {
   readonly isLast: boolean
   readonly mayStayOpen: boolean
 }
 
-/** A field is not closed by a quote that has more text behind it, if it has swallowed line ends. */
+/** The options for a text that is complete. */
 const whole: CsvEnds = { isLast: true, mayStayOpen: true }
 
-/** The complete records of a text. */
+/**
+ * Yields the complete records of a text. A quoted field that spans lines counts as unclosed if its closing quote is
+ * followed by more text.
+ */
 export function* csvRecords(text: string, delimiter: string, ends = whole): Generator<CsvRecord, undefined> {
-  // Both are searched again only once they are passed.
+  // Cache the next line break and the next delimiter, and search again only after passing them.
   let lineEnd = -1
   let separator = -1
-  const find = (mark: string, known: number, at: number): number => {
-    if (known >= at) return known
-    const found = text.indexOf(mark, at)
-    return found < 0 ? Infinity : found
+  const find = (mark: string, cached: number, from: number): number => {
+    if (cached >= from) return cached
+    const index = text.indexOf(mark, from)
+    return index < 0 ? Infinity : index
   }
   for (let start = 0; start < text.length;) {
     const fields: string[] = []
-    for (let at = start; ;) {
+    for (let index = start; ;) {
       let quoted = ''
-      if (text[at] === '"') {
-        const close = closingQuote(text, at)
+      if (text[index] === '"') {
+        const close = closingQuote(text, index)
         if (close < 0 && !ends.mayStayOpen) return
-        quoted = text.slice(at + 1, close < 0 ? undefined : close).replaceAll('""', '"')
+        quoted = text.slice(index + 1, close < 0 ? undefined : close).replaceAll('""', '"')
         if (close < 0 || (quoted.includes('\n') && !endsField(text, close + 1, delimiter))) {
           const end = Math.min(find('\n', lineEnd, start) + 1, text.length)
           yield { fields: [text.slice(start, end).trimEnd()], end, isUnclosed: true }
           start = end
           break
         }
-        at = close + 1
+        index = close + 1
       }
-      lineEnd = find('\n', lineEnd, at)
-      separator = find(delimiter, separator, at)
+      lineEnd = find('\n', lineEnd, index)
+      separator = find(delimiter, separator, index)
       if (lineEnd === Infinity && !ends.isLast) return
       const end = Math.min(lineEnd, separator, text.length)
-      const rest = text.slice(at, end)
+      const rest = text.slice(index, end)
       fields.push(quoted + (end === separator ? rest : rest.replace(/\r$/, '')))
-      at = end + (end === separator ? delimiter.length : 1)
+      index = end + (end === separator ? delimiter.length : 1)
       if (end === separator) continue
-      yield { fields, end: Math.min(at, text.length) }
-      start = at
+      yield { fields, end: Math.min(index, text.length) }
+      start = index
       break
     }
   }
 }
 
-/** One record, with its line end. */
+/** Formats one record, including its line break. */
 export function formatCsv(fields: readonly string[], delimiter: string): string {
   const quoted = fields.map((field) =>
     /["\r\n]/.test(field) || field.includes(delimiter) ? `"${field.replaceAll('"', '""')}"` : field,
@@ -67,11 +73,11 @@ export function formatCsv(fields: readonly string[], delimiter: string): string 
 }
 
 function closingQuote(text: string, start: number): number {
-  for (let at = text.indexOf('"', start + 1); at >= 0; at = text.indexOf('"', at + 2))
-    if (text[at + 1] !== '"') return at
+  for (let index = text.indexOf('"', start + 1); index >= 0; index = text.indexOf('"', index + 2))
+    if (text[index + 1] !== '"') return index
   return -1
 }
 
-function endsField(text: string, at: number, delimiter: string): boolean {
-  return at >= text.length || text[at] === '\n' || text[at] === '\r' || text.startsWith(delimiter, at)
+function endsField(text: string, index: number, delimiter: string): boolean {
+  return index >= text.length || text[index] === '\n' || text[index] === '\r' || text.startsWith(delimiter, index)
 }

@@ -1,6 +1,6 @@
 /**
- * A file that is read as it grows, and known by its inode, its first bytes and the last ones that were read: its name
- * changes when logs are rotated, and many logs begin with the same lines.
+ * Tails a file. The file is identified by its inode, its first bytes and the last bytes read, because log rotation
+ * changes its name and many logs start with the same lines.
  */
 import { createWriteStream, type Stats } from 'node:fs'
 import { type FileHandle, mkdtemp, open, rm } from 'node:fs/promises'
@@ -10,38 +10,38 @@ import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { crc32c } from '../../../../common/crc32c.ts'
 
-/** How far a file is read, and what tells it from others. */
+/** A read position together with a fingerprint that identifies the file. */
 export interface FileMark {
   readonly position: number
-  /** Undefined in marks of Kafka Connect and of earlier versions. */
+  /** Undefined in offsets written by Kafka Connect or by earlier versions of Samsa. */
   readonly inode?: number
-  /** Length and checksum of its first bytes. They are never more than were read. */
+  /** The length and checksum of the file's first bytes. They never extend past `position`. */
   readonly head?: string
-  /** The same of the last bytes that were read. */
+  /** The length and checksum of the bytes just before `position`. */
   readonly tail?: string
-  /** When it had changed last. */
+  /** The file's modification time. */
   readonly changedMs?: number
 }
 
-/** Of a head or a tail. */
-const knownBytes = 1024
-/** Fewer bytes may be the same in different files. */
-export const tellingBytes = 256
+/** The maximum length of the head and tail fingerprints. */
+const fingerprintBytes = 1024
+/** The minimum fingerprint length that identifies a file. Different files may well share a shorter prefix. */
+export const minFingerprintBytes = 256
 
 const nothing: Buffer = Buffer.alloc(0)
 
-/** Nothing is read at first. */
+/** An open file and its read position, which starts at 0. */
 export class FollowedFile {
   readonly inode: number
   readonly #handle: FileHandle
   #position = 0
-  /** What lies before the position: its start and its end, up to `knownBytes`. */
+  /** The first and the last `fingerprintBytes` of the data before the position. */
   #first = nothing
   #last = nothing
-  /** Size and time of the last change when they were compared. */
+  /** The file's size and modification time when the fingerprint was last verified. */
   #compared = ''
   #changedMs: number
-  /** When it had something to read, or was opened; in ms of a monotonic clock. */
+  /** The monotonic time at which the file was opened or last had new data. */
   activeAt: number
 
   private constructor(handle: FileHandle, { ino, mtimeMs }: Stats, now: number) {
@@ -51,12 +51,12 @@ export class FollowedFile {
     this.activeAt = now
   }
 
-  /** Undefined if there is no such file. */
+  /** Opens a file, or returns undefined if it does not exist. */
   static async open(path: string, now: number): Promise<FollowedFile | undefined> {
     try {
       const handle = await open(path)
       const stats = await handle.stat()
-      return new FollowedFile(path.endsWith('.gz') ? await unpacked(handle) : handle, stats, now)
+      return new FollowedFile(path.endsWith('.gz') ? await decompress(handle) : handle, stats, now)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw error
@@ -72,53 +72,55 @@ export class FollowedFile {
     return { position: this.#position, inode: this.inode, head, tail, changedMs: this.#changedMs }
   }
 
-  /** Goes on at a mark of this file, or of one that it is a copy of. False if it has other bytes. */
+  /**
+   * Resumes at a mark taken from this file or from the original of a copy. Returns false if the fingerprint differs.
+   */
   async resume(mark: FileMark): Promise<boolean> {
-    if (!(await this.#isLike(mark))) return false
-    // If the file is emptied from now on, `read` finds other bytes.
+    if (!(await this.#matches(mark))) return false
+    // Keep the fingerprint, so that `read` detects it if the file is truncated later.
     const { position } = mark
-    this.#first = await this.#bytes(0, Math.min(position, knownBytes))
-    this.#last = await this.#bytes(Math.max(0, position - knownBytes), position)
+    this.#first = await this.#bytes(0, Math.min(position, fingerprintBytes))
+    this.#last = await this.#bytes(Math.max(0, position - fingerprintBytes), position)
     this.#position = position
     this.#compared = ''
     return true
   }
 
-  /** Goes back to the first line. */
+  /** Rewinds to the start of the file. */
   restart(): void {
     this.#position = 0
     this.#first = this.#last = nothing
   }
 
-  /** These bytes, which begin at the position, are done. */
+  /** Moves the position past these bytes, which must start at the current position. */
   advance(bytes: Buffer): void {
     this.#position += bytes.length
-    if (this.#first.length < knownBytes)
-      this.#first = Buffer.concat([this.#first, bytes.subarray(0, knownBytes - this.#first.length)])
-    this.#last = Buffer.concat([this.#last, bytes.subarray(-knownBytes)]).subarray(-knownBytes)
+    if (this.#first.length < fingerprintBytes)
+      this.#first = Buffer.concat([this.#first, bytes.subarray(0, fingerprintBytes - this.#first.length)])
+    this.#last = Buffer.concat([this.#last, bytes.subarray(-fingerprintBytes)]).subarray(-fingerprintBytes)
   }
 
-  /** Bytes after the position; undefined if the file was emptied meanwhile, and perhaps written again. */
+  /** Reads the bytes after the position. Returns undefined if the file was truncated, even if it has been refilled. */
   async read(buffer: Buffer): Promise<Buffer | undefined> {
     const { bytesRead } = await this.#handle.read(buffer, 0, buffer.length, this.#position)
     const { size, mtimeMs } = await this.#handle.stat()
     const state = `${size} ${mtimeMs}`
     if (state !== this.#compared) {
-      if (!(await this.#isLike(this.mark))) return undefined
+      if (!(await this.#matches(this.mark))) return undefined
       this.#compared = state
       this.#changedMs = mtimeMs
     }
     return buffer.subarray(0, bytesRead)
   }
 
-  /** The first bytes of the file. */
+  /** Reads the first bytes of the file. */
   start(length: number): Promise<Buffer> {
     return this.#bytes(0, length)
   }
 
-  /** For a copy: also the first bytes that are not read yet must be the same. */
+  /** Returns a mark for recognizing a copy. Its head includes bytes that have not been consumed yet. */
   async copyMark(): Promise<FileMark> {
-    return { position: this.#position, head: digest(await this.start(knownBytes)), tail: digest(this.#last) }
+    return { position: this.#position, head: digest(await this.start(fingerprintBytes)), tail: digest(this.#last) }
   }
 
   async isDeleted(): Promise<boolean> {
@@ -129,11 +131,11 @@ export class FollowedFile {
     return this.#handle.close()
   }
 
-  /** Whether the file has the bytes of this mark. */
-  async #isLike({ position, head = none, tail = none }: FileMark): Promise<boolean> {
+  /** Returns whether the file's content matches a mark's fingerprint. */
+  async #matches({ position, head = none, tail = none }: FileMark): Promise<boolean> {
     const { size } = await this.#handle.stat()
     if (size < position) return false
-    const [first, last] = [head, tail].map((each) => Number.parseInt(each)) as [number, number]
+    const [first, last] = [head, tail].map((fingerprint) => Number.parseInt(fingerprint)) as [number, number]
     return digest(await this.start(first)) === head && digest(await this.#bytes(position - last, position)) === tail
   }
 
@@ -143,8 +145,8 @@ export class FollowedFile {
   }
 }
 
-/** What a compressed file holds, in a file without a name. One that is damaged ends early. */
-async function unpacked(packed: FileHandle): Promise<FileHandle> {
+/** Decompresses a gzip file into an unlinked temporary file. A corrupt archive yields its readable prefix. */
+async function decompress(packed: FileHandle): Promise<FileHandle> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-'))
   const path = join(folder, 'log')
   try {

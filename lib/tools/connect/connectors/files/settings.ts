@@ -1,10 +1,10 @@
 /** Settings that the file source and the file sink share. */
 import { setting } from '../../types.ts'
 
-/** Of both. */
+/** The settings for the file format. */
 export const fileSettings = {
-  format: setting('string', 'lines', 'What the file holds; the first line of CSV names the fields.', {
+  format: setting('string', 'lines', 'The file format. The first line of a CSV file is its header.', {
     oneOf: ['lines', 'ndjson', 'csv'],
   }),
-  'csv.delimiter': setting('string', ',', 'Between the fields.'),
+  'csv.delimiter': setting('string', ',', 'The character that separates CSV fields.'),
 } as const

@@ -8,7 +8,7 @@ import { fileSettings } from './settings.ts'
 
 const firstBytes = 256 * 1024
 
-/** See docs/connect.md. */
+/** The file sink connector. See docs/connect.md. */
 export const fileSink = defineSink({
   name: 'file-sink',
   classes: ['org.apache.kafka.connect.file.FileStreamSinkConnector'],
@@ -19,13 +19,14 @@ export const fileSink = defineSink({
   async open({ config, reject }) {
     const { file: path, format, 'csv.delimiter': delimiter } = config
     const file = await open(path, 'a+')
-    let names = format === 'csv' ? await namesIn(file, delimiter) : undefined
+    let names = format === 'csv' ? await readColumnNames(file, delimiter) : undefined
     if (await endsWithinLine(file)) await file.appendFile('\n')
     const csvRow = ({ value: { data } }: SinkRecord): string => {
-      if (typeof data !== 'object' || data === null) throw new TypeError('CSV needs objects.')
+      if (typeof data !== 'object' || data === null)
+        throw new TypeError('The CSV format needs record values that are objects.')
       const fields = toJson(data, undefined) as Readonly<Record<string, unknown>>
       const heading = names === undefined ? formatCsv((names = Object.keys(fields)), delimiter) : ''
-      const cells = names.map((name) => cell(fields[name]))
+      const cells = names.map((name) => formatCell(fields[name]))
       return heading + formatCsv(cells, delimiter)
     }
     const line = ({ value: { data, schema } }: SinkRecord): string =>
@@ -44,9 +45,9 @@ export const fileSink = defineSink({
         try {
           await file.appendFile(lines.join(''))
         } catch (error) {
-          // A full disk takes a part of the lines, which come again.
+          // A full disk may accept only some of the lines. Remove them, because the whole write is retried.
           await file.truncate(size).catch(() => undefined)
-          throw new RetryError(`${path} cannot be written: ${(error as Error).message}`, { cause: error })
+          throw new RetryError(`Cannot write to ${path}: ${(error as Error).message}`, { cause: error })
         }
       },
       close: () => file.close(),
@@ -54,19 +55,19 @@ export const fileSink = defineSink({
   },
 })
 
-/** The fields of a file that has rows already. */
-async function namesIn(file: FileHandle, delimiter: string): Promise<readonly string[] | undefined> {
+/** Reads the column names from the header of an existing CSV file. */
+async function readColumnNames(file: FileHandle, delimiter: string): Promise<readonly string[] | undefined> {
   const { buffer, bytesRead } = await file.read(Buffer.alloc(firstBytes), 0, firstBytes, 0)
   return csvRecords(buffer.toString('utf8', 0, bytesRead), delimiter).next().value?.fields
 }
 
-/** As after a worker was killed, or in a file that was made by hand. */
+/** Returns whether the last line is unterminated, as it can be after a worker crash or in a hand-written file. */
 async function endsWithinLine(file: FileHandle): Promise<boolean> {
   const { size } = await file.stat()
   return size > 0 && (await file.read(Buffer.alloc(1), 0, 1, size - 1)).buffer[0] !== 0x0a
 }
 
-function cell(value: unknown): string {
+function formatCell(value: unknown): string {
   if (value === null || value === undefined) return ''
   return typeof value === 'string' ? value : formatJson(value)
 }

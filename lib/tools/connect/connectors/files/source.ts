@@ -1,34 +1,34 @@
-/** Reads a file from its start, and follows it as it grows and is rotated. A line counts once it has an end. */
+/** Reads a file from the start and follows it as it grows and is rotated. A line is read only once it is terminated. */
 import { ConfigError, type Data, defineSource, setting, type SourceContext } from '../../types.ts'
 import { pause } from '../../waiting.ts'
 import type { FollowedFile } from './followed-file.ts'
-import { type LineReader, lineReader, type Patience } from './lines.ts'
+import { type LineReader, lineReader, type FileState } from './lines.ts'
 import { RotatedFiles } from './rotated-files.ts'
 import { fileSettings } from './settings.ts'
 
 const settings = {
-  file: setting('string', undefined, 'The file to read; it may come later.'),
+  file: setting('string', undefined, 'The file to read. It does not have to exist yet.'),
   topic: setting('string', undefined, 'The topic to write to.'),
-  encoding: setting('string', 'utf-8', 'Of the file; windows-1252 is also for Latin-1.', {
+  encoding: setting('string', 'utf-8', 'The encoding of the file. Use windows-1252 for Latin-1.', {
     oneOf: ['utf-8', 'windows-1252'],
   }),
   ...fileSettings,
 } as const
 
-/** How often files are looked at that have no more lines. */
+/** The interval at which files are polled for new lines. */
 const pollMs = 250
-/** After this time, the status says that the last line has no end. */
-const patienceMs = 2000
-/** After this time, or so many bytes, a quote that nothing has closed was none. */
+/** After this time, the task's status reports that the last line is unterminated. */
+const unterminatedLineMs = 2000
+/** A quote that is still open after this time, or after `quoteBytes`, is treated as malformed. */
 const quoteMs = 60_000
 const quoteBytes = 1024 * 1024
 const firstBytes = 256 * 1024
-/** No topic takes a record of this size. */
-const mostBytes = 64 * 1024 * 1024
+/** The maximum line length. No topic would accept a larger record. */
+const maxBytes = 64 * 1024 * 1024
 
 const noKey = { data: null }
 
-/** See docs/connect.md. */
+/** The file source connector. See docs/connect.md. */
 export const fileSource = defineSource({
   name: 'file-source',
   classes: ['org.apache.kafka.connect.file.FileStreamSourceConnector'],
@@ -56,7 +56,7 @@ class FileSource {
     const { config, clock } = this.#context
     while (!signal.aborted) {
       await this.#files.refresh()
-      if (this.#files.files.length === 0) this.#report(`waits for ${config.file}`)
+      if (this.#files.files.length === 0) this.#report(`waiting for ${config.file}`)
       const values = await this.#next()
       if (values === undefined) await pause(pollMs, signal, clock)
       else {
@@ -70,18 +70,18 @@ class FileSource {
     return this.#files.close()
   }
 
-  /** Values of the oldest file that has some. */
+  /** Returns the next values from the oldest file that has any. */
   async #next(): Promise<readonly Data[] | undefined> {
     for (const file of this.#files.files) {
       const isDone = this.#files.isDone(file)
-      const values = await this.#valuesOf(file, isDone)
+      const values = await this.#readValues(file, isDone)
       if (values !== undefined) return values
       if (isDone) await this.#files.leave(file)
     }
     return undefined
   }
 
-  async #valuesOf(file: FollowedFile, isDone: boolean): Promise<readonly Data[] | undefined> {
+  async #readValues(file: FollowedFile, isDone: boolean): Promise<readonly Data[] | undefined> {
     const { config, clock, reject } = this.#context
     const { file: path } = config
     try {
@@ -91,21 +91,21 @@ class FileSource {
       if (bytes === undefined) {
         this.#readers.delete(file)
         await this.#files.restart(file)
-        return [] // The rest of its old lines comes first.
+        return [] // The unread lines in its copy must be read first.
       }
       if (reader === undefined || bytes.length === 0) return undefined
       const quietMs = clock.monotonic() - file.activeAt
       const isQuiet = quietMs > quoteMs || bytes.length >= quoteBytes
-      const patience: Patience = isDone ? 'ended' : isQuiet ? 'quiet' : 'growing'
-      const { length, values } = reader(bytes, patience)
+      const fileState: FileState = isDone ? 'ended' : isQuiet ? 'quiet' : 'growing'
+      const { length, values } = reader(bytes, fileState)
       if (length === 0) {
         if (bytes.length === this.#buffer.length) this.#enlarge()
-        else if (quietMs > patienceMs) this.#report(`the last line of ${path} has no line end yet`)
+        else if (quietMs > unterminatedLineMs) this.#report(`the last line of ${path} does not end with a newline yet`)
         return undefined
       }
       file.advance(bytes.subarray(0, length))
       file.activeAt = clock.monotonic()
-      this.#report(`reads ${path}`)
+      this.#report(`reading ${path}`)
       const good: Data[] = []
       for (const value of values)
         if (value instanceof Error) await reject(new Error(`${path} ${value.message}`, { cause: value }))
@@ -117,8 +117,8 @@ class FileSource {
   }
 
   #enlarge(): void {
-    if (this.#buffer.length >= mostBytes)
-      throw new Error(`${this.#context.config.file} has a line of more than ${mostBytes} bytes.`)
+    if (this.#buffer.length >= maxBytes)
+      throw new Error(`${this.#context.config.file} has a line of more than ${maxBytes} bytes.`)
     this.#buffer = Buffer.allocUnsafe(2 * this.#buffer.length)
   }
 

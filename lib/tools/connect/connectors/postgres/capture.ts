@@ -1,4 +1,4 @@
-/** Which tables a connector copies, under which names and with which keys, as its config has it. */
+/** Applies the config's filters: which tables and columns are captured, under which names, and with which keys. */
 import type { ConfigValues } from '../../../../config/define.ts'
 import { nearest } from '../../../../common/nearest.ts'
 import { wholeMatch } from '../../transforms/records.ts'
@@ -7,7 +7,7 @@ import type { postgresSettings } from './settings.ts'
 
 type Config = ConfigValues<typeof postgresSettings>
 
-/** Throws ConfigError for expressions that are none. */
+/** The capture filters of one config. The constructor throws ConfigError for an invalid regular expression. */
 export class Capture {
   readonly #hasSchema: (name: string) => boolean
   readonly #hasTable: (name: string) => boolean
@@ -22,18 +22,18 @@ export class Capture {
     this.#hasTable = matcher(config, 'table')
     this.#hasColumn = matcher(config, 'column')
     const snapshots = config['snapshot.include.collection.list']
-    const wanted =
+    const snapshotPattern =
       snapshots.length === 0 ? undefined : wholeMatch('snapshot.include.collection.list', snapshots.join('|'), 'i')
-    this.#isSnapshot = (name) => wanted?.test(name) !== false
+    this.#isSnapshot = (name) => snapshotPattern?.test(name) !== false
     this.#keys = (config['message.key.columns'] ?? '')
       .split(';')
       .filter(Boolean)
-      .map((each) => {
-        const at = each.lastIndexOf(':')
+      .map((entry) => {
+        const colon = entry.lastIndexOf(':')
         return {
-          table: wholeMatch('message.key.columns', each.slice(0, at).trim(), 'i'),
-          columns: each
-            .slice(at + 1)
+          table: wholeMatch('message.key.columns', entry.slice(0, colon).trim(), 'i'),
+          columns: entry
+            .slice(colon + 1)
             .split(',')
             .map((name) => name.trim()),
         }
@@ -41,12 +41,12 @@ export class Capture {
   }
 
   /**
-   * The name for the rows of a table; undefined if they are not wanted. Rows of a partition belong to the partitioned
-   * table if only that is included, or if the config says so.
+   * Returns the name under which a table's rows are captured, or undefined if the table is excluded. A partition uses
+   * its parent table's name if only the parent is included, or if `publish.via.partition.root` is set.
    */
   nameOf(table: TableName & Partial<Pick<Table, 'ancestors'>>): TableName | undefined {
     const names = [table, ...(table.ancestors ?? [])].filter(
-      (each) => this.#hasSchema(each.schema) && this.#hasTable(nameOf(each)),
+      (candidate) => this.#hasSchema(candidate.schema) && this.#hasTable(nameOf(candidate)),
     )
     return this.#config['publish.via.partition.root'] ? names.at(-1) : names[0]
   }
@@ -59,26 +59,29 @@ export class Capture {
     return this.#hasColumn(`${nameOf(table)}.${column}`)
   }
 
-  /** The columns for the keys of records, unless they are the table's own. */
+  /** Returns the key columns from `message.key.columns`, or undefined if the table's own key is used. */
   keysOf(table: TableName): readonly string[] | undefined {
-    return this.#keys.find((each) => each.table.test(nameOf(table)))?.columns
+    return this.#keys.find((override) => override.table.test(nameOf(table)))?.columns
   }
 
-  /** One sentence for each name in the config that no table has. */
-  misfits(tables: readonly TableName[]): readonly string[] {
+  /** Returns a warning for each entry of `table.include.list` that matches no table. */
+  unmatchedIncludes(tables: readonly TableName[]): readonly string[] {
     const names = tables.map(nameOf)
-    return this.#config['table.include.list'].flatMap((wanted) => {
-      const pattern = wholeMatch('table.include.list', wanted, 'i')
+    return this.#config['table.include.list'].flatMap((entry) => {
+      const pattern = wholeMatch('table.include.list', entry, 'i')
       if (names.some((name) => pattern.test(name))) return []
-      const near = nearest(wanted.replaceAll('\\', ''), names)
-      return `table.include.list: no table is called ${wanted}${near === undefined ? '' : `; did you mean ${near}?`}`
+      const near = nearest(entry.replaceAll('\\', ''), names)
+      return `table.include.list: no table matches ${entry}${near === undefined ? '' : `; did you mean ${near}?`}`
     })
   }
 }
 
 const nameOf = ({ schema, table }: TableName): string => `${schema}.${table}`
 
-/** Whole names, in any case, as Debezium has them. Without included ones all are, but for those excluded. */
+/**
+ * Builds an include/exclude filter. As in Debezium, patterns match whole names and ignore case. An empty include list
+ * includes everything.
+ */
 function matcher(config: Config, kind: 'schema' | 'table' | 'column'): (name: string) => boolean {
   const [included, excluded] = (['include', 'exclude'] as const).map((which) => {
     const names = config[`${kind}.${which}.list`]

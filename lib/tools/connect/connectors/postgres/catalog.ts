@@ -1,42 +1,44 @@
-/** Tables, publications and slots of a PostgreSQL database. */
+/** Queries and manages the tables, publications and replication slots of a PostgreSQL database. */
 import { ConfigError } from '../../types.ts'
 import type { PgClient } from '../pg.ts'
 import type { Column } from './pgoutput.ts'
 
-/** Names a table. */
+/** A schema-qualified table name. */
 export interface TableName {
   readonly schema: string
   readonly table: string
 }
 
-/** A table as it is now. */
+/** The current definition of a table. */
 export interface Table extends TableName {
   readonly id: number
-  /** It has no rows of its own. */
+  /** Whether this is a partitioned table, which stores no rows itself. */
   readonly isPartitioned: boolean
-  /** Those that it is a partition of, from the nearest one to the root. */
+  /** The tables that this table is a partition of, from its parent up to the root. */
   readonly ancestors: readonly TableName[]
-  /** The columns by which the server names deleted rows: of the index chosen for that, or of the primary key. */
+  /** The columns that identify a deleted row: the replica identity index, or else the primary key. */
   readonly keys: readonly string[]
-  /** Whether the server names deleted rows at all. If not, it refuses to change rows whose changes are published. */
+  /**
+   * Whether the table has a replica identity. Without one, PostgreSQL rejects updates and deletes that are published.
+   */
   readonly hasIdentity: boolean
   readonly columns: readonly (Column & {
-    /** Few publications have such columns. */
+    /** Whether this is a generated column, which most publications omit. */
     readonly isGenerated: boolean
   })[]
 }
 
-/** What a publication has of a table. */
+/** A table's entry in a publication. */
 export interface Published extends TableName {
   readonly publication: string
   readonly columns: readonly string[] | null
-  /** Whether these may be generated: before version 18 they are named, but not sent. */
+  /** Whether generated columns are sent. Before PostgreSQL 18 they are listed in `columns` but not sent. */
   readonly mayHaveGenerated: boolean
-  /** An expression. */
+  /** The row filter, as an SQL expression. */
   readonly rows: string | null
 }
 
-/** All tables by name, or one. */
+/** Reads the definitions of all tables, or of one table. */
 export function readTables(client: PgClient, only?: TableName): Promise<readonly Table[]> {
   const which =
     only === undefined ? '' : `and n.nspname = ${literal(only.schema)} and c.relname = ${literal(only.table)}`
@@ -60,7 +62,10 @@ export function readTables(client: PgClient, only?: TableName): Promise<readonly
   )
 }
 
-/** What publications have, by the names that its changes come under. Versions before 15 have whole tables. */
+/**
+ * Reads the published tables under the names that their changes use. Before version 15 there are no column or row
+ * filters.
+ */
 export function readPublished(client: PgClient): Promise<readonly Published[]> {
   return readJson(
     client,
@@ -70,20 +75,21 @@ export function readPublished(client: PgClient): Promise<readonly Published[]> {
   )
 }
 
-/** What the publications of a connector lack. */
+/** The changes that a connector's publications need. */
 export interface PublicationPlan {
-  /** Those that exist once the statements have run. */
+  /** The publications that exist once the statements have run. */
   readonly names: readonly string[]
   readonly statements: readonly string[]
-  /** Tables whose changes do not come yet. */
+  /** The captured tables that are not published yet. */
   readonly missing: readonly Table[]
 }
 
 /**
- * `mode` is `publication.autocreate.mode`. Tables without a key have a publication of their own, with insertions only:
- * otherwise applications could not change their rows any more. It is made together with the other one, since the server
- * looks for publications in the past, as of the changes that it reads. Partitioned tables are added themselves, for the
- * sake of later partitions.
+ * Plans the publications for the captured tables. `mode` is `publication.autocreate.mode`.
+ *
+ * Tables without a key go into a separate insert-only publication, because applications could otherwise no longer
+ * update or delete their rows. Both publications are created together, since PostgreSQL looks up a publication as of
+ * the time of each change. A partitioned table is added as a whole, so that future partitions are included.
  */
 export async function planPublications(
   client: PgClient,
@@ -97,9 +103,12 @@ export async function planPublications(
     `select pubname as name, puballtables as "isForAll" from pg_publication where pubname in (${literal(name)}, ${literal(insertions)})`,
   )
   const superusers = await readJson(client, 'select from pg_roles where rolname = current_user and rolsuper')
-  const names = existing.map((each) => each.name)
+  const names = existing.map((publication) => publication.name)
   const isNew = !names.includes(name)
-  if (isNew && mode === 'disabled') throw new ConfigError(`There is no publication ${name}, and it may not be created.`)
+  if (isNew && mode === 'disabled')
+    throw new ConfigError(
+      `Publication ${name} does not exist, and publication.autocreate.mode=disabled forbids creating it.`,
+    )
   if (mode === 'disabled' || existing.some(({ isForAll }) => isForAll)) return { names, statements: [], missing: [] }
   if (isNew && mode === 'all_tables' && superusers.length > 0)
     return { names: [name], statements: [`create publication ${quote(name)} for all tables`], missing: tables }
@@ -108,49 +117,51 @@ export async function planPublications(
     `select p.pubname as publication, n.nspname as schema, c.relname as table from pg_publication p
       join pg_publication_rel r on r.prpubid = p.oid join pg_class c on c.oid = r.prrelid join pg_namespace n on n.oid = c.relnamespace`,
   )
-  const known = new Set([...members, ...(await readPublished(client))].map((each) => each.publication + quoted(each)))
+  const published = new Set(
+    [...members, ...(await readPublished(client))].map((member) => member.publication + quoted(member)),
+  )
   const rootOf = (table: Table): string => quoted(table.ancestors.at(-1) ?? table)
   const keyless = new Set(tables.filter((table) => !table.hasIdentity).map(rootOf))
   const mayBeKeyless = isNew || names.includes(insertions)
   const missing = tables.filter((table) => {
     const root = rootOf(table)
-    return !known.has(name + root) && (!keyless.has(root) || (mayBeKeyless && !known.has(insertions + root)))
+    return !published.has(name + root) && (!keyless.has(root) || (mayBeKeyless && !published.has(insertions + root)))
   })
   const roots = [...new Set(missing.map(rootOf))]
-  const statements = [name, insertions].flatMap((each) => {
-    const own = roots.filter((root) => keyless.has(root) === (each === insertions))
+  const statements = [name, insertions].flatMap((publication) => {
+    const own = roots.filter((root) => keyless.has(root) === (publication === insertions))
     const list = own.length === 0 ? '' : ` table ${own.join(', ')}`
-    if (names.includes(each)) return list === '' ? [] : `alter publication ${quote(each)} add${list}`
+    if (names.includes(publication)) return list === '' ? [] : `alter publication ${quote(publication)} add${list}`
     if (!isNew) return []
-    return `create publication ${quote(each)}${list && ` for${list}`}${each === name ? '' : " with (publish = 'insert')"}`
+    return `create publication ${quote(publication)}${list && ` for${list}`}${publication === name ? '' : " with (publish = 'insert')"}`
   })
   return { names: mayBeKeyless ? [name, insertions] : [name], statements, missing }
 }
 
-/** The server as a replication connection sees it. */
+/** The identity of a server, as reported on a replication connection. */
 export interface Server {
-  /** Its own identifier, and that of its log, which changes when a replica takes over. */
+  /** The server's system identifier. `timeline` changes when a replica is promoted. */
   readonly id: string
   readonly timeline: number
-  /** Where its log ends. */
+  /** The current end of the write-ahead log (WAL). */
   readonly end: number
 }
 
-/** Throws what the server throws. */
+/** Runs IDENTIFY_SYSTEM. */
 export async function readServer(replication: PgClient): Promise<Server> {
   const { rows } = await replication.query({ text: 'IDENTIFY_SYSTEM' })
   const { systemid, timeline, xlogpos } = rows[0] as Readonly<Record<string, string>>
   return { id: systemid ?? '', timeline: Number(timeline), end: lsnOf(xlogpos ?? '') }
 }
 
-/** The end of the server's log: after all that queries see now. */
+/** Returns the current end of the WAL, which is after every change that queries can see now. */
 export async function readLogEnd(client: PgClient): Promise<number> {
   const end = 'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end'
   const [row] = await readJson<{ readonly lsn: string | null }>(client, `select ${end} as lsn`)
   return lsnOf(row?.lsn ?? '')
 }
 
-/** Where the log of this timeline ended, when a replica took over with a later one. */
+/** Returns the LSN at which a timeline ended when a replica was promoted. */
 export async function endOfTimeline(replication: PgClient, timeline: number, now: number): Promise<number> {
   const { rows } = await replication.query({ text: `TIMELINE_HISTORY ${now}` })
   const { content = '' } = rows[0] as { readonly content?: string }
@@ -162,11 +173,11 @@ export async function endOfTimeline(replication: PgClient, timeline: number, now
 export interface Slot {
   readonly plugin: string | null
   readonly database: string | null
-  /** Changes before it will not come again. */
+  /** The slot's confirmed LSN. Earlier changes will not be sent again. */
   readonly start: number
 }
 
-/** Undefined if it does not exist, or if the server has dropped its log. */
+/** Reads a slot. Returns undefined if it does not exist or the server has removed WAL that it needs. */
 export async function readSlot(client: PgClient, name: string): Promise<Slot | undefined> {
   const [slot] = await readJson<Slot & { readonly lsn: string | null }>(
     client,
@@ -176,19 +187,19 @@ export async function readSlot(client: PgClient, name: string): Promise<Slot | u
   return slot && { ...slot, start: lsnOf(slot.lsn ?? '0/0') }
 }
 
-/** What a server does for a connector; `backend` is the number of its replication connection. */
+/** Reads the data for the task's status. `backend` is the process id of the connector's replication connection. */
 export async function readState(client: PgClient, slot: string, backend: number) {
   const [state] = await readJson<{
     readonly keeps: string | null
     readonly waitsFor: string | null
-    /** Differs once tables and publications are not what they were. */
+    /** A checksum that changes whenever tables or publications change. */
     readonly tables: string
   }>(
     client,
     `select (select pg_size_pretty(pg_wal_lsn_diff(
           case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end, restart_lsn))
         from pg_replication_slots where slot_name = ${literal(slot)}) as keeps,
-      (select string_agg(format('the open transaction of process %s (%s), begun at %s', pid, application_name, xact_start), ', ')
+      (select string_agg(format('the open transaction of process %s (%s), started at %s', pid, application_name, xact_start), ', ')
         from pg_stat_activity where pid = any (pg_blocking_pids(${backend}))) as "waitsFor",
       (select md5(string_agg(concat_ws(' ', oid, relname, relnamespace, relreplident), ',' order by oid))
         from pg_class where relkind in ('r', 'p') and relpersistence = 'p') ||
@@ -198,8 +209,8 @@ export async function readState(client: PgClient, slot: string, backend: number)
 }
 
 /**
- * Replaces a slot whose log the server has dropped. The open transaction of `replication` sees the rows as they are at
- * the start of the slot.
+ * Creates a slot, replacing an invalidated slot of the same name, and returns its starting LSN. The open transaction on
+ * `replication` then sees the rows as of that LSN.
  */
 export async function createSlot(
   client: PgClient,
@@ -217,7 +228,7 @@ export async function createSlot(
   return lsnOf((rows[0] as { readonly consistent_point: string }).consistent_point)
 }
 
-/** The rows of a query with the types of JSON. */
+/** Runs a query and returns its rows with JSON types. */
 export async function readJson<T>(client: PgClient, query: string): Promise<readonly T[]> {
   const { rows } = await client.query({
     text: `select coalesce(json_agg(r), '[]') from (${query}) r`,
@@ -227,22 +238,22 @@ export async function readJson<T>(client: PgClient, query: string): Promise<read
   return JSON.parse(json) as readonly T[]
 }
 
-/** A name in SQL. */
+/** Quotes an SQL identifier. */
 export function quote(name: string): string {
   return `"${name.replaceAll('"', '""')}"`
 }
 
-/** A table in SQL. */
+/** Quotes a schema-qualified table name. */
 export function quoted({ schema, table }: TableName): string {
   return `${quote(schema)}.${quote(table)}`
 }
 
-/** Text in a statement: replication connections take no parameters. */
+/** Quotes a string literal. It is needed because replication connections do not support query parameters. */
 export function literal(text: string): string {
   return `'${text.replaceAll("'", "''")}'`
 }
 
-/** A position in the log, which the server writes as two hexadecimal numbers. */
+/** Parses a log sequence number (LSN), which PostgreSQL writes as two hexadecimal numbers. */
 export function lsnOf(text: string): number {
   const [high = '0', low = '0'] = text.split('/')
   return Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16)

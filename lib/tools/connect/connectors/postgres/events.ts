@@ -1,4 +1,4 @@
-/** Rows as change events, with keys, envelopes and topics as Debezium has them. */
+/** Converts rows to change events with Debezium's keys, envelopes and topic names. */
 import { formatJson } from '../../json.ts'
 import type { ConnectRecord, Data, Field, Part, Schema } from '../../types.ts'
 import { quote, quoted, type TableName } from './catalog.ts'
@@ -7,35 +7,35 @@ import { unavailableValue } from './placeholder.ts'
 import { type ValueOptions, type ValueType, valueType } from './values.ts'
 import { decimalName } from '../../schema-json.ts'
 
-/** Where a change comes from: the field `source` of events. */
+/** The origin of a change, which becomes part of an event's `source` field. */
 export interface Origin {
   readonly snapshot: 'true' | 'false'
-  /** When it was committed, in ms since 1970. */
+  /** The commit time in milliseconds since the Unix epoch. */
   readonly ts_ms: number
   readonly txId: number | null
   readonly lsn: number | null
 }
 
-/** A table whose changes become events. */
+/** The description of a table from which events are built. */
 export interface EventTable extends TableName {
-  /** `topic.prefix`. */
+  /** The value of `topic.prefix`. */
   readonly prefix: string
   readonly database: string
-  /** Whether `before` is the whole row. */
+  /** Whether `before` contains the whole row (replica identity FULL). */
   readonly isFull: boolean
   readonly columns: readonly Column[]
-  /** Columns of the records' keys. */
+  /** The columns that form the record key. */
   readonly keys: readonly string[]
-  /** Whether events have it; keys always do. */
+  /** Returns whether a column is included in event values. Key columns are always included in the record key. */
   readonly isIncluded: (column: string) => boolean
-  /** For values that a converter may lose. */
+  /** Reports a value that a converter may not be able to represent. */
   readonly warn: (reason: string) => void
 }
 
-/** A row that has changed; `r` is one of a snapshot. */
+/** A changed row. The kind `r` is a row that was read by a snapshot. */
 export type Row = Pick<RowChange, 'before' | 'after'> & { readonly kind: RowChange['kind'] | 'r' }
 
-/** A record without its place in the source. */
+/** A record without a source position. */
 export type ChangeEvent = Pick<ConnectRecord, 'topic' | 'key' | 'value'>
 
 const text = { type: 'string' } as const
@@ -57,33 +57,33 @@ const sourceSchema: Schema = {
   ],
 }
 
-/** Reads what a change lacks. */
+/** The parts of a query that reads the values missing from a change. */
 export interface MissingValues {
   readonly columns: string
   readonly table: string
   readonly condition: string
   readonly values: readonly Cell[]
-  /** The whole row, with what was found. */
-  fill(found: readonly Cell[]): readonly Cell[]
+  /** Returns the complete row, given the query's result. */
+  fill(fetched: readonly Cell[]): readonly Cell[]
 }
 
-/** A column with its place in rows. */
-interface PlacedColumn extends Column, ValueType {
-  readonly at: number
+/** A column together with its index in a row. */
+interface IndexedColumn extends Column, ValueType {
+  readonly index: number
 }
 
 type RowData = Readonly<Record<string, Data>>
 
-/** Makes the events of a table. */
+/** Builds the change events of one table. */
 export class TableEvents {
   readonly #table: EventTable
   readonly #topic: string
   readonly #source: RowData
-  readonly #columns: readonly PlacedColumn[]
-  readonly #keys: readonly PlacedColumn[]
-  /** Of its keys, what the server sends of no row. */
+  readonly #columns: readonly IndexedColumn[]
+  readonly #keys: readonly IndexedColumn[]
+  /** The key columns that the server never sends, as a comma-separated list. */
   readonly #unknownKeys: string
-  /** What is wrong if it does not send all keys of deleted rows. */
+  /** An error message if the server does not send all key columns of deleted rows. */
   readonly unsentKeys: string | undefined
   readonly #keySchema: Schema
   readonly #valueSchema: Schema
@@ -91,8 +91,8 @@ export class TableEvents {
   constructor(eventTable: EventTable, options: ValueOptions) {
     const { prefix, database, schema, table, columns, keys, isIncluded } = eventTable
     const topic = `${prefix}.${schema}.${table}`
-    const all = columns.map((column, at) => ({ ...column, at, ...valueType(column, options) }))
-    const fieldOf = ({ name, schema }: PlacedColumn): Field => ({
+    const all = columns.map((column, index) => ({ ...column, index, ...valueType(column, options) }))
+    const fieldOf = ({ name, schema }: IndexedColumn): Field => ({
       ...schema,
       optional: !keys.includes(name),
       field: name,
@@ -107,7 +107,7 @@ export class TableEvents {
     this.unsentKeys =
       unsent.length === 0
         ? undefined
-        : `PostgreSQL does not send ${unsent.map(({ name }) => name).join(', ')} of rows that are deleted or get another key: alter table ${quoted(eventTable)} replica identity full.`
+        : `PostgreSQL does not send ${unsent.map(({ name }) => name).join(', ')} for rows that are deleted or change their key: alter table ${quoted(eventTable)} replica identity full.`
     this.#keySchema = { type: 'struct', name: `${topic}.Key`, fields: this.#keys.map(fieldOf) }
     const row = { type: 'struct', optional: true, name: `${topic}.Value`, fields: this.#columns.map(fieldOf) } as const
     this.#valueSchema = {
@@ -124,45 +124,50 @@ export class TableEvents {
     }
   }
 
-  /** The row with what the server has sent only of its old state. */
+  /** Fills in the values that the server omitted from the new row but sent with the old row. */
   withOldValues(row: Row): Row {
     const { before, after } = row
     if (before === undefined || after?.includes(undefined) !== true) return row
     const { isFull, columns } = this.#table
-    const complete = after.map((cell, at) =>
-      cell === undefined && (isFull || columns[at]?.isIdentity) ? before[at] : cell,
+    const complete = after.map((cell, index) =>
+      cell === undefined && (isFull || columns[index]?.isIdentity) ? before[index] : cell,
     )
     return { ...row, after: complete }
   }
 
   /**
-   * A query for the values that the server has not sent, though consumers need them: those of a row with a new key, or
-   * that they may not have (`isNews`), and those without a placeholder. Undefined if there are none.
+   * Returns a query for values that the server omitted but consumers need, or undefined if there are none. Consumers
+   * need them if the row's key changed, if they may never have seen the row (`mayBeUnseen`), or if the type has no
+   * placeholder.
    */
-  queryFor({ before, after }: Row, { schema, table }: TableName, isNews: boolean): MissingValues | undefined {
+  queryFor({ before, after }: Row, { schema, table }: TableName, mayBeUnseen: boolean): MissingValues | undefined {
     if (after?.includes(undefined) !== true) return undefined
-    const isNew = isNews || (before !== undefined && this.idOf(before) !== this.idOf(after))
+    const isNew = mayBeUnseen || (before !== undefined && this.idOf(before) !== this.idOf(after))
     const missing = this.#columns.filter(
-      (column) => after[column.at] === undefined && (isNew || unavailableValue(column.schema) === undefined),
+      (column) => after[column.index] === undefined && (isNew || unavailableValue(column.schema) === undefined),
     )
-    const identity = this.#table.columns.flatMap(({ name, isIdentity }, at) =>
-      isIdentity ? { name, value: after[at] ?? null } : [],
+    const identity = this.#table.columns.flatMap(({ name, isIdentity }, index) =>
+      isIdentity ? { name, value: after[index] ?? null } : [],
     )
     if (missing.length === 0 || identity.length === 0) return undefined
-    const places = identity.map(({ name }, at) => `${quote(name)} = $${at + 1}`)
+    const comparisons = identity.map(({ name }, index) => `${quote(name)} = $${index + 1}`)
     return {
       columns: missing.map(({ name }) => quote(name)).join(),
       table: quoted({ schema, table }),
-      condition: places.join(' and '),
+      condition: comparisons.join(' and '),
       values: identity.map(({ value }) => value),
-      fill: (found) =>
+      fill: (fetched) =>
         after.map(
-          (cell, at) => cell ?? (cell === null ? null : found[missing.findIndex((column) => column.at === at)]),
+          (cell, index) =>
+            cell ?? (cell === null ? null : fetched[missing.findIndex((column) => column.index === index)]),
         ),
     }
   }
 
-  /** A row whose key changes is deleted and created. Throws for what it cannot read, and for unknown keys. */
+  /**
+   * Returns the events for a row. A key change becomes a delete and a create. Throws for an invalid value or unknown
+   * key.
+   */
   changes(row: Row, origin: Origin, now: number, hasTombstones: boolean): readonly ChangeEvent[] {
     if (this.#unknownKeys !== '')
       throw new Error(
@@ -186,7 +191,7 @@ export class TableEvents {
     return changes
   }
 
-  /** All rows are gone. */
+  /** Returns the event for a truncated table. */
   truncation(origin: Origin, now: number): ChangeEvent {
     return this.#event('t', { data: null }, undefined, undefined, origin, now)
   }
@@ -205,22 +210,22 @@ export class TableEvents {
   }
 
   #row(cells: readonly Cell[]): RowData {
-    return Object.fromEntries(this.#columns.map((column) => [column.name, this.#read(column, cells[column.at])]))
+    return Object.fromEntries(this.#columns.map((column) => [column.name, this.#read(column, cells[column.index])]))
   }
 
   #keyOf(cells: readonly Cell[]): Part {
     if (this.#keys.length === 0) return { data: null }
-    const data = Object.fromEntries(this.#keys.map((column) => [column.name, this.#read(column, cells[column.at])]))
+    const data = Object.fromEntries(this.#keys.map((column) => [column.name, this.#read(column, cells[column.index])]))
     return { data, schema: this.#keySchema }
   }
 
-  #read({ name, read, schema }: PlacedColumn, cell: Cell): Data {
-    // Where there is no placeholder either, the row has gone since then, as later changes say.
+  #read({ name, read, schema }: IndexedColumn, cell: Cell): Data {
+    // If the type has no placeholder either, the row has since been deleted, and a later event reports that.
     if (cell === undefined) return unavailableValue(schema) ?? null
     if (cell === null) return null
     if (schema.name === decimalName && !/\d$/.test(cell))
       this.#table.warn(
-        `${this.#topic} has ${cell} in column ${name}, which is null for JsonConverter; decimal.handling.mode=string keeps it.`,
+        `${this.#topic} has ${cell} in column ${name}, which JsonConverter writes as null. Set decimal.handling.mode=string to keep it.`,
       )
     try {
       return read(cell)
@@ -229,8 +234,8 @@ export class TableEvents {
     }
   }
 
-  /** Of a row: the same for no other one. */
+  /** Returns a string that uniquely identifies a row. */
   idOf(cells: readonly Cell[]): string {
-    return formatJson(this.#keys.map(({ at }) => cells[at]))
+    return formatJson(this.#keys.map(({ index }) => cells[index]))
   }
 }

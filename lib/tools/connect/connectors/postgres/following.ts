@@ -1,4 +1,4 @@
-/** Follows the changes of a replication slot. */
+/** Streams changes from a replication slot. */
 import type { PgClient } from '../pg.ts'
 import { quoted } from './catalog.ts'
 import type { ChangeEvent, Origin } from './events.ts'
@@ -8,7 +8,10 @@ import type { LogOffset } from './offsets.ts'
 import type { Followed, Recorder, Step } from './recorder.ts'
 import type { ReplicationStream } from './replication.ts'
 
-/** `others` are the numbers of tables that are not wanted. Ends once tables have changed, to connect again. */
+/**
+ * Yields change events, and returns when tables have changed so that the caller reconnects. `others` holds the OIDs of
+ * the tables that are not captured.
+ */
 export async function* followChanges(
   client: PgClient,
   stream: ReplicationStream,
@@ -23,13 +26,13 @@ export async function* followChanges(
   let { lsn, changes } = start
   let origin: Origin = { snapshot: 'false', ts_ms: 0, txId: start.transaction, lsn }
   let isOpen = false
-  /** Rows that could not be read whole any more: what happened to them before they were deleted is left out. */
+  /** Rows that were deleted before their missing values could be read. Their changes up to the delete are skipped. */
   const gone = new Set<string>()
   const offset = (): LogOffset => ({ ...start, lsn, transaction: origin.txId ?? 0, changes })
   for (;;) {
     const events: ChangeEvent[] = []
     for (const message of await stream.next()) {
-      const isKnown = origin.txId === start.transaction && changes < start.changes
+      const isAlreadySent = origin.txId === start.transaction && changes < start.changes
       switch (message.kind) {
         case 'begin':
           origin = { snapshot: 'false', ts_ms: message.time, txId: message.transactionId, lsn: message.lsn }
@@ -52,22 +55,22 @@ export async function* followChanges(
           const { relation } = message
           const followed = await recorder.followed(client, relation)
           tables.set(relation.id, followed)
-          if (isKnown) break
+          if (isAlreadySent) break
           if (followed === undefined) others.add(relation.id)
           else if (others.has(relation.id)) {
-            // It had another name before, under which its rows have not come.
+            // The table was renamed into the captured set, so its existing rows still need a snapshot.
             yield { events, offset: { ...offset(), unread: JSON.stringify([quoted(relation)]) } }
             return
           }
           break
         }
         case 'truncate':
-          if (!isKnown) for (const id of message.relationIds) recorder.truncate(events, tables.get(id), origin)
+          if (!isAlreadySent) for (const id of message.relationIds) recorder.truncate(events, tables.get(id), origin)
           break
         default: {
           changes++
           const table = tables.get(message.relationId)
-          if (table === undefined || isKnown || skipped.has(message.kind)) break
+          if (table === undefined || isAlreadySent || skipped.has(message.kind)) break
           await addChange(events, client, table, message, origin, recorder, gone, (origin.lsn ?? 0) <= covered)
         }
       }
@@ -76,7 +79,7 @@ export async function* followChanges(
   }
 }
 
-/** `gone` has the rows that could not be read whole any more; `isCovered`: see `LogOffset`. */
+/** Adds the events for one change. See `followChanges` for `gone`, and `LogOffset.covered` for `isCovered`. */
 async function addChange(
   events: ChangeEvent[],
   client: PgClient,
@@ -96,9 +99,10 @@ async function addChange(
   if (row.kind === 'c') gone.delete(after ?? '')
   else if (after !== undefined && gone.has(after)) return
   const missing = table.events.queryFor(row, table.table, isCovered)
-  const found = missing && (await readMissing(client, missing, origin.txId ?? 0, recorder.context.clock))
+  const values = missing && (await readMissing(client, missing, origin.txId ?? 0, recorder.context.clock))
   if (missing === undefined) await recorder.add(events, table.events, row, origin)
-  else if (found !== undefined) await recorder.add(events, table.events, { ...row, after: missing.fill(found) }, origin)
+  else if (values !== undefined)
+    await recorder.add(events, table.events, { ...row, after: missing.fill(values) }, origin)
   else {
     gone.add(after ?? '')
     if (hasLeft) await recorder.add(events, table.events, { kind: 'd', before: row.before }, origin)

@@ -1,16 +1,16 @@
-/** Reads what a change lacks from its table. */
+/** Queries a table for the values that a change event omits, such as unchanged TOAST values. */
 import type { Clock } from '../../../../common/ports.ts'
 import type { PgClient } from '../pg.ts'
-import { faultOf } from '../sql/faults.ts'
+import { classifyError } from '../sql/error-kinds.ts'
 import type { MissingValues } from './events.ts'
 import type { Cell } from './pgoutput.ts'
 
-/** Until a transaction is looked for again. */
+/** The delay before checking again whether a transaction is visible. */
 const waitMs = 2
 
 /**
- * The values after `transaction`, or after a later one. None if the table has changed since then; undefined if the row
- * has gone: later changes say so.
+ * Reads the values as of `transaction` or a later transaction. Returns an empty array if the table's definition has
+ * changed since, and undefined if the row has been deleted, which a later change reports.
  */
 export async function readMissing(
   client: PgClient,
@@ -22,20 +22,22 @@ export async function readMissing(
   for (;;) {
     try {
       const { rows } = await client.query({ text, values, rowMode: 'array' })
-      const [[snapshot, isThere, ...found] = []] = rows as readonly (readonly Cell[])[]
-      if (isVisible(transaction, snapshot ?? '')) return isThere === null ? undefined : found
+      const [[snapshot, isThere, ...cells] = []] = rows as readonly (readonly Cell[])[]
+      if (isVisible(transaction, snapshot ?? '')) return isThere === null ? undefined : cells
     } catch (error) {
-      if (faultOf(error) === 'pause') throw error
+      if (classifyError(error) === 'pause') throw error
       return []
     }
     await new Promise<void>((resolve) => clock.after(waitMs, resolve))
   }
 }
 
-/** The server sends a transaction a moment before queries see it. A snapshot is "FIRST_OPEN:NEXT:OPEN,OPEN…". */
+/**
+ * The server streams a transaction slightly before queries can see it. A snapshot has the form "XMIN:XMAX:XID,XID…".
+ */
 function isVisible(transaction: number, snapshot: string): boolean {
   const [, next = '', open = ''] = snapshot.split(':')
-  // Snapshots count on where transactions begin again after 32 bits.
+  // Snapshots use 64-bit transaction ids, while the replication stream uses 32-bit ids that wrap around.
   const short = (id: string): number => Number(BigInt.asUintN(32, BigInt(id)))
   const isBefore = ((transaction - short(next)) | 0) < 0
   return isBefore && !open.split(',').some((id) => id !== '' && short(id) === transaction)

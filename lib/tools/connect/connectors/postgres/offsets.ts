@@ -1,54 +1,57 @@
-/** Where a connector goes on, and whether its server still has all that follows. */
+/** The connector's source offsets, and the check that the server still has all changes after an offset. */
 import type { PgClient } from '../pg.ts'
 import { endOfTimeline, type Server, type Slot } from './catalog.ts'
 
-/** After a row of the snapshot. `key` is JSON of the texts of its key. */
+/** A position after a row of the snapshot. `key` is a JSON array of the row's key values as strings. */
 export type SnapshotOffset = {
   readonly table: string
   readonly key: string
 }
 
-/** After so many changes of a transaction; `lsn` is the end of the one before, or its own. */
+/**
+ * A position after `changes` changes of a transaction. `lsn` is the end of the previous transaction, or of this one
+ * once it has committed.
+ */
 export type LogOffset = {
   readonly lsn: number
   readonly transaction: number
   readonly changes: number
-  /** Undefined, as all that follow, in offsets of Debezium and of earlier versions. */
+  /** This field and the following ones are missing from offsets written by Debezium or earlier versions of Samsa. */
   readonly server?: string
   readonly timeline?: number
-  /** JSON of the settings that chose the tables: what they did not choose was never read. */
+  /** The table selection settings as JSON. Tables that they excluded have never been read. */
   readonly choice?: string
   /**
-   * Where the log was when the last snapshot had ended. Changes before it come again, also those of rows that the
-   * snapshot did not have any more.
+   * The end of the WAL when the last snapshot finished. Earlier changes are streamed too, including changes to rows
+   * that were no longer in the snapshot.
    */
   readonly covered?: number
-  /** JSON of the tables whose rows are not read yet, though their changes are followed. */
+  /** The tables whose changes are streamed but that still need a snapshot, as JSON. */
   readonly unread?: string
 }
 
-/** Either one. */
+/** A source offset of the connector. */
 export type Offset = SnapshotOffset | LogOffset
 
-/** Whether the snapshot is done. */
+/** Returns whether an offset is in the WAL, which means that the initial snapshot is complete. */
 export function isLogOffset(offset: Offset | undefined): offset is LogOffset {
   return offset !== undefined && 'lsn' in offset
 }
 
-/** Why changes after the offset will not come, or undefined if they will. */
-export async function lossOf(
+/** Returns the reason why the server cannot send the changes after an offset, or undefined if it can. */
+export async function findLossReason(
   { lsn, server: id, timeline = 0 }: LogOffset,
   server: Server,
   slot: Slot | undefined,
   replication: PgClient,
 ): Promise<string | undefined> {
-  if (slot === undefined) return 'it is gone'
+  if (slot === undefined) return 'the slot no longer exists'
   if (lsn > server.end)
-    return "the server's log ends before the last change that was copied, as after a restored backup"
+    return "the server's WAL ends before the last captured change, for example because a backup was restored"
   // Earlier versions let slots run ahead of their offsets.
   if (id === undefined) return undefined
-  if (id !== server.id) return 'this is another server than before'
+  if (id !== server.id) return 'this is a different server than before'
   if (timeline !== server.timeline && lsn > (await endOfTimeline(replication, timeline, server.timeline)))
-    return 'a replica has taken over that lacks the last changes that were copied'
-  return slot.start > lsn ? 'it was made anew' : undefined
+    return 'a replica was promoted that is missing the last captured changes'
+  return slot.start > lsn ? 'the slot was recreated' : undefined
 }

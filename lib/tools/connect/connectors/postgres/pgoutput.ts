@@ -1,13 +1,13 @@
 /**
- * Decodes messages of `pgoutput`, PostgreSQL's own plugin for logical decoding, in protocol version 1. Positions in the
- * write-ahead log (LSNs) are plain numbers: they are exact up to 8 PiB of log.
+ * Decodes protocol version 1 of `pgoutput`, PostgreSQL's built-in logical decoding plugin. Log sequence numbers (LSNs)
+ * are represented as numbers, which are exact up to 8 PiB of WAL.
  */
 import type { Timestamp } from '../../../../common/ids.ts'
 
-/** The text of a value; undefined if the server did not send it, as for large values that an update left alone. */
+/** A value in text format, or undefined if the server omitted it, as it does for an unchanged TOAST value. */
 export type Cell = string | null | undefined
 
-/** A type, and its length or precision; -1 without one. */
+/** A type OID and its modifier (length or precision), which is -1 if the type has none. */
 export interface TypeRef {
   readonly typeId: number
   readonly modifier: number
@@ -16,25 +16,25 @@ export interface TypeRef {
 /** A column of a table. */
 export interface Column extends TypeRef {
   readonly name: string
-  /** Whether the server sends it of deleted rows, as its replica identity says. Only changes tell. */
+  /** Whether the column is part of the replica identity. This is known only for columns from the replication stream. */
   readonly isIdentity?: boolean
 }
 
-/** A table as the server describes it before its first change, and after changes of its columns. */
+/** A table description, which the server sends before a table's first change and after its columns change. */
 export interface Relation {
   readonly id: number
   readonly schema: string
   readonly table: string
-  /** Whether the server sends the whole rows from before a change. */
+  /** Whether the server sends the whole old row with each change (replica identity FULL). */
   readonly isFull: boolean
   readonly columns: readonly Column[]
 }
 
-/** A change of a row. */
+/** An insert (`c`), update (`u`) or delete (`d`). */
 export interface RowChange {
   readonly kind: 'c' | 'u' | 'd'
   readonly relationId: number
-  /** Its old columns as far as the server sends them: none, those of the replica identity beside nulls, or all. */
+  /** The old row, if sent. It has either all columns, or only the replica identity columns and null for the others. */
   readonly before?: readonly Cell[] | undefined
   readonly after?: readonly Cell[]
 }
@@ -47,80 +47,80 @@ export type Message =
   | { readonly kind: 'truncate'; readonly relationIds: readonly number[] }
   | RowChange
 
-/** PostgreSQL counts time from the year 2000. */
+/** PostgreSQL's epoch is the start of the year 2000. */
 export const epochMs: Timestamp = Date.UTC(2000, 0, 1)
 
-/** Returns undefined for messages that change no row. */
+/** Decodes a message. Returns undefined for message types that the connector does not use. */
 export function decodeMessage(bytes: Buffer): Message | undefined {
-  const from = new Reader(bytes)
-  switch (from.letter()) {
+  const reader = new Reader(bytes)
+  switch (reader.letter()) {
     case 'B':
       return {
         kind: 'begin',
-        lsn: from.int64(),
-        time: epochMs + Math.floor(from.int64() / 1000),
-        transactionId: from.int32() >>> 0,
+        lsn: reader.int64(),
+        time: epochMs + Math.floor(reader.int64() / 1000),
+        transactionId: reader.int32() >>> 0,
       }
     case 'C':
-      from.letter()
-      from.int64()
-      return { kind: 'commit', end: from.int64() }
+      reader.letter()
+      reader.int64()
+      return { kind: 'commit', end: reader.int64() }
     case 'R':
-      return { kind: 'relation', relation: readRelation(from) }
+      return { kind: 'relation', relation: readRelation(reader) }
     case 'I': {
-      const relationId = from.int32()
-      from.letter()
-      return { kind: 'c', relationId, after: from.row() }
+      const relationId = reader.int32()
+      reader.letter()
+      return { kind: 'c', relationId, after: reader.row() }
     }
     case 'U': {
-      const relationId = from.int32()
-      const before = from.letter() === 'N' ? undefined : from.row()
-      if (before !== undefined) from.letter()
-      return { kind: 'u', relationId, before, after: from.row() }
+      const relationId = reader.int32()
+      const before = reader.letter() === 'N' ? undefined : reader.row()
+      if (before !== undefined) reader.letter()
+      return { kind: 'u', relationId, before, after: reader.row() }
     }
     case 'D': {
-      const relationId = from.int32()
-      from.letter()
-      return { kind: 'd', relationId, before: from.row() }
+      const relationId = reader.int32()
+      reader.letter()
+      return { kind: 'd', relationId, before: reader.row() }
     }
     case 'T': {
-      const count = from.int32()
-      from.letter()
-      return { kind: 'truncate', relationIds: from.times(count, () => from.int32()) }
+      const count = reader.int32()
+      reader.letter()
+      return { kind: 'truncate', relationIds: reader.times(count, () => reader.int32()) }
     }
     default:
       return undefined
   }
 }
 
-function readRelation(from: Reader): Relation {
-  const [id, schema, table] = [from.int32(), from.name(), from.name()]
-  const isFull = from.letter() === 'f'
-  const columns = from.times(from.int16(), () => {
-    const isIdentity = from.letter() !== '\0'
-    return { name: from.name(), typeId: from.int32() >>> 0, modifier: from.int32(), isIdentity }
+function readRelation(reader: Reader): Relation {
+  const [id, schema, table] = [reader.int32(), reader.name(), reader.name()]
+  const isFull = reader.letter() === 'f'
+  const columns = reader.times(reader.int16(), () => {
+    const isIdentity = reader.letter() !== '\0'
+    return { name: reader.name(), typeId: reader.int32() >>> 0, modifier: reader.int32(), isIdentity }
   })
   return { id, schema, table, isFull, columns }
 }
 
 class Reader {
   readonly #bytes: Buffer
-  #at = 0
+  #offset = 0
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes
   }
 
   letter(): string {
-    return String.fromCharCode(this.#bytes.readUInt8(this.#at++))
+    return String.fromCharCode(this.#bytes.readUInt8(this.#offset++))
   }
 
   int16(): number {
-    return this.#bytes.readInt16BE((this.#at += 2) - 2)
+    return this.#bytes.readInt16BE((this.#offset += 2) - 2)
   }
 
   int32(): number {
-    return this.#bytes.readInt32BE((this.#at += 4) - 4)
+    return this.#bytes.readInt32BE((this.#offset += 4) - 4)
   }
 
   int64(): number {
@@ -128,9 +128,9 @@ class Reader {
   }
 
   name(): string {
-    const start = this.#at
-    this.#at = this.#bytes.indexOf(0, start) + 1
-    return this.#bytes.toString('utf8', start, this.#at - 1)
+    const start = this.#offset
+    this.#offset = this.#bytes.indexOf(0, start) + 1
+    return this.#bytes.toString('utf8', start, this.#offset - 1)
   }
 
   times<T>(count: number, read: () => T): T[] {
@@ -143,7 +143,7 @@ class Reader {
       if (kind === 'n') return null
       if (kind === 'u') return undefined
       const length = this.int32()
-      return this.#bytes.toString('utf8', this.#at, (this.#at += length))
+      return this.#bytes.toString('utf8', this.#offset, (this.#offset += length))
     })
   }
 }

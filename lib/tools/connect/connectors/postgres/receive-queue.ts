@@ -1,11 +1,11 @@
-/** What a connection has received, until it is read. The server has to wait while that is too much. */
+/** A bounded queue of received messages. When it is full, the socket is paused to apply backpressure. */
 import type { PgClient } from '../pg.ts'
 
-/** The reader gets them together, and then works without a break: so many take some milliseconds. */
-const mostMessages = 1000
-const mostBytes = 4 * 1024 * 1024
+/** The reader processes all queued messages without yielding, and this many take a few milliseconds. */
+const maxMessages = 1000
+const maxBytes = 4 * 1024 * 1024
 
-/** One reader, in the order of arrival. */
+/** A first-in, first-out queue with a single reader. */
 export class ReceiveQueue<T> {
   readonly #socket: PgClient['connection']['stream']
   #messages: T[] = []
@@ -21,18 +21,21 @@ export class ReceiveQueue<T> {
   add(message: T, bytes: number): void {
     this.#messages.push(message)
     this.#bytes += bytes
-    if (this.#messages.length >= mostMessages || this.#bytes >= mostBytes) this.#socket.pause()
+    if (this.#messages.length >= maxMessages || this.#bytes >= maxBytes) this.#socket.pause()
     this.#wake?.()
   }
 
-  /** No more messages come, after an error if one is given. */
+  /** Marks the end of the messages, optionally with an error. */
   end(failure?: Error): void {
     this.#failure ??= failure
     this.#hasEnded = true
     this.#wake?.()
   }
 
-  /** All messages since the last call; none after the end. Throws the error of `end` once all are read. */
+  /**
+   * Returns all queued messages, or an empty array at the end. Once the queue is drained, throws the error passed to
+   * `end`.
+   */
   async next(): Promise<readonly T[]> {
     while (this.#messages.length === 0 && !this.#hasEnded) await new Promise<void>((resolve) => (this.#wake = resolve))
     const messages = this.#messages

@@ -1,4 +1,4 @@
-/** Makes events of rows, as the config has it, and says what cannot be copied. */
+/** Converts rows to events according to the config, and warns about data that cannot be captured. */
 import type { SourceContext } from '../../types.ts'
 import type { PgClient } from '../pg.ts'
 import type { Capture } from './capture.ts'
@@ -8,56 +8,59 @@ import type { Relation } from './pgoutput.ts'
 import type { postgresSettings } from './settings.ts'
 import type { ValueOptions } from './values.ts'
 
-/** What the connector gets from its task. */
+/** The task context of the PostgreSQL source. */
 export type Context = SourceContext<typeof postgresSettings>
 
-/** Events, and the offset after them. */
+/** A group of events and the offset that follows them. */
 export interface Step<Offset> {
   readonly events: readonly ChangeEvent[]
   readonly offset: Offset
 }
 
-/** A table whose changes come. */
+/** A table whose changes are captured. */
 export interface Followed {
-  /** In the database. */
+  /** The table's name in the database. */
   readonly table: TableName
   readonly events: TableEvents
-  /** Whether its rows have the name of the table that it is a partition of. */
+  /** Whether this is a partition whose rows are captured under the name of its parent table. */
   readonly isPart: boolean
 }
 
-/** Of one connection: types may be others on the next one. */
+/** The event builder for one connection. It is not reused, because types may have changed by the next connection. */
 export class Recorder {
   readonly context: Context
   readonly capture: Capture
-  /** For the log and the status: a later text on the same subject replaces the earlier one. */
-  readonly say: (subject: string, text: string) => void
+  /** Reports a warning in the log and the status. A later warning on the same subject replaces the earlier one. */
+  readonly warn: (subject: string, text: string) => void
   readonly #options: ValueOptions
 
-  constructor(context: Context, capture: Capture, say: Recorder['say'], options: ValueOptions) {
+  constructor(context: Context, capture: Capture, warn: Recorder['warn'], options: ValueOptions) {
     this.context = context
     this.capture = capture
-    this.say = say
+    this.warn = warn
     this.#options = options
   }
 
-  /** Undefined if its changes are not wanted. */
+  /** Prepares a relation for capture, or returns undefined if it is excluded. */
   async followed(client: PgClient, relation: Relation): Promise<Followed | undefined> {
-    const [known] = await readTables(client, relation)
-    const name = this.capture.nameOf({ ...relation, ancestors: known?.ancestors ?? [] })
+    const [current] = await readTables(client, relation)
+    const name = this.capture.nameOf({ ...relation, ancestors: current?.ancestors ?? [] })
     if (name === undefined) return undefined
     const { types } = this.#options
     if (!relation.columns.every((column) => types.has(column))) await types.read(client)
     const isPart = quoted(name) !== quoted(relation)
-    const [target] = isPart ? await readTables(client, name) : [known]
+    const [target] = isPart ? await readTables(client, name) : [current]
     const identity = relation.isFull ? [] : relation.columns.filter(({ isIdentity }) => isIdentity)
-    const keys = identity.length === 0 ? (known?.keys ?? []) : identity.map((column) => column.name)
+    const keys = identity.length === 0 ? (current?.keys ?? []) : identity.map((column) => column.name)
     const events = this.eventsOf({ ...relation, ...name }, keys, target)
-    if (events.unsentKeys !== undefined) this.say(`keys of ${quoted(name)}`, events.unsentKeys)
+    if (events.unsentKeys !== undefined) this.warn(`keys of ${quoted(name)}`, events.unsentKeys)
     return { table: relation, isPart, events }
   }
 
-  /** `identity` are the columns that name a row; `target` is the table whose name the rows have, as it is now. */
+  /**
+   * Creates a table's event builder. `identity` lists the columns that identify a row, and `target` is the current
+   * definition of the table under whose name the rows are captured.
+   */
   eventsOf(
     table: Pick<EventTable, 'schema' | 'table' | 'columns' | 'isFull'>,
     identity: readonly string[],
@@ -72,13 +75,13 @@ export class Recorder {
         database: config['database.dbname'],
         keys: this.capture.keysOf(table) ?? (isSame ? target.keys : identity),
         isIncluded: (column) => this.capture.hasColumn(table, column),
-        warn: (reason) => this.say(reason, reason),
+        warn: (reason) => this.warn(reason, reason),
       },
       this.#options,
     )
   }
 
-  /** Adds the events of a row. Those that cannot be made are rejected. */
+  /** Appends a row's events, or rejects the row if it cannot be converted. */
   add(events: ChangeEvent[], table: TableEvents, row: Row, origin: Origin): Promise<void> | undefined {
     const { config, clock, reject } = this.context
     try {
@@ -89,16 +92,16 @@ export class Recorder {
     }
   }
 
-  /** Copies keep the rows, unless consumers get an event and know it. */
+  /** Emits a truncate event if the config allows it. Otherwise it warns that downstream copies keep their rows. */
   truncate(events: ChangeEvent[], table: Followed | undefined, origin: Origin): void {
     if (table === undefined) return
     const { config, clock } = this.context
     const isSkipped = config['skipped.operations'].includes('t')
     if (!isSkipped && !table.isPart) events.push(table.events.truncation(origin, clock.now()))
     else
-      this.say(
+      this.warn(
         `truncate ${quoted(table.table)}`,
-        `${quoted(table.table)} was truncated: copies keep its rows${table.isPart ? '' : ', as no event says so with skipped.operations=t'}`,
+        `${quoted(table.table)} was truncated, but downstream copies keep its rows${table.isPart ? '' : ' because skipped.operations=t suppresses the event'}`,
       )
   }
 }

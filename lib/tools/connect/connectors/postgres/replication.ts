@@ -1,27 +1,32 @@
-/** The stream of a replication slot, and what the server may forget of it. */
+/** Reads the stream of a replication slot, and confirms progress so that the server can remove old WAL. */
 import type { Clock, Timer } from '../../../../common/ports.ts'
 import type { PgClient } from '../pg.ts'
 import { literal, quote } from './catalog.ts'
 import { decodeMessage, epochMs, type Message } from './pgoutput.ts'
 import { ReceiveQueue } from './receive-queue.ts'
 
-/** The server gives up after a minute of silence. */
+/** The interval between status updates. The server disconnects a client that sends nothing for a minute. */
 const replyMs = 10_000
 
-/** `idle`: the server has sent all that was committed before `end`. `again`: tables have changed, see `interrupt`. */
+/**
+ * A message of the stream. `idle` means that the server has sent everything committed before `end`. `again` means that
+ * tables have changed; see `interrupt`.
+ */
 export type StreamMessage = Message | { readonly kind: 'idle'; readonly end: number } | { readonly kind: 'again' }
 
-/** Call `start` once. */
+/** A logical replication stream. `start` may be called only once. */
 export class ReplicationStream {
   readonly #client: PgClient
   readonly #clock: Clock
   readonly #received: ReceiveQueue<StreamMessage>
   #isClosed = false
   #timer: Timer | undefined
-  /** Where the server's log ended when it last said so, and when it was last told on. */
+  /**
+   * The end of the WAL that the server last reported. `#reportedEnd` is the last such value passed on to the reader.
+   */
   #serverEnd = 0
-  #toldEnd = 0
-  /** Everything below is stored. */
+  #reportedEnd = 0
+  /** All changes below this LSN are committed to Kafka. */
   stored = 0
 
   constructor(client: PgClient, clock: Clock) {
@@ -30,7 +35,7 @@ export class ReplicationStream {
     this.#clock = clock
   }
 
-  /** `stored` is where to begin. */
+  /** Starts streaming at the LSN `stored`. */
   start(slot: string, publications: readonly string[], stored: number): void {
     this.stored = stored
     const { connection } = this.#client
@@ -46,12 +51,12 @@ export class ReplicationStream {
     this.#reply()
   }
 
-  /** What has come since the last call. Throws if the connection is lost. */
+  /** Returns the messages received since the last call. Throws if the connection is lost. */
   next(): Promise<readonly StreamMessage[]> {
     return this.#received.next()
   }
 
-  /** Lets the reader know that it should connect again. */
+  /** Signals to the reader that it must reconnect. */
   interrupt(): void {
     this.#received.add({ kind: 'again' }, 0)
   }
@@ -65,7 +70,7 @@ export class ReplicationStream {
     const isKeepalive = chunk[0] === 0x6b
     if (isKeepalive) {
       this.#serverEnd = readLsn(chunk, 1)
-      // A server that shuts down waits until everything is stored.
+      // Reply immediately if asked: a server that is shutting down waits until all changes are confirmed.
       const isUrgent = chunk[17] === 1
       if (isUrgent) this.#reply()
       return
@@ -74,17 +79,19 @@ export class ReplicationStream {
     if (message !== undefined) this.#received.add(message, chunk.length)
   }
 
-  /** Tells the server what it may forget: nothing that is not stored, or changes would be missed without a word. */
+  /**
+   * Sends a status update. It confirms only what is committed to Kafka; confirming more could silently lose changes.
+   */
   #reply(): void {
     this.#timer?.cancel()
     if (this.#isClosed) return
     this.#timer = this.#clock.after(replyMs, () => this.#reply())
-    if (this.#serverEnd > this.#toldEnd) this.#received.add({ kind: 'idle', end: this.#serverEnd }, 0)
-    this.#toldEnd = this.#serverEnd
+    if (this.#serverEnd > this.#reportedEnd) this.#received.add({ kind: 'idle', end: this.#serverEnd }, 0)
+    this.#reportedEnd = this.#serverEnd
     const reply = Buffer.alloc(34)
     reply.write('r')
     reply.writeBigUInt64BE(BigInt(Math.max(this.#serverEnd, this.stored)), 1)
-    for (const at of [9, 17]) reply.writeBigUInt64BE(BigInt(this.stored), at)
+    for (const offset of [9, 17]) reply.writeBigUInt64BE(BigInt(this.stored), offset)
     reply.writeBigUInt64BE(BigInt(this.#clock.now() - epochMs) * 1000n, 25)
     this.#client.connection.sendCopyFromChunk(reply)
   }
@@ -96,8 +103,8 @@ export class ReplicationStream {
   }
 }
 
-function readLsn(bytes: Buffer, at: number): number {
-  return bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4)
+function readLsn(bytes: Buffer, offset: number): number {
+  return bytes.readUInt32BE(offset) * 2 ** 32 + bytes.readUInt32BE(offset + 4)
 }
 
 function lsnText(lsn: number): string {

@@ -1,70 +1,120 @@
-/** Settings of the connector for changes in PostgreSQL, with Debezium's names and defaults. */
+/** Settings of the PostgreSQL change data capture connector, with Debezium's names and defaults. */
 import { fixed, setting } from '../../types.ts'
 
-/** See docs/connect.md. */
+/** The setting definitions. See docs/connect.md. */
 export const postgresSettings = {
-  'database.hostname': setting('string', undefined, 'The host of the server.'),
-  'database.port': setting('int', '5432', 'Its port.', { importance: 'high' }),
-  'database.user': setting('string', null, 'Who logs in; needs the right to replicate.', { importance: 'high' }),
-  'database.password': setting('password', null, 'The password.', { importance: 'high' }),
-  'database.dbname': setting('string', undefined, 'The database.'),
-  'database.sslmode': setting('string', 'prefer', 'prefer means without TLS here.', {
+  'database.hostname': setting('string', undefined, 'The host name of the PostgreSQL server.'),
+  'database.port': setting('int', '5432', 'The port of the PostgreSQL server.', { importance: 'high' }),
+  'database.user': setting('string', null, 'The database user, who needs the REPLICATION attribute.', {
+    importance: 'high',
+  }),
+  'database.password': setting('password', null, 'The password of the database user.', { importance: 'high' }),
+  'database.dbname': setting('string', undefined, 'The database to capture.'),
+  'database.sslmode': setting('string', 'prefer', 'The TLS mode. In Samsa, prefer connects without TLS.', {
     oneOf: ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'],
   }),
-  'topic.prefix': setting('string', undefined, 'Start of the topics: PREFIX.SCHEMA.TABLE.', {
-    aliases: ['database.server.name'],
-  }),
+  'topic.prefix': setting(
+    'string',
+    undefined,
+    'The prefix of the topic names, which have the form PREFIX.SCHEMA.TABLE.',
+    {
+      aliases: ['database.server.name'],
+    },
+  ),
   'slot.name': setting('string', 'debezium', 'The replication slot; each connector needs its own.'),
-  'publication.name': setting('string', 'dbz_publication', 'The publication.'),
-  'publication.autocreate.mode': setting('string', 'filtered', 'What a new publication has.', {
-    oneOf: ['all_tables', 'filtered', 'disabled'],
+  'publication.name': setting('string', 'dbz_publication', 'The name of the publication.'),
+  'publication.autocreate.mode': setting(
+    'string',
+    'filtered',
+    'Which tables a new publication contains, or disabled to never create one.',
+    {
+      oneOf: ['all_tables', 'filtered', 'disabled'],
+    },
+  ),
+  'publish.via.partition.root': setting(
+    'boolean',
+    'false',
+    'Whether rows of partitions are captured under the name of their root table.',
+  ),
+  'schema.include.list': setting('list', '', 'Regular expressions for the schemas to capture.', {
+    aliases: ['schema.whitelist'],
   }),
-  'publish.via.partition.root': setting('boolean', 'false', 'Whether rows of partitions have the name of their table.'),
-  'schema.include.list': setting('list', '', 'Expressions for schemas.', { aliases: ['schema.whitelist'] }),
-  'schema.exclude.list': setting('list', '', 'Expressions for schemas.', { aliases: ['schema.blacklist'] }),
-  'table.include.list': setting('list', '', 'Expressions for SCHEMA.TABLE.', { aliases: ['table.whitelist'] }),
-  'table.exclude.list': setting('list', '', 'Expressions for SCHEMA.TABLE.', { aliases: ['table.blacklist'] }),
-  'column.include.list': setting('list', '', 'Expressions for SCHEMA.TABLE.COLUMN.'),
-  'column.exclude.list': setting('list', '', 'Expressions for SCHEMA.TABLE.COLUMN.', { aliases: ['column.blacklist'] }),
-  'snapshot.mode': setting('string', 'initial', 'Whether rows are read that exist already.', {
+  'schema.exclude.list': setting('list', '', 'Regular expressions for the schemas to exclude.', {
+    aliases: ['schema.blacklist'],
+  }),
+  'table.include.list': setting('list', '', 'Regular expressions for the tables to capture, as SCHEMA.TABLE.', {
+    aliases: ['table.whitelist'],
+  }),
+  'table.exclude.list': setting('list', '', 'Regular expressions for the tables to exclude, as SCHEMA.TABLE.', {
+    aliases: ['table.blacklist'],
+  }),
+  'column.include.list': setting('list', '', 'Regular expressions for the columns to capture, as SCHEMA.TABLE.COLUMN.'),
+  'column.exclude.list': setting(
+    'list',
+    '',
+    'Regular expressions for the columns to exclude, as SCHEMA.TABLE.COLUMN.',
+    { aliases: ['column.blacklist'] },
+  ),
+  'snapshot.mode': setting('string', 'initial', 'Whether and when to take a snapshot of the existing rows.', {
     oneOf: ['initial', 'initial_only', 'when_needed', 'no_data', 'never'],
   }),
   'snapshot.include.collection.list': setting(
     'list',
     '',
-    'Expressions for tables whose rows are read; by default all.',
+    'Regular expressions for the tables to include in the snapshot. The default is all captured tables.',
   ),
   'snapshot.select.statement.overrides': setting(
     'list',
     '',
-    'Tables with a query of their own for that, in further keys.',
+    'The tables with a custom snapshot query, which is set in snapshot.select.statement.overrides.SCHEMA.TABLE.',
   ),
-  'message.key.columns': setting('string', null, 'Keys of records: SCHEMA.TABLE:COLUMN,COLUMN;…'),
-  'skipped.operations': setting('list', 't', 'Changes without an event: c, u, d, t or none.', {
+  'message.key.columns': setting('string', null, 'Custom key columns, as SCHEMA.TABLE:COLUMN,COLUMN;…'),
+  'skipped.operations': setting('list', 't', 'The operations that produce no event: c, u, d, t or none.', {
     oneOf: ['c', 'u', 'd', 't', 'none'],
   }),
-  'tombstones.on.delete': setting('boolean', 'true', 'Whether a record without a value follows a deletion.'),
-  'decimal.handling.mode': setting('string', 'precise', 'How numeric columns are sent.', {
+  'tombstones.on.delete': setting('boolean', 'true', 'Whether a delete event is followed by a tombstone.'),
+  'decimal.handling.mode': setting('string', 'precise', 'How numeric columns are represented.', {
     oneOf: ['precise', 'double', 'string'],
   }),
-  'time.precision.mode': setting('string', 'adaptive', 'connect: milliseconds, in types of Kafka Connect.', {
-    oneOf: ['adaptive', 'adaptive_time_microseconds', 'connect'],
-  }),
-  'binary.handling.mode': setting('string', 'bytes', 'How bytea columns are sent.', {
+  'time.precision.mode': setting(
+    'string',
+    'adaptive',
+    "How times are represented. connect uses Kafka Connect's types, with millisecond precision.",
+    {
+      oneOf: ['adaptive', 'adaptive_time_microseconds', 'connect'],
+    },
+  ),
+  'binary.handling.mode': setting('string', 'bytes', 'How bytea columns are represented.', {
     oneOf: ['bytes', 'hex', 'base64', 'base64-url-safe'],
   }),
-  'interval.handling.mode': setting('string', 'string', 'numeric: microseconds, with months of 30.4375 days.', {
-    oneOf: ['numeric', 'string'],
-  }),
-  'hstore.handling.mode': fixed('text', 'hstore columns are text, as PostgreSQL writes it'),
-  'money.fraction.digits': setting('int', null, 'Digits of money after the point; by default those of the server.', {
-    min: 0,
-  }),
-  'unavailable.value.placeholder': fixed('__debezium_unavailable_value', 'Sinks know only the default'),
-  'topic.delimiter': fixed('.', 'RegexRouter changes names of topics'),
-  'topic.naming.strategy': fixed('io.debezium.schema.SchemaTopicNamingStrategy', 'RegexRouter changes names of topics'),
-  'field.name.adjustment.mode': fixed('none', 'Fields have the names of their columns'),
-  'provide.transaction.metadata': fixed('false', 'There are no events for transactions; source.txId names them'),
+  'interval.handling.mode': setting(
+    'string',
+    'string',
+    'How intervals are represented. numeric uses microseconds and counts a month as 30.4375 days.',
+    {
+      oneOf: ['numeric', 'string'],
+    },
+  ),
+  'hstore.handling.mode': fixed('text', "hstore columns always use PostgreSQL's text format"),
+  'money.fraction.digits': setting(
+    'int',
+    null,
+    "The number of decimal places of money columns. The default is the server's.",
+    {
+      min: 0,
+    },
+  ),
+  'unavailable.value.placeholder': fixed(
+    '__debezium_unavailable_value',
+    'Sinks recognize only the default placeholder',
+  ),
+  'topic.delimiter': fixed('.', 'Use RegexRouter to rename topics'),
+  'topic.naming.strategy': fixed('io.debezium.schema.SchemaTopicNamingStrategy', 'Use RegexRouter to rename topics'),
+  'field.name.adjustment.mode': fixed('none', 'Fields always have the names of their columns'),
+  'provide.transaction.metadata': fixed(
+    'false',
+    'Transaction events are not supported; source.txId identifies the transaction',
+  ),
   converters: fixed('', 'Samsa cannot run Java classes'),
   'post.processors': fixed('', 'Samsa cannot run Java classes'),
   'replica.identity.autoset.values': fixed('', 'Use "alter table … replica identity …" instead'),

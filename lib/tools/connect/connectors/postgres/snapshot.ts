@@ -1,4 +1,4 @@
-/** Reads the rows of tables as they are sent, so that tables and rows of any size fit into memory. */
+/** Takes snapshots of tables. Rows are streamed, so that memory use does not depend on the size of a table. */
 import { loadPg, type PgClient } from '../pg.ts'
 import { literal, quote, quoted, readJson, readLogEnd, readPublished, type Table } from './catalog.ts'
 import type { ChangeEvent } from './events.ts'
@@ -7,94 +7,101 @@ import type { Cell, Column } from './pgoutput.ts'
 import { ReceiveQueue } from './receive-queue.ts'
 import type { Recorder, Step } from './recorder.ts'
 
-/** What to read of a table. */
+/** The columns and rows to read from one table. */
 interface RowSource {
   readonly table: Table
   readonly columns: readonly Column[]
-  /** Instead of the whole table: a condition, or a query of the config. */
+  /** The publication's row filter, if any. `query` is a custom snapshot query from the config. */
   readonly condition: string | null
   readonly query: string | undefined
 }
 
-/** Rows that came together. */
+/** Rows that were received together. */
 interface RowChunk {
   readonly rows: readonly (readonly Cell[])[]
-  /** Of the last row: where to continue. */
+  /** The key of the last row, after which the snapshot can resume. */
   readonly key: readonly Cell[]
 }
 
-/** What to read of each table: as much as its changes will have. */
+/** Determines what to read from each table, so that the snapshot has the same columns and rows as the change stream. */
 export async function rowSources(
   client: PgClient,
-  { context: { config, texts }, capture, say }: Recorder,
-  wanted: readonly Table[],
+  { context: { config, texts }, capture, warn }: Recorder,
+  captured: readonly Table[],
   publications: readonly string[],
   onlyPublished: boolean,
 ): Promise<readonly RowSource[]> {
-  const published = (await readPublished(client)).filter((each) => publications.includes(each.publication))
+  const published = (await readPublished(client)).filter((entry) => publications.includes(entry.publication))
   const queries = new Set(config['snapshot.select.statement.overrides'])
-  return wanted.flatMap((table) => {
+  return captured.flatMap((table) => {
     const name = capture.nameOf(table) ?? table
     if (!capture.hasSnapshot(name)) return []
-    const [found] = [table, ...table.ancestors].flatMap(
-      (each) => published.find((other) => quoted(other) === quoted(each)) ?? [],
+    const [entry] = [table, ...table.ancestors].flatMap(
+      (candidate) => published.find((other) => quoted(other) === quoted(candidate)) ?? [],
     )
-    if (found === undefined) {
-      say(quoted(table), `changes of ${quoted(table)} are not in the publication ${config['publication.name']}`)
+    if (entry === undefined) {
+      warn(quoted(table), `changes of ${quoted(table)} are not in the publication ${config['publication.name']}`)
       if (onlyPublished) return []
     }
     const columns = table.columns.filter(
       (column) =>
-        found?.columns?.includes(column.name) !== false && (!column.isGenerated || found?.mayHaveGenerated === true),
+        entry?.columns?.includes(column.name) !== false && (!column.isGenerated || entry?.mayHaveGenerated === true),
     )
-    const key = [table, name].map((each) => `${each.schema}.${each.table}`).find((each) => queries.has(each))
+    const key = [table, name]
+      .map((candidate) => `${candidate.schema}.${candidate.table}`)
+      .find((fullName) => queries.has(fullName))
     const query = key === undefined ? undefined : texts.get(`snapshot.select.statement.overrides.${key}`)
-    return { table, columns, condition: found?.rows ?? null, query }
+    return { table, columns, condition: entry?.rows ?? null, query }
   })
 }
 
-/** Reads on after `begun`. The last step has `end`, where changes are followed from. Needs an open transaction. */
+/**
+ * Reads the snapshot, resuming after `resumeFrom`. The last step has the offset `end`, where streaming starts. A
+ * transaction must be open.
+ */
 export async function* readSnapshot(
   client: PgClient,
   recorder: Recorder,
   sources: readonly RowSource[],
   tables: readonly Table[],
-  begun: Offset | undefined,
+  resumeFrom: Offset | undefined,
   end: LogOffset,
 ): AsyncGenerator<Step<Offset>> {
   const { capture, context } = recorder
-  const isAddition = isLogOffset(begun)
-  const first = isAddition ? 0 : sources.findIndex(({ table }) => quoted(table) === begun?.table)
+  const isAddition = isLogOffset(resumeFrom)
+  const first = isAddition ? 0 : sources.findIndex(({ table }) => quoted(table) === resumeFrom?.table)
   let last: readonly ChangeEvent[] = []
   let offset: Offset = end
-  for (const [at, source] of sources.entries()) {
-    if (at < first) continue
+  for (const [index, source] of sources.entries()) {
+    if (index < first) continue
     const { table, columns } = source
     const name = capture.nameOf(table) ?? table
-    const target = tables.find((each) => quoted(each) === quoted(name))
+    const target = tables.find((candidate) => quoted(candidate) === quoted(name))
     const events = recorder.eventsOf({ ...name, columns, isFull: true }, table.keys, target)
-    const after = !isAddition && begun?.table === quoted(table) ? (JSON.parse(begun.key) as string[]) : undefined
-    const unread = JSON.stringify(sources.slice(at).map((each) => quoted(each.table)))
+    const after =
+      !isAddition && resumeFrom?.table === quoted(table) ? (JSON.parse(resumeFrom.key) as string[]) : undefined
+    const unread = JSON.stringify(sources.slice(index).map((candidate) => quoted(candidate.table)))
     for await (const { rows, key } of readRows(client, source, after)) {
       if (last.length > 0) yield { events: last, offset }
       const origin = { snapshot: 'true', ts_ms: context.clock.now(), txId: null, lsn: null } as const
-      const made: ChangeEvent[] = []
-      for (const row of rows) await recorder.add(made, events, { kind: 'r', after: row }, origin)
-      last = made
+      const chunkEvents: ChangeEvent[] = []
+      for (const row of rows) await recorder.add(chunkEvents, events, { kind: 'r', after: row }, origin)
+      last = chunkEvents
       offset = isAddition ? { ...end, unread } : { table: quoted(table), key: JSON.stringify(key) }
     }
   }
   yield { events: last, offset: { ...end, covered: await readLogEnd(client) } }
 }
 
-/** `begin` of a snapshot. */
+/** The statement that begins a snapshot's transaction. */
 export const beginSnapshot = 'begin isolation level repeatable read read only'
 
 /**
- * A table that was rewritten, as by some forms of `alter table`, is empty in older snapshots: then a new one begins.
- * Changes since the slot began come again in any case.
+ * Locks a table. A table that has been rewritten, as some forms of `alter table` do, looks empty in an older snapshot,
+ * so a new transaction is started in that case. This is safe because all changes since the slot's start are streamed
+ * anyway.
  */
-async function holdTable(client: PgClient, { id, ...name }: Table): Promise<void> {
+async function lockTable(client: PgClient, { id, ...name }: Table): Promise<void> {
   const lock = { text: `lock table only ${quoted(name)} in access share mode` }
   await client.query(lock)
   const rewritten = await readJson(
@@ -105,7 +112,7 @@ async function holdTable(client: PgClient, { id, ...name }: Table): Promise<void
   for (const text of ['commit', beginSnapshot, lock.text]) await client.query({ text })
 }
 
-/** The rows of a table in the order of their keys, after the row with the key `after`. Needs an open transaction. */
+/** Yields a table's rows in key order, starting after the key `after`. A transaction must be open. */
 async function* readRows(
   client: PgClient,
   { table, columns, condition, query }: RowSource,
@@ -116,10 +123,10 @@ async function* readRows(
     condition,
     keys === '' || after === undefined ? null : `(${keys}) > (${after.map(literal).join()})`,
   ]
-  const where = conditions.filter((each) => each !== null).join(' and ')
+  const where = conditions.filter((part) => part !== null).join(' and ')
   const names = [...columns.map(({ name }) => quote(name)), ...(keys === '' ? [] : [keys])].join()
-  if (query === undefined) await holdTable(client, table)
-  // For a cursor, the server rather follows an index than sorts the whole table first.
+  if (query === undefined) await lockTable(client, table)
+  // A cursor makes the planner prefer an index scan to sorting the whole table first.
   await client.query({
     text: `declare rows cursor for select ${names} from ${query === undefined ? `only ${quoted(table)}` : `(${query}) rows`}
       ${where && `where ${where}`} ${keys && `order by ${keys}`}`,

@@ -1,28 +1,28 @@
-/** The types of a database, as its catalogue has them. */
+/** Reads the data types of a database from its catalog. */
 import type { PgClient } from '../pg.ts'
 import { readJson } from './catalog.ts'
 import type { TypeRef } from './pgoutput.ts'
 
-/** A type that is no domain. */
+/** A type that is not a domain. */
 export interface PgType {
-  /** Such as `int4`. */
+  /** The type's name, such as `int4`. */
   readonly name: string
-  /** Of an array: what it holds. */
+  /** The OID of the element type if this is an array, otherwise 0. */
   readonly element: number
-  /** Of an enum. */
+  /** The labels if this is an enum. */
   readonly labels: readonly string[] | null
 }
 
-/** As the catalogue has it. A domain has the element and labels of its base, which is 0 for all others. */
+/** A type as stored in the catalog. `base` is the base type of a domain, and 0 for other types. */
 type CatalogType = PgType & TypeRef & { readonly base: number }
 
 const unknown: PgType = { name: 'text', element: 0, labels: null }
 
-/** Types by their numbers, which differ between databases but for those that are built in. */
+/** Types keyed by OID. Only built-in types have the same OID in every database. */
 export class TypeCatalog {
   readonly #types = new Map<number, CatalogType>()
 
-  /** Rows of tables are types too; they and what else is missing count as text. */
+  /** Loads the types. Row types are skipped, and are treated as text like every other unknown type. */
   async read(client: PgClient): Promise<void> {
     const types = await readJson<CatalogType>(
       client,
@@ -38,7 +38,7 @@ export class TypeCatalog {
     return this.#types.has(typeId)
   }
 
-  /** Domains become what they are based on. */
+  /** Looks up a type, and resolves a domain to its base type. */
   resolve({ typeId, modifier }: TypeRef): PgType & TypeRef {
     const type = this.#types.get(typeId)
     return type === undefined || type.base === 0

@@ -1,41 +1,44 @@
-/** Types of PostgreSQL as schemas, and their text as data. They are Debezium's, unless docs/connect.md says why not. */
+/**
+ * Maps PostgreSQL types to Connect schemas and parses their values. docs/connect.md lists the differences from
+ * Debezium.
+ */
 import { dateOf, dayMs, decimalName, logicalTypes } from '../../schema-json.ts'
 import type { Data, Schema } from '../../types.ts'
 import type { TypeRef } from './pgoutput.ts'
 import { daysOf, microsOf, microsOfDay, msOf } from './times.ts'
 import type { PgType, TypeCatalog } from './types.ts'
 
-/** How values of a column become data. */
+/** The schema of a column, and the parser for its values. */
 export interface ValueType {
   readonly schema: Schema
   readonly read: (text: string) => Data
 }
 
-/** The settings of the connector that matter here, and what it knows of the database. */
+/** The settings and database information that affect how values are represented. */
 export interface ValueOptions {
-  /** precise, double or string. */
+  /** `decimal.handling.mode`: precise, double or string. */
   readonly decimals: string
-  /** connect: times are Connect's own types, with milliseconds. */
+  /** `time.precision.mode`. The mode `connect` uses Connect's logical types, with millisecond precision. */
   readonly times: string
-  /** bytes, hex, base64 or base64-url-safe. */
+  /** `binary.handling.mode`: bytes, hex, base64 or base64-url-safe. */
   readonly binaries: string
-  /** numeric: microseconds; string: as in ISO 8601. */
+  /** `interval.handling.mode`: numeric (microseconds) or string (ISO 8601). */
   readonly intervals: string
-  /** Digits of `money` after the point. */
+  /** The number of decimal places of `money`. */
   readonly moneyDigits: number
   readonly types: TypeCatalog
-  /** The parser of `pg` for arrays of text. */
+  /** The parser for text arrays from `pg`. */
   readonly parseArray: (text: string) => unknown
 }
 
 const integer = (text: string): number | bigint => (Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text))
-/** NaN and infinities stay text, which JSON has no numbers for. */
+/** NaN and the infinities stay strings, because JSON cannot represent them as numbers. */
 const float = (text: string): number | string => (Number.isFinite(Number(text)) ? Number(text) : text)
 
 const debezium = (type: Schema['type'], name: string): Schema => ({ type, name: `io.debezium.${name}`, version: 1 })
 const textOf = (name: string): ValueType => ({ schema: debezium('string', name), read: String })
 
-/** By the names of types. All others are text. */
+/** The mappings that do not depend on settings, keyed by type name. */
 const simpleTypes: Readonly<Record<string, ValueType>> = {
   bool: { schema: { type: 'boolean' }, read: (text) => text === 't' },
   int2: { schema: { type: 'int16' }, read: Number },
@@ -62,14 +65,14 @@ const timeMicros: ValueType = { schema: debezium('int64', 'time.MicroTime'), rea
 const timestampMs: ValueType = { schema: debezium('int64', 'time.Timestamp'), read: msOf }
 const timestampMicros: ValueType = { schema: debezium('int64', 'time.MicroTimestamp'), read: microsOf }
 
-/** Times that a Date cannot hold are numbers of its unit. */
+/** The mappings for `time.precision.mode=connect`. Values outside the range of a Date stay numbers. */
 const connectTimes: Readonly<Record<string, ValueType>> = {
   date: { schema: logicalTypes.date, read: (text) => dateOf(daysOf(text), dayMs) },
   time: { schema: logicalTypes.time, read: timeMs.read },
   timestamp: { schema: logicalTypes.timestamp, read: (text) => dateOf(msOf(text), 1) },
 }
 
-/** Types without a counterpart are text. */
+/** Returns the mapping for a column's type. Types with no Connect equivalent become strings. */
 export function valueType(column: TypeRef, options: ValueOptions): ValueType {
   const type = options.types.resolve(column)
   const { name, modifier, labels } = type
@@ -77,7 +80,7 @@ export function valueType(column: TypeRef, options: ValueOptions): ValueType {
   if (labels !== null)
     return { schema: { ...debezium('string', 'data.Enum'), parameters: { allowed: labels.join() } }, read: String }
   if (options.times === 'connect' && connectTimes[name] !== undefined) return connectTimes[name]
-  /** Three digits and fewer are milliseconds. */
+  /** A precision of up to three digits fits into milliseconds. */
   const isShort = modifier >= 0 && modifier <= 3
   switch (name) {
     case 'date':
@@ -119,11 +122,11 @@ function arrayType({ element, modifier }: PgType & TypeRef, options: ValueOption
   }
 }
 
-/** A `numeric` without a scale has no counterpart in Connect. */
+/** An unconstrained `numeric` becomes a string, because Connect's Decimal needs a fixed scale. */
 function numericType(modifier: number, mode: string): ValueType {
   if (mode === 'precise' && modifier < 0) return { schema: { type: 'string' }, read: String }
   const precision = String((modifier - 4) >> 16)
-  // The scale has eleven bits, of which the first is its sign.
+  // The scale is a signed 11-bit number.
   const scale = (((modifier - 4) & 0x7ff) ^ 0x400) - 0x400
   return decimalType(mode, { scale: String(scale), 'connect.decimal.precision': precision }, String)
 }
@@ -134,7 +137,7 @@ function decimalType(mode: string, parameters: Schema['parameters'], read: (text
   return { schema: { type: 'bytes', name: decimalName, version: 1, ...(parameters && { parameters }) }, read }
 }
 
-/** "-$1,234.50" in the locale C. */
+/** Converts a `money` value in the C locale, such as "-$1,234.50", to a plain decimal. */
 function moneyText(text: string, digits: number): string {
   const all = text.replace(/\D/g, '').padStart(digits + 1, '0')
   const point = all.length - digits
@@ -149,7 +152,7 @@ function binaryType(mode: string): ValueType {
   return { schema: { type: 'string' }, read: (text) => bytes(text).toString(encoding) }
 }
 
-/** The last bit is the lowest one of the first byte; there are no more bytes than the highest bit needs. */
+/** Encodes a bit string as a little-endian integer without leading zero bytes. */
 function bitsType(length: number): ValueType {
   const read = (text: string): Buffer => {
     const hex = BigInt(`0b${text}`).toString(16)
@@ -159,7 +162,9 @@ function bitsType(length: number): ValueType {
   return { schema: { ...debezium('bytes', 'data.Bits'), parameters: { length: String(length) } }, read }
 }
 
-/** "2026-12-24T12:34:56.120000Z"; years with more than four digits or before Christ have a sign, as in ISO 8601. */
+/**
+ * Formats a timestamp as in "2026-12-24T12:34:56.120000Z". As in ISO 8601, BC years and years above 9999 have a sign.
+ */
 function zonedTimestamp(text: string, digits: number): string {
   if (text.endsWith('infinity')) return text
   const [day = '', time = ''] = text.split(' ')
@@ -173,12 +178,12 @@ function zonedTimestamp(text: string, digits: number): string {
   return `${[shown, ...rest].join('-')}T${seconds}${digits === 0 ? '' : `.${fraction.padEnd(digits, '0')}`}Z`
 }
 
-/** It keeps its zone, which is part of the value. */
+/** Normalizes a `timetz`. The offset is kept, because it is part of the value. */
 function zonedTime(text: string): string {
   return text.replace(/([+-]\d\d)$/, '$1:00').replace(/[+]00:00$/, 'Z')
 }
 
-/** Months last 30.4375 days, as with Debezium. */
+/** Converts an interval to microseconds. As in Debezium, a month has 30.4375 days. */
 function intervalMicros(text: string): number {
   const of = (unit: string, part = text): number => Number(new RegExp(`(-?[\\d.]+)${unit}`).exec(part)?.[1] ?? 0)
   const [day = '', time = ''] = text.split('T')

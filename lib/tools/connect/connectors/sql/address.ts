@@ -1,23 +1,23 @@
 /**
- * Addresses of databases, as JDBC and others write them: `jdbc:postgresql://host:5432/shop?user=me`, `postgres://…`.
+ * Parses database URLs in JDBC or native form, such as `jdbc:postgresql://host:5432/shop?user=me` or `postgres://…`.
  */
 import { readFileSync } from 'node:fs'
 
 /** The kinds of databases that the SQL sink writes to. */
 export type DatabaseKind = 'postgresql' | 'mysql' | 'sqlite'
 
-/** Where a database is, and who logs in. */
+/** The location of a database and the credentials for it. */
 export interface DatabaseAddress {
   readonly kind: DatabaseKind
   readonly host: string
   readonly port: number | undefined
-  /** Its name; with SQLite the path of its file. */
+  /** The database name, or the file path for SQLite. */
   readonly database: string
   readonly user: string | undefined
   readonly password: string | undefined
-  /** Whether a MySQL server may send the key for passwords without TLS; then someone in between could read these. */
+  /** Whether to fetch a MySQL server's public key without TLS. A man in the middle could then read the password. */
   readonly allowPublicKeyRetrieval?: boolean
-  /** How to encrypt; undefined for a connection without TLS. */
+  /** The TLS options, or undefined for a plaintext connection. */
   readonly ssl: { readonly rejectUnauthorized: boolean; readonly ca?: string } | undefined
 }
 
@@ -29,7 +29,7 @@ const kinds: Readonly<Record<string, DatabaseKind>> = {
   sqlite: 'sqlite',
 }
 
-/** `user` and `password` of the config win over those of the URL. Throws an error for URLs of other databases. */
+/** Parses a URL. `user` and `password` override the credentials in the URL. Throws for an unsupported database. */
 export function parseAddress(url: string, user?: string, password?: string): DatabaseAddress {
   const [, scheme = '', rest = ''] = /^(?:jdbc:)?(\w+):(.*)$/.exec(url) ?? []
   const kind = kinds[scheme]
@@ -38,7 +38,7 @@ export function parseAddress(url: string, user?: string, password?: string): Dat
     return { kind, host: '', port: undefined, database: rest, user: undefined, password: undefined, ssl: undefined }
   if (kind === undefined || location === undefined)
     throw new Error(
-      `Expected a database such as jdbc:postgresql://localhost:5432/shop, jdbc:mysql://localhost:3306/shop or jdbc:sqlite:shop.db, not "${/^[\w:]*/.exec(url)?.[0]}…".`,
+      `Expected a database URL such as jdbc:postgresql://localhost:5432/shop, jdbc:mysql://localhost:3306/shop or jdbc:sqlite:shop.db, not "${/^[\w:]*/.exec(url)?.[0]}…".`,
     )
   const option = (name: string): string | undefined => location.searchParams.get(name) ?? undefined
   const part = (text: string): string | undefined => (text === '' ? undefined : decodeURIComponent(text))
@@ -53,12 +53,12 @@ export function parseAddress(url: string, user?: string, password?: string): Dat
       allowPublicKeyRetrieval:
         option('allowPublicKeyRetrieval') === 'true' || /^(localhost|127\..*|\[::1\])$/.test(location.hostname),
     }),
-    ssl: tlsOf((option('sslmode') ?? option('sslMode') ?? '').toLowerCase().replace('-', '_'), option),
+    ssl: parseTlsOptions((option('sslmode') ?? option('sslMode') ?? '').toLowerCase().replace('-', '_'), option),
   }
 }
 
-/** PostgreSQL's and MySQL's drivers call these options differently. */
-function tlsOf(mode: string, option: (name: string) => string | undefined): DatabaseAddress['ssl'] {
+/** Reads the TLS options, for which the PostgreSQL and MySQL drivers use different names. */
+function parseTlsOptions(mode: string, option: (name: string) => string | undefined): DatabaseAddress['ssl'] {
   const isOn = option('ssl') === 'true' || option('useSSL') === 'true' || option('requireSSL') === 'true'
   if (!isOn && !/^(require|verify)/.test(mode)) return undefined
   const isVerified = mode.startsWith('verify') || option('verifyServerCertificate') === 'true'

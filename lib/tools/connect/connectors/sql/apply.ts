@@ -1,21 +1,21 @@
 /**
- * Writes the changes of one transaction. Records that do not fit are found by halves and rejected alone. Those that
- * want a unique value of another row, or refer to one, are tried again after the others.
+ * Writes the changes of one transaction. When a statement fails, the batch is bisected so that only the bad records are
+ * rejected. Records that violate a unique or foreign key constraint are retried after the other records.
  */
 import { addTo } from '../../../../common/lists.ts'
 import type { SinkRecord } from '../../types.ts'
 import type { Database, SqlValue, Statement } from './database.ts'
-import { type Fault, faultOf, lacksCharacters } from './faults.ts'
+import { type ErrorKind, classifyError, lacksCharacters } from './error-kinds.ts'
 import { hasSameShape, type InsertMode, mergeRows, type Row, type Table } from './table.ts'
 
-/** What a record does. */
+/** The change that one record makes to a table. */
 export interface Step {
   readonly record: SinkRecord
   readonly table: Table
   readonly key: readonly SqlValue[]
-  /** Of the row. */
+  /** The row's unique id; see `idOf`. */
   readonly id: string
-  /** With the columns of the key; undefined to delete the row. */
+  /** The new row including its key columns, or undefined to delete the row. */
   readonly row: Row | undefined
 }
 
@@ -26,27 +26,27 @@ interface Failure {
 
 type Reject = (record: SinkRecord, error: Error) => Promise<void>
 
-/** Within a transaction. Returns the records that may fit later, with their errors. */
+/** Applies steps in the open transaction. Returns the records that may succeed later, each with its error. */
 export async function applySteps(
   database: Database,
   steps: readonly Step[],
   mode: InsertMode,
   reject: Reject,
 ): Promise<ReadonlyMap<SinkRecord, Error>> {
-  const application = new Application(database, mode, reject)
-  await application.apply(steps)
-  return application.finish()
+  const writer = new StepWriter(database, mode, reject)
+  await writer.apply(steps)
+  return writer.finish()
 }
 
-class Application {
+class StepWriter {
   readonly #database: Database
   readonly #mode: InsertMode
   readonly #reject: Reject
   #waiting: Failure[] = []
-  /** The errors of rows that wait. */
+  /** The errors of deferred rows, keyed by row id. */
   readonly #errors = new Map<string, Error>()
   readonly #rejected = new Set<SinkRecord>()
-  /** Errors that no list has: they belong to the records if others could be written. */
+  /** Failures with an unclassified error. They are blamed on their records only if other records could be written. */
   readonly #unknown: Failure[] = []
   #hasWritten = false
 
@@ -59,7 +59,7 @@ class Application {
   async apply(all: readonly Step[]): Promise<void> {
     const steps: Step[] = []
     for (const step of all) {
-      // Changes of a row stay in their order.
+      // Defer later changes to a deferred row too, to preserve their order.
       const error = this.#errors.get(step.id)
       if (error !== undefined) this.#waiting.push({ step, error })
       else if (!this.#rejected.has(step.record)) steps.push(step)
@@ -70,13 +70,13 @@ class Application {
       await this.#database.runAll(statements(steps, this.#mode))
       this.#hasWritten = true
     } catch (error) {
-      const fault = faultOf(error)
+      const fault = classifyError(error)
       if (fault === 'pause' || fault === 'table') throw error
       await this.#database.run('rollback to savepoint records')
-      // A column holds no key with characters that it lacks.
+      // A key that the column's character set cannot represent is not in the table, so there is nothing to delete.
       if (second === undefined && first.row === undefined && lacksCharacters(error)) return
       if (second === undefined)
-        return this.#failed({ step: first, error: explained(error as Error, first.table) }, fault)
+        return this.#failed({ step: first, error: explainError(error as Error, first.table) }, fault)
       await this.apply(steps.slice(0, steps.length / 2))
       await this.apply(steps.slice(steps.length / 2))
     }
@@ -94,10 +94,10 @@ class Application {
     return new Map(this.#waiting.map(({ step, error }) => [step.record, error]))
   }
 
-  async #failed(failure: Failure, fault: Fault): Promise<void> {
+  async #failed(failure: Failure, fault: ErrorKind): Promise<void> {
     const { step, error } = failure
-    const mayFitLater = fault === 'reference' || (fault === 'unique' && this.#mode !== 'insert')
-    if (mayFitLater) {
+    const maySucceedLater = fault === 'reference' || (fault === 'unique' && this.#mode !== 'insert')
+    if (maySucceedLater) {
       this.#waiting.push(failure)
       this.#errors.set(step.id, error)
     } else {
@@ -113,8 +113,8 @@ class Application {
   }
 
   /**
-   * Rows that exchange their unique values give up theirs first. Those that want a value of another row are left out,
-   * until the others fit together.
+   * Handles rows that swap unique values, by clearing those values before writing the new ones. Rows that still
+   * conflict are removed from the group until the remaining rows succeed together.
    */
   async #exchange(): Promise<void> {
     const outside: Failure[] = []
@@ -123,11 +123,11 @@ class Application {
       for (const { step } of all) for (const name of step.row?.keys() ?? []) addTo(names, step.id, name)
       await this.#database.run('savepoint exchange')
       try {
-        for (const [at, { step }] of all.entries())
-          await this.#database.runAll(step.table.vacate(step.key, new Set(names.get(step.id)), at))
+        for (const [index, { step }] of all.entries())
+          await this.#database.runAll(step.table.vacate(step.key, new Set(names.get(step.id)), index))
         await this.apply(all.map(({ step }) => step))
       } catch (error) {
-        if (faultOf(error) === 'pause') throw error
+        if (classifyError(error) === 'pause') throw error
         this.#waiting = [...all]
       }
       const stuck = new Set(this.#takeWaiting().map(({ step }) => step))
@@ -140,30 +140,30 @@ class Application {
   }
 }
 
-/** In words that say what to do. */
-function explained(error: Error, { name }: Table): Error {
-  // That of the subquery that `replace` has in MySQL and MariaDB.
+/** Rewrites obscure MySQL errors so that they state the cause or the fix. */
+function explainError(error: Error, { name }: Table): Error {
+  // Error 1242 comes from the guard subquery that `Dialect.replace` uses for MySQL and MariaDB.
   const isSubquery = (error as { readonly errno?: unknown }).errno === 1242
   if (!isSubquery && !lacksCharacters(error)) return error
   const reason = isSubquery
-    ? 'another row has this unique value, or a key that the collation takes for the same'
+    ? 'another row has this unique value, or a key that the collation treats as equal'
     : `${error.message}: alter table ${name} convert to character set utf8mb4`
   return new Error(reason, { cause: error })
 }
 
-/** Of a row: the same for no other one. */
+/** Returns a string that uniquely identifies a row across tables. */
 export function idOf(table: Table, key: readonly SqlValue[]): string {
   const [only] = key
   return `${table.name} ${key.length === 1 && typeof only === 'string' ? only : JSON.stringify(key)}`
 }
 
-/** What is left to do for a table; deletions come first. */
+/** The pending changes to one table. Deletes are executed first. */
 interface Work {
   readonly deleted: Map<string, readonly SqlValue[]>
   readonly rows: Map<string | number, Row>
 }
 
-/** Of several changes of a row, an upsert writes only what comes out. */
+/** Yields the statements for the steps. In upsert mode, several changes to one row are merged into one write. */
 function* statements(steps: readonly Step[], mode: InsertMode): Generator<Statement> {
   yield { sql: 'savepoint records', values: [] }
   const works = new Map<Table, Work>()

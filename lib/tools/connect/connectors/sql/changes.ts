@@ -1,23 +1,23 @@
-/** What records mean for the rows of a table. */
+/** Converts sink records to row changes. */
 import type { ConfigValues } from '../../../../config/define.ts'
 import { fieldSchemas, fieldsOf, isFields } from '../../transforms/definition.ts'
 import type { Data, Part, SinkRecord } from '../../types.ts'
 import type { sqlSettings } from './settings.ts'
 
-/** Data by column. */
+/** Values keyed by column name. */
 export type Cells = ReadonlyMap<string, Part>
 
-/** What a record does. */
+/** The row change that a record represents. */
 export interface Change {
   readonly key: Cells
-  /** With the columns of the key; undefined to delete the row. */
+  /** The new row including its key columns, or undefined to delete the row. */
   readonly row: Cells | undefined
 }
 
 const coordinates = ['__connect_topic', '__connect_partition', '__connect_offset']
 
-/** Returns undefined for records that change nothing. Throws for those that fit no table. */
-export function changeOf(record: SinkRecord, config: ConfigValues<typeof sqlSettings>): Change | undefined {
+/** Converts a record. Returns undefined if it changes nothing, and throws if it cannot be mapped to a row. */
+export function toChange(record: SinkRecord, config: ConfigValues<typeof sqlSettings>): Change | undefined {
   const state = newState(record.value)
   if (state.data === null && !config['delete.enabled']) return undefined
   const key = keyOf(record, state, config['pk.mode'], config['pk.fields'])
@@ -27,7 +27,7 @@ export function changeOf(record: SinkRecord, config: ConfigValues<typeof sqlSett
   return { key, row: new Map([...key, ...cellsOf(state, others)]) }
 }
 
-/** The value, or what a change event of Debezium says of it. */
+/** Returns the record's value, or the `after` field if the value is a Debezium change event. */
 function newState(value: Part): Part {
   const { data, schema } = value
   if (!isFields(data) || !('op' in data && 'source' in data && 'after' in data)) return value
@@ -39,7 +39,9 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
   switch (mode) {
     case 'kafka': {
       const { topic, partition, offset } = record
-      return new Map([topic, partition, offset].map((data, at) => [names[at] ?? coordinates[at] ?? '', { data }]))
+      return new Map(
+        [topic, partition, offset].map((data, index) => [names[index] ?? coordinates[index] ?? '', { data }]),
+      )
     }
     case 'record_key': {
       const { data, schema } = record.key
@@ -47,8 +49,8 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
       if (data === null) throw new TypeError('The record has no key.')
       const [name] = names
       if (name === undefined || names.length > 1)
-        throw new TypeError('The key is no object: set pk.fields to the name of its column.')
-      // Text that is a whole key is no base64.
+        throw new TypeError('The key is not an object: set pk.fields to the name of its column.')
+      // Mark a string key as a string, so that it is not mistaken for base64.
       return new Map([[name, { data, schema: schema ?? (typeof data === 'string' ? { type: 'string' } : undefined) }]])
     }
     case 'record_value':
@@ -58,7 +60,7 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
   }
 }
 
-/** The fields with these names, by default all. Throws if one is missing. */
+/** Returns the named fields, or all fields by default. Throws if a field is missing. */
 function cellsOf(part: Part, names?: readonly string[]): Cells {
   const fields = fieldsOf(part)
   const schemas = fieldSchemas(part.schema)

@@ -1,9 +1,9 @@
-/** Which type a column needs for the data of records, and what each database calls it. */
+/** Chooses column types for record data, and maps them to each database's SQL types. */
 import type { Data, Schema } from '../../types.ts'
 import type { DatabaseKind } from './address.ts'
 import { timeKind } from './times.ts'
 
-/** For each type its names in SQL. */
+/** The SQL name of each column type in each database. */
 const sqlTypes = {
   boolean: { postgresql: 'boolean', mysql: 'boolean', sqlite: 'boolean' },
   smallint: { postgresql: 'smallint', mysql: 'smallint', sqlite: 'integer' },
@@ -23,10 +23,10 @@ const sqlTypes = {
 } as const satisfies Readonly<Record<string, Readonly<Record<DatabaseKind, string>>>>
 
 type ScalarType = keyof typeof sqlTypes
-/** The type of a column, whatever the database calls it. Only PostgreSQL has arrays. */
+/** A column type that is independent of the database. Only PostgreSQL has native arrays. */
 export type ColumnType = ScalarType | `${ScalarType}[]`
 
-/** What a database calls a type. */
+/** Returns a database's SQL name for a column type. */
 export function sqlType(type: ColumnType, kind: DatabaseKind): string {
   if (isArray(type))
     return kind === 'postgresql' ? `${sqlTypes[type.slice(0, -2) as ScalarType][kind]}[]` : sqlTypes.json[kind]
@@ -37,7 +37,7 @@ function isArray(type: ColumnType): type is `${ScalarType}[]` {
   return type.endsWith('[]')
 }
 
-const ofSchemas: Readonly<Record<string, ScalarType>> = {
+const typesBySchema: Readonly<Record<string, ScalarType>> = {
   int8: 'smallint',
   int16: 'smallint',
   int32: 'integer',
@@ -54,10 +54,10 @@ const ofSchemas: Readonly<Record<string, ScalarType>> = {
   'io.debezium.data.Uuid': 'uuid',
 }
 
-/** Undefined if the data does not tell: null without a schema. */
+/** Chooses the column type for a value. Returns undefined for a null without a schema, whose type is unknown. */
 export function columnType(data: Data, schema: Schema | undefined): ColumnType | undefined {
-  const known = timeKind(schema) ?? ofSchemas[schema?.name ?? ''] ?? ofSchemas[schema?.type ?? '']
-  if (known !== undefined) return known
+  const declared = timeKind(schema) ?? typesBySchema[schema?.name ?? ''] ?? typesBySchema[schema?.type ?? '']
+  if (declared !== undefined) return declared
   if (schema?.type === 'array') {
     const element = columnType(null, schema.items) ?? 'json'
     return element === 'json' || isArray(element) ? 'json' : `${element}[]`

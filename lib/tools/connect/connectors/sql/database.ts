@@ -1,16 +1,16 @@
-/** One connection to a database, the same for PostgreSQL, MySQL or MariaDB, and SQLite. */
+/** A common connection interface for PostgreSQL, MySQL, MariaDB and SQLite. */
 import { ConfigError } from '../../types.ts'
 import { loadLibrary } from '../library.ts'
 import { connectPostgres, connectTimeoutMs, keepAliveMs } from '../pg.ts'
 import type { DatabaseAddress, DatabaseKind } from './address.ts'
 
-/** What statements take as parameters; only PostgreSQL takes lists. */
+/** A statement parameter. Only PostgreSQL accepts arrays. */
 export type SqlValue = string | number | boolean | Buffer | null | readonly unknown[]
 
-/** What a statement answered. */
+/** The result of a statement. */
 export interface Result {
   readonly rows: readonly Readonly<Record<string, unknown>>[]
-  /** How many rows it changed. */
+  /** The number of affected rows. */
   readonly changed: number
 }
 
@@ -18,29 +18,29 @@ export interface Result {
 export interface Statement {
   readonly sql: string
   readonly values: readonly SqlValue[]
-  /** Those of its values, if each row has the same ones. */
+  /** The column names of `values`, if every row has the same columns. They are used in error messages. */
   readonly columns?: readonly string[]
 }
 
-/** A connection. */
+/** A database connection. */
 export interface Database {
   readonly kind: DatabaseKind
-  /** What the values of a statement may have together. */
-  readonly mostBytes: number
-  /** Of MySQL and MariaDB: text is equal only if all its bytes are. */
+  /** The maximum total size of a statement's parameters. */
+  readonly maxBytes: number
+  /** The MySQL or MariaDB collation that compares strings byte by byte. */
   readonly binaryCollation?: string
   run(sql: string, values?: readonly SqlValue[]): Promise<Result>
-  /** Runs statements of a transaction up to the first that fails, and throws its error. */
+  /** Runs statements in the open transaction, and throws the error of the first one that fails. */
   runAll(statements: Iterable<Statement>): Promise<void>
   close(): Promise<void>
 }
 
-/** MySQL's error for text that the character set of a column does not have. */
+/** MySQL's error number for a string that a column's character set cannot represent. */
 const foreignCharacters = 3988
-/** From Node.js 22.13 on. */
+/** The built-in SQLite module, available since Node.js 22.13. */
 const nodeSqlite: string = 'node:sqlite'
 
-/** Throws what the library throws, and says what to install without it. */
+/** Connects to a database. If the driver is missing, throws an error that says how to install it. */
 export function openDatabase(address: DatabaseAddress): Promise<Database> {
   switch (address.kind) {
     case 'postgresql':
@@ -54,9 +54,9 @@ export function openDatabase(address: DatabaseAddress): Promise<Database> {
 
 async function openPostgres(address: DatabaseAddress): Promise<Database> {
   const client = await connectPostgres(address, { pipeline: true })
-  // Poolers such as PgBouncer refuse it as an option of the connection.
+  // This is a separate statement because poolers such as PgBouncer reject it as a connection option.
   await client.query({ text: "set timezone = 'UTC'" })
-  /** Why there is no connection any more: later queries do not say it. */
+  /** The error that closed the connection. Later queries would report only a generic error. */
   let lost: Error | undefined
   client.on('error', (error) => (lost ??= error))
   const run: Database['run'] = async (text, values = []) => {
@@ -67,9 +67,9 @@ async function openPostgres(address: DatabaseAddress): Promise<Database> {
   }
   return {
     kind: 'postgresql',
-    mostBytes: 256 * 1024 * 1024,
+    maxBytes: 256 * 1024 * 1024,
     run,
-    // The server works while the next statements are made. After an error it refuses the rest of the transaction.
+    // Statements are pipelined. That is safe because PostgreSQL rejects the rest of a transaction after an error.
     async runAll(statements) {
       const sent: Statement[] = []
       const runs: Promise<unknown>[] = []
@@ -78,29 +78,33 @@ async function openPostgres(address: DatabaseAddress): Promise<Database> {
         runs.push(run(statement.sql, statement.values))
       }
       const outcomes = await Promise.allSettled(runs)
-      for (const [at, outcome] of outcomes.entries())
-        if (outcome.status === 'rejected') throw withColumn(outcome.reason as Error, sent[at] as Statement)
+      for (const [index, outcome] of outcomes.entries())
+        if (outcome.status === 'rejected') throw withColumn(outcome.reason as Error, sent[index] as Statement)
     },
     close: () => client.end(),
   }
 }
 
-/** Some errors are about a value, but do not say for which column that is. */
+/** Adds the column name to an error that mentions only a value or a parameter. */
 function withColumn(error: Error, { columns = [], values }: Statement): Error {
   const { where = '', code = '', errno } = error as { readonly where?: string; code?: string; errno?: number }
   const parameter = /parameter \$(\d+)/.exec(where)?.[1]
-  // PostgreSQL counts parameters since version 14.
-  const isBlamed = (value: SqlValue, at: number): boolean =>
+  // PostgreSQL 14 and later report the parameter's number.
+  const isBlamed = (value: SqlValue, index: number): boolean =>
     parameter === undefined
       ? (code.startsWith('22') && error.message.includes(`"${String(value)}"`)) ||
         (errno === foreignCharacters && typeof value === 'string' && /[^\0-\x7F]/.test(value))
-      : at === Number(parameter) - 1
-  const blamed = values.flatMap((value, at) => (isBlamed(value, at) ? (columns[at % columns.length] ?? []) : []))
+      : index === Number(parameter) - 1
+  const blamed = values.flatMap((value, index) =>
+    isBlamed(value, index) ? (columns[index % columns.length] ?? []) : [],
+  )
   if (blamed.length > 0) error.message += ` for column ${[...new Set(blamed)].join(' or ')}`
   return error
 }
 
-/** For servers on which statements after an error would not belong to the transaction any more. */
+/**
+ * Runs statements sequentially, for servers where a statement sent after an error could run outside the transaction.
+ */
 function oneByOne(run: Database['run']): Database['runAll'] {
   return async (statements) => {
     for (const statement of statements)
@@ -122,18 +126,18 @@ async function openMysql({ kind, ...login }: DatabaseAddress): Promise<Database>
   const options = { connectTimeout: connectTimeoutMs, keepAliveInitialDelay: keepAliveMs, charset: 'utf8mb4' }
   const connection = await mysql.createConnection({ ...login, ...options }).catch((error: unknown) => {
     if ((error as { readonly code?: unknown }).code !== 'PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED') throw error
-    throw new ConfigError(`${login.host} wants TLS for the password: add ?sslMode=REQUIRED to connection.url.`)
+    throw new ConfigError(`${login.host} requires TLS to send the password: add ?sslMode=REQUIRED to connection.url.`)
   })
   connection.on('error', () => undefined)
-  // Otherwise some servers cut what is too long, and write 0 for what is no number.
+  // Without strict mode, some servers truncate long values and store 0 for invalid numbers.
   await connection.query("set time_zone = '+00:00', sql_mode = concat(@@sql_mode, ',STRICT_ALL_TABLES')")
   const [facts] = await connection.query('select version() as version, @@max_allowed_packet as packet')
   const { version, packet } = (facts as readonly { readonly version: string; readonly packet: number }[])[0] ?? {}
   const run: Database['run'] = async (sql, values = []) => {
-    // Values go to the server apart from the statement; `query` alone would put them into its text.
-    const [answer] = await (values.length === 0 ? connection.query(sql) : connection.execute(sql, values))
-    if (Array.isArray(answer)) return { rows: answer as Result['rows'], changed: 0 }
-    return { rows: [], changed: (answer as { readonly affectedRows: number }).affectedRows }
+    // `execute` sends the values separately from the statement, whereas `query` would interpolate them.
+    const [result] = await (values.length === 0 ? connection.query(sql) : connection.execute(sql, values))
+    if (Array.isArray(result)) return { rows: result as Result['rows'], changed: 0 }
+    return { rows: [], changed: (result as { readonly affectedRows: number }).affectedRows }
   }
   const [, major = '8'] = /^(\d+)/.exec(version ?? '') ?? []
   const binaryCollation = /MariaDB/i.test(version ?? '')
@@ -144,15 +148,15 @@ async function openMysql({ kind, ...login }: DatabaseAddress): Promise<Database>
   return {
     kind,
     binaryCollation,
-    // Names and types need some room.
-    mostBytes: Math.floor(Number(packet) * 0.9),
+    // Leave room in the packet for names and types.
+    maxBytes: Math.floor(Number(packet) * 0.9),
     run,
     runAll: oneByOne(run),
     close: () => connection.end(),
   }
 }
 
-/** What Node.js's own SQLite and the package `libsql` have in common. */
+/** The API that `node:sqlite` and the `libsql` package have in common. */
 interface Sqlite {
   prepare(sql: string): {
     all(...values: unknown[]): unknown[]
@@ -170,7 +174,7 @@ async function openSqlite(path: string): Promise<Database> {
     (await loadLibrary<{ readonly default: new (path: string) => Sqlite }>('libsql', '0.5')).default
   const database = new Library(path)
   database.exec('pragma journal_mode = wal; pragma busy_timeout = 5000')
-  // A promise from the start, so that it throws like the others.
+  // Run inside a promise, so that errors become rejections as with the other drivers.
   const run: Database['run'] = (sql, values = []) =>
     Promise.resolve().then(() => {
       const bound = values.map((value) => (typeof value === 'boolean' ? Number(value) : value))
@@ -180,7 +184,7 @@ async function openSqlite(path: string): Promise<Database> {
     })
   return {
     kind: 'sqlite',
-    mostBytes: 256 * 1024 * 1024,
+    maxBytes: 256 * 1024 * 1024,
     run,
     runAll: oneByOne(run),
     close: () => Promise.resolve(database.close()),

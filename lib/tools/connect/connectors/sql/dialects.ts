@@ -1,48 +1,53 @@
-/** How statements differ between databases. */
+/** The SQL differences between the supported databases. */
 import type { DatabaseKind } from './address.ts'
 import type { Database, Statement } from './database.ts'
 
-/** What the catalogue says of a column. */
+/** A column as described by the database's catalog. */
 export interface Column {
   readonly type: string
   readonly isNullable: boolean
-  /** Computed by the database, which takes no value for it. */
+  /** Whether the database computes the column, so that it cannot be written. */
   readonly isGenerated: boolean
-  /** Part of a unique index, or of the primary key. */
+  /** Whether the column is part of a unique index or the primary key. */
   readonly isUnique: boolean
-  /** Text that is equal to other text: its collation ignores case, accents or blanks at the end. */
+  /**
+   * Whether the column's collation ignores case, accents or trailing spaces, so that different strings can be equal.
+   */
   readonly isLoose: boolean
 }
 
-/** What the SQL sink needs of a dialect. */
+/** The database-specific SQL that the sink needs. */
 export interface Dialect {
-  /** Around names. */
+  /** The quote character for identifiers. */
   readonly mark: '"' | '`'
-  /** What a quoted name becomes if it is long. Throws for those that the database refuses. */
+  /** Returns an identifier as the database stores it, possibly truncated. Throws if the database would reject it. */
   storedName(name: string): string
   /** Whether `Id` and `id` are the same column. */
   readonly ignoresCase: boolean
-  /** Stands for a value; counted from 0 on. */
-  readonly parameter: (at: number) => string
-  /** Reads the columns, with the names of `Column` in small letters; `path` is the whole quoted name of the table. */
+  /** Returns the placeholder for the parameter with this zero-based index. */
+  readonly parameter: (index: number) => string
+  /**
+   * Returns the query for a table's columns. Its result has the fields of `Column` in lowercase. `path` is the quoted,
+   * qualified table name.
+   */
   columns(path: string, table: string, schema: string | null): Statement
-  /** Undefined if columns take any value. The name is quoted. */
+  /** Returns the clause that changes the type of a quoted column. Undefined if columns accept values of any type. */
   readonly widen: ((column: string, type: string) => string) | undefined
-  /** Between columns and values of an insertion: also for keys that the database would choose. */
+  /** The INSERT clause that allows explicit values for identity columns. */
   readonly overriding: string
-  /** The end of an insertion that changes the rows that exist. The names are quoted. */
+  /** Returns the clause that turns an INSERT into an upsert. The column names are already quoted. */
   replace(keys: readonly string[], others: readonly string[], isSafe: boolean): string
-  /** Text in keys of new tables: equal only if all its bytes are. */
+  /** Returns the type for string keys in new tables if the default type does not compare byte by byte. */
   keyText(database: Database): string | undefined
-  /** Whether two texts have the same bytes. */
+  /** Returns a condition that compares two strings byte by byte. */
   same(a: string, b: string): string
 }
 
 const question = (): string => '?'
-/** Of names in PostgreSQL, and characters of those in MySQL and MariaDB. */
+/** The maximum identifier length: in bytes for PostgreSQL, and in characters for MySQL and MariaDB. */
 const longest = { bytes: 63, characters: 64 }
 
-function cutName(name: string): string {
+function truncateName(name: string): string {
   const isShort = name.length <= longest.bytes / 3
   return isShort ? name : new TextDecoder().decode(Buffer.from(name).subarray(0, longest.bytes), { stream: true })
 }
@@ -57,14 +62,14 @@ const equal = (a: string, b: string): string => `${a} = ${b}`
 const sameBytes = (a: string, b: string): string =>
   `cast(convert(${a} using utf8mb4) as binary) = cast(convert(${b} using utf8mb4) as binary)`
 
-/** By the kinds of databases. */
+/** The dialect of each database. */
 export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
   postgresql: {
     mark: '"',
-    storedName: cutName,
+    storedName: truncateName,
     ignoresCase: false,
-    parameter: (at) => `$${at + 1}`,
-    // A domain counts as the type below it.
+    parameter: (index) => `$${index + 1}`,
+    // A domain is reported as its base type.
     columns: (path) => ({
       sql: `select a.attname as name, not a.attnotnull as isnullable, a.attgenerated <> '' as isgenerated, false as isloose,
         format_type(coalesce(nullif(t.typbasetype, 0), t.oid), case t.typbasetype when 0 then a.atttypmod else t.typtypmod end) as type,
@@ -83,7 +88,7 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     mark: '`',
     storedName(name) {
       if (name.length <= longest.characters) return name
-      throw new RangeError(`MySQL and MariaDB have no name as long as ${name}`)
+      throw new RangeError(`The name ${name} is too long for MySQL and MariaDB`)
     },
     ignoresCase: true,
     parameter: question,
@@ -98,7 +103,7 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     }),
     widen: (column, type) => `modify ${column} ${type}`,
     overriding: '',
-    // Any unique index leads here, so that the row may be another one: then the subquery is an error.
+    // This clause fires on any unique index, so it may hit a row with another key. The guard subquery then fails.
     replace: (keys, others, isSafe) => {
       const isSame = keys.map((name) => sameBytes(name, `values(${name})`)).join(' and ')
       const [first = ''] = keys

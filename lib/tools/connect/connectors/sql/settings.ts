@@ -1,12 +1,12 @@
 /** Settings of the SQL sink. They have the names of Confluent's JDBC sink, and Debezium's as aliases. */
 import { fixed, setting } from '../../types.ts'
 
-/** See docs/connect.md. */
+/** The setting definitions. See docs/connect.md. */
 export const sqlSettings = {
-  'connection.url': setting('string', undefined, 'The database, such as jdbc:postgresql://localhost:5432/shop.'),
-  'connection.user': setting('string', null, 'Who logs in.', { aliases: ['connection.username'] }),
-  'connection.password': setting('password', null, 'The password.'),
-  'insert.mode': setting('string', 'insert', 'Whether records add rows, or also change them.', {
+  'connection.url': setting('string', undefined, 'The database URL, such as jdbc:postgresql://localhost:5432/shop.'),
+  'connection.user': setting('string', null, 'The database user.', { aliases: ['connection.username'] }),
+  'connection.password': setting('password', null, 'The password of the database user.'),
+  'insert.mode': setting('string', 'insert', 'Whether records are inserted, upserted or only update existing rows.', {
     oneOf: ['insert', 'upsert', 'update'],
     importance: 'high',
   }),
@@ -14,21 +14,28 @@ export const sqlSettings = {
     oneOf: ['none', 'kafka', 'record_key', 'record_value'],
     aliases: ['primary.key.mode'],
   }),
-  'pk.fields': setting('list', '', 'Columns of the primary key.', { aliases: ['primary.key.fields'] }),
-  'fields.whitelist': setting('list', '', 'Fields to write; by default all.'),
-  'delete.enabled': setting('boolean', 'false', 'Whether records without a value delete rows.'),
+  'pk.fields': setting('list', '', 'The columns of the primary key.', { aliases: ['primary.key.fields'] }),
+  'fields.whitelist': setting('list', '', 'The fields to write. The default is all fields.'),
+  'delete.enabled': setting('boolean', 'false', 'Whether records with a null value delete rows.'),
   'auto.create': setting('boolean', 'false', 'Whether missing tables are created.'),
   'auto.evolve': setting('boolean', 'false', 'Whether missing columns are added.'),
-  'schema.evolution': setting('string', 'none', 'basic: both of them.', { oneOf: ['none', 'basic'] }),
-  'table.name.format': setting('string', '${topic}', 'The table, after its schema and a dot if it has one.', {
+  'schema.evolution': setting('string', 'none', 'basic enables both auto.create and auto.evolve.', {
+    oneOf: ['none', 'basic'],
+  }),
+  'table.name.format': setting('string', '${topic}', 'The table name, optionally preceded by a schema and a dot.', {
     aliases: ['collection.name.format'],
   }),
-  'batch.size': setting('int', '3000', 'Most rows of a statement.', { min: 1 }),
-  'quote.sql.identifiers': setting('string', 'always', 'never: names are in small letters in PostgreSQL.', {
-    oneOf: ['always', 'never', 'true', 'false'],
-    aliases: ['quote.identifiers'],
-  }),
-  'db.timezone': setting('string', 'UTC', 'Times are written in UTC.', {
+  'batch.size': setting('int', '3000', 'The maximum number of rows per statement.', { min: 1 }),
+  'quote.sql.identifiers': setting(
+    'string',
+    'always',
+    'Whether identifiers keep their case. With never, they are lowercase in PostgreSQL.',
+    {
+      oneOf: ['always', 'never', 'true', 'false'],
+      aliases: ['quote.identifiers'],
+    },
+  ),
+  'db.timezone': setting('string', 'UTC', 'The time zone for writing times. Only UTC is supported.', {
     oneOf: ['UTC', 'GMT', 'Z', 'Etc/UTC'],
     aliases: ['use.time.zone'],
   }),
@@ -38,6 +45,6 @@ export const sqlSettings = {
   'offsets.table': setting(
     'string',
     'samsa_connect_offsets',
-    'Table for the offsets, so that each record is written exactly once; empty: at least once.',
+    'The table that stores offsets for exactly-once delivery. If empty, delivery is at least once.',
   ),
 } as const

@@ -1,4 +1,6 @@
-/** A table that the SQL sink writes to: its columns, and statements for many rows. Names are always quoted. */
+/**
+ * A target table of the SQL sink: tracks its columns and builds multi-row statements. Identifiers are always quoted.
+ */
 import type { Part, Schema } from '../../types.ts'
 import { isUnavailable } from '../postgres/placeholder.ts'
 import type { Cells } from './changes.ts'
@@ -8,18 +10,18 @@ import { type Column, type Dialect, dialects } from './dialects.ts'
 import { unitOf } from './times.ts'
 import { type Convert, converterFor, unusedValue } from './values.ts'
 
-/** Instead of a value: the row keeps what it has. */
+/** A marker which means that a column keeps its current value. */
 const unchanged: SqlValue = []
 
-/** Values by column. */
+/** SQL values keyed by column name. */
 export type Row = ReadonlyMap<string, SqlValue>
 
-/** The row after both changes. */
+/** Returns the row that results from applying both changes in order. */
 export function mergeRows(earlier: Row, later: Row): Row {
   return new Map([...earlier, ...[...later].filter(([name, value]) => value !== unchanged || !earlier.has(name))])
 }
 
-/** Whether a statement can write both rows. */
+/** Returns whether two rows have the same columns, so that one statement can write both. */
 export function hasSameShape(one: Row, other: Row): boolean {
   if (one.size !== other.size) return false
   const others = other.entries()
@@ -30,47 +32,49 @@ export function hasSameShape(one: Row, other: Row): boolean {
   return true
 }
 
-/** How rows are written. */
+/** The value of `insert.mode`. */
 export type InsertMode = 'insert' | 'upsert' | 'update'
 
-/** Settings that matter here. */
+/** The sink's settings that affect a table. */
 export interface TableOptions {
   readonly mayCreate: boolean
   readonly mayExtend: boolean
-  /** Names are as the database has them without quotes: PostgreSQL's in small letters. */
+  /** Whether names are folded like unquoted identifiers, which PostgreSQL converts to lowercase. */
   readonly isUnquoted: boolean
-  /** Of a statement. */
-  readonly mostRows: number
+  /** The maximum number of rows per statement. */
+  readonly maxRows: number
 }
 
-/** Counts of rows are powers of two, so that a server sees few different statements. */
-const mostRows = 512
-/** SQLite has the lowest limit. */
-const mostValues = 32_000
-const mostDeletions = 64
+/** Row counts are powers of two up to this limit, so that the server has to prepare only a few distinct statements. */
+const maxRows = 512
+/** The maximum number of parameters per statement. SQLite has the lowest limit. */
+const maxValues = 32_000
+const maxDeletions = 64
 
 interface KnownColumn extends Column {
   readonly convert: Convert
 }
 
-/** Statements for a table. */
+/** Builds the statements for one table. */
 export class Table {
   readonly #database: Database
   readonly #dialect: Dialect
   readonly #options: TableOptions
   readonly #path: readonly string[]
-  /** Quoted. */
+  /** The quoted, qualified table name. */
   readonly name: string
   readonly #keys: readonly string[]
-  /** Undefined before the first use, empty if there is no such table. */
+  /** The table's columns: undefined until first used, and empty if the table does not exist. */
   #columns: ReadonlyMap<string, KnownColumn> | undefined
   readonly #needed = new Map<string, ColumnType>()
-  /** Of the last row: most rows have the same ones, and need nothing new. */
+  /** The field schemas of the previous row. Most rows have the same schemas and need no new columns. */
   #schemas: readonly (Schema | undefined)[] = []
-  /** Of numbers without a schema that may be times: the first one that is near today tells, also for the others. */
+  /**
+   * The time unit of each schemaless numeric column, inferred from its first value that is plausible as a current time.
+   */
   readonly #units = new Map<string, bigint>()
 
-  /** `path` is the table, after its schema if that is given. */
+  /** `path` is the table name, optionally preceded by its schema. */
   constructor(database: Database, path: readonly string[], keys: readonly string[], options: TableOptions) {
     this.#database = database
     this.#dialect = dialects[database.kind]
@@ -80,23 +84,23 @@ export class Table {
     this.#keys = keys.map((key) => this.nameOf(key))
   }
 
-  /** Of a column for a field. Throws for names that are too long. */
+  /** Returns the column name for a field. Throws if the name is too long. */
   nameOf(field: string): string {
-    const isSmall = this.#options.isUnquoted && this.#database.kind === 'postgresql'
-    return this.#dialect.storedName(isSmall ? field.toLowerCase() : field)
+    const isLowercase = this.#options.isUnquoted && this.#database.kind === 'postgresql'
+    return this.#dialect.storedName(isLowercase ? field.toLowerCase() : field)
   }
 
-  /** Declares a row to come. */
+  /** Records the columns and types that an upcoming row requires. */
   need(cells: Cells): void {
-    let at = 0
+    let index = 0
     let isKnown = cells.size === this.#schemas.length
-    for (const { schema } of cells.values()) isKnown &&= schema !== undefined && schema === this.#schemas[at++]
+    for (const { schema } of cells.values()) isKnown &&= schema !== undefined && schema === this.#schemas[index++]
     if (isKnown) return
     for (const [field, cell] of cells) this.#needColumn(field, cell)
     this.#schemas = Array.from(cells.values(), ({ schema }) => schema)
   }
 
-  /** Integers of plain JSON may be followed by fractions. */
+  /** An integer never narrows a required type, because schemaless JSON may mix integers and fractions. */
   #needColumn(field: string, { data, schema }: Part): void {
     const name = this.nameOf(field)
     const type = schema === undefined && isUnavailable(data) ? undefined : columnType(data, schema)
@@ -107,17 +111,20 @@ export class Table {
     if (type !== undefined && (type !== 'bigint' || !this.#needed.has(name))) this.#needed.set(name, type)
   }
 
-  /** Adds what is needed, if the settings allow it. Throws an error if there is no table. */
+  /**
+   * Creates or alters the table as required, if the settings allow it. Throws if the table is missing and may not be
+   * created.
+   */
   async fit(): Promise<void> {
     const { mayCreate, mayExtend } = this.#options
     let columns = (this.#columns ??= await this.#read())
-    const lacking = () =>
+    const findMissing = () =>
       [...this.#needed].filter(([name, type]) => this.#isTooNarrow(columns.get(this.#fold(name))?.type, type))
-    // Someone may have changed the table meanwhile.
-    if (lacking().length > 0) columns = this.#columns = await this.#read()
-    const missing = lacking()
+    // Reload the columns first, in case someone else has altered the table.
+    if (findMissing().length > 0) columns = this.#columns = await this.#read()
+    const missing = findMissing()
     if (columns.size === 0 && !mayCreate)
-      throw new Error(`There is no table ${this.name}: create it, or set auto.create=true.`)
+      throw new Error(`Table ${this.name} does not exist: create it, or set auto.create=true.`)
     if (missing.length === 0 || (columns.size > 0 && !mayExtend)) return
     this.#columns = undefined
     const definitions = missing.map(([name, type]) => `${this.#quote(name)} ${this.#typeOf(name, type)}`)
@@ -125,16 +132,16 @@ export class Table {
       if (this.#keys.length > 0) definitions.push(`primary key (${this.#list(this.#keys)})`)
       await this.#database.run(`create table if not exists ${this.name} (${definitions.join(', ')})`)
     } else
-      for (const [at, [name, type]] of missing.entries()) {
+      for (const [index, [name, type]] of missing.entries()) {
         const change = columns.has(this.#fold(name))
           ? (this.#dialect.widen?.(this.#quote(name), sqlType(type, this.#database.kind)) ?? '')
-          : `add ${definitions[at]}`
+          : `add ${definitions[index]}`
         await this.#database.run(`alter table ${this.name} ${change}`)
       }
     this.#columns = await this.#read()
   }
 
-  /** Values for the columns that the table has. Throws for data that does not fit. */
+  /** Converts fields to SQL values for the table's columns. Throws if a value is invalid for its column. */
   convert(cells: Cells): Row {
     const row = new Map<string, SqlValue>()
     let size = 0
@@ -143,8 +150,8 @@ export class Table {
       const column = this.#columns?.get(this.#fold(name))
       const isKept = isUnavailable(cell.data)
       if (column?.isGenerated === true || (column === undefined && (isKept || cell.data === null))) continue
-      if (column === undefined) throw new Error(this.#lacks(name))
-      if (row.has(name)) throw new Error(`Several fields would be in column ${name} of ${this.name}: rename them`)
+      if (column === undefined) throw new Error(this.#missingColumnMessage(name))
+      if (row.has(name)) throw new Error(`Several fields map to column ${name} of ${this.name}: rename them`)
       try {
         const value = cell.data === null ? null : isKept ? unchanged : column.convert(cell, this.#units.get(name))
         size += typeof value === 'string' || Buffer.isBuffer(value) ? value.length : 8
@@ -155,12 +162,12 @@ export class Table {
         })
       }
     }
-    if (size > this.#database.mostBytes)
-      throw new RangeError(`The server takes only ${this.#database.mostBytes} bytes.`)
+    if (size > this.#database.maxBytes)
+      throw new RangeError(`The row exceeds the server's limit of ${this.#database.maxBytes} bytes.`)
     return row
   }
 
-  /** Writes rows of one shape. */
+  /** Yields the statements that write rows which all have the same columns. */
   *writes(rows: readonly Row[], mode: InsertMode): Generator<Statement> {
     const all = [...(rows[0] ?? [])]
     const names = all.flatMap(([name, value]) => (value === unchanged ? [] : name))
@@ -175,39 +182,35 @@ export class Table {
       return
     }
     const { overriding, replace } = this.#dialect
-    const quoted = (each: string): string => this.#quote(each)
+    const quoted = (name: string): string => this.#quote(name)
     const end = mode === 'insert' ? '' : replace(this.#keys.map(quoted), others.map(quoted), this.#hasOnlyExactKeys())
-    const most = Math.min(
-      mostRows,
-      this.#options.mostRows,
-      mostValues / (names.length + kept.length * this.#keys.length),
-    )
-    for (let at = 0; at < rows.length;) {
-      const count = 2 ** Math.floor(Math.log2(Math.min(most, this.#fitting(rows, at))))
+    const limit = Math.min(maxRows, this.#options.maxRows, maxValues / (names.length + kept.length * this.#keys.length))
+    for (let start = 0; start < rows.length;) {
+      const count = 2 ** Math.floor(Math.log2(Math.min(limit, this.#rowsThatFit(rows, start))))
       const values: SqlValue[] = []
-      const places = rows.slice(at, (at += count)).map((row) => {
+      const tuples = rows.slice(start, (start += count)).map((row) => {
         const key = this.#keyOf(row)
-        const own = names.map((name) => this.#place(values, row.get(name) ?? null))
+        const own = names.map((name) => this.#bind(values, row.get(name) ?? null))
         return `(${[...own, ...kept.map((name) => this.#keptValue(name, key, values))].join()})`
       })
       yield {
-        sql: `insert into ${this.name} (${this.#list([...names, ...kept])})${overriding} values ${places.join()}${end}`,
+        sql: `insert into ${this.name} (${this.#list([...names, ...kept])})${overriding} values ${tuples.join()}${end}`,
         values,
         ...(kept.length === 0 && { columns: names }),
       }
     }
   }
 
-  /** Deletes rows by their keys. */
+  /** Yields the statements that delete rows by key. */
   *deletions(keys: readonly (readonly SqlValue[])[]): Generator<Statement> {
-    for (let at = 0; at < keys.length; at += mostDeletions) {
+    for (let start = 0; start < keys.length; start += maxDeletions) {
       const values: SqlValue[] = []
-      const rows = keys.slice(at, at + mostDeletions).map((key) => `(${this.#isRow(key, values)})`)
+      const rows = keys.slice(start, start + maxDeletions).map((key) => `(${this.#isRow(key, values)})`)
       yield { sql: `delete from ${this.name} where ${rows.join(' or ')}`, values }
     }
   }
 
-  /** Takes the unique values from a row, which gets others soon; `number` is its own among such rows. */
+  /** Temporarily clears a row's unique values. `number` must differ between rows that are cleared together. */
   vacate(key: readonly SqlValue[], names: Iterable<string>, number: number): Iterable<Statement> {
     const changes = [...names].flatMap((name): readonly (readonly [string, SqlValue])[] => {
       const column = this.#columns?.get(this.#fold(name))
@@ -220,7 +223,7 @@ export class Table {
   *#update(key: readonly SqlValue[], changes: readonly (readonly [string, SqlValue])[]): Generator<Statement> {
     if (changes.length === 0) return
     const values: SqlValue[] = []
-    const all = changes.map(([name, value]) => `${this.#quote(name)} = ${this.#place(values, value)}`)
+    const all = changes.map(([name, value]) => `${this.#quote(name)} = ${this.#bind(values, value)}`)
     yield { sql: `update ${this.name} set ${all.join()} where ${this.#isRow(key, values)}`, values }
   }
 
@@ -228,13 +231,13 @@ export class Table {
     return this.#keys.map((name) => row.get(name) ?? null)
   }
 
-  /** How many rows from there on make a statement that the server takes. */
-  #fitting(rows: readonly Row[], start: number): number {
+  /** Returns how many rows from `start` fit into one statement. */
+  #rowsThatFit(rows: readonly Row[], start: number): number {
     let size = 0
-    for (let at = start; at < rows.length && at < start + mostRows; at++) {
-      for (const value of rows[at]?.values() ?? [])
+    for (let index = start; index < rows.length && index < start + maxRows; index++) {
+      for (const value of rows[index]?.values() ?? [])
         size += typeof value === 'string' ? 3 * value.length : Buffer.isBuffer(value) ? value.length : 8
-      if (size > this.#database.mostBytes) return Math.max(1, at - start)
+      if (size > this.#database.maxBytes) return Math.max(1, index - start)
     }
     return rows.length - start
   }
@@ -260,7 +263,7 @@ export class Table {
     )
   }
 
-  /** Whether a row that exists already can only be the one with the same key. */
+  /** Returns whether an insert can conflict only with the row that has exactly the same key. */
   #hasOnlyExactKeys(): boolean {
     const isKey = (name: string): boolean => this.#keys.some((key) => this.#fold(key) === name)
     return [...(this.#columns ?? [])].every(([name, { isUnique, isLoose }]) => (isKey(name) ? !isLoose : !isUnique))
@@ -274,9 +277,9 @@ export class Table {
     return `${keyText ?? keyBytes ?? sqlType(type, kind)} not null`
   }
 
-  #lacks(name: string): string {
-    const small = this.#columns?.has(name.toLowerCase()) === true
-    const advice = small ? 'set quote.sql.identifiers=never' : 'add it, or set auto.evolve=true'
+  #missingColumnMessage(name: string): string {
+    const hasLowercase = this.#columns?.has(name.toLowerCase()) === true
+    const advice = hasLowercase ? 'set quote.sql.identifiers=never' : 'add it, or set auto.evolve=true'
     return `${this.name} has no column ${name}: ${advice}.`
   }
 
@@ -293,33 +296,36 @@ export class Table {
     return names.map((name) => this.#quote(name)).join(', ')
   }
 
-  /** Adds a parameter. */
-  #place(values: SqlValue[], value: SqlValue): string {
+  /** Appends a parameter and returns its placeholder. */
+  #bind(values: SqlValue[], value: SqlValue): string {
     return this.#dialect.parameter(values.push(value) - 1)
   }
 
   #isRow(key: readonly SqlValue[], values: SqlValue[]): string {
     return this.#keys
-      .map((name, at) => {
-        const value = key[at] ?? null
+      .map((name, index) => {
+        const value = key[index] ?? null
         const quoted = this.#quote(name)
         const isLoose = this.#columns?.get(this.#fold(name))?.isLoose === true
-        if (!isLoose) return `${quoted} = ${this.#place(values, value)}`
-        const [first, second] = [this.#place(values, value), this.#place(values, value)]
+        if (!isLoose) return `${quoted} = ${this.#bind(values, value)}`
+        const [first, second] = [this.#bind(values, value), this.#bind(values, value)]
         return `${quoted} = ${first} and ${this.#dialect.same(quoted, second)}`
       })
       .join(' and ')
   }
 
-  /** An insertion needs it where null is not allowed, though only other columns of the row will change. */
+  /** Selects a column's current value. An upsert must supply it to satisfy NOT NULL, even though it does not change. */
   #keptValue(name: string, key: readonly SqlValue[], values: SqlValue[]): string {
     return `(select ${this.#quote(name)} from (select * from ${this.name} where ${this.#isRow(key, values)}) kept)`
   }
 
-  /** Plain JSON may begin with 5 and go on with 5.5. */
-  #isTooNarrow(known: string | undefined, needed: ColumnType): boolean {
-    if (known === undefined) return true
-    const isWhole = /^(small|big)?int(eger)?\b/.test(known)
+  /**
+   * Returns whether a column is missing or must be widened. In schemaless JSON, a field may be 5 at first and 5.5
+   * later.
+   */
+  #isTooNarrow(current: string | undefined, needed: ColumnType): boolean {
+    if (current === undefined) return true
+    const isWhole = /^(small|big)?int(eger)?\b/.test(current)
     return this.#dialect.widen !== undefined && isWhole && /^(double|decimal)$/.test(needed)
   }
 }

@@ -1,14 +1,14 @@
-/** Times of any schema and notation, as databases write them. All are in UTC, as the connection is. */
+/** Converts dates and times of any schema or format to SQL text. All values are in UTC, like the connection. */
 import { dayMs, logicalTypes } from '../../schema-json.ts'
 import type { Data, Schema } from '../../types.ts'
 import { dateText, daysOf, microsOf, timestampText, timeText } from '../postgres/times.ts'
 
-/** What columns for times hold. */
+/** The kinds of date and time columns. */
 export type TimeKind = 'date' | 'time' | 'timestamp'
 
 const dayMicros = BigInt(dayMs) * 1000n
 const nanoseconds = 0n
-/** Microseconds of the units that schemas name, and what they are for. */
+/** For each logical type, the length of its unit in microseconds and the kind of value. */
 const units: Readonly<Record<string, readonly [bigint, TimeKind]>> = {
   [logicalTypes.date.name]: [dayMicros, 'date'],
   [logicalTypes.time.name]: [1000n, 'time'],
@@ -22,27 +22,29 @@ const units: Readonly<Record<string, readonly [bigint, TimeKind]>> = {
   'io.debezium.time.NanoTimestamp': [nanoseconds, 'timestamp'],
 }
 
-/** What numbers of this schema stand for; undefined if they are no times. */
+/** Returns the kind of time that a schema represents, or undefined if it is not a time. */
 export function timeKind(schema: Schema | undefined): TimeKind | undefined {
   return units[schema?.name ?? '']?.[1]
 }
 
-/** The unit of a number without a schema that is a time from 1995 to 2060; undefined for all others. */
+/**
+ * Infers the unit of a schemaless number that is plausible as a time from 1995 to 2060. Otherwise returns undefined.
+ */
 export function unitOf(data: Data): bigint | undefined {
   const size = Math.abs(Number(data))
   if (size < 7e8) return undefined
-  return [1_000_000n, 1000n, 1n, nanoseconds].find((_, at) => {
-    const seconds = size / 1000 ** at
+  return [1_000_000n, 1000n, 1n, nanoseconds].find((_, index) => {
+    const seconds = size / 1000 ** index
     return seconds > 788_918_400 && seconds < 2_840_140_800
   })
 }
 
-/** As most are, in UTC: databases take it as it is. */
+/** The most common format, in UTC, which databases accept without conversion. */
 const plainTimestamp = /^(?!0000)(\d{4}-\d\d-\d\d)[T ]((?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6})?)Z?$/
 
 /**
- * For a column of this kind; `unit` is that of its numbers, if it is known. Undefined if the data is no time: the
- * database may know more notations.
+ * Formats data for a date or time column. `unit` is the unit of numbers, if known. Returns undefined if the format is
+ * not recognized, in which case the database may still be able to parse it.
  */
 export function textOfTime(data: Data, schema: Schema | undefined, kind: TimeKind, unit?: bigint): string | undefined {
   const [, day, time] = (kind === 'timestamp' && typeof data === 'string' && plainTimestamp.exec(data)) || []
@@ -59,21 +61,22 @@ function microsOfNumber(
   data: Data,
   schema: Schema | undefined,
   kind: TimeKind,
-  known?: bigint,
+  knownUnit?: bigint,
 ): bigint | string | undefined {
   if (data instanceof Date) return BigInt(data.getTime()) * 1000n
   if (typeof data === 'number' ? !Number.isFinite(data) : typeof data !== 'bigint') return undefined
-  const [unit] = units[schema?.name ?? ''] ?? [known ?? likelyUnit(Math.abs(Number(data)), kind)]
+  const [unit] = units[schema?.name ?? ''] ?? [knownUnit ?? likelyUnit(Math.abs(Number(data)), kind)]
   if (typeof data === 'number' && !Number.isInteger(data)) return BigInt(Math.round(data * Number(unit)))
   const count = BigInt(data as number | bigint)
-  // Both ends of PostgreSQL's dates are beyond those of its times.
+  // Infinite dates are handled separately, because they are outside the range of PostgreSQL's timestamps.
   if (unit === dayMicros && /infinity/.test(dateText(Number(count)))) return dateText(Number(count))
   return unit === nanoseconds ? count / 1000n : count * unit
 }
 
 /**
- * Of a number without a schema, by its size: dates count days, times count s, ms, µs or ns. Of these, the limits are
- * in the year 2286; only 9999-12-31, which means "for ever", is known in ms, too.
+ * Guesses the unit of a schemaless number from its magnitude: days for a date, otherwise s, ms, µs or ns. Seconds and
+ * milliseconds are assumed up to the year 2286. The common "forever" value 9999-12-31 is recognized in milliseconds
+ * too.
  */
 function likelyUnit(size: number, kind: TimeKind): bigint {
   if (kind === 'date' && size < 4_000_000) return dayMicros
@@ -85,7 +88,7 @@ function likelyUnit(size: number, kind: TimeKind): bigint {
 
 const notation =
   /^\s*(?:([+-]?\d{4,})(-\d\d-\d\d))?[T ]?(?:(\d\d:\d\d)(:\d\d)?(?:[.,](\d{1,9}))?)?\s*(?:Z|([+-])(\d\d):?(\d\d)?)?( BC)?\s*$/i
-/** Debezium's infinity in texts has a year after PostgreSQL's last one. */
+/** PostgreSQL's last year. In string form, Debezium represents infinity as a later year. */
 const lastYear = 294_276
 
 function microsOfText(text: string, kind: TimeKind): bigint | string | undefined {
@@ -97,7 +100,7 @@ function microsOfText(text: string, kind: TimeKind): bigint | string | undefined
   const isBefore = before !== undefined || Number(year) <= 0
   const absolute = before === undefined && isBefore ? 1 - Number(year) : Number(year)
   const date = `${String(absolute).padStart(4, '0')}${day}${isBefore ? ' BC' : ''}`
-  // The database refuses days that no month has.
+  // Leave an invalid day of the month for the database to reject.
   if (kind !== 'time' && dateText(daysOf(date)) !== date) return undefined
   const offset = side === undefined ? 0 : (side === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes))
   const within = `${time ?? '00:00'}${seconds}.${fraction.slice(0, 6) || '0'}`

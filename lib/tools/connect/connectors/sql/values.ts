@@ -1,4 +1,6 @@
-/** Data of records as parameters for a column: its type in the table decides, not the form in which a record has it. */
+/**
+ * Converts record data to statement parameters. The column's type determines the conversion, not the record's format.
+ */
 import { formatJson, parseJson } from '../../json.ts'
 import { toJson } from '../../schema-json.ts'
 import type { Data, Part, Schema } from '../../types.ts'
@@ -6,14 +8,14 @@ import type { DatabaseKind } from './address.ts'
 import type { SqlValue } from './database.ts'
 import { textOfTime, timeKind } from './times.ts'
 
-/** Makes parameters; `unit` is that of times without a schema. Throws for data that does not fit. */
+/** Converts a field to a parameter, or throws if it is invalid. `unit` is the time unit of schemaless numbers. */
 export type Convert = (cell: Part, unit?: bigint) => SqlValue
 
-/** By the beginning of the names that databases have for types. */
+/** The kinds of columns, matched against the database's type names. */
 const kinds = [
   [/^(timestamp|datetime)/, 'timestamp'],
   [/^date$/, 'date'],
-  // Its zone is part of the value.
+  // The offset is part of the value, so it is passed through as text.
   [/^time(\(\d\))? with time zone/, 'text'],
   [/^time\b/, 'time'],
   [/^interval/, 'interval'],
@@ -25,21 +27,22 @@ const kinds = [
   [/char|text|^enum|^set|^name$/, 'text'],
 ] as const
 
-/** For a column of this type, as the catalogue of the database has it. */
+/** Returns the converter for a column type, as named in the database's catalog. */
 export function converterFor(kind: DatabaseKind, type: string): Convert {
   if (type.endsWith('[]')) {
     const element = converterFor(kind, type.slice(0, -2))
     return ({ data, schema }) => listOf(data, schema, element)
   }
-  const found = kinds.find(([pattern]) => pattern.test(type))?.[1]
-  switch (found) {
+  const columnKind = kinds.find(([pattern]) => pattern.test(type))?.[1]
+  switch (columnKind) {
     case 'timestamp':
     case 'date':
     case 'time':
       return ({ data, schema }, unit) => {
-        const text = textOfTime(data, schema, found, found === 'timestamp' ? unit : undefined)
+        const text = textOfTime(data, schema, columnKind, columnKind === 'timestamp' ? unit : undefined)
         if (text === undefined) return plain({ data, schema })
-        if (kind === 'mysql' && !/^\d{4}-|^\d\d:/.test(text)) throw new RangeError(`MySQL and MariaDB have no ${text}`)
+        if (kind === 'mysql' && !/^\d{4}-|^\d\d:/.test(text))
+          throw new RangeError(`MySQL and MariaDB cannot store ${text}`)
         return /with time zone|timestamptz/.test(type) && /\d$/.test(text) ? `${text}+00` : text
       }
     case 'interval':
@@ -48,36 +51,37 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
     case 'bytes':
       return ({ data, schema }) => {
         if (typeof data !== 'string') return Buffer.isBuffer(data) ? data : Buffer.from(String(plain({ data, schema })))
-        // PostgreSQL writes and reads \x6869.
+        // PostgreSQL's hex format for bytea, such as \x6869.
         if (kind === 'postgresql' && /^\\x([\da-f]{2})*$/i.test(data)) return Buffer.from(data.slice(2), 'hex')
         return Buffer.from(data, schema === undefined && isBase64(data) ? 'base64' : 'utf8')
       }
     case 'integer':
-      // SQLite's columns take anything.
+      // SQLite columns accept values of any type.
       if (kind === 'sqlite') return numberOf
       return (cell) => {
         if (Number.isSafeInteger(cell.data)) return formatJson(cell.data)
         const value = typeof cell.data === 'boolean' ? Number(cell.data) : numberOf(cell)
         const whole = /^\s*([+-]?\d+)(\.0*)?\s*$/.exec(String(value))?.[1]
-        // MySQL would round, or take the digits that text begins with.
-        if (whole === undefined && !/e\+/.test(String(value))) throw new TypeError(`"${String(value)}" is no integer`)
+        // Reject it here, because MySQL would round it or use only its leading digits.
+        if (whole === undefined && !/e\+/.test(String(value)))
+          throw new TypeError(`"${String(value)}" is not an integer`)
         return whole ?? value
       }
     case 'json':
       return jsonOf
     case 'text': {
-      const most = Number(/char\w*(?: varying)?\((\d+)\)/.exec(type)?.[1] ?? Infinity)
+      const limit = Number(/char\w*(?: varying)?\((\d+)\)/.exec(type)?.[1] ?? Infinity)
       return (cell) => {
         const value = typeof cell.data === 'string' ? cell.data : plain(cell)
         const text = Buffer.isBuffer(value) ? value.toString('base64') : String(value)
-        if (text.length > most && [...text].length > most) throw new RangeError(`longer than ${most} characters`)
+        if (text.length > limit && [...text].length > limit) throw new RangeError(`longer than ${limit} characters`)
         return text
       }
     }
     case 'bits': {
       const size = Number(/^bit\((\d+)/.exec(type)?.[1] ?? 1)
       return ({ data, schema }) => {
-        // Plain JSON has them in base64.
+        // Schemaless JSON encodes bit strings as base64.
         const isText =
           typeof data !== 'string' || schema !== undefined || (data.length === size && /^[01]*$/.test(data))
         const value = isText ? plain({ data, schema }) : bitsText(Buffer.from(data, 'base64'), size)
@@ -86,17 +90,17 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
       }
     }
     default:
-      return (cell) => (found === 'boolean' ? plain(cell) : numberOf(cell))
+      return (cell) => (columnKind === 'boolean' ? plain(cell) : numberOf(cell))
   }
 }
 
-/** Numbers stay exact, also those that stand for times. */
+/** Converts a value for a numeric column without losing precision. Times become their underlying numbers. */
 function numberOf({ data, schema }: Part): SqlValue {
   if (data instanceof Date) return String(data.getTime())
   return timeKind(schema) === undefined ? plain({ data, schema }) : formatJson(data)
 }
 
-/** As it is, or as text that people can read. */
+/** Passes simple values through, and formats other values as readable text. */
 function plain({ data, schema }: Part): SqlValue {
   const kind = data instanceof Date ? (timeKind(schema) ?? 'timestamp') : timeKind(schema)
   const time = kind && textOfTime(data, schema, kind)
@@ -108,17 +112,20 @@ function plain({ data, schema }: Part): SqlValue {
   return formatJson(toJson(data, schema))
 }
 
-/** Lists may be JSON; other text is a list as PostgreSQL writes it. */
+/**
+ * Converts a value for an array column. A string is parsed if it is a JSON array, and otherwise used as an array
+ * literal.
+ */
 function listOf(data: Data, schema: Schema | undefined, element: Convert): SqlValue {
   const list = typeof data === 'string' && data.startsWith('[') ? (parseJson(data) as Data) : data
   if (!Array.isArray(list)) return plain({ data, schema })
   const items = schema?.items
-  return list.map((each: Data) =>
-    each === null ? null : Array.isArray(each) ? listOf(each, items, element) : element({ data: each, schema: items }),
+  return list.map((item: Data) =>
+    item === null ? null : Array.isArray(item) ? listOf(item, items, element) : element({ data: item, schema: items }),
   )
 }
 
-/** The first byte has the last bits; high zeros are left out. */
+/** Formats Debezium's Bits type, a little-endian integer without leading zero bytes. */
 function bitsText(data: Buffer, size: number): string {
   const hex = Buffer.from(data).reverse().toString('hex')
   return BigInt(`0x${hex || '0'}`)
@@ -130,7 +137,10 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(text)
 }
 
-/** Text may be JSON already: by its schema, or without one by its form. */
+/**
+ * Converts a value for a JSON column. A string is kept as is if its schema says that it is JSON or if it parses as
+ * JSON.
+ */
 function jsonOf({ data, schema }: Part): string {
   const json = formatJson(toJson(data, schema))
   if (typeof data !== 'string' || schema?.name === 'io.debezium.data.Json')
@@ -143,7 +153,7 @@ function jsonOf({ data, schema }: Part): string {
   }
 }
 
-/** Takes the place of a unique value for a moment, for each number another one. */
+/** Returns a temporary value for a unique column. Each `number` yields a different value. */
 export function unusedValue(type: string, number: number): SqlValue {
   if (type === 'uuid') return `ffffffff-ffff-ffff-ffff-${String(number).padStart(12, '0')}`
   if (/^(numeric|decimal)/.test(type)) return -1 - number

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/connect.md: their output is as the page says. */
+/** Runs the commands in docs/connect.md and compares their output with the documented output. */
 import { appendFile, chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -12,7 +12,7 @@ import { valuesOf } from './workers.ts'
 
 t.setTimeout(240_000)
 
-t.test('docs/connect.md', async (t) => {
+t.test('the commands in docs/connect.md print the documented output', async (t) => {
   const [cluster, folder, port] = await Promise.all([createCluster(), temporaryFolder(), freePort()])
   const workers: Child[] = []
   t.teardown(async () => {
