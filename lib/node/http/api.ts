@@ -1,4 +1,4 @@
-/** The API with the rights of one user, or of the server itself: all that needs the cluster. */
+/** The routes that need a cluster connection. They run with the permissions of one user, or of the server itself. */
 import { Hono } from 'hono'
 import { chaosRoutes } from './api/chaos.ts'
 import { clusterRoutes } from './api/cluster.ts'
@@ -12,25 +12,25 @@ import { Kafka } from './kafka.ts'
 import { liveRoutes } from './live/routes.ts'
 import { Topology } from './live/topology.ts'
 import { metricsRoutes } from './metrics/routes.ts'
-import type { HttpOptions, HttpPorts } from './ports.ts'
+import type { HttpOptions, HttpDeps } from './ports.ts'
 import { restConsumerRoutes } from './rest/consumer-routes.ts'
 import { restFailureOf } from './rest/failure.ts'
 import { plainType } from './rest/formats.ts'
 import { restTopicRoutes } from './rest/topic-routes.ts'
 
-/** Must be closed. */
+/** One instance of the API with its own cluster connections. The caller must close it. */
 export class Api {
   readonly kafka: Kafka
   readonly app: Hono
   readonly #stopped = new AbortController()
 
-  /** `token` allows faults. */
-  constructor(options: HttpOptions, ports: HttpPorts, token: string) {
-    this.kafka = new Kafka(options, ports)
+  /** `token` is the secret that clients must present to inject faults. */
+  constructor(options: HttpOptions, deps: HttpDeps, token: string) {
+    this.kafka = new Kafka(options, deps)
     this.app = createRoutes(options, this.kafka, this.#stopped.signal, token)
   }
 
-  /** Ends its streams, and closes its connections to the cluster. */
+  /** Ends all open streams and closes the connections to the cluster. */
   close(): void {
     this.#stopped.abort()
     this.kafka.close()
@@ -38,9 +38,9 @@ export class Api {
 }
 
 function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, token: string): Hono {
-  const app = createApp(options, kafka.ports.logger)
+  const app = createApp(options, kafka.deps.logger)
   const topology = new Topology(kafka, options.node?.topics)
-  const streams = { stopped, logger: kafka.ports.logger }
+  const streams = { stopped, logger: kafka.deps.logger }
   app.route('/', metricsRoutes(options, kafka, topology, streams))
   app.route('/', recordStreamRoutes(kafka, streams))
   app.route('/', restApi(kafka, stopped))
@@ -54,14 +54,14 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   return app
 }
 
-/** The common REST API for Kafka, with errors in its own form. */
+/** Creates the Kafka REST Proxy API (v2), which has its own error format. */
 function restApi(kafka: Kafka, stopped: AbortSignal): Hono {
   const rest = new Hono()
   rest.onError((thrown, context) => {
     const failure = restFailureOf(thrown)
     if (failure === undefined) throw thrown
-    const answer = { error_code: failure.code, message: failure.message }
-    return context.body(JSON.stringify(answer), failure.status, { 'Content-Type': plainType })
+    const errorBody = { error_code: failure.code, message: failure.message }
+    return context.body(JSON.stringify(errorBody), failure.status, { 'Content-Type': plainType })
   })
   rest.route('/', restTopicRoutes(kafka))
   rest.route('/consumers', restConsumerRoutes(kafka, stopped))

@@ -1,33 +1,33 @@
-/** Serves an app on connections that another module accepts. */
+/** Serves a Hono app on connections that another module accepts. */
 import { createServer, type Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { getRequestListener, type HttpBindings } from '@hono/node-server'
 import type { Hono } from 'hono'
 
-/** What a client may take. */
+/** Limits that protect the server from slow or oversized requests. */
 const defaultLimits = {
-  /** Time for the headers of a request, and for all of it. */
+  /** The timeout for receiving a request's headers. `requestTimeout` covers the whole request. */
   headersTimeout: 10_000,
   requestTimeout: 60_000,
   connectionsCheckingInterval: 5000,
-  /** Bytes. */
+  /** The maximum size of the headers in bytes. */
   maxHeaderSize: 16 * 1024,
 }
 
-/** What the app gets with each request. */
+/** The bindings that the app receives with each request. */
 export interface AppBindings extends HttpBindings {
-  /** Bytes of all bodies whose requests are not answered yet. */
+  /** The total size of the bodies of all requests in flight. */
   readonly bodies: { bytes: number }
-  /** Says that the sender may use the app, so that its connection is not closed for new ones. */
+  /** Marks the client as authorized, so that its connection is not evicted to make room for new ones. */
   readonly admit: () => void
 }
 
-/** Must be closed. */
+/** An HTTP server without a listening socket. The caller must close it. */
 export class AppServer {
   readonly #server: Server
   readonly #admitted = new WeakMap<Socket, () => void>()
 
-  /** `hasLogin`: the app itself calls `admit`; otherwise every request is admitted. */
+  /** With `hasLogin`, the app calls `admit` after authentication. Otherwise every request is admitted. */
   constructor(app: Pick<Hono, 'fetch'>, hasLogin = false, limits: Partial<typeof defaultLimits> = {}) {
     const bodies = { bytes: 0 }
     const bindings = ({ incoming, outgoing }: HttpBindings): AppBindings => {
@@ -35,18 +35,18 @@ export class AppServer {
       if (!hasLogin) admit()
       return { incoming, outgoing, bodies, admit }
     }
-    const answer = getRequestListener((request, env) => app.fetch(request, bindings(env as HttpBindings)), {
+    const handle = getRequestListener((request, env) => app.fetch(request, bindings(env as HttpBindings)), {
       overrideGlobalObjects: false,
     })
     this.#server = createServer({ ...defaultLimits, ...limits }, (request, response) => {
-      // The app answers and logs its errors itself; this one came when it could not.
-      Promise.resolve(answer(request, response)).catch(() => response.destroy())
+      // The app reports and logs its own errors. An error gets here only if it could not send a response.
+      Promise.resolve(handle(request, response)).catch(() => response.destroy())
     })
-    // Otherwise Node.js does not check the timeouts of connections that another module accepts.
+    // Node.js enforces the timeouts only after this event, which is never emitted without a listening socket.
     this.#server.emit('listening')
   }
 
-  /** `admitted` is called for each request that is admitted. */
+  /** Serves a connection. `admitted` is called for each request that is admitted. */
   accept(socket: Socket, admitted: () => void): void {
     this.#admitted.set(socket, admitted)
     this.#server.emit('connection', socket)

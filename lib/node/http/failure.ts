@@ -1,15 +1,15 @@
-/** Errors of the JSON API: `{"error": "TOPIC_ALREADY_EXISTS", "message": "…"}` with a fitting status. */
+/** Errors of the JSON API: `{"error": "TOPIC_ALREADY_EXISTS", "message": "…"}` with a matching HTTP status. */
 import { aclRefusal, AnswerError, ClientError } from '../../client/errors.ts'
 import type { ErrorName } from '../../common/errors.ts'
 
-/** The statuses that errors have. */
+/** The HTTP statuses of error responses. */
 export type FailureStatus = 400 | 401 | 403 | 404 | 405 | 406 | 409 | 413 | 415 | 422 | 429 | 500 | 503 | 504
 
-/** A request failed; the message is for people. */
+/** An error response. The message is shown to the user. */
 export class HttpFailure extends Error {
   override readonly name = 'HttpFailure'
   readonly status: FailureStatus
-  /** Kafka's name of the error, or one in its manner. */
+  /** A Kafka error name, or a name in the same style. */
   readonly error: string
 
   constructor(status: FailureStatus, error: string, message: string) {
@@ -43,13 +43,13 @@ const unavailable: readonly ErrorName[] = [
   'KAFKA_STORAGE_ERROR',
 ]
 
-/** For errors that come without a message. */
+/** Default messages for Kafka errors that have none. */
 const texts: Readonly<Partial<Record<ErrorName, string>>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'There is no such topic or partition.',
-  GROUP_ID_NOT_FOUND: 'There is no such group.',
-  LEADER_NOT_AVAILABLE: 'The partition has no leader at the moment.',
+  UNKNOWN_TOPIC_OR_PARTITION: 'The topic or partition does not exist.',
+  GROUP_ID_NOT_FOUND: 'The group does not exist.',
+  LEADER_NOT_AVAILABLE: 'The partition currently has no leader.',
   NOT_ENOUGH_REPLICAS: 'The partition has fewer in-sync replicas than min.insync.replicas.',
-  REQUEST_TIMED_OUT: 'The cluster did not answer in time.',
+  REQUEST_TIMED_OUT: 'The cluster did not respond in time.',
 }
 
 function statusOf(error: ErrorName): FailureStatus {
@@ -61,14 +61,14 @@ function statusOf(error: ErrorName): FailureStatus {
   return error === 'UNKNOWN_SERVER_ERROR' ? 500 : 400
 }
 
-/** For bugs. */
+/** The response to an unexpected error. */
 export const unknownFailure = new HttpFailure(
   500,
   'UNKNOWN_SERVER_ERROR',
-  'An internal error; the log of the node has the details.',
+  "Internal error. See the node's log for details.",
 )
 
-/** The failure to report for any error; undefined for a bug. */
+/** Converts an error to an error response. Returns undefined for an unexpected error, which indicates a bug. */
 export function failureOf(error: unknown): HttpFailure | undefined {
   if (error instanceof HttpFailure) return error
   if (error instanceof AnswerError) {

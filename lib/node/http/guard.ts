@@ -1,7 +1,6 @@
 /**
- * Decides whether a request may be served at all. Pages of other sites must not reach the cluster through the browser
- * of someone who has access, neither by a request of their own nor by a name of theirs that resolves to this machine
- * (DNS rebinding).
+ * Host and origin checks for all HTTP requests. They prevent other websites from reaching the cluster through a user's
+ * browser, either with a cross-site request or with a host name that resolves to this machine (DNS rebinding).
  */
 import { isIP } from 'node:net'
 import { Hono, type MiddlewareHandler } from 'hono'
@@ -9,37 +8,39 @@ import type { Logger } from '../../common/ports.ts'
 import { failureOf, HttpFailure, unknownFailure } from './failure.ts'
 import type { HttpOptions } from './ports.ts'
 
-/** The headers of a request that matter here. */
+/** The request headers that the checks use. */
 export interface Caller {
   readonly host: string | undefined
   readonly origin: string | undefined
-  /** Sec-Fetch-Site and Sec-Fetch-Mode, which browsers send to secure origins and to this machine. */
+  /** Sec-Fetch-Site and Sec-Fetch-Mode, which browsers send only to HTTPS origins and to localhost. */
   readonly site: string | undefined
   readonly mode: string | undefined
 }
 
-/** Why the request is refused, or undefined. `isPage`: the origin is that of another node's page. */
-export function refusal(
+/**
+ * Returns the reason to reject a request, or undefined. `isTrustedOrigin` accepts origins such as other nodes' web UIs.
+ */
+export function rejectionReason(
   { host, origin, site, mode }: Caller,
   allowedHosts: readonly string[],
-  isPage: (origin: string) => boolean,
+  isTrustedOrigin: (origin: string) => boolean,
 ): string | undefined {
   const name = hostName(`http://${host ?? ''}`)
   if (name === undefined || !isAllowed(name, allowedHosts))
     return `Host name "${name ?? host ?? ''}" is not allowed. Add it to samsa.http.allowed.hosts to use this address.`
   if (origin !== undefined)
-    return isOwn(origin, host ?? '', allowedHosts) || isPage(origin)
+    return isOwn(origin, host ?? '', allowedHosts) || isTrustedOrigin(origin)
       ? undefined
-      : `Requests from pages of ${origin} are not allowed. Add it to samsa.http.allowed.origins if they may do all that you may.`
-  // A link to this page is fine; an image or script of another site is not.
+      : `Requests from pages of ${origin} are not allowed. Add the origin to samsa.http.allowed.origins only if you trust it with all of your permissions.`
+  // Other sites may link to the web UI, but may not load its URLs as images or scripts.
   return site === 'cross-site' && mode !== 'navigate'
     ? 'Requests from pages of other sites are not allowed.'
     : undefined
 }
 
 /**
- * Of the same address, or of an allowed name without a port: a proxy in front may change the Host header. Other ports
- * of that name may belong to anyone.
+ * Returns whether an origin is this server: the same address, or an allowed host name without a port, since a reverse
+ * proxy may rewrite the Host header. Other ports of that host name are not trusted, because they may belong to anyone.
  */
 function isOwn(origin: string, host: string, allowedHosts: readonly string[]): boolean {
   if (origin === `http://${host}` || origin === `https://${host}`) return true
@@ -55,23 +56,26 @@ function hostName(url: string): string | undefined {
   }
 }
 
-/** No DNS entry of another site can stand for an IP address or localhost. */
+/** IP addresses and localhost are always allowed, because DNS rebinding needs a name that the attacker controls. */
 function isAllowed(name: string, allowedHosts: readonly string[]): boolean {
   return isIP(name) !== 0 || name === 'localhost' || name.endsWith('.localhost') || isListed(name, allowedHosts)
 }
 
 function isListed(name: string, allowedHosts: readonly string[]): boolean {
-  return allowedHosts.some((each) => {
-    const allowed = each.toLowerCase()
+  return allowedHosts.some((entry) => {
+    const allowed = entry.toLowerCase()
     return allowed.startsWith('.') ? name.endsWith(allowed) : name === allowed
   })
 }
 
 /**
- * The guard as middleware, with the headers that all answers have. `isPage`: the origin is that of a page that may call
- * from elsewhere.
+ * Creates middleware that applies the checks and sets the security headers of all responses. `isTrustedOrigin` selects
+ * the origins that may make cross-origin requests.
  */
-export function guarded(allowedHosts: readonly string[], isPage: (origin: string) => boolean): MiddlewareHandler {
+export function guarded(
+  allowedHosts: readonly string[],
+  isTrustedOrigin: (origin: string) => boolean,
+): MiddlewareHandler {
   return async (context, next) => {
     const { req } = context
     const origin = req.header('origin')
@@ -81,13 +85,13 @@ export function guarded(allowedHosts: readonly string[], isPage: (origin: string
       site: req.header('sec-fetch-site'),
       mode: req.header('sec-fetch-mode'),
     }
-    // What users have written is never taken for a page or script.
+    // Prevent browsers from interpreting user data as HTML or script.
     context.header('X-Content-Type-Options', 'nosniff')
     context.header('Content-Security-Policy', "default-src 'none'; frame-ancestors 'none'")
     context.header('Cache-Control', 'no-store')
-    const reason = refusal(caller, allowedHosts, isPage)
+    const reason = rejectionReason(caller, allowedHosts, isTrustedOrigin)
     if (reason !== undefined) throw new HttpFailure(403, 'FORBIDDEN', reason)
-    if (origin !== undefined && isPage(origin)) {
+    if (origin !== undefined && isTrustedOrigin(origin)) {
       context.header('Access-Control-Allow-Origin', origin)
       context.header('Vary', 'Origin')
       if (req.method === 'OPTIONS') {
@@ -100,7 +104,7 @@ export function guarded(allowedHosts: readonly string[], isPage: (origin: string
   }
 }
 
-/** An application without routes: it refuses what the guard refuses, and reports errors as JSON. */
+/** Creates an app without routes that applies the host and origin checks and reports errors as JSON. */
 export function createApp(options: HttpOptions, logger: Logger): Hono {
   const app = new Hono()
   app.use(guarded(options.allowedHosts, (origin) => isNodePage(options, origin) || isAllowedOrigin(options, origin)))
@@ -112,18 +116,21 @@ export function createApp(options: HttpOptions, logger: Logger): Hono {
     return context.json({ error, message }, status)
   })
   app.notFound((context) =>
-    context.json({ error: 'NOT_FOUND', message: `There is no ${context.req.method} ${context.req.path}.` }, 404),
+    context.json({ error: 'NOT_FOUND', message: `There is no route ${context.req.method} ${context.req.path}.` }, 404),
   )
   return app
 }
 
-/** Whether the origin is the page of a node of this cluster: it goes on with another node when its own is killed. */
+/**
+ * Returns whether an origin is the web UI of a node in this cluster. The UI fails over to other nodes when its own
+ * dies.
+ */
 function isNodePage({ node }: HttpOptions, origin: string): boolean {
-  const asked = origin.replace('//localhost:', '//127.0.0.1:')
-  return [...(node?.pages().values() ?? [])].includes(asked)
+  const normalized = origin.replace('//localhost:', '//127.0.0.1:')
+  return [...(node?.pages().values() ?? [])].includes(normalized)
 }
 
-/** Browsers write origins in lower case and without a slash at the end. */
+/** Browsers send origins in lowercase and without a trailing slash, so the configured origins are normalized. */
 function isAllowedOrigin({ allowedOrigins = [] }: HttpOptions, origin: string): boolean {
-  return allowedOrigins.some((each) => each.toLowerCase().replace(/\/$/, '') === origin)
+  return allowedOrigins.some((entry) => entry.toLowerCase().replace(/\/$/, '') === origin)
 }

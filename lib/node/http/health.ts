@@ -1,10 +1,10 @@
 /**
- * `/health`: the process answers. Restart it if it does not. `/ready`: the node serves clients. Send it none while it
- * does not, as while it starts, is fenced, or has a full disk.
+ * Health checks. `/health` is the liveness probe: restart the process if it fails. `/ready` is the readiness probe: it
+ * fails while the node cannot serve clients, for example while it is starting, is fenced, or has a full disk.
  */
 import { Hono } from 'hono'
 
-/** The routes. `unreadyReason` resolves with undefined for ready. */
+/** Creates the health routes. `unreadyReason` resolves with undefined if the server is ready. */
 export function healthRoutes(unreadyReason: () => Promise<string | undefined>): Hono {
   const routes = new Hono()
   routes.get('/health', (context) => context.json({ status: 'ok' }))

@@ -1,42 +1,42 @@
-/** The connection of the HTTP server to its cluster, made when the first request needs it. */
+/** The HTTP server's Kafka client, which connects when the first request needs it. */
 import { ReadableEnds } from '../../client/admin/readable-ends.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { Producer } from '../../client/producer/producer.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { HttpOptions, HttpPorts } from './ports.ts'
+import type { HttpOptions, HttpDeps } from './ports.ts'
 
-/** How long a request to the cluster may take, with retries. */
+/** The timeout of a request to the cluster, including retries. */
 export const timeoutMs: Millis = 10_000
 
-/** Longer than the client takes to notice that a broker hangs. */
+/** This is longer than the client needs to detect an unresponsive broker. */
 const hungAfterMs: Millis = 750
 const maxAttempts = 3
 const late = Symbol('late')
 
-/** Must be closed. */
+/** The lazily created clients of one API instance. The caller must close it. */
 export class Kafka {
   readonly #options: HttpOptions
-  readonly ports: HttpPorts
+  readonly deps: HttpDeps
   #cluster: Cluster | undefined
   #producer: Producer | undefined
   #readableEnds: ReadableEnds | undefined
 
-  constructor(options: HttpOptions, ports: HttpPorts) {
+  constructor(options: HttpOptions, deps: HttpDeps) {
     this.#options = options
-    this.ports = ports
+    this.deps = deps
   }
 
-  /** Shared by all requests but those that read records. */
+  /** The client that all requests share, except those that read records. */
   get cluster(): Cluster {
-    // A controller knows no broker until the first one has registered.
+    // Recreate a client without bootstrap servers: a controller knows no broker until the first one registers.
     if (this.#cluster?.options.bootstrap.length === 0) this.#cluster = this.#producer = this.#readableEnds = undefined
     return (this.#cluster ??= this.connect())
   }
 
   /**
-   * Connections of their own, for a reader that must close them: brokers answer in order, so the long polls of one
-   * would delay the others.
+   * Opens a dedicated client, which the caller must close. Consumers need one because brokers respond in order, so a
+   * long poll would delay all other requests on a shared connection.
    */
   connect(): Cluster {
     return new Cluster(
@@ -46,30 +46,30 @@ export class Kafka {
         connectTimeoutMs: timeoutMs,
         requestTimeoutMs: timeoutMs,
       },
-      this.ports,
+      this.deps,
     )
   }
 
   /**
-   * Asks again if there is no answer soon: by then the client knows that the broker hangs, and asks another. For
-   * questions that are asked all the time.
+   * Sends a request, and sends it again if there is no quick response. By then the client has detected the unresponsive
+   * broker and picks another one. This is meant for requests that are polled continuously.
    */
-  async soon<T>(ask: () => Promise<T>): Promise<T> {
+  async hedged<T>(send: () => Promise<T>): Promise<T> {
     for (let attempt = 1; attempt < maxAttempts; attempt++) {
-      const answer = await Promise.race([ask(), this.cluster.delay(hungAfterMs).then(() => late)])
-      if (answer !== late) return answer as T
+      const result = await Promise.race([send(), this.cluster.delay(hungAfterMs).then(() => late)])
+      if (result !== late) return result as T
     }
-    return ask()
+    return send()
   }
 
-  /** What the lag of groups has in common, for all who ask. */
+  /** The readable end offsets of partitions, cached and shared by all lag calculations. */
   get readableEnds(): ReadableEnds {
     const { cluster } = this
     return (this.#readableEnds ??= new ReadableEnds(cluster))
   }
 
-  /** Why no broker answers; undefined if one does. */
-  async silence(): Promise<string | undefined> {
+  /** Returns why no broker is reachable, or undefined if one is. */
+  async unreachableReason(): Promise<string | undefined> {
     try {
       await this.cluster.anyBroker()
       return undefined
@@ -79,7 +79,7 @@ export class Kafka {
   }
 
   get producer(): Producer {
-    // Each request waits for its records, so lingering for more would only delay it.
+    // Each HTTP request waits for its own records, so lingering would only add latency.
     const { cluster } = this
     const options = { lingerMs: 0, deliveryTimeoutMs: 30_000, requestTimeoutMs: timeoutMs }
     return (this.#producer ??= new Producer(cluster, options))

@@ -1,6 +1,6 @@
 /**
- * The port of the HTTP server. The server itself, and its client to the cluster, are loaded for the first connection,
- * so that a node without visitors pays nothing for them.
+ * The HTTP server's listening socket. The server and its Kafka client are loaded on the first connection, so a node
+ * that receives no HTTP requests pays nothing for them.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '../../common/address.ts'
@@ -8,15 +8,17 @@ import type { Millis } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
 
 const keepAliveMs: Millis = 60_000
-/** Further connections are closed. */
+/** Connections beyond this limit are closed. */
 const maxConnections = 1000
-/** Connections without a request that was let in. Above this, the oldest gives way, so that they keep nobody out. */
-const maxStrangers = 200
+/**
+ * The limit for connections with no admitted request. Above it, the oldest is closed, so they cannot lock users out.
+ */
+const maxUnadmitted = 200
 
-/** Makes a connection secure: calls `ready` after the TLS handshake, or closes the socket. */
+/** Performs the TLS handshake on a socket. It calls `ready` on success and closes the socket on failure. */
 export type Secure = (socket: Socket, ready: (secured: Socket) => void) => void
 
-/** Serves connections; calls `admitted` for those that must not be closed for new ones. */
+/** Serves connections, and calls `admitted` for each connection that must not be evicted. */
 export interface ConnectionServer {
   accept(socket: Socket, admitted: () => void): void
   close(): void
@@ -28,7 +30,7 @@ export class HttpListener {
   readonly #logger: Logger
   readonly #secure: Secure
   readonly #sockets = new Set<Socket>()
-  readonly #strangers = new Set<Socket>()
+  readonly #unadmitted = new Set<Socket>()
   readonly #port: Server
   #server: Promise<ConnectionServer> | undefined
   #isStopped = false
@@ -45,7 +47,9 @@ export class HttpListener {
     this.#port.maxConnections = maxConnections
   }
 
-  /** Resolves with the port. Rejects with errors such as EADDRINUSE. An empty host stands for all addresses. */
+  /**
+   * Listens, and resolves with the port. Rejects with errors such as EADDRINUSE. An empty host means all interfaces.
+   */
   async bind({ host, port }: Address): Promise<number> {
     await new Promise<void>((resolve, reject) => {
       this.#port.once('error', reject)
@@ -55,7 +59,7 @@ export class HttpListener {
     return (this.#port.address() as AddressInfo).port
   }
 
-  /** Closes the port and all connections. */
+  /** Closes the listening socket and all connections. */
   stop(): void {
     this.#isStopped = true
     this.#port.close()
@@ -67,23 +71,23 @@ export class HttpListener {
   }
 
   async #accept(socket: Socket): Promise<void> {
-    const [oldest] = this.#strangers.size >= maxStrangers ? this.#strangers : []
+    const [oldest] = this.#unadmitted.size >= maxUnadmitted ? this.#unadmitted : []
     oldest?.destroy()
     this.#sockets.add(socket)
-    this.#strangers.add(socket)
+    this.#unadmitted.add(socket)
     socket.once('close', () => {
       this.#sockets.delete(socket)
-      this.#strangers.delete(socket)
+      this.#unadmitted.delete(socket)
     })
-    // A stream may be silent for long: this finds out whether its client is still there.
+    // A stream may be idle for a long time, so use TCP keepalive to detect dead clients.
     socket.setKeepAlive(true, keepAliveMs)
-    // A client that leaves early is no concern.
+    // Ignore errors from clients that disconnect early.
     socket.on('error', () => undefined)
     try {
       const server = await (this.#server ??= this.#loadServer())
       if (this.#isStopped || socket.destroyed) return
       this.#secure(socket, (secured) => {
-        server.accept(secured, () => this.#strangers.delete(socket))
+        server.accept(secured, () => this.#unadmitted.delete(socket))
         secured.resume()
       })
     } catch (error) {
@@ -92,7 +96,7 @@ export class HttpListener {
     }
   }
 
-  /** If it fails, the next connection tries again: too many files may have been open. */
+  /** Loads the server. After a failure, such as too many open files, the next connection retries. */
   async #loadServer(): Promise<ConnectionServer> {
     try {
       return await this.#load()

@@ -1,4 +1,4 @@
-/** The page itself: files of lib/node/page, which the build puts beside this program. */
+/** Serves the web UI's static files, which the build compiles from lib/node/page and places next to this module. */
 import { readFile } from 'node:fs/promises'
 import { Hono } from 'hono'
 import type { HttpOptions } from './ports.ts'
@@ -12,8 +12,8 @@ const files = [
 ] as const
 
 /**
- * The page runs no program but its own, whatever users have written into their records. It may ask the other nodes of
- * its cluster, as its own may be killed.
+ * The Content-Security-Policy of the web UI. Only its own script may run, whatever records contain. It may connect to
+ * the other nodes of the cluster, so that it can fail over when its own node dies.
  */
 const policy = (pages: Iterable<string>): string =>
   [
@@ -27,7 +27,7 @@ const policy = (pages: Iterable<string>): string =>
     "form-action 'none'",
   ].join('; ')
 
-/** The routes. They have no secrets, so they need no login. */
+/** Creates the routes for the static files. They contain no secrets, so they need no authentication. */
 export function pageRoutes({ node }: HttpOptions): Hono {
   const routes = new Hono()
   for (const [path, file, type] of files)

@@ -1,4 +1,4 @@
-/** What the HTTP server needs from its surroundings. */
+/** The options and dependencies of the HTTP server. */
 import type { TopicDescription } from '../../client/admin/partitions.ts'
 import type { ClientPorts } from '../../client/ports.ts'
 import type { Address } from '../../common/address.ts'
@@ -6,9 +6,9 @@ import type { NodeId, Timestamp } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
 import type { MetricFamily } from './metrics/families.ts'
 
-/** Options fixed at start. */
+/** The server's options, which are fixed at startup. */
 export interface HttpOptions {
-  /** Brokers to connect to; read when the first request needs the cluster. */
+  /** Returns the bootstrap servers. It is called when the first request needs the cluster. */
   readonly bootstrap: () => readonly Address[]
   /** See `samsa.http.allowed.hosts`; includes the host of the listener. */
   readonly allowedHosts: readonly string[]
@@ -16,60 +16,64 @@ export interface HttpOptions {
   readonly allowedOrigins?: readonly string[]
   /** The node that this server is part of; undefined for `samsa http`. */
   readonly node: LocalNode | undefined
-  /** Undefined: everyone may use the API, with the login of this server. */
+  /** The authenticator. If undefined, there is no authentication, and all requests use the server's own credentials. */
   readonly logIn?: LogIn | undefined
 }
 
-/** Checks a password; undefined for a wrong one, after a pause. `remote` is for the log. */
+/**
+ * Authenticates a user. For a wrong password it resolves with undefined after a delay. `remote` is used for logging.
+ */
 export type LogIn = (user: string, password: string, remote: string) => Promise<Visitor | undefined>
 
-/** What a user who has logged in works with. */
+/** The resources of an authenticated user. */
 export interface Visitor {
-  /** Connections to the cluster with the user's own login, so that its ACLs apply. */
+  /** Connects to the cluster with the user's own credentials, so that the user's ACLs apply. */
   readonly client: Pick<ClientPorts, 'connect' | 'login'>
-  /** This node, as far as the user may see it; undefined for `samsa http`. */
+  /** The local node, restricted to what the user may see. Undefined for `samsa http`. */
   readonly node: LocalNode | undefined
 }
 
-/** What the server works with. */
-export interface HttpPorts extends ClientPorts {
+/** Dependencies of the HTTP server. */
+export interface HttpDeps extends ClientPorts {
   readonly logger: Logger
 }
 
-/** The topics of the cluster as a node knows them. */
+/** The node's in-memory view of the cluster's topics. */
 export interface NodeTopics {
-  /** The topics of these names, or all topics. Throws ClientError while the node starts. */
+  /** Describes the named topics, or all topics for null. Throws ClientError while the node is starting. */
   describe(names: readonly string[] | null): readonly TopicDescription[]
   /** Calls back with the names of changed and deleted topics, until the returned function is called. */
   onChange(listener: (names: readonly string[]) => void): () => void
 }
 
-/** The outcome of a command in a process of its own. */
+/** The result of a command that ran in a child process. */
 export interface CommandOutcome {
   readonly exitCode: number
   readonly output: string
 }
 
-/** How `samsa chaos run` is going, or how it ended. */
+/** The progress or result of `samsa chaos run`. */
 export interface ChaosNews {
   readonly at: Timestamp
   readonly text: string
   readonly tone: 'good' | 'bad' | 'plain'
 }
 
-/** What only a node knows of itself. */
+/** The information that is available only when the server runs inside a node. */
 export interface LocalNode {
   readonly nodeId: NodeId
-  /** Why it does not serve clients now, or undefined if it does. */
+  /** Returns why the node cannot serve clients, or undefined if it is ready. */
   unreadyReason(): string | undefined
-  /** Addresses of the pages of all brokers that have one, such as `http://127.0.0.1:9592`. */
+  /** Returns the web UI URL of each broker that has one, such as `http://127.0.0.1:9592`. */
   pages(): ReadonlyMap<NodeId, string>
-  /** The node's figures, read at this moment. */
+  /** Collects the node's current metrics. */
   metrics(): Promise<readonly MetricFamily[]>
-  /** Undefined for users, who may see only some: those are asked for with their login. */
+  /** Undefined for authenticated users, whose topics are requested with their own credentials so that ACLs apply. */
   readonly topics: NodeTopics | undefined
-  /** Runs `samsa chaos WORDS` on the cluster of this node; undefined unless chaos.enabled and started by `samsa up`. */
+  /**
+   * Runs `samsa chaos` with these arguments. Undefined unless `chaos.enabled` is set and `samsa up` started the node.
+   */
   readonly chaos: ((words: readonly string[]) => Promise<CommandOutcome>) | undefined
-  /** The last news of a chaos run on this cluster. */
+  /** Returns the latest status of a chaos run on this cluster. */
   chaosNews(): Promise<ChaosNews | undefined>
 }

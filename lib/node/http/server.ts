@@ -1,6 +1,6 @@
 /**
- * The HTTP server of a node, or of `samsa http`. It accepts connections that another module listens for, so that a node
- * loads all this only for the first of them.
+ * The HTTP server of a node or of `samsa http`. A separate module owns the listening socket, so that a node loads this
+ * module only when the first connection arrives.
  */
 import type { Socket } from 'node:net'
 import type { Context, Hono } from 'hono'
@@ -9,31 +9,31 @@ import { createApp } from './guard.ts'
 import { healthRoutes } from './health.ts'
 import { pageRoutes } from './page-files.ts'
 import { type AppBindings, AppServer } from './app-server.ts'
-import type { HttpOptions, HttpPorts } from './ports.ts'
+import type { HttpOptions, HttpDeps } from './ports.ts'
 import { Sessions } from './sessions.ts'
 
-/** Must be closed. */
+/** The HTTP server. The caller must close it. */
 export class HttpServer {
   readonly #server: AppServer
-  /** What closes with the server. */
+  /** The single shared API, or one API per user if authentication is enabled. */
   readonly #apis: Api | Sessions
 
-  constructor(options: HttpOptions, ports: HttpPorts, limits?: ConstructorParameters<typeof AppServer>[2]) {
-    const token = ports.random.uuid()
+  constructor(options: HttpOptions, deps: HttpDeps, limits?: ConstructorParameters<typeof AppServer>[2]) {
+    const token = deps.random.uuid()
     const { logIn, node } = options
-    const apis = logIn === undefined ? new Api(options, ports, token) : new Sessions(options, ports, logIn, token)
+    const apis = logIn === undefined ? new Api(options, deps, token) : new Sessions(options, deps, logIn, token)
     const apiFor = async (context: Context): Promise<Hono> => {
       const api = apis instanceof Api ? apis : await apis.apiFor(context)
       const { admit } = context.env as AppBindings
       admit()
       return api.app
     }
-    // Without a node, ready means that a broker answers.
+    // `samsa http` has no node, so it is ready when a broker responds.
     const unreadyReason = async (): Promise<string | undefined> =>
-      node === undefined && apis instanceof Api ? apis.kafka.silence() : node?.unreadyReason()
+      node === undefined && apis instanceof Api ? apis.kafka.unreachableReason() : node?.unreadyReason()
     this.#apis = apis
-    const app = createApp(options, ports.logger)
-    // Everyone gets the page's files and health checks; a login may protect the rest.
+    const app = createApp(options, deps.logger)
+    // The web UI's files and the health checks are public. All other routes may require authentication.
     app.route('/', pageRoutes(options))
     app.route('/', healthRoutes(unreadyReason))
     app.all('*', async (context) => (await apiFor(context)).fetch(context.req.raw, context.env))

@@ -1,6 +1,6 @@
 /**
- * The APIs of the users who have logged in: each has connections of its own to the cluster, so users cannot see or use
- * what belongs to another one.
+ * Sessions of authenticated users. Each user gets a separate API instance with its own cluster connections, so users
+ * cannot see or use each other's resources.
  */
 import { createHmac } from 'node:crypto'
 import type { HttpBindings } from '@hono/node-server'
@@ -8,56 +8,56 @@ import type { Context } from 'hono'
 import type { Millis } from '../../common/ids.ts'
 import { Api } from './api.ts'
 import { HttpFailure } from './failure.ts'
-import type { HttpOptions, HttpPorts, LogIn } from './ports.ts'
+import type { HttpOptions, HttpDeps, LogIn } from './ports.ts'
 
-/** A password is checked again after this time, since it may have been changed. */
+/** Credentials are verified again after this time, since the password may have changed. */
 const trustMs: Millis = 60_000
-/** An API without requests is closed after this time, which is longer than consumers of the REST API may rest. */
+/** An idle session is closed after this time, which exceeds the idle timeout of REST Proxy consumers. */
 const idleMs: Millis = 600_000
 const sweepMs: Millis = 60_000
 const maxSessions = 200
-/** Passwords that are checked at the same time for one address. */
+/** The maximum number of concurrent password checks per client address. */
 const maxChecks = 10
 
 interface Session {
   readonly api: Api
   checkedAt: Millis
   usedAt: Millis
-  /** Requests that have no complete answer yet, such as streams. */
+  /** The number of requests in flight, including open streams. */
   requests: number
 }
 
-/** Must be closed. */
+/** The active sessions. The caller must close it. */
 export class Sessions {
   readonly #options: HttpOptions
-  readonly #ports: HttpPorts
+  readonly #deps: HttpDeps
   readonly #logIn: LogIn
   readonly #token: string
-  /** Logins are looked up by their hash with this key, so that the time it takes tells nothing of a password. */
+  /** The HMAC key for session ids. Looking up hashed credentials keeps the lookup time from leaking a password. */
   readonly #key: string
   readonly #sessions = new Map<string, Session>()
   readonly #checking = new Map<string, Promise<Session>>()
   readonly #checksOf = new Map<string, number>()
   #isSweeping = false
 
-  constructor(options: HttpOptions, ports: HttpPorts, logIn: LogIn, token: string) {
+  constructor(options: HttpOptions, deps: HttpDeps, logIn: LogIn, token: string) {
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#logIn = logIn
     this.#token = token
-    this.#key = ports.random.uuid() + ports.random.uuid()
+    this.#key = deps.random.uuid() + deps.random.uuid()
   }
 
-  /** The API of the user who sends the request. Throws HttpFailure. */
+  /** Authenticates a request and returns its user's API. Throws HttpFailure. */
   async apiFor(context: Context): Promise<Api> {
     const { incoming, outgoing } = context.env as HttpBindings
     const header = context.req.header('authorization') ?? ''
     const id = createHmac('sha256', this.#key).update(header).digest('base64')
-    const known = this.#sessions.get(id)
-    const { clock } = this.#ports
+    const existing = this.#sessions.get(id)
+    const { clock } = this.#deps
     const session =
-      known !== undefined && clock.monotonic() - known.checkedAt < trustMs
-        ? known
+      existing !== undefined && clock.monotonic() - existing.checkedAt < trustMs
+        ? existing
         : await this.#checkOnce(id, header, incoming.socket.remoteAddress ?? '?')
     session.requests++
     outgoing.once('close', () => {
@@ -71,7 +71,7 @@ export class Sessions {
     for (const { api } of this.#sessions.values()) api.close()
   }
 
-  /** A page sends several requests at the same time. */
+  /** Shares one password check among concurrent requests, of which the web UI sends several. */
   #checkOnce(id: string, header: string, remote: string): Promise<Session> {
     const checking = this.#checking.get(id) ?? this.#check(id, header, remote)
     if (!this.#checking.has(id)) {
@@ -84,27 +84,28 @@ export class Sessions {
 
   async #check(id: string, header: string, remote: string): Promise<Session> {
     const login = parseBasic(header)
-    if (login === undefined) throw refusal('Log in with the name and the password of a user of the cluster.')
+    if (login === undefined)
+      throw unauthorized('Authentication is required. Log in with the name and password of a cluster user.')
     const checks = this.#checksOf.get(remote) ?? 0
     if (checks >= maxChecks)
-      throw new HttpFailure(429, 'THROTTLING_QUOTA_EXCEEDED', 'Too many logins at the same time.')
+      throw new HttpFailure(429, 'THROTTLING_QUOTA_EXCEEDED', 'Too many concurrent login attempts.')
     this.#checksOf.set(remote, checks + 1)
     try {
-      const visitor = await this.#logIn(login.user, login.password, remote)
-      const known = this.#sessions.get(id)
-      if (visitor === undefined) {
+      const user = await this.#logIn(login.user, login.password, remote)
+      const existing = this.#sessions.get(id)
+      if (user === undefined) {
         this.#sessions.delete(id)
-        known?.api.close()
-        throw refusal('There is no user with this name and password.')
+        existing?.api.close()
+        throw unauthorized('Wrong user name or password.')
       }
-      const now = this.#ports.clock.monotonic()
-      if (known !== undefined) {
-        known.checkedAt = now
-        return known
+      const now = this.#deps.clock.monotonic()
+      if (existing !== undefined) {
+        existing.checkedAt = now
+        return existing
       }
       this.#makeRoom()
-      const { client, node } = visitor
-      const api = new Api({ ...this.#options, node }, { ...this.#ports, ...client }, this.#token)
+      const { client, node } = user
+      const api = new Api({ ...this.#options, node }, { ...this.#deps, ...client }, this.#token)
       const session = { api, checkedAt: now, usedAt: now, requests: 0 }
       this.#sessions.set(id, session)
       this.#sweep()
@@ -128,9 +129,9 @@ export class Sessions {
   #sweep(): void {
     if (this.#isSweeping) return
     this.#isSweeping = true
-    this.#ports.clock.after(sweepMs, () => {
+    this.#deps.clock.after(sweepMs, () => {
       this.#isSweeping = false
-      const latest = this.#ports.clock.monotonic() - idleMs
+      const latest = this.#deps.clock.monotonic() - idleMs
       for (const [id, session] of this.#sessions)
         if (session.requests === 0 && session.usedAt <= latest) this.#end(id, session)
       if (this.#sessions.size > 0) this.#sweep()
@@ -143,14 +144,14 @@ export class Sessions {
   }
 }
 
-function refusal(message: string): HttpFailure {
+function unauthorized(message: string): HttpFailure {
   return new HttpFailure(401, 'SASL_AUTHENTICATION_FAILED', message)
 }
 
-/** Basic authentication (RFC 7617). */
+/** Parses the Authorization header of HTTP Basic authentication (RFC 7617). */
 function parseBasic(header: string): { readonly user: string; readonly password: string } | undefined {
   const [, encoded = ''] = /^Basic +([\w+/-]+={0,2})$/i.exec(header) ?? []
   const text = Buffer.from(encoded, 'base64').toString('utf8')
-  const at = text.indexOf(':')
-  return at < 1 ? undefined : { user: text.slice(0, at), password: text.slice(at + 1) }
+  const colon = text.indexOf(':')
+  return colon < 1 ? undefined : { user: text.slice(0, colon), password: text.slice(colon + 1) }
 }

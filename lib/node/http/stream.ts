@@ -1,24 +1,24 @@
-/** Answers that go on until the client leaves or the server stops. */
+/** Streaming responses, which continue until the client disconnects or the server stops. */
 import type { Context } from 'hono'
 import { stream } from 'hono/streaming'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
 import { failureOf, unknownFailure } from './failure.ts'
 
-/** Resolves when the client can take more. */
+/** Writes to the response, and resolves when the client can accept more data. */
 export type Write = (text: string) => Promise<unknown>
 
-/** What a stream depends on. */
-export interface StreamPorts {
-  /** The server stops. */
+/** Dependencies of a streaming response. */
+export interface StreamDeps {
+  /** Aborted when the server stops. */
   readonly stopped: AbortSignal
   readonly logger: Logger
 }
 
-/** `produce` writes the answer; `ended` tells it to return, and may make it fail. */
+/** Streams the response that `produce` writes. When `ended` is aborted, `produce` must return or throw. */
 export function streamed(
   context: Context,
-  { stopped, logger }: StreamPorts,
+  { stopped, logger }: StreamDeps,
   produce: (write: Write, ended: AbortSignal) => Promise<void>,
 ): Response {
   return stream(context, async (out) => {
@@ -30,7 +30,7 @@ export function streamed(
       await produce((text) => out.write(text), ended.signal)
     } catch (error) {
       if (ended.signal.aborted) return
-      // The status is sent already.
+      // The status has already been sent, so report the error in the body.
       const { error: name, message } = failureOf(error) ?? unknownFailure
       if (failureOf(error) === undefined) logger.error({ err: error, path: context.req.path }, 'HTTP stream failed')
       const failure = { error: name, message }
@@ -38,13 +38,13 @@ export function streamed(
       await out.write(isEvents ? eventText('failure', failure) : `${JSON.stringify(failure)}\n`)
     } finally {
       stopped.removeEventListener('abort', end)
-      // If one part has failed, the others end too.
+      // If one part of the stream has failed, stop the other parts too.
       end()
     }
   })
 }
 
-/** Ends early when the signal is aborted. */
+/** Sleeps for `ms`, or until the signal is aborted. */
 export function pause(clock: Clock, ms: Millis, ended: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
@@ -57,7 +57,7 @@ export function pause(clock: Clock, ms: Millis, ended: AbortSignal): Promise<voi
   })
 }
 
-/** An event of a stream of server-sent events. A browser that connects again sends the last `id`. */
+/** Formats a server-sent event. A browser that reconnects sends the last `id` that it received. */
 export function eventText(event: string | undefined, data: unknown, id?: string): string {
   const name = event === undefined ? '' : `event: ${event}\n`
   return `${name}${id === undefined ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`

@@ -1,5 +1,5 @@
-/** "/" goes to the search field; the arrows down and up go from there through the rows of the list. */
-export function goByKey(event: KeyboardEvent): void {
+/** Keyboard navigation: "/" focuses the search field, and the up and down arrows move through the rows of the list. */
+export function handleNavigationKey(event: KeyboardEvent): void {
   const { target, key } = event
   if (!(target instanceof HTMLElement) || event.ctrlKey || event.metaKey || event.altKey) return
   const next = key === '/' ? searchFrom(target) : rowFrom(target, key === 'ArrowDown' ? 1 : key === 'ArrowUp' ? -1 : 0)

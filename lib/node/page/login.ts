@@ -1,20 +1,20 @@
-/** The login of the page, for clusters with users. It lasts as long as the tab. */
+/** Stores the web UI's credentials for clusters with authentication. They last until the tab is closed. */
 
 const key = 'samsa-login'
 
-/** As the header Authorization has it; undefined without a login. */
+/** Returns the stored credentials as the value of an Authorization header, or undefined if there are none. */
 export function storedLogin(): string | undefined {
-  // "samsa user settings admin --for page" prints such an address.
+  // "samsa user settings admin --for page" prints a URL with the credentials in its fragment.
   const [, given] = /^#login=(.+)$/.exec(location.hash) ?? []
   if (given !== undefined) {
     sessionStorage.setItem(key, `Basic ${decodeURIComponent(given)}`)
-    // Neither the history nor a bookmark keeps it.
+    // Remove the credentials from the URL, so that they do not end up in the history or in a bookmark.
     history.replaceState(null, '', location.pathname)
   }
   return sessionStorage.getItem(key) ?? undefined
 }
 
-/** Keeps a login, and returns it as `storedLogin` does. */
+/** Stores credentials, and returns them in the same form as `storedLogin`. */
 export function storeLogin(user: string, password: string): string {
   const bytes = new TextEncoder().encode(`${user}:${password}`)
   const login = `Basic ${btoa(String.fromCharCode(...bytes))}`

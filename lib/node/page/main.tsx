@@ -1,7 +1,7 @@
-/** The page: its frame, and the view that the address asks for. */
+/** The entry point of the web UI: the navigation bar, and the view that the URL selects. */
 import { render } from 'preact'
 import { useEffect } from 'preact/hooks'
-import { goByKey } from './keys.ts'
+import { handleNavigationKey } from './keys.ts'
 import { duration } from './parts/text.ts'
 import { linkTo, useRoute } from './route.ts'
 import { useStore } from './store.ts'
@@ -13,7 +13,7 @@ import { NodesView } from './views/nodes-view.tsx'
 import { TopicView } from './views/topic-view.tsx'
 import { TopicsView } from './views/topics-view.tsx'
 
-const oldMs = 2500
+const staleMs = 2500
 
 function Page() {
   const {
@@ -21,7 +21,7 @@ function Page() {
   } = useRoute()
   const { connection } = useStore()
   useEffect(() => {
-    // Before the name of the program, since browsers cut titles off.
+    // Put the view's name first, because browsers truncate long titles.
     document.title = `${name ?? view[0]?.toUpperCase() + view.slice(1)} – Samsa`
   }, [view, name])
   if (connection !== undefined && connection.login !== 'accepted')
@@ -34,9 +34,9 @@ function Page() {
         </a>
         {connection !== undefined && (
           <nav aria-label="Samsa">
-            {['live', 'topics', 'groups', 'nodes'].map((each) => (
-              <a href={linkTo(each)} key={each} aria-current={each === view ? 'page' : undefined}>
-                {each[0]?.toUpperCase() + each.slice(1)}
+            {['live', 'topics', 'groups', 'nodes'].map((section) => (
+              <a href={linkTo(section)} key={section} aria-current={section === view ? 'page' : undefined}>
+                {section[0]?.toUpperCase() + section.slice(1)}
               </a>
             ))}
           </nav>
@@ -60,26 +60,26 @@ function Page() {
   )
 }
 
-/** Who tells this, and how old it is. */
+/** Shows which node the data comes from, and how old it is. */
 function State() {
   const { connection, recording, shownAt } = useStore()
-  if (connection === undefined) return <span class="state">A recording</span>
-  if (shownAt !== undefined) return <span class="state warn">The past</span>
+  if (connection === undefined) return <span class="state">Recording</span>
+  if (shownAt !== undefined) return <span class="state warn">Replay</span>
   const { nodeId } = connection
   const age = Date.now() - recording.range.to
   if (nodeId === undefined)
     return (
       <span class={`state ${connection.isLost ? 'bad' : ''}`} role="status">
-        {connection.isLost ? 'No node answers; trying the next one' : 'Connecting …'}
+        {connection.isLost ? 'No node is responding; trying the next one' : 'Connecting …'}
       </span>
     )
   return (
-    <span class={`state ${age > oldMs ? 'warn' : ''}`}>
+    <span class={`state ${age > staleMs ? 'warn' : ''}`}>
       <span role="status">{nodeId === null ? 'Live' : `Live from node ${nodeId}`}</span>
-      {age > oldMs && recording.range.to > 0 && `, ${duration(age)} old`}
+      {age > staleMs && recording.range.to > 0 && `, ${duration(age)} old`}
     </span>
   )
 }
 
-addEventListener('keydown', goByKey)
+addEventListener('keydown', handleNavigationKey)
 render(<Page />, document.body)

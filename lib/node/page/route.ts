@@ -1,7 +1,7 @@
-/** The part of the address behind the #: `#/topics/orders?partition=3` is ['topics', 'orders'], and a query. */
+/** Hash-based routing. For example, `#/topics/orders?partition=3` has the parts ['topics', 'orders'] and a query. */
 import { useEffect, useState } from 'preact/hooks'
 
-/** A place of the page. */
+/** A location in the web UI. */
 export interface Route {
   readonly parts: readonly string[]
   readonly query: URLSearchParams
@@ -12,7 +12,7 @@ function current(): Route {
   return { parts: path.split('/').slice(1).map(decoded), query: new URLSearchParams(query) }
 }
 
-/** Text with a stray percent sign stays as it is. */
+/** Decodes a path segment. A segment with a stray percent sign is returned unchanged. */
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part)
@@ -21,7 +21,7 @@ function decoded(part: string): string {
   }
 }
 
-/** The current address. */
+/** Returns the current route, and re-renders when it changes. */
 export function useRoute(): Route {
   const [route, setRoute] = useState(current)
   useEffect(() => {
@@ -32,12 +32,12 @@ export function useRoute(): Route {
   return route
 }
 
-/** A link to a place of the page. */
+/** Returns a link to a view. */
 export function linkTo(...parts: readonly string[]): string {
   return `#/${parts.map(encodeURIComponent).join('/')}`
 }
 
-/** A link to the current place that asks for something else: empty values are left out. */
+/** Returns a link to the current view with changed query parameters. An empty value removes its parameter. */
 export function linkWith(changes: Readonly<Record<string, string>>): string {
   const { parts, query } = current()
   for (const [name, value] of Object.entries(changes))
@@ -46,8 +46,8 @@ export function linkWith(changes: Readonly<Record<string, string>>): string {
   return linkTo(...parts) + (query.size === 0 ? '' : `?${query.toString()}`)
 }
 
-/** A text that the address keeps, for reloads and the way back, without a new place in the history. */
-export function useKept(name: string): readonly [string, (text: string) => void] {
+/** Keeps a string in the URL, so that it survives reloads and back navigation, without adding a history entry. */
+export function useQueryParam(name: string): readonly [string, (text: string) => void] {
   const route = useRoute()
   const kept = route.query.get(name) ?? ''
   const [text, setText] = useState(kept)

@@ -4,7 +4,7 @@ import { store } from './store.ts'
 
 const maxCharacters = 800_000
 
-/** Downloads the file: this page, with its program, its styles and the recording inside. */
+/** Downloads a copy of the web UI with its script, styles and the recording inlined. */
 export async function saveFile(): Promise<void> {
   const read = async (path: string): Promise<string> => (await fetch(store.connection?.address(path) ?? path)).text()
   const [program, styles] = await Promise.all([read('/page.js'), read('/page.css')])

@@ -1,21 +1,21 @@
-/** State that the views share: the recording, the moment that is shown, and the connection. */
+/** The state that all views share: the recording, the time being shown, and the connection. */
 import { useEffect, useState } from 'preact/hooks'
 import type { PartitionHistory } from '../http/api/topics.ts'
-import { Connection, type Wanted } from './live/connection.ts'
+import { Connection, type Subscription } from './live/connection.ts'
 import type { Moment } from './live/moments.ts'
 import type { Picture } from './live/picture.ts'
 import { Recording, type SavedRecording } from './live/recording.ts'
 
 const keptCharacters = 16_000_000
 
-/** Tells views when to draw again, at most once a frame. */
+/** Holds the shared state, and notifies views of changes at most once per frame. */
 class Store {
   readonly recording: Recording
-  /** undefined for a saved file, which plays without a cluster. */
+  /** The connection, or undefined in a saved recording, which plays without a cluster. */
   readonly connection: Connection | undefined
   readonly #listeners = new Set<() => void>()
   #isScheduled = false
-  /** The time that is shown; undefined: now. */
+  /** The time being shown, or undefined for the live state. */
   #shownAt: number | undefined
 
   constructor(saved: SavedRecording | undefined) {
@@ -37,13 +37,13 @@ class Store {
     return this.#shownAt
   }
 
-  /** Goes to a time of the recording; undefined: now. */
+  /** Rewinds to a time in the recording, or returns to the live state for undefined. */
   show(at: number | undefined): void {
     this.#shownAt = at
     this.changed()
   }
 
-  /** Adds what the cluster tells of a partition to the moments; nothing if it tells nothing. */
+  /** Fetches a partition's history and adds it to the timeline. */
   async explain(topic: string, partition: number): Promise<void> {
     const path = `/api/topics/${encodeURIComponent(topic)}/partitions/${partition}/history`
     const data = await this.connection?.request<PartitionHistory>('GET', path)
@@ -76,21 +76,24 @@ class Store {
 }
 
 declare global {
-  /** Set in saved files. */
+  /** Defined only in a saved recording. */
   var samsaRecording: SavedRecording | undefined
 }
 
-/** The page's only store. */
+/** The web UI's single store. */
 export const store = new Store(globalThis.samsaRecording)
 
-/** Draws the component again after each change. */
+/** Returns the store, and re-renders the component after each change. */
 export function useStore(): Store {
   const [, draw] = useState(0)
   useEffect(() => store.subscribe(() => draw((count) => count + 1)), [])
   return store
 }
 
-/** Looks at this while the component is shown. */
-export function useWatch(wanted: Wanted): void {
-  useEffect(() => store.connection?.watch(wanted), [wanted.topics, wanted.partitions, wanted.group])
+/** Subscribes to live data while the component is mounted. */
+export function useWatch(subscription: Subscription): void {
+  useEffect(
+    () => store.connection?.watch(subscription),
+    [subscription.topics, subscription.partitions, subscription.group],
+  )
 }

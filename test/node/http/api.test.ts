@@ -1,22 +1,27 @@
-/** The JSON API of the page, health checks, metrics, and records with curl, on one node. */
+/** Tests the web UI's JSON API, health checks, metrics and the curl-friendly record routes on one node. */
 import t from 'tap'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { eventsUntil, nodeWithHttp } from './node-http.ts'
 
 const { url, ask, cluster } = await nodeWithHttp(t)
 
-t.test('health, and who may ask', async (t) => {
+t.test('serves health checks, and rejects foreign hosts and origins', async (t) => {
   t.strictSame((await ask('GET', '/health')).json, { status: 'ok' })
   t.strictSame((await ask('GET', '/ready')).json, { status: 'ok' })
   t.equal((await ask('GET', '/health', undefined, { host: 'evil.example' })).status, 403)
   const foreign = await ask('POST', '/api/topics', { name: 'evil' }, { origin: 'http://evil.example' })
   assertMatch(t, foreign, { status: 403, json: { error: 'FORBIDDEN' } })
   t.equal(foreign.headers['access-control-allow-origin'], undefined)
-  assertMatch(t, (await ask('GET', '/api/session')).json, { nodeId: 1, token: null }, 'no faults without samsa up')
+  assertMatch(
+    t,
+    (await ask('GET', '/api/session')).json,
+    { nodeId: 1, token: null },
+    'fault injection is disabled without samsa up',
+  )
   t.equal((await ask('POST', '/api/chaos', { action: 'kill', nodes: [1] })).status, 403)
 })
 
-t.test('topics: create, change, delete', async (t) => {
+t.test('creates, alters and deletes topics', async (t) => {
   assertMatch(t, await ask('POST', '/api/topics', { name: 'orders', partitions: 2 }), {
     status: 201,
     json: { partitions: 2 },
@@ -32,13 +37,13 @@ t.test('topics: create, change, delete', async (t) => {
     name: 'orders',
     partitions: [{ partition: 0, leader: 1, start: 0, end: 0 }, Object, Object],
   })
-  const refused = await ask('PATCH', '/api/topics/orders', { partitions: 4, configs: { 'retention.ms': 'x' } })
-  assertMatch(t, refused, { status: 400, json: { error: 'INVALID_CONFIG' } })
+  const rejected = await ask('PATCH', '/api/topics/orders', { partitions: 4, configs: { 'retention.ms': 'x' } })
+  assertMatch(t, rejected, { status: 400, json: { error: 'INVALID_CONFIG' } })
   assertMatch(
     t,
     (await ask('GET', '/api/topics')).json,
     { topics: [{ name: 'orders', partitions: 3 }] },
-    'all or nothing',
+    'a rejected change does not add partitions',
   )
   const { configs } = (await ask('GET', '/api/configs/topic/orders')).json as { configs: { name: string }[] }
   assertMatch(
@@ -53,7 +58,7 @@ t.test('topics: create, change, delete', async (t) => {
   t.equal((await ask('GET', '/api/topics/old')).status, 404)
 })
 
-t.test('what users write stays text', async (t) => {
+t.test('never serves user data as HTML', async (t) => {
   const script = '<script>alert(1)</script>'
   const record = { key: script, value: script, headers: [{ key: script, value: script }], partition: 0 }
   assertMatch(t, await ask('POST', '/api/topics/orders/records', record), {
@@ -71,7 +76,7 @@ t.test('what users write stays text', async (t) => {
   }
 })
 
-t.test('records: send with curl, newest, search, follow', async (t) => {
+t.test('produces, lists, searches and tails records', async (t) => {
   for (const value of ['tea', 'Coffee', 'milk'])
     t.equal((await ask('POST', '/topics/orders/records?key=k&partition=1', value)).status, 201)
   await ask('POST', '/api/topics/orders/records', { value: { base64: '//8=' }, partition: 1 })
@@ -96,27 +101,27 @@ t.test('records: send with curl, newest, search, follow', async (t) => {
   const followed = eventsUntil(`${url}/topics/orders/records?from=-1&partition=1`, (_, { value }) =>
     value === 'live' ? true : void (value !== undefined && ask('POST', '/topics/orders/records?partition=1', 'live')),
   )
-  t.ok(await followed, 'a record arrives that was sent later')
+  t.ok(await followed, 'a record produced later is streamed')
 })
 
-t.test('a topic is emptied, and says why it has no record', async (t) => {
+t.test('deletes all records of a topic, and explains why an offset has no record', async (t) => {
   await ask('POST', '/api/topics', { name: 'full' })
   await ask('POST', '/topics/full/records', 'tea')
   t.equal((await ask('DELETE', '/api/topics/full/records')).status, 204)
   const reasonAt = async (offset: number) => (await ask('GET', `/api/topics/full/partitions/0/records/${offset}`)).json
-  assertMatch(t, await reasonAt(0), { message: 'Partition 0 has no record at offset 0: it is empty.' })
+  assertMatch(t, await reasonAt(0), { message: 'Partition 0 has no record at offset 0: the partition is empty.' })
   await ask('POST', '/topics/full/records', 'milk')
-  assertMatch(t, await reasonAt(0), { message: /: it begins at 1\.$/ })
-  assertMatch(t, await reasonAt(7), { message: /: it ends at 1\.$/ })
+  assertMatch(t, await reasonAt(0), { message: /: the first offset is 1\.$/ })
+  assertMatch(t, await reasonAt(7), { message: /: the last offset is 1\.$/ })
   await ask('PATCH', '/api/topics/full', { configs: { 'cleanup.policy': 'compact' } })
   assertMatch(t, await ask('DELETE', '/api/topics/full/records'), {
     status: 409,
-    json: { message: /"full" is compacted, .* set its cleanup\.policy to "compact,delete" first/ },
+    json: { message: /"full" because the topic is compacted: set its cleanup\.policy to "compact,delete" first/ },
   })
   await ask('DELETE', '/api/topics/full')
 })
 
-t.test('live state: topics and partitions as they change', async (t) => {
+t.test('streams changes to topics and partitions', async (t) => {
   const ends = await eventsUntil(`${url}/api/live?topics=&partitions=orders:0`, (event, data) => {
     if (event === 'topics' && data['all'] === true) void ask('POST', '/api/topics', { name: 'new' })
     if (event !== 'partitions') return undefined
@@ -129,10 +134,10 @@ t.test('live state: topics and partitions as they change', async (t) => {
     if (all === true) void ask('DELETE', '/api/topics/new')
     return all === false ? topics : undefined
   })
-  t.strictSame(await added, [], 'only the change: a deleted topic')
+  t.strictSame(await added, [], 'the second event contains only the deletion')
 })
 
-t.test('groups: lag, reset with a preview', async (t) => {
+t.test("reports a group's lag, and resets its offsets after a preview", async (t) => {
   const { Consumer } = await import('../../../lib/client/index.ts')
   const consumer = new Consumer({
     bootstrapServers: cluster.bootstrap,
@@ -152,7 +157,7 @@ t.test('groups: lag, reset with a preview', async (t) => {
   }
   assertMatch(t, await lag(), { topic: 'orders', partition: 1, committed: 2, end: 5, lag: 3, lagMs: Number })
   assertMatch(t, (await reset(false)).json, { executed: false, offsets: [{ partition: 1, before: 2, after: 5 }] })
-  assertMatch(t, await lag(), { committed: 2 }, 'only shown')
+  assertMatch(t, await lag(), { committed: 2 }, 'a preview commits nothing')
   assertMatch(t, (await reset(true)).json, { executed: true })
   assertMatch(t, await lag(), { committed: 5, lag: 0, lagMs: 0 })
   assertMatch(t, (await ask('GET', '/api/lags')).json, {
@@ -164,11 +169,11 @@ t.test('groups: lag, reset with a preview', async (t) => {
   })
 })
 
-t.test('metrics agree with what was done', async (t) => {
+t.test('reports metrics that match the preceding requests', async (t) => {
   const { headers, text } = await ask('GET', '/metrics')
   assertMatch(t, headers['content-type'], 'text/plain; version=0.0.4; charset=utf-8')
   const value = (series: string): number | undefined => {
-    const line = text.split('\n').find((each) => each.startsWith(`${series} `))
+    const line = text.split('\n').find((candidate) => candidate.startsWith(`${series} `))
     return line === undefined ? undefined : Number(line.slice(series.length + 1))
   }
   t.equal(value('kafka_server_brokertopicmetrics_messagesin_total{topic="orders"}'), 6)
@@ -182,5 +187,9 @@ t.test('metrics agree with what was done', async (t) => {
   t.ok(Number(value('samsa_buffer_bytes{buffer="tail_cache"}')) > 6 * 60)
   for (const buffer of ['write_queue', 'requests']) t.ok(Number(value(`samsa_buffer_bytes{buffer="${buffer}"}`)) >= 0)
   const series = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
-  t.equal(new Set(series.map((line) => line.slice(0, line.lastIndexOf(' ')))).size, series.length, 'each series once')
+  t.equal(
+    new Set(series.map((line) => line.slice(0, line.lastIndexOf(' ')))).size,
+    series.length,
+    'no series is duplicated',
+  )
 })

@@ -1,4 +1,4 @@
-/** The page's faults on a cluster of `samsa up`: a leader is killed over HTTP, the page goes on with another node. */
+/** Tests the web UI's fault injection on a `samsa up` cluster, including the failover of the UI to another node. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -14,7 +14,7 @@ interface Cluster {
   readonly nodes: readonly { readonly id: number; readonly host: string; readonly httpPort: number }[]
 }
 
-t.test('kill the leader on its own page, watch from another, start it again', async (t) => {
+t.test('kills a leader through its own HTTP API, and watches and restarts it from another node', async (t) => {
   const folder = await temporaryFolder()
   const dir = ['--dir', join(folder, 'c')]
   t.teardown(async () => {
@@ -39,7 +39,7 @@ t.test('kill the leader on its own page, watch from another, start it again', as
   const { token, pages } = (await ask('GET', '/api/session')).json as { token: string; pages: Record<string, string> }
   t.strictSame(pages, Object.fromEntries(urls))
   const kill = { action: 'kill', nodes: [leader] }
-  t.equal((await ask('POST', '/api/chaos', kill)).status, 403, 'only with the token')
+  t.equal((await ask('POST', '/api/chaos', kill)).status, 403, 'the token is required')
   assertMatch(t, await ask('POST', '/api/chaos', { action: 'kill', nodes: [99] }, { 'samsa-token': token }), {
     status: 409,
   })
@@ -63,11 +63,11 @@ t.test('kill the leader on its own page, watch from another, start it again', as
     const now = event === 'partitions' ? leaderIn(data) : undefined
     return now === undefined || now === leader || now < 0 ? undefined : now
   })
-  // The node dies before it can answer.
+  // The node dies before it can respond.
   await ask('POST', '/api/chaos', kill, { 'samsa-token': token }).catch(() => undefined)
-  t.not(await seen, leader, 'another node leads')
+  t.not(await seen, leader, 'another node is the leader')
 
-  // The page of the dead node is still open in the browser.
+  // The dead node's web UI is still open in the browser, so requests come from its origin.
   const origin = { origin: urls.get(leader) ?? '' }
   const other = askAt(survivor)
   const session = await other('GET', '/api/session', undefined, origin)

@@ -1,4 +1,4 @@
-/** Requests to a starting node, or to a controller before there is a broker, do not spoil later answers. */
+/** Requests to a node that is starting, or to a controller without brokers, must not break later requests. */
 import t from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { clientPorts } from '../../../lib/client/api/open-cluster.ts'
@@ -11,7 +11,7 @@ import { testNode } from '../server/node.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
-t.test('a page that is open while its node starts', async (t) => {
+t.test('serves requests normally after receiving some while the node was starting', async (t) => {
   const [address, url] = [`127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`]
   const [clusterId, directoryId] = [systemRandom.uuid(), systemRandom.uuid()]
   const common = { 'controller.listener.names': 'PEERS', 'controller.quorum.bootstrap.servers': address }
@@ -33,11 +33,11 @@ t.test('a page that is open while its node starts', async (t) => {
   t.equal((await ask('POST', '/api/topics', { name: 'orders' })).status, 201)
   assertMatch(t, (await ask('GET', '/api/topics')).json, { topics: [{ name: 'orders' }] })
 
-  const known: Address[] = []
-  const options = { bootstrap: () => known, allowedHosts: [], node: undefined }
+  const brokers: Address[] = []
+  const options = { bootstrap: () => brokers, allowedHosts: [], node: undefined }
   const kafka = new Kafka(options, { ...clientPorts(), logger: silentLogger })
   t.teardown(() => kafka.close())
   await assertRejects(t, kafka.cluster.metadata([]), /None of 0 brokers/)
-  known.push({ host: '127.0.0.1', port })
+  brokers.push({ host: '127.0.0.1', port })
   t.equal((await kafka.cluster.metadata([])).brokers.length, 1)
 })

@@ -1,8 +1,10 @@
-/** Rates of a group are steady, though clients commit in steps and leaders are silent at times. */
+/** A group's rates must be steady even though clients commit in steps and leaders sometimes do not respond. */
 import t from 'tap'
 import { catchUpMs, GroupRates, type Rates } from '../../../lib/node/http/live/group-rates.ts'
 
-/** One partition gets 40 records a second; another gets none and is sometimes unknown. */
+/**
+ * Simulates one partition that receives 40 records per second, and an idle one whose end offset is sometimes unknown.
+ */
 function ratesOf(consumedPerSecond: number, isSilentAt: (second: number) => boolean = () => false): readonly Rates[] {
   const rates = new GroupRates()
   return Array.from({ length: 90 }, (_, second) => {
@@ -12,16 +14,20 @@ function ratesOf(consumedPerSecond: number, isSilentAt: (second: number) => bool
   })
 }
 
-t.test('a client that commits every five seconds', async (t) => {
+t.test('reports steady rates for a client that commits every five seconds', async (t) => {
   const [slow, fast] = [ratesOf(33), ratesOf(60)]
   const unknown = { consumedPerSecond: null, producedPerSecond: null }
-  t.strictSame(slow.slice(0, 30), Array(30).fill(unknown), 'not known before there are 30 seconds')
+  t.strictSame(slow.slice(0, 30), Array(30).fill(unknown), 'rates are unknown for the first 30 seconds')
   t.strictSame(slow.slice(30), Array(60).fill({ consumedPerSecond: 33, producedPerSecond: 40 }))
-  t.strictSame([...new Set(slow.map((each) => catchUpMs(1000, each)))], [null], 'it never seems to catch up')
-  t.strictSame([...new Set(fast.slice(30).map((each) => catchUpMs(1000, each)))], [50_000])
+  t.strictSame(
+    [...new Set(slow.map((rate) => catchUpMs(1000, rate)))],
+    [null],
+    'a slow consumer never appears to catch up',
+  )
+  t.strictSame([...new Set(fast.slice(30).map((rate) => catchUpMs(1000, rate)))], [50_000])
 })
 
-t.test('a leader that is silent for a while is no traffic', async (t) => {
+t.test('does not mistake a temporarily unresponsive leader for traffic', async (t) => {
   const rates = ratesOf(33, (second) => second > 20 && second < 40)
   t.strictSame([...new Set(rates.slice(30).map(({ producedPerSecond }) => producedPerSecond))], [40])
 })

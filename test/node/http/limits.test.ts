@@ -1,4 +1,4 @@
-/** Connections that send nothing, or half a request, do not keep others out; nor do failures. */
+/** Idle connections, partial requests and internal failures must not lock other clients out. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, Server, type Socket } from 'node:net'
 import { Hono } from 'hono'
@@ -12,12 +12,12 @@ import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
-t.test('slow and silent clients', async (t) => {
+t.test('closes slow and idle connections, and keeps serving other clients', async (t) => {
   const options = { bootstrap: () => [], allowedHosts: [], node: undefined }
   const errors: string[] = []
-  const ports = { ...clientPorts(), logger: { ...silentLogger, error: (_: object, text: string) => errors.push(text) } }
+  const deps = { ...clientPorts(), logger: { ...silentLogger, error: (_: object, text: string) => errors.push(text) } }
   const limits = { headersTimeout: 200, connectionsCheckingInterval: 50, maxHeaderSize: 4096 }
-  const listener = new HttpListener(() => Promise.resolve(new HttpServer(options, ports, limits)), silentLogger)
+  const listener = new HttpListener(() => Promise.resolve(new HttpServer(options, deps, limits)), silentLogger)
   t.teardown(() => listener.stop())
   const port = await listener.bind({ host: '127.0.0.1', port: 0 })
   const ask = askAt(`http://127.0.0.1:${port}`)
@@ -27,7 +27,7 @@ t.test('slow and silent clients', async (t) => {
     return socket.on('error', () => undefined).resume()
   }
   const half = open('GET /health HTTP/1.1\r\nHost: localhost\r\n')
-  await until('the half request is closed', () => half.destroyed)
+  await until('the connection with the partial request is closed', () => half.destroyed)
 
   const headers = 'Host: localhost\r\nContent-Length: 9\r\nExpect: 100-continue'
   const leaving = open(`POST /topics/orders/records HTTP/1.1\r\n${headers}\r\n\r\nhalf`)
@@ -37,12 +37,12 @@ t.test('slow and silent clients', async (t) => {
   t.equal((await ask('GET', '/health', undefined, { 'x-large': 'x'.repeat(8192) })).status, 431)
 
   const silent = Array.from({ length: 250 }, () => open(''))
-  await until('the oldest give way', () => silent.filter(({ destroyed }) => destroyed).length >= 50)
+  await until('the oldest idle connections are closed', () => silent.filter(({ destroyed }) => destroyed).length >= 50)
   t.equal((await ask('GET', '/health')).status, 200)
-  t.strictSame(errors, [], 'a client that leaves is no error of the server')
+  t.strictSame(errors, [], 'a client that disconnects is not logged as an error')
 })
 
-t.test('a server that cannot be loaded, and a port that cannot accept', async (t) => {
+t.test('survives failures to load the server or to accept a connection', async (t) => {
   let loads = 0
   const load = (): Promise<HttpServer> => {
     loads++
@@ -53,17 +53,17 @@ t.test('a server that cannot be loaded, and a port that cannot accept', async (t
   const port = await listener.bind({ host: '127.0.0.1', port: 0 })
   for (const count of [1, 2]) {
     await assertRejects(t, askAt(`http://127.0.0.1:${port}`)('GET', '/health'), { code: /^(ECONNRESET|EPIPE)$/ })
-    t.equal(loads, count, 'each connection tries again')
+    t.equal(loads, count, 'each connection retries the load')
   }
   const { _getActiveHandles: handles } = process as unknown as { _getActiveHandles(): readonly unknown[] }
   const server = handles().find(
-    (each): each is Server => each instanceof Server && (each.address() as AddressInfo | null)?.port === port,
+    (handle): handle is Server => handle instanceof Server && (handle.address() as AddressInfo | null)?.port === port,
   )
-  // Without a listener, the event would end the process.
+  // Without a listener, the error event would crash the process.
   for (const time of ['once', 'again']) t.equal(server?.emit('error', new Error('accept EMFILE')), true, time)
 })
 
-t.test('if a part of a stream fails, the others end', async (t) => {
+t.test('stops the other parts of a stream when one part fails', async (t) => {
   const app = new Hono()
   let others: AbortSignal | undefined
   app.get('/', (context) =>
@@ -75,7 +75,7 @@ t.test('if a part of a stream fails, the others end', async (t) => {
   assertMatch(
     t,
     await (await app.request('/')).text(),
-    '{"error":"UNKNOWN_SERVER_ERROR","message":"An internal error; the log of the node has the details."}\n',
+    '{"error":"UNKNOWN_SERVER_ERROR","message":"Internal error. See the node\'s log for details."}\n',
   )
   t.equal(others?.aborted, true)
 })

@@ -1,4 +1,4 @@
-/** Users of the cluster over HTTP: they log in as on the listener for clients, and the same ACLs apply. */
+/** Tests HTTP authentication. Users have the same credentials and ACLs as on the Kafka listener. */
 import { readFileSync } from 'node:fs'
 import { get } from 'node:https'
 import t from 'tap'
@@ -21,15 +21,15 @@ const headersOf = (user: string, password = user) => ({
   authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`,
 })
 
-t.test('users', async (t) => {
+t.test('authenticates cluster users and applies their ACLs', async (t) => {
   const url = `http://127.0.0.1:${await freePort()}`
   const users = ['admin', 'app', 'guest'].flatMap((name) =>
-    scramCredentials({ name, password: name, salt: Buffer.alloc(16, 1) }).map((each) => ({
+    scramCredentials({ name, password: name, salt: Buffer.alloc(16, 1) }).map((credential) => ({
       type: 'scramCredential',
-      ...each,
+      ...credential,
     })),
   )
-  const rights = ['read', 'write'].map((operation) => ({
+  const acls = ['read', 'write'].map((operation) => ({
     type: 'acl',
     resourceType: 'topic',
     patternType: 'literal',
@@ -45,7 +45,7 @@ t.test('users', async (t) => {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'authorizer.class.name': standardAuthorizer,
       'super.users': 'User:admin',
-      'samsa.initial.security': JSON.stringify([...users, ...rights]),
+      'samsa.initial.security': JSON.stringify([...users, ...acls]),
     },
   })
   t.teardown(() => cluster.stop())
@@ -56,7 +56,7 @@ t.test('users', async (t) => {
       ask(method, path, body, { ...headers, ...headersOf(user, password) })
   const [admin, app, guest] = [as('admin'), as('app'), as('guest')]
 
-  await t.test('without a login there is only health, and the page without data', async (t) => {
+  await t.test('rejects unauthenticated requests except for health checks', async (t) => {
     for (const path of ['/health', '/ready']) t.equal((await ask('GET', path)).status, 200, path)
     for (const path of ['/metrics', '/topics', '/brokers', '/api/session', '/api/cluster', '/api/live?topics=', '/x'])
       assertMatch(t, await ask('GET', path), { status: 401, headers: { 'www-authenticate': /^Basic / } }, path)
@@ -69,7 +69,7 @@ t.test('users', async (t) => {
       t.equal((await as(user, password)('GET', '/topics')).status, 401, user)
   })
 
-  await t.test('each user sees and does what its ACLs allow', async (t) => {
+  await t.test("limits each user to what the user's ACLs allow", async (t) => {
     for (const name of ['orders', 'secrets']) t.equal((await admin('POST', '/api/topics', { name })).status, 201, name)
     const names = async (who: Ask): Promise<unknown> => (await who('GET', '/topics')).json
     t.strictSame([await names(admin), await names(app), await names(guest)], [['orders', 'secrets'], ['orders'], []])
@@ -79,46 +79,46 @@ t.test('users', async (t) => {
       headersOf('app'),
     )
     assertMatch(t, seen, [{ name: 'orders' }])
-    t.equal((seen as unknown[]).length, 1, 'the page too')
+    t.equal((seen as unknown[]).length, 1, 'the live stream is filtered too')
     t.equal((await app('POST', '/topics/orders/records', 'tea')).status, 201)
     assertMatch(t, await app('POST', '/topics/secrets/records', 'tea'), {
       status: 403,
       json: { message: /^This user may not write to topic "secrets"\. .*acl allow USER to write secrets$/ },
     })
     t.equal((await guest('GET', '/topics/orders/records?from=beginning&until=end')).status, 403)
-    const figures = /^process_cpu_seconds_total /m
-    assertMatch(t, (await admin('GET', '/metrics')).text, figures)
+    const nodeMetric = /^process_cpu_seconds_total /m
+    assertMatch(t, (await admin('GET', '/metrics')).text, nodeMetric)
     assertExcludes(
       t,
       (await app('GET', '/metrics')).text,
-      figures,
-      'the node itself is for those who may describe the cluster',
+      nodeMetric,
+      'node metrics require permission to describe the cluster',
     )
   })
 
-  await t.test('beside a cluster, each user has its own rights too', async (t) => {
+  await t.test("applies each user's permissions in samsa http too", async (t) => {
     const bootstrap = parseAddresses(cluster.bootstrap)
     const logIn = clusterLogin(bootstrap, clientPorts())
     const options = { bootstrap: () => bootstrap, allowedHosts: [], node: undefined, logIn }
     const server = new HttpServer(options, { ...clientPorts(), logger: silentLogger })
     const listener = new HttpListener(() => Promise.resolve(server), silentLogger)
     t.teardown(() => listener.stop())
-    const beside = askAt(`http://127.0.0.1:${await listener.bind({ host: '127.0.0.1', port: 0 })}`)
-    const topicsOf = (headers = {}) => beside('GET', '/topics', undefined, headers)
+    const askStandalone = askAt(`http://127.0.0.1:${await listener.bind({ host: '127.0.0.1', port: 0 })}`)
+    const topicsOf = (headers = {}) => askStandalone('GET', '/topics', undefined, headers)
     t.strictSame((await topicsOf(headersOf('admin'))).json, ['orders', 'secrets'])
     t.strictSame((await topicsOf(headersOf('app'))).json, ['orders'])
     t.equal((await topicsOf(headersOf('app', 'wrong'))).status, 401)
     t.equal((await topicsOf()).status, 401)
   })
 
-  await t.test('consumers belong to their user', async (t) => {
+  await t.test('hides a REST consumer from other users', async (t) => {
     t.equal((await admin('POST', '/consumers/g', { name: 'one' })).status, 200)
     t.equal((await admin('GET', '/consumers/g/instances/one/subscription')).status, 200)
     t.equal((await app('GET', '/consumers/g/instances/one/subscription')).status, 404)
   })
 })
 
-t.test('with TLS', { skip: withoutOpenssl }, async (t) => {
+t.test('serves HTTPS', { skip: withoutOpenssl }, async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const authority = await Authority.create(folder)
@@ -143,6 +143,6 @@ t.test('with TLS', { skip: withoutOpenssl }, async (t) => {
     t,
     askAt(`http://127.0.0.1:${port}`)('GET', '/topics'),
     { code: 'ECONNRESET' },
-    'nothing without TLS',
+    'plain HTTP is rejected',
   )
 })

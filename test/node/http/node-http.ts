@@ -1,10 +1,10 @@
-/** A node with an HTTP listener in the process of a test, and requests to it. */
+/** Helpers that start an in-process node with an HTTP listener and send requests to it. */
 import { request } from 'node:http'
 import type { Test } from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { type Cluster, createCluster } from '../../../lib/tools/testing/index.ts'
 
-/** An answer, with its body as text and, if it is JSON, as a value. */
+/** A response with its body as text and, if it is JSON, parsed. */
 export interface Answer {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
@@ -12,7 +12,7 @@ export interface Answer {
   readonly json: unknown
 }
 
-/** Sends a request; a body that is not text is sent as JSON. */
+/** Sends a request. A body that is not a string is sent as JSON. */
 export type Ask = (
   method: string,
   path: string,
@@ -20,7 +20,7 @@ export type Ask = (
   headers?: Readonly<Record<string, string>>,
 ) => Promise<Answer>
 
-/** Requests to one address. Unlike `fetch`, they may have any Host header, and a body with GET. */
+/** Returns a request function for a base URL. Unlike `fetch`, it allows any Host header, and a body with GET. */
 export function askAt(url: string): Ask {
   return (method, path, body, headers = {}) =>
     new Promise((resolve, reject) => {
@@ -34,13 +34,13 @@ export function askAt(url: string): Ask {
           response.on('data', (chunk: Buffer) => chunks.push(chunk))
           response.once('error', reject)
           response.once('end', () => {
-            const answer = Buffer.concat(chunks).toString()
-            const isJson = /[/+]json/.test(response.headers['content-type'] ?? '') && answer !== ''
+            const content = Buffer.concat(chunks).toString()
+            const isJson = /[/+]json/.test(response.headers['content-type'] ?? '') && content !== ''
             resolve({
               status: response.statusCode ?? 0,
               headers: response.headers as Record<string, string>,
-              text: answer,
-              json: isJson ? JSON.parse(answer) : undefined,
+              text: content,
+              json: isJson ? JSON.parse(content) : undefined,
             })
           })
         },
@@ -50,7 +50,7 @@ export function askAt(url: string): Ask {
     })
 }
 
-/** One node, until the test ends. */
+/** Starts one node, which is stopped when the test ends. */
 export async function nodeWithHttp(
   t: Test,
   set: Readonly<Record<string, string>> = {},
@@ -63,7 +63,7 @@ export async function nodeWithHttp(
   return { url, ask: askAt(url), cluster }
 }
 
-/** Server-sent events of a path, until `enough` has what it wants; resolves with what it returned. */
+/** Reads server-sent events until `enough` returns a value, and resolves with that value. */
 export async function eventsUntil<T>(
   url: string,
   enough: (event: string, data: Readonly<Record<string, unknown>>) => T | undefined,
@@ -79,8 +79,8 @@ export async function eventsUntil<T>(
       rest = parts.pop() ?? ''
       for (const part of parts) {
         const [, event = 'message', data = '{}'] = /^(?:event: (.*)\n)?(?:id: .*\n)?data: (.*)$/.exec(part) ?? []
-        const found = enough(event, JSON.parse(data) as Record<string, unknown>)
-        if (found !== undefined) return found
+        const result = enough(event, JSON.parse(data) as Record<string, unknown>)
+        if (result !== undefined) return result
       }
     }
   } finally {

@@ -1,4 +1,4 @@
-/** Records over HTTP: pages in the order of time, streams that go on where they were, searches, and addresses. */
+/** Tests the record routes: pagination by time, resumable streams, search, and access to single records. */
 import t from 'tap'
 import { Producer } from '../../../lib/client/index.ts'
 import type { RecordJson } from '../../../lib/client/consumer/record-json.ts'
@@ -28,7 +28,7 @@ interface Event {
   readonly data: { readonly value?: unknown; readonly done?: boolean }
 }
 
-/** What an EventSource gets, until `isEnough`; `lastId` is what it sends when it connects again. */
+/** Collects events like an EventSource until `isEnough` returns true. `lastId` is sent as Last-Event-ID. */
 async function follow(path: string, lastId: string, isEnough: (event: Event) => boolean): Promise<readonly Event[]> {
   const headers = { accept: 'text/event-stream', ...(lastId === '' ? {} : { 'last-event-id': lastId }) }
   const response = await fetch(`${url}${path}`, { headers, signal: AbortSignal.timeout(followMs) })
@@ -47,14 +47,16 @@ async function follow(path: string, lastId: string, isEnough: (event: Event) => 
   return events
 }
 
-t.test('the newest of all partitions, in pages without a gap', async (t) => {
+t.test('pages through the newest records of all partitions without gaps', async (t) => {
   await ask('POST', '/api/topics', { name: 'orders', partitions: 4 })
-  const times = Array.from({ length: 90 }, (_, at) => 1_700_000_000_000 + at)
-  // Partition 0 has two thirds of all, and partition 3 none.
+  const times = Array.from({ length: 90 }, (_, index) => 1_700_000_000_000 + index)
+  // Partition 0 gets two thirds of the records, and partition 3 gets none.
   await using producer = new Producer({ bootstrapServers: cluster.bootstrap })
-  const partitionOf = (at: number): number => (at % 3 === 0 ? 1 + (at % 2) : 0)
+  const partitionOf = (index: number): number => (index % 3 === 0 ? 1 + (index % 2) : 0)
   await Promise.all(
-    times.map((at) => producer.send('orders', { value: String(at), timestamp: at, partition: partitionOf(at) })),
+    times.map((index) =>
+      producer.send('orders', { value: String(index), timestamp: index, partition: partitionOf(index) }),
+    ),
   )
   const seen: (readonly number[])[] = []
   const newest = await page('/api/topics/orders/records?limit=20')
@@ -65,13 +67,13 @@ t.test('the newest of all partitions, in pages without a gap', async (t) => {
   }
   t.strictSame(seen.flat(), times.toReversed())
   t.equal(seen[0]?.length, 20)
-  const forth = await page(`/api/topics/orders/records?limit=30&from=${times[40]}`)
+  const forward = await page(`/api/topics/orders/records?limit=30&from=${times[40]}`)
   t.strictSame(
-    forth.records.map(({ timestamp }) => timestamp),
+    forward.records.map(({ timestamp }) => timestamp),
     times.slice(40, 70),
-    'from a time on, oldest first',
+    'a start time lists the oldest records first',
   )
-  const rest = await page(`/api/topics/orders/records?limit=30&after=${forth.newer}`)
+  const rest = await page(`/api/topics/orders/records?limit=30&after=${forward.newer}`)
   t.strictSame([rest.records.length, rest.more], [20, false])
   await ask('POST', '/topics/orders/records?partition=3', 'new')
   assertMatch(t, (await page(`/api/topics/orders/records?after=${newest.newer}`)).records, [
@@ -83,7 +85,7 @@ t.test('the newest of all partitions, in pages without a gap', async (t) => {
   ])
 })
 
-t.test('a stream goes on where it was, in all partitions', async (t) => {
+t.test('resumes a stream from its last event id in all partitions', async (t) => {
   await ask('POST', '/api/topics', { name: 'gone' })
   const gone = follow('/topics/gone/records', '', ({ event }) => {
     if (event === 'progress') void ask('DELETE', '/api/topics/gone')
@@ -102,9 +104,9 @@ t.test('a stream goes on where it was, in all partitions', async (t) => {
     for (const { event, data } of events) if (event === 'message') got.push(data.value)
     id = events.at(-1)?.id ?? ''
   }
-  t.strictSame([got.length, new Set(got).size], [91, 91], 'each record once')
+  t.strictSame([got.length, new Set(got).size], [91, 91], 'each record is delivered once')
 
-  // A browser that has got nothing yet knows where it was.
+  // The first event has an id, so that a client can resume even before it has received a record.
   const [first] = await follow('/topics/orders/records', '', () => true)
   assertMatch(t, first, { event: 'progress', id: /./, data: { done: true } })
   await ask('POST', '/topics/orders/records?partition=2', 'while it was away')
@@ -127,7 +129,7 @@ t.test('a stream goes on where it was, in all partitions', async (t) => {
     accept: 'text/event-stream',
     'last-event-id': all.at(-1)?.id ?? '',
   })
-  t.equal(again.status, 204, 'the browser does not connect again')
+  t.equal(again.status, 204, 'status 204 stops the browser from reconnecting')
   t.equal((await ask('GET', `${path}&after=nonsense`)).status, 400)
 
   await ask('DELETE', '/api/topics/orders')
@@ -137,11 +139,11 @@ t.test('a stream goes on where it was, in all partitions', async (t) => {
     return status === 201
   })
   const [, newest] = await follow('/topics/orders/records', id, ({ event }) => event === 'message')
-  t.equal(newest?.data.value, 'of the new topic', 'a topic that was created again has only new records')
-  assertMatch(t, (await gone).at(-1), { event: 'failure' }, 'who follows a deleted topic hears of it')
+  t.equal(newest?.data.value, 'of the new topic', 'a recreated topic is read from its beginning')
+  assertMatch(t, (await gone).at(-1), { event: 'failure' }, 'tailing a deleted topic ends with a failure event')
 })
 
-t.test('a search finds what one sees, and says when it has read all', async (t) => {
+t.test('searches the decoded text, and reports when it has read all records', async (t) => {
   await ask('POST', '/api/topics', { name: 'cities' })
   const stored = [
     '{"city": "\\u6771\\u4eac"}',
@@ -150,14 +152,14 @@ t.test('a search finds what one sees, and says when it has read all', async (t) 
     '{"n": 12}',
   ]
   for (const value of stored) await ask('POST', '/topics/cities/records', value)
-  const found = async (parameters: object): Promise<readonly unknown[]> => {
+  const search = async (parameters: object): Promise<readonly unknown[]> => {
     const query = new URLSearchParams({ until: 'end', ...parameters }).toString()
     return (await lines(`/topics/cities/records?${query}`)).map(({ offset }) => offset)
   }
-  t.strictSame(await found({ search: '東京' }), [0])
-  t.strictSame(await found({ search: 'shop/tea' }), [1])
-  t.strictSame(await found({ search: 'j\u00fcrgen' }), [2], 'the same letter in two spellings')
-  t.strictSame(await found({ where: "n > 5 or city like '%京'" }), [0, 3])
+  t.strictSame(await search({ search: '東京' }), [0])
+  t.strictSame(await search({ search: 'shop/tea' }), [1])
+  t.strictSame(await search({ search: 'j\u00fcrgen' }), [2], 'composed and decomposed letters match')
+  t.strictSame(await search({ where: "n > 5 or city like '%京'" }), [0, 3])
   const bad = await ask('GET', '/topics/cities/records?where=n%20>')
   assertMatch(t, bad, { status: 400, json: { message: /Expected a value/ } })
   const events = await follow('/topics/cities/records?from=beginning&where=m=1', '', ({ data }) => data.done === true)
@@ -165,11 +167,11 @@ t.test('a search finds what one sees, and says when it has read all', async (t) 
     t,
     events.at(-1)?.data,
     { read: 4, found: 0, total: 4, hint: /no record has a value for "m"/ },
-    'also if it goes on',
+    'progress is reported while the stream keeps following',
   )
 })
 
-t.test('long values are cut in lists, and whole at their address', async (t) => {
+t.test('truncates long values in lists, but not in the single-record route', async (t) => {
   const value = 'ü'.repeat(1000)
   assertMatch(t, (await ask('POST', '/topics/cities/records', value)).json, { offset: 4 })
   const [record] = (await page('/api/topics/cities/records?limit=1&cut=101')).records
@@ -179,7 +181,7 @@ t.test('long values are cut in lists, and whole at their address', async (t) => 
     t.equal((await ask('GET', `/api/topics/cities/partitions/${place}`)).status, 404, place)
 })
 
-t.test('misspelt parameters are refused, others change nothing', async (t) => {
+t.test('rejects misspelled parameters and ignores unrelated ones', async (t) => {
   for (const [given, meant] of [
     ['serach=x', 'search'],
     ['offset=3', 'from'],
@@ -195,7 +197,7 @@ t.test('misspelt parameters are refused, others change nothing', async (t) => {
   })
 })
 
-t.test('pages of an allowed origin may ask', async (t) => {
+t.test('accepts requests from an allowed origin', async (t) => {
   const from = (origin: string) => ask('GET', '/api/topics', undefined, { origin })
   const allowed = await from('http://localhost:5173')
   assertMatch(t, allowed, { status: 200, headers: { 'access-control-allow-origin': 'http://localhost:5173' } })

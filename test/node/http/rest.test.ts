@@ -1,4 +1,4 @@
-/** The common REST API for Kafka (v2), as its clients use it. */
+/** Tests the Kafka REST Proxy API (v2) as its clients use it. */
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { until, within } from '../../support/waiting.ts'
@@ -10,7 +10,7 @@ const json = { 'content-type': 'application/vnd.kafka.json.v2+json' }
 const binary = { 'content-type': 'application/vnd.kafka.binary.v2+json' }
 const plain = { 'content-type': 'application/vnd.kafka.v2+json' }
 
-t.test('topics and partitions', async (t) => {
+t.test('describes brokers, topics and partitions', async (t) => {
   t.strictSame((await ask('GET', '/topics')).json, ['orders'])
   t.strictSame((await ask('GET', '/brokers')).json, { brokers: [1] })
   const partition = { partition: 0, leader: 1, replicas: [{ broker: 1, leader: true, in_sync: true }] }
@@ -27,8 +27,8 @@ t.test('topics and partitions', async (t) => {
   assertMatch(t, await ask('GET', '/topics/orders/partitions/7'), { status: 404, json: { error_code: 40402 } })
 })
 
-t.test('produce: JSON as it was typed, base64, errors', async (t) => {
-  // Parsing would round the id, and drop the zero.
+t.test('produces JSON verbatim and base64, and rejects invalid requests', async (t) => {
+  // A round trip through JSON.parse would round the id and drop the trailing zero.
   const records = '{"records": [{"key": "k", "value": {"id": 12345678901234567890, "price": 1.10}, "partition": 0}]}'
   t.strictSame((await ask('POST', '/topics/orders', records, json)).json, {
     offsets: [{ partition: 0, offset: 0, error_code: null, error: null }],
@@ -39,7 +39,7 @@ t.test('produce: JSON as it was typed, base64, errors', async (t) => {
   assertMatch(t, (await ask('POST', '/topics/orders/partitions/1', bytes, binary)).json, {
     offsets: [{ partition: 1, offset: 0 }],
   })
-  const statusOf = async (answer: Promise<Answer>) => (await answer).status
+  const statusOf = async (response: Promise<Answer>) => (await response).status
   t.equal(await statusOf(ask('POST', '/topics/none', bytes, binary)), 404)
   t.equal(await statusOf(ask('POST', '/topics/orders', { records: [] }, json)), 422)
   t.equal(await statusOf(ask('POST', '/topics/orders', { records: [{ value: 'no base64!' }] }, binary)), 422)
@@ -49,7 +49,7 @@ t.test('produce: JSON as it was typed, base64, errors', async (t) => {
   )
 })
 
-t.test('a type that names no format never changes bytes', async (t) => {
+t.test('never guesses whether a string is base64 when the content type has no format', async (t) => {
   await ask('POST', '/api/topics', { name: 'logins' })
   const send = (type: string, record: object) =>
     ask('POST', '/topics/logins', { records: [record] }, { 'content-type': type })
@@ -59,7 +59,10 @@ t.test('a type that names no format never changes bytes', async (t) => {
   for (const type of ['application/json', 'application/x-www-form-urlencoded'])
     assertMatch(t, await send(type, { value: 'Gold' }), {
       status: 415,
-      json: { message: /^Send the header "Content-Type: \S+\.json\.v2\+json" if "Gold" is text, or .*\.binary\.v2/ },
+      json: {
+        message:
+          /^The Content-Type does not specify a format\. Send "Content-Type: \S+\.json\.v2\+json" if "Gold" is text, or .*\.binary\.v2/,
+      },
     })
   assertMatch(t, (await send('Application/VND.Kafka.JSON.v2+json', { value: 'Gold' })).json, {
     offsets: [{ offset: 1 }],
@@ -70,11 +73,11 @@ t.test('a type that names no format never changes bytes', async (t) => {
   })
 })
 
-t.test('a consumer in a group', async (t) => {
-  const wanted = { name: 'c', format: 'json', 'auto.offset.reset': 'earliest', 'auto.commit.enable': 'false' }
-  const created = await ask('POST', '/consumers/g', wanted, plain)
+t.test('consumes and commits as a member of a group', async (t) => {
+  const options = { name: 'c', format: 'json', 'auto.offset.reset': 'earliest', 'auto.commit.enable': 'false' }
+  const created = await ask('POST', '/consumers/g', options, plain)
   t.strictSame(created.json, { instance_id: 'c', base_uri: `${url}/consumers/g/instances/c` })
-  assertMatch(t, await ask('POST', '/consumers/g', wanted, plain), { status: 409, json: { error_code: 40902 } })
+  assertMatch(t, await ask('POST', '/consumers/g', options, plain), { status: 409, json: { error_code: 40902 } })
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/g/instances/c${path}`, body, plain)
   assertMatch(t, await c('GET', '/records'), { status: 409, json: { error_code: 40903 } })
@@ -86,7 +89,10 @@ t.test('a consumer in a group', async (t) => {
     if (text !== '[]') texts.push(text)
   }
   const first = '{"id": 12345678901234567890, "price": 1.10}'
-  t.ok(texts.includes(`[{"topic":"orders","key":"k","value":${first},"partition":0,"offset":0}]`), 'as it was typed')
+  t.ok(
+    texts.includes(`[{"topic":"orders","key":"k","value":${first},"partition":0,"offset":0}]`),
+    'the JSON is returned verbatim',
+  )
   const mismatch = await ask('GET', '/consumers/g/instances/c/records', undefined, {
     accept: 'application/vnd.kafka.binary.v2+json',
   })
@@ -100,7 +106,7 @@ t.test('a consumer in a group', async (t) => {
   assertMatch(t, await c('GET', '/records'), { status: 404, json: { error_code: 40403 } })
 })
 
-t.test('a consumer that chooses its partitions', async (t) => {
+t.test('consumes manually assigned partitions', async (t) => {
   await ask('POST', '/consumers/h', { name: 'c', format: 'binary' }, plain)
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/h/instances/c${path}`, body, plain)
@@ -119,7 +125,7 @@ t.test('a consumer that chooses its partitions', async (t) => {
   await c('DELETE', '')
 })
 
-t.test('a consumer that is deleted while it waits for records', async (t) => {
+t.test('ends a pending poll when its consumer is deleted', async (t) => {
   await ask('POST', '/consumers/w', { name: 'c', 'consumer.request.timeout.ms': 3_600_000 }, plain)
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/w/instances/c${path}`, body, plain)

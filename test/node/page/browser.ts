@@ -1,15 +1,15 @@
-/** A headless Chromium, for tests of the page. */
+/** Starts a headless Chromium for tests of the web UI. */
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { type Browser, chromium } from 'playwright-core'
 
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
-/** The path of an installed Chromium: that in CHROMIUM, or one on the PATH. */
+/** Returns the path of Chromium, from the CHROMIUM variable or the PATH. */
 export function findChromium(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(delimiter)
-  const found = names.flatMap((name) => folders.map((folder) => join(folder, name)))
-  return [process.env['CHROMIUM'] ?? '', ...found].find(isExecutable)
+  const candidates = names.flatMap((name) => folders.map((folder) => join(folder, name)))
+  return [process.env['CHROMIUM'] ?? '', ...candidates].find(isExecutable)
 }
 
 function isExecutable(path: string): boolean {
@@ -21,7 +21,7 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** Starts it without the requests that it sends to its maker. */
+/** Starts Chromium with its background network requests disabled. */
 export function startChromium(executablePath: string): Promise<Browser> {
   return chromium.launch({
     executablePath,

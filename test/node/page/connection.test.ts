@@ -1,4 +1,4 @@
-/** The page's connection leaves a node that hangs, and reads any text. */
+/** The web UI's connection must fail over from a hung node, and must parse events that contain any characters. */
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Worker } from 'node:worker_threads'
@@ -6,7 +6,7 @@ import { build } from 'esbuild'
 import t from 'tap'
 import { until } from '../../support/waiting.ts'
 
-/** What a browser has and Node.js lacks, and a connection that passes on its events. */
+/** A script that stubs the browser globals, opens a connection, and posts its events to the test. */
 const program = `
 import { parentPort, workerData } from 'node:worker_threads'
 import { Connection } from './lib/node/page/live/connection.ts'
@@ -17,7 +17,7 @@ Object.defineProperties(globalThis, {
 new Connection(workerData, (event) => parentPort.postMessage(event), () => undefined).watch({})
 `
 
-t.test('a hung node, and one that sends a separator of lines', async (t) => {
+t.test('fails over from a hung node, and parses an event that contains U+2028', async (t) => {
   const pages: Record<string, string> = {}
   const serve = async (nodeId: number, live: (response: ServerResponse) => void): Promise<string> => {
     const server = createServer((request, response) => {
@@ -41,5 +41,5 @@ t.test('a hung node, and one that sends a separator of lines', async (t) => {
   t.teardown(() => worker.terminate())
   const events: unknown[] = []
   worker.on('message', (event) => events.push(event))
-  t.strictSame(await until('the other node tells something', () => events[0]), { kind: 'failure', data: failure })
+  t.strictSame(await until('the second node sends an event', () => events[0]), { kind: 'failure', data: failure })
 })

@@ -1,4 +1,4 @@
-/** The page in a browser: a failover by click, a reset, texts that look like HTML, and a recording without a server. */
+/** Tests the web UI in a browser: a failover by click, an offset reset, HTML escaping, and offline playback. */
 import { readFile, stat } from 'node:fs/promises'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
@@ -12,81 +12,88 @@ import { removeFolder, samsa, temporaryFolder } from '../../support/node-process
 import { findChromium, startChromium } from './browser.ts'
 
 const chromium = findChromium()
-/** Runs if the page ever takes a text for HTML. */
+/** This changes the title if the web UI ever interprets user data as HTML. */
 const evil = '<script>document.title="taken"</script><img src=x onerror="document.title=\'taken\'">'
 const failoverMs = 2000
 
-t.test('the page', { skip: chromium === undefined && 'there is no Chromium' }, async (t) => {
-  const folder = await temporaryFolder()
-  const dir = ['--dir', join(folder, 'c')]
-  t.teardown(async () => {
-    await samsa(['down', '--wipe', '--grace', '1', ...dir])
-    await removeFolder(folder)
-  })
-  const [up, browser] = await Promise.all([
-    samsa(['up', '--port', String(await freePort()), '--json', ...dir]),
-    startChromium(chromium ?? ''),
-  ])
-  t.teardown(() => browser.close())
-  const { bootstrap, nodes } = JSON.parse(up.stdout) as { bootstrap: string; nodes: { id: number; httpPort: number }[] }
-  const created = await samsa(['topic', 'create', 'a-first', 'orders', '--partitions', '1', ...dir])
-  t.equal(created.code, 0, created.stderr)
-  const stopped = new AbortController()
-  const writing = write(bootstrap, stopped.signal)
-  t.teardown(async () => {
-    stopped.abort()
-    await writing
-  })
-  const committed = commitOne(bootstrap)
+t.test(
+  'shows a failover, escapes user data, and plays a saved recording',
+  { skip: chromium === undefined && 'there is no Chromium' },
+  async (t) => {
+    const folder = await temporaryFolder()
+    const dir = ['--dir', join(folder, 'c')]
+    t.teardown(async () => {
+      await samsa(['down', '--wipe', '--grace', '1', ...dir])
+      await removeFolder(folder)
+    })
+    const [up, browser] = await Promise.all([
+      samsa(['up', '--port', String(await freePort()), '--json', ...dir]),
+      startChromium(chromium ?? ''),
+    ])
+    t.teardown(() => browser.close())
+    const { bootstrap, nodes } = JSON.parse(up.stdout) as {
+      bootstrap: string
+      nodes: { id: number; httpPort: number }[]
+    }
+    const created = await samsa(['topic', 'create', 'a-first', 'orders', '--partitions', '1', ...dir])
+    t.equal(created.code, 0, created.stderr)
+    const stopped = new AbortController()
+    const writing = write(bootstrap, stopped.signal)
+    t.teardown(async () => {
+      stopped.abort()
+      await writing
+    })
+    const committed = commitOne(bootstrap)
 
-  const context = await browser.newContext()
-  context.setDefaultTimeout(20_000)
-  const page = await context.newPage()
-  const errors: string[] = []
-  page.on('pageerror', (error) => errors.push(String(error)))
-  const first = nodes[0]?.httpPort
-  await page.goto(`http://127.0.0.1:${first}/#/live/orders`)
-  const leader = await leaderOn(page)
-  // The node that serves the page is to be the leader.
-  await page.goto(`http://127.0.0.1:${nodes.find(({ id }) => id === leader)?.httpPort}/#/live/orders`)
-  await page.getByText(`Live from node ${leader}`).waitFor()
-  await page.getByRole('button', { name: 'explain' }).click()
-  const times = [await failover(t, page, leader)]
-  await page.getByText(`node ${leader} was fenced`).first().waitFor()
-  await repair(t, page, leader)
-  const second = await leaderOn(page)
-  times.push(await failover(t, page, second))
-  t.comment(`new leader after ${times.map((ms) => `${ms} ms`).join(', ')}`)
-  // One of them, since other tests may take all cores for a while. On a machine with other work, times say nothing.
-  const isBusy = (loadavg()[0] ?? 0) > 3 * availableParallelism()
-  t.ok(isBusy || Math.min(...times) < failoverMs, 'the new leader is there within 2 s')
-  const saved = await save(page, join(folder, 'saved.html'))
-  await page.reload()
-  await unknownEnd(t, page, second)
+    const context = await browser.newContext()
+    context.setDefaultTimeout(20_000)
+    const page = await context.newPage()
+    const errors: string[] = []
+    page.on('pageerror', (error) => errors.push(String(error)))
+    const first = nodes[0]?.httpPort
+    await page.goto(`http://127.0.0.1:${first}/#/live/orders`)
+    const leader = await leaderOn(page)
+    // Use the leader's own web UI, so that killing the leader also tests the UI's failover.
+    await page.goto(`http://127.0.0.1:${nodes.find(({ id }) => id === leader)?.httpPort}/#/live/orders`)
+    await page.getByText(`Live from node ${leader}`).waitFor()
+    await page.getByRole('button', { name: 'explain' }).click()
+    const times = [await failover(t, page, leader)]
+    await page.getByText(`node ${leader} was fenced`).first().waitFor()
+    await repair(t, page, leader)
+    const second = await leaderOn(page)
+    times.push(await failover(t, page, second))
+    t.comment(`new leader after ${times.map((ms) => `${ms} ms`).join(', ')}`)
+    // Only the faster failover must meet the limit, since other tests may hog the cores. Skip it on a busy machine.
+    const isBusy = (loadavg()[0] ?? 0) > 3 * availableParallelism()
+    t.ok(isBusy || Math.min(...times) < failoverMs, 'a new leader is shown within 2 s')
+    const saved = await save(page, join(folder, 'saved.html'))
+    await page.reload()
+    await unknownEnd(t, page, second)
 
-  await committed
-  await resetGroup(t, page)
-  await sendRecord(t, page)
-  await page.getByRole('link', { name: 'Nodes' }).click()
-  await page.getByText('All brokers').waitFor()
-  t.equal(await page.getByText(/, leads/).count(), 0, 'leaders are shown only while their partitions are watched')
-  await page.goBack()
-  await refusedConfig(t, page)
-  t.equal(await page.title(), 'orders – Samsa', 'no text became a program')
-  t.equal(await page.locator('img, body script').count(), 0, 'no text became HTML')
+    await committed
+    await resetGroup(t, page)
+    await sendRecord(t, page)
+    await page.getByRole('link', { name: 'Nodes' }).click()
+    await page.getByText('All brokers').waitFor()
+    t.equal(await page.getByText(/, leads/).count(), 0, 'leader counts are shown only for watched partitions')
+    await page.goBack()
+    await rejectedConfig(t, page)
+    t.equal(await page.title(), 'orders – Samsa', 'no user data ran as script')
+    t.equal(await page.locator('img, body script').count(), 0, 'no user data was rendered as HTML')
 
-  await context.setOffline(true)
-  await playSaved(t, page, saved, leader)
-  t.strictSame(errors, [])
-})
+    await context.setOffline(true)
+    await playSaved(t, page, saved, leader)
+    t.strictSame(errors, [])
+  },
+)
 
-/** Writes all the time, so that there are writes while a leader is killed. */
+/** Produces continuously, so that writes are in flight when a leader is killed. */
 async function write(bootstrap: string, stopped: AbortSignal): Promise<void> {
   await using producer = new Producer({ bootstrapServers: bootstrap })
   while (!stopped.aborted) await producer.send('orders', { key: 'k', value: 'tea' }).catch(() => undefined)
 }
 
-/** A group with a name that is no HTML either. */
+/** Creates a group whose name contains HTML. */
 async function commitOne(bootstrap: string): Promise<void> {
   await using consumer = new Consumer({ bootstrapServers: bootstrap, groupId: evil, topics: ['orders'] })
   for await (const _ of consumer) break
@@ -101,7 +108,7 @@ async function leaderOn(page: Page): Promise<number> {
   return Number(/node (\d+)/.exec(text ?? '')?.[1])
 }
 
-/** Kills the leader on the page, and waits for the next one and for records in it; resolves with the time it took. */
+/** Kills the leader in the web UI and waits for records on its successor. Resolves with the election time. */
 async function failover(t: Test, page: Page, leader: number): Promise<number> {
   const card = page.locator(`[data-node="${leader}"]`)
   const begun = performance.now()
@@ -117,13 +124,13 @@ async function failover(t: Test, page: Page, leader: number): Promise<number> {
   return took
 }
 
-/** A page that opens while a node is down cannot know how far its replica is. */
+/** A web UI that is opened while a node is down must show that node's log end offset as unknown. */
 async function unknownEnd(t: Test, page: Page, down: number): Promise<void> {
   const [ofDown, ofOthers] = [{ hasText: `node ${down}` }, { hasNotText: `node ${down}` }]
   const all = page.locator('[data-partition="orders/0"] .lane')
   await all.filter(ofOthers).locator('.written').nth(1).waitFor()
-  assertMatch(t, await all.filter(ofDown).innerText(), `node ${down} not in sync\nend not known`)
-  t.equal(await all.filter(ofDown).locator('.log.unknown').count(), 1, 'it is not drawn as empty')
+  assertMatch(t, await all.filter(ofDown).innerText(), `node ${down} not in sync\nend unknown`)
+  t.equal(await all.filter(ofDown).locator('.log.unknown').count(), 1, 'the log is not drawn as empty')
 }
 
 async function repair(t: Test, page: Page, id: number): Promise<void> {
@@ -144,11 +151,11 @@ async function save(page: Page, path: string): Promise<string> {
 async function resetGroup(t: Test, page: Page): Promise<void> {
   await page.getByRole('link', { name: 'Groups' }).click()
   await page.getByRole('link', { name: evil }).click()
-  await page.getByText('Reset its offsets').click()
+  await page.getByText('Reset offsets').click()
   await page.getByLabel('To').selectOption('the end')
   await page.getByRole('button', { name: 'Preview' }).click()
   await page.getByRole('button', { name: 'Reset', exact: true }).click()
-  await page.getByText('The offsets are reset.').waitFor()
+  await page.getByText('The offsets have been reset.').waitFor()
   t.pass('the group is reset')
 }
 
@@ -166,13 +173,13 @@ async function sendRecord(t: Test, page: Page): Promise<void> {
   await page.getByText('1 found').waitFor()
   await page.getByTitle('Show the whole record').first().click()
   const texts = await page.getByRole('dialog').locator('pre').allTextContents()
-  t.strictSame(texts, [evil, evil, evil], 'value, key and header are text')
+  t.strictSame(texts, [evil, evil, evil], 'the value, key and header are shown as text')
   await page.keyboard.press('Escape')
   await page.getByRole('dialog').waitFor({ state: 'hidden' })
 }
 
-/** Topic configs are checked, so that the value comes back in a message. */
-async function refusedConfig(t: Test, page: Page): Promise<void> {
+/** Submits an invalid config value, which the error message echoes back. */
+async function rejectedConfig(t: Test, page: Page): Promise<void> {
   await page.getByRole('link', { name: 'Configs' }).click()
   await page.getByLabel('Search configs').fill('cleanup.policy')
   await page.getByRole('button', { name: 'change' }).click()
@@ -181,9 +188,9 @@ async function refusedConfig(t: Test, page: Page): Promise<void> {
   assertMatch(t, await page.getByRole('alert').textContent(), containing(evil))
 }
 
-/** Opens the file from the disk, and goes back to the time before the first kill. */
+/** Opens the saved file from disk, and rewinds to before the first kill. */
 async function playSaved(t: Test, page: Page, path: string, leader: number): Promise<void> {
-  t.ok((await stat(path)).size < 1_000_000, 'it is below 1 MB')
+  t.ok((await stat(path)).size < 1_000_000, 'the file is smaller than 1 MB')
   assertExcludes(t, await readFile(path, 'utf8'), '<img')
   await page.goto(pathToFileURL(path).href)
   const slider = page.getByLabel('Time')
@@ -192,5 +199,5 @@ async function playSaved(t: Test, page: Page, path: string, leader: number): Pro
   await page.getByText(`Node ${leader} is back.`).first().waitFor()
   await page.keyboard.press('Home')
   await page.getByText(`Node ${leader} is back.`).first().waitFor({ state: 'hidden' })
-  t.equal(await leaderOn(page), leader, 'it shows the first leader again')
+  t.equal(await leaderOn(page), leader, 'the recording shows the first leader again')
 }

@@ -1,6 +1,6 @@
-/** What the page makes of the events of `/api/live`: pictures, sentences, and a recording to go back in. */
+/** Tests how the web UI turns `/api/live` events into snapshots, timeline entries and a recording. */
 import t from 'tap'
-import type { PartitionFigures } from '../../../lib/node/http/live/partition-figures.ts'
+import type { PartitionMetrics } from '../../../lib/node/http/live/partition-metrics.ts'
 import type { LiveEvent } from '../../../lib/node/page/live/picture.ts'
 import { silenceOf } from '../../../lib/node/page/live/picture.ts'
 import { Recording } from '../../../lib/node/page/live/recording.ts'
@@ -18,14 +18,14 @@ const cluster = (at: number, down: readonly number[] = []): LiveEvent => ({
   },
 })
 
-const partitions = (at: number, changes: Partial<PartitionFigures>, heardAt = { 1: at, 2: at }): LiveEvent => ({
+const partitions = (at: number, changes: Partial<PartitionMetrics>, heardAt = { 1: at, 2: at }): LiveEvent => ({
   kind: 'partitions',
   data: {
     at,
     heardAt,
     partitions: [0, 1, 2, 3, 4].map((partition) => {
-      const figures = { topic: 'orders', partition, leader: 1, leaderEpoch: 0, replicas: [1, 2], isr: [1, 2] }
-      return { ...figures, highWatermark: 5, ends: { 1: 5, 2: 5 }, readers: {}, ...changes }
+      const metrics = { topic: 'orders', partition, leader: 1, leaderEpoch: 0, replicas: [1, 2], isr: [1, 2] }
+      return { ...metrics, highWatermark: 5, ends: { 1: 5, 2: 5 }, readers: {}, ...changes }
     }),
   },
 })
@@ -49,34 +49,34 @@ function recorded(events: readonly LiveEvent[], maxSize = Infinity): Recording {
 
 const sentences = [
   'Node 1 is no longer in sync with orders/0, orders/1, orders/2 and 2 more.',
-  'Node 2 leads orders/0, orders/1, orders/2 and 2 more now.',
-  'Node 1 is out: it is down, or the controller does not hear it.',
+  'Node 2 now leads orders/0, orders/1, orders/2 and 2 more.',
+  'Node 1 is fenced: it is down or cannot reach the controller.',
   'Node 1 is back.',
   'Node 1 is in sync again with orders/0, orders/1, orders/2 and 2 more.',
 ]
 
-t.test('a failover in sentences, and nothing about what was not known before', async (t) => {
+t.test('describes a failover in the timeline, but not the initial state', async (t) => {
   t.strictSame(
     recorded(failover).moments.map(({ text }) => text),
     sentences,
   )
 })
 
-t.test('without a leader', async (t) => {
+t.test('reports partitions that have lost their leader', async (t) => {
   const { moments } = recorded([partitions(1, {}), partitions(2, { leader: -1 })])
   assertMatch(t, moments, [{ at: 2, tone: 'bad', text: /no leader/ }])
 })
 
-t.test('back in time', async (t) => {
+t.test('returns the snapshot for any recorded time', async (t) => {
   const recording = recorded(failover)
-  t.strictSame(recording.range, { from: 1100, to: 6100 }, 'from the first picture with partitions')
+  t.strictSame(recording.range, { from: 1100, to: 6100 }, 'the range starts at the first snapshot with partitions')
   const leaderAt = (at: number): number | undefined => recording.pictureAt(at).partitions.get('orders/0')?.leader
   t.strictSame([1100, 1999, 2000, 9000].map(leaderAt), [1, 1, 2, 2])
   t.equal(silenceOf(recording.pictureAt(5000), 1), 3900)
   t.equal(silenceOf(recording.pictureAt(5000), 2), undefined)
 })
 
-t.test('a saved recording shows the same', async (t) => {
+t.test('restores the same state from a saved recording', async (t) => {
   const saved = JSON.stringify(recorded(failover).save(Infinity))
   const opened = Recording.open(JSON.parse(saved) as ReturnType<Recording['save']>)
   t.strictSame(opened.picture.partitions, recorded(failover).picture.partitions)
@@ -85,11 +85,15 @@ t.test('a saved recording shows the same', async (t) => {
     sentences,
   )
   const newest = Recording.open(recorded(failover).save(250))
-  t.strictSame(newest.range, { from: 6000, to: 6100 }, 'as much as fits')
-  t.equal(newest.pictureAt(6000).partitions.get('orders/0')?.highWatermark, 8, 'with what was known before')
+  t.strictSame(newest.range, { from: 6000, to: 6100 }, 'only the newest events that fit are saved')
+  t.equal(
+    newest.pictureAt(6000).partitions.get('orders/0')?.highWatermark,
+    8,
+    'the state before those events is included',
+  )
 })
 
-t.test('the history of a partition stands beside the moments, once', async (t) => {
+t.test("merges a partition's history into the timeline without duplicates", async (t) => {
   const history = (at: number, texts: readonly string[]): LiveEvent => {
     const events = texts.map((text, index) => ({ at: 1900 + index, text, style: 'red' as const }))
     return { kind: 'history', data: { at, topic: 'orders', partition: 0, events } }
@@ -100,10 +104,10 @@ t.test('the history of a partition stands beside the moments, once', async (t) =
     { text: 'b' },
     ...sentences.map((text) => ({ text })),
   ])
-  t.equal(recording.range.to, 6100, 'the picture is as old as before')
+  t.equal(recording.range.to, 6100, "fetching the history does not advance the recording's time")
 })
 
-t.test('old events are forgotten, with their moments', async (t) => {
+t.test('evicts old events together with their timeline entries', async (t) => {
   const recording = recorded(failover, 500)
   t.equal(recording.range.to, 6100)
   t.ok(recording.range.from >= 2100)

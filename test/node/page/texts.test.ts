@@ -1,11 +1,11 @@
-/** Texts of the page: a list without records says why, and all can be read in light and in dark. */
+/** Tests the web UI's status messages, its display of binary data, and its contrast in light and dark mode. */
 import { readFile } from 'node:fs/promises'
 import t from 'tap'
 import { statusOf } from '../../../lib/node/page/records/list-status.ts'
 import { lineOf } from '../../../lib/node/page/records/values.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
-t.test('a list of records says what is missing', async (t) => {
+t.test('explains why a record list is empty or incomplete', async (t) => {
   const silent = [2, 5].map((partition) => ({ partition, leader: 2 }))
   t.equal(statusOf({ records: [], silent }, ''), 'Waiting for node 2: records of partitions 2, 5 are missing.')
   assertMatch(
@@ -14,13 +14,13 @@ t.test('a list of records says what is missing', async (t) => {
     /^Waiting for a new leader: records of partition 0 are/,
   )
   t.equal(statusOf({ records: [], silent: [] }, ''), 'No records yet.')
-  t.equal(statusOf({ records: [], silent: [] }, '1000'), 'No records from there on.')
+  t.equal(statusOf({ records: [], silent: [] }, '1000'), 'No records from this position on.')
   t.equal(statusOf({ records: [{}], silent: [] }, ''), '')
 })
 
-t.test('bytes that are no text can be told apart', (t) => {
+t.test('shows binary keys and values in a distinguishable form', (t) => {
   const line = (...bytes: readonly number[]): string => lineOf({ base64: Buffer.from(bytes).toString('base64') })
-  t.equal(line(0, 0, 0, 0, 0, 0, 1, 200), '0x00000000000001c8 (456)', 'a long of Java is no Avro')
+  t.equal(line(0, 0, 0, 0, 0, 0, 1, 200), '0x00000000000001c8 (456)', 'a Java long is not mistaken for Avro')
   t.equal(line(255, 255, 255, 254), '0xfffffffe (-2)')
   t.equal(line(1, 255), '0x01ff')
   t.equal(line(0, 0, 0, 0, 42, 6, ...Buffer.from('tea')), 'Avro, schema 42: ····*·tea')
@@ -30,13 +30,13 @@ t.test('bytes that are no text can be told apart', (t) => {
 
 /** WCAG 2.2, success criterion 1.4.3, level AA, for small text. */
 const leastContrast = 4.5
-/** All texts stand on one of these. */
-const grounds = ['ground', 'card']
+/** The background colours on which text appears. */
+const backgrounds = ['ground', 'card']
 
-t.test('texts have enough contrast', async (t) => {
+t.test('all text colours have enough contrast', async (t) => {
   const css = await readFile('lib/node/page/page.css', 'utf8')
   const all = (pattern: RegExp): readonly (readonly string[])[] =>
-    Array.from(css.matchAll(pattern), ([, ...found]) => found)
+    Array.from(css.matchAll(pattern), ([, ...groups]) => groups)
   const schemes = new Map(
     all(/--([\w-]+): light-dark\((#\w+), (#\w+)\)/g).map(([name, light, dark]) => [name, { light, dark }] as const),
   )
@@ -44,7 +44,7 @@ t.test('texts have enough contrast', async (t) => {
   colors.delete('inherit')
   t.ok(colors.size > 5)
   const low = [...colors].flatMap((value = '') =>
-    grounds.flatMap((ground) =>
+    backgrounds.flatMap((ground) =>
       (['light', 'dark'] as const).flatMap((scheme) => {
         const text = schemes.get(/^var\(--(.+)\)$/.exec(value)?.[1])?.[scheme]
         const ratio = contrast(text, schemes.get(ground)?.[scheme])
@@ -54,10 +54,10 @@ t.test('texts have enough contrast', async (t) => {
   )
   t.strictSame(low, [])
   const faded = all(/([^{}]+)\{[^{}]*opacity: 0?\./g).map(([selector]) => selector?.trim())
-  t.strictSame(faded, ['button:disabled', '.lane.out .log'], 'only buttons without a use and bars without a text fade')
+  t.strictSame(faded, ['button:disabled', '.lane.out .log'], 'only disabled buttons and bars without text are faded')
 })
 
-/** From 1 to 21; NaN for a colour that is not known. */
+/** Returns the contrast ratio from 1 to 21, or NaN for an unknown colour. */
 function contrast(one: string | undefined, other: string | undefined): number {
   const [dark = 0, light = 0] = [luminance(one), luminance(other)].sort((a, b) => a - b)
   return (light + 0.05) / (dark + 0.05)
@@ -66,8 +66,8 @@ function contrast(one: string | undefined, other: string | undefined): number {
 /** Relative luminance of "#abc" or "#aabbcc", as WCAG defines it. */
 function luminance(color = ''): number {
   const digits = color.length === 4 ? color.replaceAll(/\w/g, '$&$&') : color
-  const [red = NaN, green = NaN, blue = NaN] = [1, 3, 5].map((at) => {
-    const part = parseInt(digits.slice(at, at + 2), 16) / 255
+  const [red = NaN, green = NaN, blue = NaN] = [1, 3, 5].map((index) => {
+    const part = parseInt(digits.slice(index, index + 2), 16) / 255
     return part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4
   })
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue

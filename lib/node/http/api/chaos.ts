@@ -1,6 +1,6 @@
 /**
- * Faults by a click. The node runs the command that a person would type in a terminal. Only for pages that a node of
- * this cluster has served: their token is in `/api/session`, which other sites cannot read.
+ * Fault injection from the web UI. The node runs the same `samsa chaos` command that a user would type. Requests need
+ * the token from `/api/session`, which pages of other sites cannot read.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { Hono } from 'hono'
@@ -26,33 +26,41 @@ const command = v.variant('action', [
   }),
 ])
 
-/** The words after `samsa chaos`. */
-export function chaosWords(wanted: v.InferOutput<typeof command>): readonly string[] {
-  const words = [wanted.action, ...wanted.nodes.map(String)]
-  if ('delayMs' in wanted && wanted.delayMs !== undefined) words.push('--delay', `${wanted.delayMs}ms`)
-  if ('lossPercent' in wanted && wanted.lossPercent !== undefined) words.push('--loss', `${wanted.lossPercent}%`)
-  // The page sees for itself when the node is ready.
-  if (wanted.action === 'start') words.push('--no-wait')
+/** Converts a request to the arguments of `samsa chaos`. */
+export function chaosArguments(request: v.InferOutput<typeof command>): readonly string[] {
+  const words = [request.action, ...request.nodes.map(String)]
+  if ('delayMs' in request && request.delayMs !== undefined) words.push('--delay', `${request.delayMs}ms`)
+  if ('lossPercent' in request && request.lossPercent !== undefined) words.push('--loss', `${request.lossPercent}%`)
+  // Do not wait, because the web UI shows when the node is ready.
+  if (request.action === 'start') words.push('--no-wait')
   return words
 }
 
-/** The routes; `token` must not be guessed. */
+/** Creates the `/session` and `/chaos` routes. `token` must be unguessable. */
 export function chaosRoutes({ node }: HttpOptions, token: string): Hono {
   const routes = new Hono()
   routes.get('/session', (context) =>
     context.json({
       nodeId: node?.nodeId ?? null,
-      /** null: this cluster takes no faults. */
+      /** null if fault injection is disabled. */
       token: node?.chaos === undefined ? null : token,
       pages: Object.fromEntries(node?.pages() ?? []),
     }),
   )
   routes.post('/chaos', async (context) => {
     if (node?.chaos === undefined)
-      throw new HttpFailure(403, 'FORBIDDEN', 'Faults need chaos.enabled and a cluster of "samsa up".')
+      throw new HttpFailure(
+        403,
+        'FORBIDDEN',
+        'Fault injection needs chaos.enabled and a cluster started with "samsa up".',
+      )
     if (!isSame(context.req.header('samsa-token') ?? '', token))
-      throw new HttpFailure(403, 'FORBIDDEN', 'The Samsa-Token header is missing or outdated: read /api/session.')
-    const { exitCode, output } = await node.chaos(chaosWords(await body(context, command)))
+      throw new HttpFailure(
+        403,
+        'FORBIDDEN',
+        'The Samsa-Token header is missing or outdated. Get the current token from /api/session.',
+      )
+    const { exitCode, output } = await node.chaos(chaosArguments(await body(context, command)))
     if (exitCode !== 0) throw new HttpFailure(409, 'CHAOS_FAILED', output)
     return context.json({ output })
   })
@@ -60,6 +68,6 @@ export function chaosRoutes({ node }: HttpOptions, token: string): Hono {
 }
 
 function isSame(given: string, token: string): boolean {
-  const [one, other] = [Buffer.from(given), Buffer.from(token)]
-  return one.length === other.length && timingSafeEqual(one, other)
+  const [actual, expected] = [Buffer.from(given), Buffer.from(token)]
+  return actual.length === expected.length && timingSafeEqual(actual, expected)
 }

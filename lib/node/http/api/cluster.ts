@@ -1,4 +1,4 @@
-/** The cluster, its nodes and its quorum; and who serves this page. */
+/** `/api/cluster`: the cluster's nodes and its controller quorum. */
 import { Hono } from 'hono'
 import { describeFaults } from '../../../client/admin/faults.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
@@ -9,10 +9,10 @@ import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { ChaosNews, HttpOptions } from '../ports.ts'
 
-/** How long a node may take to list its faults. */
+/** The timeout for asking a node for its injected faults. */
 const faultsMs = 300
 
-/** How long an election may delay the rest of the view. */
+/** The timeout for describing the quorum, so that an election does not delay the rest of the response. */
 const quorumMs = 500
 
 /** A broker. */
@@ -21,23 +21,23 @@ export interface NodeView {
   readonly host: string
   readonly port: number
   readonly rack: string | null
-  /** Down, or not in contact with the controller. */
+  /** Whether the broker is fenced, because it is down or has lost contact with the controller. */
   readonly fenced: boolean
-  /** Its page; null if it has none. */
+  /** The URL of the node's web UI, or null if it has none. */
   readonly page: string | null
   /** Injected faults. */
   readonly faults: readonly Fault[]
 }
 
-/** The cluster at one moment. */
+/** A snapshot of the cluster's state. */
 export interface ClusterView {
-  /** Wall clock of the server. */
+  /** The server's wall-clock time. */
   readonly at: number
   readonly clusterId: string | null
   readonly nodes: readonly NodeView[]
-  /** null without a chaos run lately. */
+  /** The status of `samsa chaos run`, or null if there has been no recent run. */
   readonly chaosRun?: ChaosNews | null
-  /** null if the cluster does not describe it, as with ZooKeeper. */
+  /** The controller quorum, or null if the cluster cannot describe it, as with ZooKeeper. */
   readonly quorum:
     | (Pick<QuorumDescription, 'leaderId' | 'leaderEpoch' | 'highWatermark'> & {
         readonly voters: readonly QuorumReplica[]
@@ -46,29 +46,29 @@ export interface ClusterView {
     | null
 }
 
-/** Reads the cluster. Throws AnswerError and ClientError. */
+/** Reads the cluster's state. Throws AnswerError and ClientError. */
 export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<ClusterView> {
   const { cluster } = kafka
   const [{ clusterId, brokers }, quorum] = await Promise.all([
-    kafka.soon(() => describeCluster(cluster, timeoutMs)),
-    kafka.soon(() => describeQuorum(cluster, quorumMs)).catch(() => undefined),
+    kafka.hedged(() => describeCluster(cluster, timeoutMs)),
+    kafka.hedged(() => describeQuorum(cluster, quorumMs)).catch(() => undefined),
   ])
   const pages = node?.pages()
   const faults =
     node?.chaos === undefined
       ? []
-      : await Promise.all(brokers.map(async ({ id, fenced }) => (fenced ? [] : faultsOf(cluster, id))))
+      : await Promise.all(brokers.map(async ({ id, fenced }) => (fenced ? [] : fetchFaults(cluster, id))))
   return {
-    at: kafka.ports.clock.now(),
+    at: kafka.deps.clock.now(),
     clusterId,
-    nodes: brokers.map(({ id, host, port, rack, fenced }, at) => ({
+    nodes: brokers.map(({ id, host, port, rack, fenced }, index) => ({
       id,
       host,
       port,
       rack,
       fenced,
       page: pages?.get(id) ?? null,
-      faults: faults[at] ?? [],
+      faults: faults[index] ?? [],
     })),
     chaosRun: (await node?.chaosNews()) ?? null,
     quorum:
@@ -84,12 +84,12 @@ export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<
   }
 }
 
-/** Empty for a node that does not answer: it hangs, and that is the fault to show. */
-async function faultsOf(cluster: Cluster, id: NodeId): Promise<readonly Fault[]> {
+/** Returns a node's injected faults, or none if it does not respond. The web UI shows such a node as unresponsive. */
+async function fetchFaults(cluster: Cluster, id: NodeId): Promise<readonly Fault[]> {
   return Promise.race([describeFaults(cluster, id).catch(() => []), cluster.delay(faultsMs).then(() => [])])
 }
 
-/** The routes. */
+/** Creates the `/cluster` route. */
 export function clusterRoutes(options: HttpOptions, kafka: Kafka): Hono {
   const routes = new Hono()
   routes.get('/cluster', async (context) => context.json(await clusterView(options, kafka)))

@@ -1,4 +1,4 @@
-/** Groups: list, lag by partition and member, reset with a preview, delete. */
+/** `/api/groups`: lists consumer groups, reports their lag, resets their offsets and deletes them. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { throwError } from '../../../client/admin/changes.ts'
@@ -29,21 +29,21 @@ const target = v.variant('kind', [
 ])
 const reset = v.strictObject({
   to: target,
-  /** By default all topics with committed offsets. */
+  /** The topic to reset. The default is all topics with committed offsets. */
   topic: v.optional(v.string()),
   partitions: v.optional(v.array(whole(0))),
   execute: v.optional(v.boolean(), false),
 })
 
-/** The routes. */
+/** Creates the consumer group routes. */
 export function groupRoutes(kafka: Kafka): Hono {
   const routes = new Hono()
   routes.get('/groups', async (context) =>
-    context.json({ at: kafka.ports.clock.now(), groups: await listGroups(kafka.cluster, timeoutMs) }),
+    context.json({ at: kafka.deps.clock.now(), groups: await listGroups(kafka.cluster, timeoutMs) }),
   )
   const times = new UnreadTimes(kafka)
   routes.get('/lags', async (context) =>
-    context.json({ at: kafka.ports.clock.now(), groups: await readLags(kafka, times) }),
+    context.json({ at: kafka.deps.clock.now(), groups: await readLags(kafka, times) }),
   )
   routes.get('/groups/:group/explanation', async (context) =>
     context.json({ findings: await explainGroup(kafka.cluster, context.req.param('group'), timeoutMs) }),
@@ -57,13 +57,13 @@ export function groupRoutes(kafka: Kafka): Hono {
   })
   routes.post('/groups/:group/reset', async (context) => {
     const groupId = context.req.param('group')
-    const wanted = await body(context, reset)
+    const request = await body(context, reset)
     const coordinator = new GroupCoordinator(kafka.cluster, groupId)
     const [members, offsets] = await Promise.all([
       memberCount(kafka, groupId),
-      planned(kafka, coordinator, wanted.to, wanted),
+      planReset(kafka, coordinator, request.to, request),
     ])
-    if (wanted.execute) {
+    if (request.execute) {
       if (members > 0)
         throw new HttpFailure(
           409,
@@ -73,7 +73,7 @@ export function groupRoutes(kafka: Kafka): Hono {
       const changed = offsets.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
       throwError(await commitOffsets(coordinator, changed, timeoutMs))
     }
-    return context.json({ group: groupId, executed: wanted.execute, members, offsets })
+    return context.json({ group: groupId, executed: request.execute, members, offsets })
   })
   return routes
 }
@@ -87,7 +87,7 @@ async function memberCount({ cluster }: Kafka, groupId: string): Promise<number>
   }
 }
 
-async function planned(
+async function planReset(
   { cluster }: Kafka,
   coordinator: GroupCoordinator,
   to: UniformTarget,
@@ -101,8 +101,10 @@ async function planned(
   }
   if (named.length === 0)
     throw new HttpFailure(404, 'GROUP_ID_NOT_FOUND', `Group "${coordinator.groupId}" has no offsets.`)
-  const plan = (await currentOffsets(cluster, named, committed, to, timeoutMs)).map((each) => planOffset(to, each))
-  const problem = plan.find((each) => typeof each === 'string')
+  const plan = (await currentOffsets(cluster, named, committed, to, timeoutMs)).map((current) =>
+    planOffset(to, current),
+  )
+  const problem = plan.find((entry) => typeof entry === 'string')
   if (problem !== undefined) throw new HttpFailure(409, 'INVALID_REQUEST', problem)
-  return plan.filter((each) => typeof each !== 'string')
+  return plan.filter((entry) => typeof entry !== 'string')
 }

@@ -1,6 +1,7 @@
 /**
- * `/topics/TOPIC/records`: follows or searches a topic, as lines of JSON or server-sent events; and takes a record,
- * whose value is the body. The id of an event says where to go on, so a browser that connects again misses nothing.
+ * `/topics/TOPIC/records`. GET tails or searches a topic, as JSON lines or server-sent events. POST produces one record
+ * with the request body as its value. Each event id encodes the read position, so a browser that reconnects misses
+ * nothing.
  */
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
@@ -14,9 +15,9 @@ import { cutRecordJson } from '../records/cut.ts'
 import { followRecords } from '../records/following.ts'
 import { positionsAround, positionsText } from '../records/positions.ts'
 import { Progress } from '../records/progress.ts'
-import { checkPartition, only, rangesAfter, rangesOf, readApart, startAt } from '../records/reading.ts'
-import { conditionOf, recordFilter, type SearchPlace } from '../records/search.ts'
-import { eventText, eventType, streamed, type StreamPorts } from '../stream.ts'
+import { checkPartition, only, rangesAfter, rangesOf, readOnOwnClient, startAt } from '../records/reading.ts'
+import { conditionOf, recordFilter, type SearchField } from '../records/search.ts'
+import { eventText, eventType, streamed, type StreamDeps } from '../stream.ts'
 
 const partition = v.optional(numberText(0, 1_000_000))
 const streaming = v.object({
@@ -30,10 +31,12 @@ const streaming = v.object({
   limit: v.optional(numberText(1)),
   cut: v.optional(numberText(1)),
 })
-type Wanted = v.InferOutput<typeof streaming>
+type StreamParams = v.InferOutput<typeof streaming>
 
-/** What other tools call these parameters. They were ignored, so the answer was another than the one that was meant. */
-export const otherNames: Readonly<Record<string, string>> = {
+/**
+ * Names that other tools use for these parameters. They are rejected, because ignoring them would give a wrong result.
+ */
+export const foreignNames: Readonly<Record<string, string>> = {
   offset: 'from',
   since: 'from',
   start: 'from',
@@ -48,23 +51,23 @@ export const otherNames: Readonly<Record<string, string>> = {
   n: 'limit',
 }
 
-/** The id behind the last event: there is nothing to go on with. */
+/** The id of the final event. A client that reconnects with it has nothing left to read. */
 const endId = 'end'
-/** Time without a pause for others. */
+/** The maximum time spent filtering records before yielding to the event loop. */
 const sliceMs: Millis = 10
 
-/** The routes. */
-export function recordStreamRoutes(kafka: Kafka, streams: StreamPorts): Hono {
+/** Creates the routes for streaming and producing records. */
+export function recordStreamRoutes(kafka: Kafka, streams: StreamDeps): Hono {
   const routes = new Hono()
   routes.get('/topics/:topic/records', async (context) => {
-    const wanted = query(context, streaming, otherNames)
+    const params = query(context, streaming, foreignNames)
     const resumed = context.req.header('last-event-id')
-    // This status keeps a browser from connecting again.
+    // Status 204 tells an EventSource not to reconnect.
     if (resumed === endId || resumed?.endsWith(':0') === true) return context.body(null, 204)
     try {
-      return await streamRecords(kafka, streams, context, resumed === undefined ? wanted : resumedWith(wanted, resumed))
+      return await streamRecords(kafka, streams, context, resumed === undefined ? params : resumedWith(params, resumed))
     } catch (error) {
-      // A browser that gets another status than 200 never tries again.
+      // An EventSource never retries after a status other than 200, so report a transient error inside the stream.
       if (resumed === undefined || !isTransient(error)) throw error
       context.header('Content-Type', eventType)
       return streamed(context, streams, () => {
@@ -73,48 +76,48 @@ export function recordStreamRoutes(kafka: Kafka, streams: StreamPorts): Hono {
     }
   })
   routes.post('/topics/:topic/records', async (context) => {
-    const wanted = query(context, v.object({ partition, key: v.optional(v.string()) }))
+    const params = query(context, v.object({ partition, key: v.optional(v.string()) }))
     const record = {
-      key: wanted.key === undefined ? null : Buffer.from(wanted.key),
+      key: params.key === undefined ? null : Buffer.from(params.key),
       value: await bodyBytes(context),
-      ...(wanted.partition === undefined ? {} : { partition: wanted.partition }),
+      ...(params.partition === undefined ? {} : { partition: params.partition }),
     }
     return context.json(await kafka.producer.send(context.req.param('topic'), record), 201)
   })
   return routes
 }
 
-/** Ids are `POSITIONS`, or `POSITIONS:LEFT` with a limit. */
-function resumedWith(wanted: Wanted, id: string): Wanted {
+/** Applies a Last-Event-ID, which is `POSITIONS`, or `POSITIONS:REMAINING` if the request has a limit. */
+function resumedWith(params: StreamParams, id: string): StreamParams {
   const [after = '', left] = id.split(':')
-  return { ...wanted, after, limit: left === undefined ? wanted.limit : Number(left) }
+  return { ...params, after, limit: left === undefined ? params.limit : Number(left) }
 }
 
 async function streamRecords(
   kafka: Kafka,
-  streams: StreamPorts,
+  streams: StreamDeps,
   context: Context,
-  { until, limit = Infinity, cut, ...wanted }: Wanted,
+  { until, limit = Infinity, cut, ...params }: StreamParams,
 ): Promise<Response> {
   const topic = context.req.param('topic') ?? ''
-  const { clock } = kafka.ports
-  const start = startAt(wanted.from ?? (until === 'end' ? 'beginning' : 'end'), clock.now())
-  const condition = wanted.where === undefined ? undefined : conditionOf(wanted.where, topic, clock.now())
-  const hasText = recordFilter(wanted.search, wanted.in.split(',') as SearchPlace[])
+  const { clock } = kafka.deps
+  const start = startAt(params.from ?? (until === 'end' ? 'beginning' : 'end'), clock.now())
+  const condition = params.where === undefined ? undefined : conditionOf(params.where, topic, clock.now())
+  const hasText = recordFilter(params.search, params.in.split(',') as SearchField[])
   const isMatch = (record: ConsumedRecord, chunk: RecordChunk): boolean =>
     hasText(record, chunk) && condition?.isMet(record, chunk) !== false
-  const whole = await rangesOf(kafka, topic, only(wanted.partition))
-  checkPartition(topic, wanted.partition, whole)
+  const whole = await rangesOf(kafka, topic, only(params.partition))
+  checkPartition(topic, params.partition, whole)
   const ranges =
-    wanted.after === undefined
+    params.after === undefined
       ? await rangesFrom(kafka.cluster, whole.ranges, start, timeoutMs)
-      : rangesAfter(whole, wanted.after)
+      : rangesAfter(whole, params.after)
   const hasEvents = context.req.header('accept')?.includes(eventType) === true
   context.header('Content-Type', hasEvents ? eventType : 'application/x-ndjson')
   return streamed(context, streams, async (write, ended) => {
     const positions = new Map<number, Offset | null>([
-      ...whole.silent.map((each) => [each.partition, null] as const),
-      ...ranges.map((each) => [each.partition, each.from] as const),
+      ...whole.silent.map((unavailable) => [unavailable.partition, null] as const),
+      ...ranges.map((range) => [range.partition, range.from] as const),
     ])
     const progress = new Progress(clock, hasEvents ? write : undefined, ranges, () => condition?.hint())
     let left = limit
@@ -122,38 +125,38 @@ async function streamRecords(
     await progress.begin(positionsText(whole.topicId, positions) + suffix())
     const chunks =
       until === 'end'
-        ? readApart(kafka, ranges, false, ended)
-        : followRecords(kafka, { topic, partition: wanted.partition, start, silent: whole.silent }, positions, ended)
+        ? readOnOwnClient(kafka, ranges, false, ended)
+        : followRecords(kafka, { topic, partition: params.partition, start, silent: whole.silent }, positions, ended)
     for await (const chunk of chunks) {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)
-      const found = (await matching(kafka, chunk, isMatch)).slice(0, left)
-      const texts = found.map((record) => {
+      const matches = (await matching(kafka, chunk, isMatch)).slice(0, left)
+      const texts = matches.map((record) => {
         left--
         const json = cutRecordJson(topic, chunk.partition, record, cut)
         return hasEvents ? eventText(undefined, json, idAt(record.offset + 1) + suffix()) : `${JSON.stringify(json)}\n`
       })
       if (texts.length > 0) await write(texts.join(''))
       positions.set(chunk.partition, chunk.nextOffset)
-      await progress.add(chunk, found.length, positionsText(whole.topicId, positions) + suffix())
+      await progress.add(chunk, matches.length, positionsText(whole.topicId, positions) + suffix())
       if (left === 0) break
     }
     if (!ended.aborted) await progress.finish(endId)
   })
 }
 
-/** The records that are wanted. A batch may have very many. */
+/** Returns the records of a chunk that match. It yields to the event loop, because a batch may be very large. */
 async function matching(
-  { ports: { clock } }: Kafka,
+  { deps: { clock } }: Kafka,
   chunk: RecordChunk,
   isMatch: (record: ConsumedRecord, chunk: RecordChunk) => boolean,
 ): Promise<readonly ConsumedRecord[]> {
-  const found: ConsumedRecord[] = []
+  const matches: ConsumedRecord[] = []
   let pausedAt = clock.monotonic()
   for (const record of chunk.records) {
-    if (isMatch(record, chunk)) found.push(record)
+    if (isMatch(record, chunk)) matches.push(record)
     if (clock.monotonic() - pausedAt < sliceMs) continue
     await new Promise<void>((resolve) => void clock.after(0, resolve))
     pausedAt = clock.monotonic()
   }
-  return found
+  return matches
 }

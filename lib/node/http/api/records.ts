@@ -1,4 +1,4 @@
-/** Records of a topic in pages, one record, and one to send. */
+/** `/api/topics/TOPIC/records`: lists records page by page, reads a single record, and produces a record. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { bytesOfJson, recordJson, type RecordJson } from '../../../client/consumer/record-json.ts'
@@ -9,12 +9,12 @@ import { HttpFailure } from '../failure.ts'
 import { body, query, whole } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { listing, listRecords } from '../records/listing.ts'
-import { checkPartition, only, rangesOf, readApart } from '../records/reading.ts'
-import { otherNames } from './record-stream.ts'
+import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
+import { foreignNames } from './record-stream.ts'
 
 const bytes = v.union(
   [v.null(), v.string(), v.strictObject({ base64: v.pipe(v.string(), v.base64('Expected base64.')) })],
-  'Expected text, null or {"base64": "…"}.',
+  'Expected a string, null or {"base64": "…"}.',
 )
 const newRecord = v.strictObject({
   key: v.optional(bytes, null),
@@ -24,25 +24,25 @@ const newRecord = v.strictObject({
   timestamp: v.optional(whole(0)),
 })
 
-/** The routes below `/api`. */
+/** Creates the record routes under `/api`. */
 export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   const routes = new Hono()
   routes.get('/topics/:topic/records', async (context) => {
-    const wanted = query(context, listing, otherNames)
-    return context.json(await listRecords(kafka, context.req.param('topic'), wanted, stopped))
+    const params = query(context, listing, foreignNames)
+    return context.json(await listRecords(kafka, context.req.param('topic'), params, stopped))
   })
   routes.get('/topics/:topic/partitions/:partition{[0-9]{1,7}}/records/:offset{[0-9]{1,16}}', async (context) => {
     const { topic, partition, offset } = context.req.param()
     return context.json(await oneRecord(kafka, topic, Number(partition), Number(offset), stopped))
   })
   routes.post('/topics/:topic/records', async (context) => {
-    const { key, value, headers, ...place } = await body(context, newRecord)
+    const { key, value, headers, ...options } = await body(context, newRecord)
     const record = {
       key: bytesOfJson(key),
       value: bytesOfJson(value),
-      headers: headers.map((each) => ({ key: each.key, value: bytesOfJson(each.value) })),
-      ...(place.partition === undefined ? {} : { partition: place.partition }),
-      ...(place.timestamp === undefined ? {} : { timestamp: place.timestamp }),
+      headers: headers.map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
+      ...(options.partition === undefined ? {} : { partition: options.partition }),
+      ...(options.timestamp === undefined ? {} : { timestamp: options.timestamp }),
     } satisfies ProducerRecord
     return context.json(await kafka.producer.send(context.req.param('topic'), record), 201)
   })
@@ -56,21 +56,21 @@ async function oneRecord(
   offset: Offset,
   stopped: AbortSignal,
 ): Promise<RecordJson> {
-  const found = await rangesOf(kafka, topic, only(partition))
-  checkPartition(topic, partition, found)
+  const topicRanges = await rangesOf(kafka, topic, only(partition))
+  checkPartition(topic, partition, topicRanges)
   const range = { topic, partition, from: offset, to: offset + 1 }
-  const [known] = found.ranges
-  if (known === undefined)
-    throw new HttpFailure(503, 'LEADER_NOT_AVAILABLE', `The leader of partition ${partition} does not answer.`)
-  if (known.from <= offset && offset < known.to)
-    for await (const { records } of readApart(kafka, [range], false, stopped))
+  const [available] = topicRanges.ranges
+  if (available === undefined)
+    throw new HttpFailure(503, 'LEADER_NOT_AVAILABLE', `The leader of partition ${partition} is not responding.`)
+  if (available.from <= offset && offset < available.to)
+    for await (const { records } of readOnOwnClient(kafka, [range], false, stopped))
       for (const record of records) return recordJson(topic, partition, record)
-  const text = `Partition ${partition} has no record at offset ${offset}: ${absence(known, offset)}.`
+  const text = `Partition ${partition} has no record at offset ${offset}: ${explainMissingOffset(available, offset)}.`
   throw new HttpFailure(404, 'OFFSET_OUT_OF_RANGE', text)
 }
 
-function absence({ from, to }: Range, offset: Offset): string {
-  if (from === to) return 'it is empty'
-  if (offset < from) return `it begins at ${from}`
-  return offset >= to ? `it ends at ${to - 1}` : 'compaction has removed it, or it is the marker of a transaction'
+function explainMissingOffset({ from, to }: Range, offset: Offset): string {
+  if (from === to) return 'the partition is empty'
+  if (offset < from) return `the first offset is ${from}`
+  return offset >= to ? `the last offset is ${to - 1}` : 'it was removed by compaction, or is a transaction marker'
 }

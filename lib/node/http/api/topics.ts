@@ -1,4 +1,4 @@
-/** Topics: list, describe, create, change, delete, sizes. */
+/** `/api/topics`: lists, describes, creates, alters and deletes topics. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { plainConfigs } from '../../../common/config-value.ts'
@@ -15,22 +15,22 @@ import type { Timestamp } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { TopicUsage } from '../live/topic-figures.ts'
+import { TopicUsage } from '../live/topic-usage.ts'
 import type { Topology } from '../live/topology.ts'
 
-/** A topic in a list. */
+/** A topic's entry in the topic list. */
 export interface TopicSummary {
   readonly name: string
   readonly internal: boolean
   readonly partitions: number
   readonly replicas: number
-  /** Partitions with fewer in-sync replicas than replicas. */
+  /** The number of partitions that have fewer in-sync replicas than replicas. */
   readonly underReplicated: number
-  /** Partitions without a leader. */
+  /** The number of partitions without a leader. */
   readonly offline: number
 }
 
-/** Sums up a topic. */
+/** Summarizes a topic for the topic list. */
 export function summaryOf({ name, internal, partitions }: TopicDescription): TopicSummary {
   return {
     name,
@@ -51,31 +51,31 @@ const newTopic = v.strictObject({
 })
 const topicChange = v.strictObject({ partitions: v.optional(whole(1, 100_000)), configs: v.optional(configs) })
 
-/** The routes. */
+/** Creates the topic routes. */
 export function topicRoutes(kafka: Kafka, topology: Topology): Hono {
   const routes = new Hono()
   routes.get('/topics', async (context) => {
     const topics = Array.from((await topology.topics()).values(), summaryOf)
-    return context.json({ at: kafka.ports.clock.now(), topics: topics.sort(byName) })
+    return context.json({ at: kafka.deps.clock.now(), topics: topics.sort(byName) })
   })
   const usage = new TopicUsage(kafka, topology)
-  routes.get('/usage', async (context) => context.json({ at: kafka.ports.clock.now(), topics: await usage.figures() }))
+  routes.get('/usage', async (context) => context.json({ at: kafka.deps.clock.now(), topics: await usage.metrics() }))
   routes.post('/topics', async (context) => {
-    const { name, partitions = -1, replicationFactor = -1, configs: wanted } = await body(context, newTopic)
-    const topic = { name, partitions, replicationFactor, configs: plainConfigs(wanted) }
+    const { name, partitions = -1, replicationFactor = -1, configs: requested } = await body(context, newTopic)
+    const topic = { name, partitions, replicationFactor, configs: plainConfigs(requested) }
     return context.json(only(await createTopics(kafka.cluster, [topic], timeoutMs)), 201)
   })
   routes.get('/topics/:topic', async (context) => context.json(await describe(kafka, context.req.param('topic'))))
   routes.get('/topics/:topic/partitions/:partition{[0-9]{1,9}}/history', async (context) => {
     const { topic, partition } = context.req.param()
-    return context.json(await historyOf(kafka, topic, Number(partition)))
+    return context.json(await fetchHistory(kafka, topic, Number(partition)))
   })
   routes.patch('/topics/:topic', async (context) => {
     const name = context.req.param('topic')
     const change = await body(context, topicChange)
     const changes = Object.entries(plainConfigs(change.configs ?? {})).map(([key, value]) => ({ name: key, value }))
     const resource = { type: 'topic', name } as const
-    // An invalid config must not leave the topic half changed.
+    // Validate the configs first, so that an invalid one does not leave the topic partly changed.
     if (changes.length > 0) await alterConfigs(kafka.cluster, resource, changes, timeoutMs, true)
     if (change.partitions !== undefined)
       only(await createPartitions(kafka.cluster, [{ name, count: change.partitions }], timeoutMs))
@@ -87,20 +87,24 @@ export function topicRoutes(kafka: Kafka, topology: Topology): Hono {
     return context.body(null, 204)
   })
   routes.delete('/topics/:topic/records', async (context) => {
-    await empty(kafka, context.req.param('topic'))
+    await deleteAllRecords(kafka, context.req.param('topic'))
     return context.body(null, 204)
   })
   return routes
 }
 
-/** Throws HttpFailure, AnswerError and ClientError. */
-async function empty({ cluster }: Kafka, topic: string): Promise<void> {
+/** Deletes all records of a topic. Throws HttpFailure, AnswerError and ClientError. */
+async function deleteAllRecords({ cluster }: Kafka, topic: string): Promise<void> {
   try {
     await emptyTopic(cluster, topic, timeoutMs)
   } catch (error) {
     if (!(error instanceof AnswerError) || error.error !== 'POLICY_VIOLATION') throw error
     const advice = 'set its cleanup.policy to "compact,delete" first.'
-    throw new HttpFailure(409, error.error, `Topic "${topic}" is compacted, which keeps its records: ${advice}`)
+    throw new HttpFailure(
+      409,
+      error.error,
+      `Cannot delete the records of "${topic}" because the topic is compacted: ${advice}`,
+    )
   }
 }
 
@@ -108,13 +112,13 @@ function byName(a: { readonly name: string }, b: { readonly name: string }): num
   return a.name < b.name ? -1 : 1
 }
 
-/** The result for the one item of a request. Throws AnswerError. */
+/** Returns the result of a request with a single item, or throws its error. */
 function only<T>([outcome]: readonly Outcome<T>[]): T {
   if (outcome?.error !== undefined) throw outcome.error
   return outcome?.result as T
 }
 
-/** A topic with its offsets, and the size of each replica; null where a node does not answer. */
+/** Describes a topic with its offsets and replica sizes. A value is null if its node does not respond. */
 async function describe({ cluster }: Kafka, name: string) {
   const [topic] = await describeTopics(cluster, [name], timeoutMs)
   if (topic === undefined || topic.error !== 'NONE')
@@ -122,25 +126,25 @@ async function describe({ cluster }: Kafka, name: string) {
   const named = topic.partitions.map(({ partition }) => ({ topic: name, partition }))
   const nodes = [...new Set(topic.partitions.flatMap(({ replicas }) => replicas))]
   const [bounds, configs, ...sizes] = await Promise.all([
-    partitionBounds(cluster, named, answerMs),
-    describeTopicsConfigs(cluster, [name], ['cleanup.policy'], answerMs).catch(() => undefined),
-    ...nodes.map((id) => replicaSizes(cluster, id, named, answerMs).catch(() => [])),
+    partitionBounds(cluster, named, detailsTimeoutMs),
+    describeTopicsConfigs(cluster, [name], ['cleanup.policy'], detailsTimeoutMs).catch(() => undefined),
+    ...nodes.map((id) => replicaSizes(cluster, id, named, detailsTimeoutMs).catch(() => [])),
   ])
-  const size = new Map(sizes.flat().map((each) => [`${each.nodeId} ${each.partition}`, each.sizeBytes]))
+  const size = new Map(sizes.flat().map((replica) => [`${replica.nodeId} ${replica.partition}`, replica.sizeBytes]))
   return {
     ...summaryOf(topic),
     id: topic.id,
     cleanup: configs?.get(name)?.[0]?.value ?? null,
-    partitions: topic.partitions.map(({ error: _, ...partition }, at) => ({
+    partitions: topic.partitions.map(({ error: _, ...partition }, index) => ({
       ...partition,
-      start: bounds[at]?.start ?? null,
-      end: bounds[at]?.end ?? null,
+      start: bounds[index]?.start ?? null,
+      end: bounds[index]?.end ?? null,
       sizes: Object.fromEntries(partition.replicas.map((id) => [id, size.get(`${id} ${partition.partition}`) ?? null])),
     })),
   }
 }
 
-/** What happened to a partition, in the sentences of `samsa explain`, oldest first. */
+/** A partition's history as `samsa explain` reports it, oldest event first. */
 export interface PartitionHistory {
   readonly at: Timestamp
   readonly topic: string
@@ -148,17 +152,21 @@ export interface PartitionHistory {
   readonly events: readonly (EventText & { readonly at: Timestamp })[]
 }
 
-async function historyOf({ cluster, ports }: Kafka, topic: string, partition: number): Promise<PartitionHistory> {
-  const wanted = { topic, partition, since: -1, maxEvents: maxHistory }
-  const { events } = await describeHistory(cluster, wanted, timeoutMs).catch((error: unknown) => {
+async function fetchHistory({ cluster, deps }: Kafka, topic: string, partition: number): Promise<PartitionHistory> {
+  const request = { topic, partition, since: -1, maxEvents: maxHistory }
+  const { events } = await describeHistory(cluster, request, timeoutMs).catch((error: unknown) => {
     if (!isHistoryUnsupported(error)) throw error
-    throw new HttpFailure(400, 'UNSUPPORTED_VERSION', 'This cluster does not provide its history. Only Samsa does.')
+    throw new HttpFailure(
+      400,
+      'UNSUPPORTED_VERSION',
+      'This cluster does not provide partition history. Only Samsa clusters do.',
+    )
   })
-  const found = describeEvents(events).map(({ event: { timestamp: at }, text, style }) => ({ at, text, style }))
-  return { at: ports.clock.now(), topic, partition, events: found }
+  const described = describeEvents(events).map(({ event: { timestamp: at }, text, style }) => ({ at, text, style }))
+  return { at: deps.clock.now(), topic, partition, events: described }
 }
 
 const maxHistory = 100
 
-/** How long nodes may take to tell offsets and sizes: the rest is worth showing without. */
-const answerMs = 1500
+/** The timeout for offsets and sizes. It is short, because the rest of the description is useful without them. */
+const detailsTimeoutMs = 1500

@@ -1,4 +1,6 @@
-/** How far a group is: lag by partition and member, in records and in time, and when it will have caught up. */
+/**
+ * The progress of one consumer group: its lag by partition and member, in records and in time, and its catch-up time.
+ */
 import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons, reasonOf } from '../../../client/admin/lag-reasons.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
@@ -6,15 +8,15 @@ import { assert } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { catchUpMs, GroupRates } from './group-rates.ts'
-import { unreadPlaces } from './lags.ts'
+import { unreadPositions } from './lags.ts'
 import { UnreadTimes } from './unread-times.ts'
 
-/** The age of the first unread record is looked up for this many partitions, those with the highest lag. */
+/** The age of the oldest unread record is looked up only for this many partitions, starting with the highest lag. */
 const agedPartitions = 20
-/** Time between two looks for the reasons of unknown numbers. */
+/** The interval between lookups of the reasons for unknown lag. */
 const reasonsMs: Millis = 5000
 
-/** Reads one group, repeatedly for its rates. */
+/** Reads the progress of one group. Rates become available after repeated reads. */
 export class GroupProgress {
   readonly #kafka: Kafka
   readonly #groupId: string
@@ -29,19 +31,19 @@ export class GroupProgress {
     this.#groupId = groupId
   }
 
-  /** Throws AnswerError and ClientError. */
+  /** Reads the current progress. Throws AnswerError and ClientError. */
   async read() {
-    const { clock } = this.#kafka.ports
-    const [found] = await groupLags(this.#kafka.cluster, [this.#groupId], timeoutMs, this.#kafka.readableEnds)
-    assert(found !== undefined, 'each group has an outcome')
-    if (found.error !== undefined) throw found.error
-    const { group, partitions } = found.result
-    const unread = unreadPlaces(partitions, agedPartitions)
-    const [reasons] = await Promise.all([this.#reasonsOf(found.result), this.#times.find(unread)])
+    const { clock } = this.#kafka.deps
+    const [outcome] = await groupLags(this.#kafka.cluster, [this.#groupId], timeoutMs, this.#kafka.readableEnds)
+    assert(outcome !== undefined, 'each group has an outcome')
+    if (outcome.error !== undefined) throw outcome.error
+    const { group, partitions } = outcome.result
+    const unread = unreadPositions(partitions, agedPartitions)
+    const [reasons] = await Promise.all([this.#reasonsOf(outcome.result), this.#times.find(unread)])
     const first = new Map(
-      unread.flatMap((place) => {
-        const time = this.#times.timeAt(place)
-        return time === undefined ? [] : [[partitionKey(place), time] as const]
+      unread.flatMap((position) => {
+        const time = this.#times.timeAt(position)
+        return time === undefined ? [] : [[partitionKey(position), time] as const]
       }),
     )
     const now = clock.now()
@@ -68,28 +70,28 @@ export class GroupProgress {
         partitions: partitions.filter(({ member }) => member?.memberId === memberId).length,
         lag: totalLag(partitions.filter(({ member }) => member?.memberId === memberId)) ?? 0,
       })),
-      partitions: partitions.map((each) => {
-        const { topic, partition, start, end, committed, member } = each
-        const timestamp = first.get(partitionKey(each))
+      partitions: partitions.map((entry) => {
+        const { topic, partition, start, end, committed, member } = entry
+        const timestamp = first.get(partitionKey(entry))
         return {
           topic,
           partition,
           start,
           end,
           committed,
-          lag: each.lag,
-          lagMs: each.lag === 0 ? 0 : timestamp === undefined ? null : Math.max(0, now - timestamp),
+          lag: entry.lag,
+          lagMs: entry.lag === 0 ? 0 : timestamp === undefined ? null : Math.max(0, now - timestamp),
           memberId: member?.memberId ?? null,
-          /** Why a number is unknown, or why the member waits. */
-          reason: reasonOf(reasons, each),
+          /** The reason why the lag is unknown or the member is blocked. */
+          reason: reasonOf(reasons, entry),
         }
       }),
     }
   }
 
   async #reasonsOf(group: GroupLag): Promise<readonly LagReason[] | undefined> {
-    const { cluster, ports } = this.#kafka
-    const now = ports.clock.monotonic()
+    const { cluster, deps } = this.#kafka
+    const now = deps.clock.monotonic()
     if (now - this.#reasonsAt < reasonsMs) return this.#reasons
     this.#reasonsAt = now
     return (this.#reasons = (await lagReasons(cluster, [group])).get(this.#groupId))

@@ -1,41 +1,41 @@
-/** How far all groups are behind, in records and in time. */
+/** `/api/lags`: the lag of all consumer groups, in records and in time. */
 import { listGroups } from '../../../client/admin/groups.ts'
 import { type GroupLag, groupLags, type PartitionLag, totalLag } from '../../../client/admin/lag.ts'
 import type { Timestamp } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import type { Place, UnreadTimes } from './unread-times.ts'
+import type { RecordPosition, UnreadTimes } from './unread-times.ts'
 
-/** Further groups are listed without their lag. */
+/** Lag is computed for at most this many groups. Other groups are listed without it. */
 const maxLags = 500
-/** The age is that of the oldest first unread record in the partitions of a group that are furthest behind. */
+/** A group's lag in time is the age of the oldest unread record in this many of its most lagging partitions. */
 const agedPartitions = 5
 const agedGroups = 50
 
-/** A line of the list of groups. */
+/** A group's entry in the group list. */
 export interface LagSummary {
   readonly group: string
-  /** In records; null: not known. */
+  /** The lag in records, or null if unknown. */
   readonly lag: number | null
-  /** Age of the first unread record; null: not known. */
+  /** The age of the oldest unread record, or null if unknown. */
   readonly lagMs: number | null
   readonly members: number
   readonly topics: readonly string[]
 }
 
-/** The first groups of the cluster. Throws AnswerError and ClientError. */
+/** Reads the lag of the first `maxLags` groups. Throws AnswerError and ClientError. */
 export async function readLags(kafka: Kafka, times: UnreadTimes): Promise<readonly LagSummary[]> {
   const groups = await listGroups(kafka.cluster, timeoutMs)
   const ids = groups.slice(0, maxLags).map(({ groupId }) => groupId)
-  const found = await groupLags(kafka.cluster, ids, timeoutMs, kafka.readableEnds)
-  const lags = found.flatMap(({ result }) => result ?? [])
+  const outcomes = await groupLags(kafka.cluster, ids, timeoutMs, kafka.readableEnds)
+  const lags = outcomes.flatMap(({ result }) => result ?? [])
   const worst = lags.toSorted((a, b) => (totalLag(b.partitions) ?? 0) - (totalLag(a.partitions) ?? 0))
-  await times.find(worst.slice(0, agedGroups).flatMap(({ partitions }) => unreadPlaces(partitions, agedPartitions)))
-  const now = kafka.ports.clock.now()
-  return lags.map((each) => summaryOf(each, times, now))
+  await times.find(worst.slice(0, agedGroups).flatMap(({ partitions }) => unreadPositions(partitions, agedPartitions)))
+  const now = kafka.deps.clock.now()
+  return lags.map((lag) => summaryOf(lag, times, now))
 }
 
-/** The next offsets of the partitions that are furthest behind. */
-export function unreadPlaces(partitions: readonly PartitionLag[], count: number): readonly Place[] {
+/** Returns the next offset to be consumed in each of the partitions with the highest lag. */
+export function unreadPositions(partitions: readonly PartitionLag[], count: number): readonly RecordPosition[] {
   return partitions
     .filter(({ lag }) => (lag ?? 0) > 0)
     .sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0))
@@ -49,7 +49,7 @@ export function unreadPlaces(partitions: readonly PartitionLag[], count: number)
 
 function summaryOf({ group, partitions }: GroupLag, times: UnreadTimes, now: Timestamp): LagSummary {
   const lag = totalLag(partitions)
-  const unread = unreadPlaces(partitions, agedPartitions).flatMap((place) => times.timeAt(place) ?? [])
+  const unread = unreadPositions(partitions, agedPartitions).flatMap((position) => times.timeAt(position) ?? [])
   return {
     group: group.groupId,
     lag,

@@ -1,4 +1,4 @@
-/** `/api/live`: the state of the cluster as it changes, pushed as server-sent events. */
+/** `/api/live`: a stream of server-sent events with the changing state of the cluster. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import type { Millis } from '../../../common/ids.ts'
@@ -8,9 +8,9 @@ import { failureOf, HttpFailure } from '../failure.ts'
 import { query } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import type { HttpOptions } from '../ports.ts'
-import { eventText, eventType, pause, streamed, type StreamPorts, type Write } from '../stream.ts'
+import { eventText, eventType, pause, streamed, type StreamDeps, type Write } from '../stream.ts'
 import { GroupProgress } from './group-progress.ts'
-import { FiguresReader, type WatchedTopic } from './partition-figures.ts'
+import { PartitionMetricsReader, type WatchedTopic } from './partition-metrics.ts'
 import type { Topology } from './topology.ts'
 
 const parameters = v.object({
@@ -21,22 +21,24 @@ const parameters = v.object({
 
 const clusterMs: Millis = 1000
 const topicsMs: Millis = 100
-const figuresMs: Millis = 100
+const partitionsMs: Millis = 100
 const groupMs: Millis = 1000
-/** An event without news, so that its reader knows how old the picture is. */
-const stillMs: Millis = 1000
+/**
+ * An event is sent at least this often even if nothing has changed, so that clients can tell how fresh their data is.
+ */
+const heartbeatMs: Millis = 1000
 const maxPartitions = 1000
 
-/** The route. */
-export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topology, streams: StreamPorts): Hono {
+/** Creates the `/live` route. */
+export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topology, streams: StreamDeps): Hono {
   const routes = new Hono()
   routes.get('/live', (context) => {
-    const wanted = query(context, parameters)
-    const watched = watchedTopics(wanted.partitions ?? '')
+    const params = query(context, parameters)
+    const watched = watchedTopics(params.partitions ?? '')
     context.header('Content-Type', eventType)
     return streamed(context, streams, async (write, ended) => {
-      const repeat = (event: string, eachMs: Millis, send: () => Promise<unknown>): Promise<void> =>
-        repeated(kafka, { event, eachMs, write, ended }, send)
+      const repeat = (event: string, intervalMs: Millis, send: () => Promise<unknown>): Promise<void> =>
+        sendPeriodically(kafka, { event, intervalMs, write, ended }, send)
       const parts = [
         repeat(
           'cluster',
@@ -44,23 +46,23 @@ export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topolog
           changes(kafka, write, 'cluster', () => clusterView(options, kafka)),
         ),
       ]
-      if (wanted.topics !== undefined)
-        parts.push(repeat('topics', topicsMs, topicChanges(kafka, topology, wanted.topics, write, ended)))
-      if (wanted.group !== undefined) {
-        const progress = new GroupProgress(kafka, wanted.group)
+      if (params.topics !== undefined)
+        parts.push(repeat('topics', topicsMs, topicChanges(kafka, topology, params.topics, write, ended)))
+      if (params.group !== undefined) {
+        const progress = new GroupProgress(kafka, params.group)
         parts.push(repeat('group', groupMs, async () => write(eventText('group', await progress.read()))))
       }
       if (watched.length > 0) {
-        const reader = new FiguresReader(kafka, topology, watched)
+        const reader = new PartitionMetricsReader(kafka, topology, watched)
         let sentAt: Millis = -Infinity
         const send = async (): Promise<void> => {
           const event = await reader.next()
-          const now = kafka.ports.clock.monotonic()
-          if (event.partitions.length === 0 && now - sentAt < stillMs) return
+          const now = kafka.deps.clock.monotonic()
+          if (event.partitions.length === 0 && now - sentAt < heartbeatMs) return
           sentAt = now
           await write(eventText('partitions', event))
         }
-        parts.push(repeat('partitions', figuresMs, send))
+        parts.push(repeat('partitions', partitionsMs, send))
       }
       await Promise.all(parts)
     })
@@ -80,13 +82,13 @@ function watchedTopics(text: string): readonly WatchedTopic[] {
   return watched
 }
 
-/** Calls `send` until the stream ends. A failure is an event too: the cluster may come back. */
-async function repeated(
-  { ports: { clock } }: Kafka,
-  stream: { readonly event: string; readonly eachMs: Millis; readonly write: Write; readonly ended: AbortSignal },
+/** Calls `send` periodically until the stream ends. A failure is sent as an event, because the cluster may recover. */
+async function sendPeriodically(
+  { deps: { clock } }: Kafka,
+  stream: { readonly event: string; readonly intervalMs: Millis; readonly write: Write; readonly ended: AbortSignal },
   send: () => Promise<unknown>,
 ): Promise<void> {
-  const { event, eachMs, write, ended } = stream
+  const { event, intervalMs, write, ended } = stream
   while (!ended.aborted) {
     try {
       await send()
@@ -95,13 +97,13 @@ async function repeated(
       if (failure === undefined) throw error
       await write(eventText('failure', { at: clock.now(), of: event, error: failure.error, message: failure.message }))
     }
-    await pause(clock, eachMs, ended)
+    await pause(clock, intervalMs, ended)
   }
 }
 
-/** Sends a value whenever it has changed, and at times when it has not. */
+/** Returns a function that sends a value if it has changed or a heartbeat is due. */
 function changes(
-  { ports: { clock } }: Kafka,
+  { deps: { clock } }: Kafka,
   write: Write,
   event: string,
   read: () => Promise<{ readonly at: number }>,
@@ -111,22 +113,24 @@ function changes(
   return async () => {
     const value = await read()
     const text = JSON.stringify({ ...value, at: 0 })
-    if (text === sent && clock.monotonic() - sentAt < stillMs) return
+    if (text === sent && clock.monotonic() - sentAt < heartbeatMs) return
     sent = text
     sentAt = clock.monotonic()
     await write(eventText(event, value))
   }
 }
 
-/** Sends all topics at first, or what has changed since the state that the reader knows; then those that change. */
+/**
+ * Returns a function that sends changed topics. The first call sends all topics, or the changes since `clientState`.
+ */
 function topicChanges(
-  { ports: { clock } }: Kafka,
+  { deps: { clock } }: Kafka,
   topology: Topology,
-  known: string,
+  clientState: string,
   write: Write,
   ended: AbortSignal,
 ): () => Promise<void> {
-  let changed = topology.changedSince(known)
+  let changed = topology.changedSince(clientState)
   const unwatch = topology.watch((names) => {
     for (const name of names) changed?.add(name)
   })
@@ -136,14 +140,14 @@ function topicChanges(
     const topics = await topology.topics()
     const names = changed
     changed = new Set()
-    const found = names === undefined ? [...topics.values()] : [...names].flatMap((name) => topics.get(name) ?? [])
+    const updated = names === undefined ? [...topics.values()] : [...names].flatMap((name) => topics.get(name) ?? [])
     const deleted = [...(names ?? [])].filter((name) => !topics.has(name))
     await write(
       eventText('topics', {
         at: clock.now(),
         state: topology.state,
         all: names === undefined,
-        topics: found.map(summaryOf),
+        topics: updated.map(summaryOf),
         deleted,
       }),
     )

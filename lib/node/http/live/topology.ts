@@ -1,20 +1,20 @@
 /**
- * All topics with their partitions, kept up to date while someone looks. A node has them in memory and says which have
- * changed; otherwise all are read at intervals.
+ * A cache of all topics and their partitions, kept up to date while anyone is watching. On a node, changes come from
+ * its in-memory metadata. `samsa http` polls the cluster for all topics instead.
  */
 import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { NodeTopics } from '../ports.ts'
 
-/** Changes within this time are read together. */
+/** Changes within this time are coalesced into one read. */
 const settleMs: Millis = 30
-/** Without `NodeTopics`: the shortest time between two readings. */
+/** The minimum polling interval when there is no `NodeTopics`. */
 const pollMs: Millis = 500
-/** Without `NodeTopics`: reading takes at most one part in so many of the time. */
+/** The polling interval is at least this many times the duration of the last poll. */
 const pollShare = 20
 
-/** Deleted topics are remembered for readers that come back, but not more than this. */
+/** The number of deleted topics that are tracked for reconnecting clients. Beyond it, the change history is reset. */
 const maxDeleted = 1000
 
 /** Called with the names of changed and deleted topics. */
@@ -26,44 +26,44 @@ export class Topology {
   readonly #node: NodeTopics | undefined
   readonly #listeners = new Set<TopologyListener>()
   #topics = new Map<string, TopicDescription>()
-  /** Names that have changed since they were read; undefined before all were read once. */
+  /** The topics that have changed since they were last read, or undefined before the first full read. */
   #stale: Set<string> | undefined
   #readAt: Millis = -Infinity
   #costMs: Millis = 0
   #reading: Promise<void> | undefined
   #isScheduled = false
-  /** Id of this history of changes. */
+  /** Identifies this change history. It changes when the history is reset. */
   #id: string
   #changes = 0
-  /** The number of the last change of each topic, also of deleted ones. */
+  /** The sequence number of each topic's last change, including deleted topics. */
   readonly #changedAt = new Map<string, number>()
 
   constructor(kafka: Kafka, node: NodeTopics | undefined) {
     this.#kafka = kafka
     this.#node = node
-    this.#id = kafka.ports.random.uuid()
+    this.#id = kafka.deps.random.uuid()
   }
 
-  /** Names the current state for a reader that comes back. */
+  /** A token for the current state, which a reconnecting client passes to `changedSince`. */
   get state(): string {
     return `${this.#id}.${this.#changes}`
   }
 
-  /** The names of topics that have changed since that state, or are deleted; undefined if it is of another history. */
+  /** Returns the topics changed or deleted since a state token, or undefined if the token is from another history. */
   changedSince(state: string): Set<string> | undefined {
     const [id, change] = state.split('.')
     if (id !== this.#id) return undefined
-    return new Set([...this.#changedAt].filter(([, at]) => at > Number(change)).map(([name]) => name))
+    return new Set([...this.#changedAt].filter(([, sequence]) => sequence > Number(change)).map(([name]) => name))
   }
 
-  /** Up to date, or a moment old without `NodeTopics`. Throws AnswerError and ClientError. */
+  /** Returns all topics. When polling, the result may be slightly stale. Throws AnswerError and ClientError. */
   async topics(): Promise<ReadonlyMap<string, TopicDescription>> {
     if (this.#reading !== undefined) await this.#reading
     if (this.#isStale()) await this.#read()
     return this.#topics
   }
 
-  /** Until the returned function is called. */
+  /** Reports changes to a listener until the returned function is called. */
   watch(listener: TopologyListener): () => void {
     this.#listeners.add(listener)
     this.#schedule()
@@ -73,11 +73,11 @@ export class Topology {
   #isStale(): boolean {
     if (this.#stale === undefined) return true
     return this.#node === undefined
-      ? this.#kafka.ports.clock.monotonic() - this.#readAt >= this.#pauseMs
+      ? this.#kafka.deps.clock.monotonic() - this.#readAt >= this.#intervalMs
       : this.#stale.size > 0
   }
 
-  get #pauseMs(): Millis {
+  get #intervalMs(): Millis {
     return this.#node === undefined ? Math.max(pollMs, pollShare * this.#costMs) : settleMs
   }
 
@@ -85,9 +85,9 @@ export class Topology {
     if (this.#isScheduled || this.#listeners.size === 0) return
     if (this.#node !== undefined && !this.#isStale()) return
     this.#isScheduled = true
-    this.#kafka.ports.clock.after(this.#pauseMs, () => {
+    this.#kafka.deps.clock.after(this.#intervalMs, () => {
       this.#isScheduled = false
-      // Of an unreachable cluster the last state remains; the streams show its age.
+      // If the cluster is unreachable, keep the last state. The event streams show its age.
       void this.#read()
         .catch(() => undefined)
         .then(() => this.#schedule())
@@ -99,7 +99,7 @@ export class Topology {
   }
 
   async #readChanged(): Promise<void> {
-    const { clock } = this.#kafka.ports
+    const { clock } = this.#kafka.deps
     const startedAt = clock.monotonic()
     const names = this.#node === undefined ? undefined : this.#stale
     if (this.#stale === undefined)
@@ -109,9 +109,10 @@ export class Topology {
       })
     this.#stale = new Set()
     try {
-      const wanted = names === undefined ? null : [...names]
-      const found = this.#node?.describe(wanted) ?? (await describeTopics(this.#kafka.cluster, wanted, timeoutMs))
-      this.#apply(names ?? this.#topics.keys(), found)
+      const requested = names === undefined ? null : [...names]
+      const described =
+        this.#node?.describe(requested) ?? (await describeTopics(this.#kafka.cluster, requested, timeoutMs))
+      this.#apply(names ?? this.#topics.keys(), described)
     } catch (error) {
       if (names === undefined) this.#stale = undefined
       else for (const name of names) this.#stale.add(name)
@@ -121,22 +122,22 @@ export class Topology {
     this.#costMs = this.#readAt - startedAt
   }
 
-  #apply(asked: Iterable<string>, found: readonly TopicDescription[]): void {
+  #apply(requested: Iterable<string>, described: readonly TopicDescription[]): void {
     const changed = new Set<string>()
     const present = new Set<string>()
-    for (const topic of found) {
+    for (const topic of described) {
       if (topic.error !== 'NONE') continue
       present.add(topic.name)
       if (isSame(this.#topics.get(topic.name), topic)) continue
       this.#topics.set(topic.name, topic)
       changed.add(topic.name)
     }
-    for (const name of [...asked]) if (!present.has(name) && this.#topics.delete(name)) changed.add(name)
+    for (const name of [...requested]) if (!present.has(name) && this.#topics.delete(name)) changed.add(name)
     if (changed.size === 0) return
     this.#changes++
     if (this.#changedAt.size > this.#topics.size + maxDeleted) {
       this.#changedAt.clear()
-      this.#id = this.#kafka.ports.random.uuid()
+      this.#id = this.#kafka.deps.random.uuid()
     }
     for (const name of changed) this.#changedAt.set(name, this.#changes)
     for (const listener of this.#listeners) listener([...changed])

@@ -1,61 +1,61 @@
-/** How old unread records are: the time of the first record from an offset on. */
+/** Looks up the timestamp of the first record at or after an offset, to compute lag in time. */
 import { Consumer } from '../../../client/consumer/consumer.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import { addTo } from '../../../common/lists.ts'
 import type { Kafka } from '../kafka.ts'
 
-/** An offset that is read next. */
-export interface Place extends NamedPartition {
+/** The next offset that a group will consume from a partition. */
+export interface RecordPosition extends NamedPartition {
   readonly offset: Offset
 }
 
-/** Those that are not found by then are not known. */
+/** The lookup timeout. Timestamps that are not found by then stay unknown. */
 const searchMs: Millis = 1000
-/** Groups that stand still are asked for again and again. */
-const maxKnown = 10_000
+/** The cache size. Caching pays off because the offsets of stuck groups are looked up repeatedly. */
+const maxCached = 10_000
 
-/** Remembers what it has read. */
+/** A cache of record timestamps by offset. */
 export class UnreadTimes {
   readonly #kafka: Kafka
-  readonly #known = new Map<string, Timestamp>()
+  readonly #cache = new Map<string, Timestamp>()
 
   constructor(kafka: Kafka) {
     this.#kafka = kafka
   }
 
-  /** undefined: not found in time. */
-  timeAt(place: Place): Timestamp | undefined {
-    return this.#known.get(keyOf(place))
+  /** Returns the cached timestamp, or undefined if `find` did not get it in time. */
+  timeAt(position: RecordPosition): Timestamp | undefined {
+    return this.#cache.get(keyOf(position))
   }
 
-  /** Reads the times of these places, each with the first batch from there on. Does not throw. */
-  async find(places: readonly Place[]): Promise<void> {
-    const wanted = new Map<string, Place[]>()
-    for (const place of new Map(places.map((each) => [keyOf(each), each])).values())
-      if (this.timeAt(place) === undefined) addTo(wanted, partitionKey(place), place)
-    if (wanted.size === 0) return
-    if (this.#known.size > maxKnown) this.#known.clear()
+  /** Looks up the timestamps at these positions by fetching one batch for each. Never throws. */
+  async find(positions: readonly RecordPosition[]): Promise<void> {
+    const pending = new Map<string, RecordPosition[]>()
+    for (const position of new Map(positions.map((candidate) => [keyOf(candidate), candidate])).values())
+      if (this.timeAt(position) === undefined) addTo(pending, partitionKey(position), position)
+    if (pending.size === 0) return
+    if (this.#cache.size > maxCached) this.#cache.clear()
     const cluster = this.#kafka.connect()
     const consumer = new Consumer(cluster, { partitionMaxBytes: 1, maxBufferedBytes: 1 })
-    const limit = this.#kafka.ports.clock.after(searchMs, () => consumer.close())
+    const limit = this.#kafka.deps.clock.after(searchMs, () => consumer.close())
     try {
-      consumer.assign(Array.from(wanted.values(), ([first]) => first as Place))
-      while (wanted.size > 0) {
+      consumer.assign(Array.from(pending.values(), ([first]) => first as RecordPosition))
+      while (pending.size > 0) {
         const chunk = await consumer.next()
         if (chunk === undefined) break
         const [record] = chunk.records
-        const [place, next] = wanted.get(partitionKey(chunk)) ?? []
-        if (record === undefined || place === undefined) continue
-        this.#known.set(keyOf(place), record.timestamp)
-        wanted.get(partitionKey(chunk))?.shift()
+        const [position, next] = pending.get(partitionKey(chunk)) ?? []
+        if (record === undefined || position === undefined) continue
+        this.#cache.set(keyOf(position), record.timestamp)
+        pending.get(partitionKey(chunk))?.shift()
         if (next === undefined) {
-          wanted.delete(partitionKey(chunk))
+          pending.delete(partitionKey(chunk))
           consumer.unassign(chunk.topic, chunk.partition)
         } else consumer.seek(next, next.offset)
       }
     } catch {
-      // The lag in records is worth showing without.
+      // Ignore the error. The lag in records is still useful without the lag in time.
     } finally {
       limit.cancel()
       consumer.close()
@@ -64,6 +64,6 @@ export class UnreadTimes {
   }
 }
 
-function keyOf({ topic, partition, offset }: Place): string {
+function keyOf({ topic, partition, offset }: RecordPosition): string {
   return `${topic}-${partition}@${offset}`
 }

@@ -1,6 +1,6 @@
 /**
- * Topics and groups under the names of the usual exporter for Kafka. A node tells what it leads and coordinates, so
- * that the figures of all nodes add up; `samsa http` tells everything.
+ * Topic and group metrics, with the names that kafka_exporter uses. A node reports only the partitions that it leads
+ * and the groups that it coordinates, so the metrics of all nodes add up. `samsa http` reports the whole cluster.
  */
 import { groupLags, type GroupLag, totalLag } from '../../../client/admin/lag.ts'
 import { partitionBounds, type PartitionBounds } from '../../../client/admin/group-offsets.ts'
@@ -12,12 +12,14 @@ import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { Topology } from '../live/topology.ts'
 import type { MetricFamily, Sample } from './families.ts'
 
-/** Partitions per request for offsets. */
+/** The maximum number of partitions per ListOffsets request. */
 const pageSize = 1000
 
 type Partition = NamedPartition & PartitionDescription
 
-/** `nodeId`: only what this node leads and coordinates. Throws AnswerError and ClientError. */
+/**
+ * Collects the metrics, limited to what `nodeId` leads and coordinates if given. Throws AnswerError and ClientError.
+ */
 export async function clusterMetrics(
   kafka: Kafka,
   topology: Topology,
@@ -25,11 +27,11 @@ export async function clusterMetrics(
 ): Promise<readonly MetricFamily[]> {
   const partitions: Partition[] = []
   for (const { name, partitions: all } of (await topology.topics()).values())
-    for (const each of all)
-      if (nodeId === undefined || each.leader === nodeId) partitions.push({ topic: name, ...each })
+    for (const partition of all)
+      if (nodeId === undefined || partition.leader === nodeId) partitions.push({ topic: name, ...partition })
   const bounds: PartitionBounds[] = []
-  for (let at = 0; at < partitions.length; at += pageSize)
-    bounds.push(...(await partitionBounds(kafka.cluster, partitions.slice(at, at + pageSize), timeoutMs)))
+  for (let start = 0; start < partitions.length; start += pageSize)
+    bounds.push(...(await partitionBounds(kafka.cluster, partitions.slice(start, start + pageSize), timeoutMs)))
   const groups = (await listGroups(kafka.cluster, timeoutMs)).filter(
     ({ coordinator }) => nodeId === undefined || coordinator === nodeId,
   )
@@ -45,30 +47,30 @@ function topicFamilies(partitions: readonly Partition[], bounds: readonly Partit
     name: `kafka_topic_partition_${name}`,
     type: 'gauge',
     help,
-    samples: partitions.map((each) => ({ labels: labelsOf(each), value: valueOf(each) })),
+    samples: partitions.map((partition) => ({ labels: labelsOf(partition), value: valueOf(partition) })),
   })
   const offsets = (name: string, help: string, offsetOf: (bound: PartitionBounds) => number | null): MetricFamily => ({
     name: `kafka_topic_partition_${name}`,
     type: 'gauge',
     help,
-    samples: bounds.flatMap((each) => sampleOf(labelsOf(each), offsetOf(each))),
+    samples: bounds.flatMap((bound) => sampleOf(labelsOf(bound), offsetOf(bound))),
   })
   return [
     gauge('leader', 'Broker that leads the partition.', ({ leader }) => leader),
-    gauge('replicas', 'Replicas of the partition.', ({ replicas }) => replicas.length),
-    gauge('in_sync_replica', 'Replicas that are in sync.', ({ isr }) => isr.length),
-    gauge('under_replicated_partition', '1 if replicas are not in sync.', ({ isr, replicas }) =>
+    gauge('replicas', 'Number of replicas of the partition.', ({ replicas }) => replicas.length),
+    gauge('in_sync_replica', 'Number of in-sync replicas of the partition.', ({ isr }) => isr.length),
+    gauge('under_replicated_partition', '1 if the partition is under-replicated, otherwise 0.', ({ isr, replicas }) =>
       isr.length < replicas.length ? 1 : 0,
     ),
     offsets('current_offset', 'High watermark of the partition.', ({ end }) => end),
-    offsets('oldest_offset', 'Start of the partition.', ({ start }) => start),
+    offsets('oldest_offset', 'Log start offset of the partition.', ({ start }) => start),
   ]
 }
 
 function groupFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
-  const each = (valueOf: (partition: GroupLag['partitions'][number]) => number | null): readonly Sample[] =>
+  const perPartition = (valueOf: (partition: GroupLag['partitions'][number]) => number | null): readonly Sample[] =>
     lags.flatMap(({ group, partitions }) =>
-      partitions.flatMap((one) => sampleOf({ consumergroup: group.groupId, ...labelsOf(one) }, valueOf(one))),
+      partitions.flatMap((entry) => sampleOf({ consumergroup: group.groupId, ...labelsOf(entry) }, valueOf(entry))),
     )
   const groups = (valueOf: (lag: GroupLag) => number | null): readonly Sample[] =>
     lags.flatMap((lag) => sampleOf({ consumergroup: lag.group.groupId }, valueOf(lag)))
@@ -78,24 +80,24 @@ function groupFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
       name: `${name}_current_offset`,
       type: 'gauge',
       help: 'Committed offset of the group.',
-      samples: each(({ committed }) => committed),
+      samples: perPartition(({ committed }) => committed),
     },
     {
       name: `${name}_lag`,
       type: 'gauge',
-      help: 'Offsets from the committed one to the last record that a reader will get.',
-      samples: each(({ lag }) => lag),
+      help: 'Number of offsets between the committed offset and the last readable record.',
+      samples: perPartition(({ lag }) => lag),
     },
     {
       name: `${name}_lag_sum`,
       type: 'gauge',
-      help: 'The lag of the group in all partitions.',
+      help: 'Total lag of the group across all partitions.',
       samples: groups(({ partitions }) => totalLag(partitions)),
     },
     {
       name: `${name}_members`,
       type: 'gauge',
-      help: 'Members of the group.',
+      help: 'Number of members in the group.',
       samples: groups(({ group }) => group.members.length),
     },
   ]

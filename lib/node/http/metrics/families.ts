@@ -1,14 +1,14 @@
-/** Metrics in the text format of Prometheus (version 0.0.4). */
+/** Formats metrics in the Prometheus text format (version 0.0.4). */
 
 /** A value with its labels. */
 export interface Sample {
   readonly labels?: Readonly<Record<string, string | number>>
   readonly value: number
-  /** Added to the name of the family: `_bucket`, `_sum` or `_count` of a histogram. */
+  /** A suffix for the family's name, used by the samples of a histogram. */
   readonly suffix?: '_bucket' | '_sum' | '_count'
 }
 
-/** Samples of one name. */
+/** A metric with all of its samples. */
 export interface MetricFamily {
   readonly name: string
   readonly type: 'counter' | 'gauge' | 'histogram'
@@ -19,12 +19,12 @@ export interface MetricFamily {
 /** The media type of the format. */
 export const metricsType = 'text/plain; version=0.0.4; charset=utf-8'
 
-/** A family with one value and no labels. */
+/** Creates a family with one unlabeled sample. */
 export function single(name: string, type: 'counter' | 'gauge', help: string, value: number): MetricFamily {
   return { name, type, help, samples: [{ value }] }
 }
 
-/** Yields the text in pieces, so that a node with many partitions can do other work in between. */
+/** Yields the text in chunks, so that a node with many partitions can do other work in between. */
 export function* metricsText(families: Iterable<MetricFamily>): Generator<string> {
   for (const { name, type, help, samples } of families) {
     let text = `# HELP ${name} ${help.replace(/\\/g, '\\\\').replace(/\n/g, '\\n')}\n# TYPE ${name} ${type}\n`

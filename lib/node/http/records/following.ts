@@ -1,4 +1,4 @@
-/** Follows a topic without a gap, also in partitions that are added, or had no leader when it began. */
+/** Tails a topic without gaps, including partitions that are added later or had no leader at the start. */
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { type Range, rangesFrom, type Start } from '../../../client/consumer/ranges.ts'
 import { isTransient, shouldRetry } from '../../../client/errors.ts'
@@ -6,23 +6,28 @@ import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { pause } from '../stream.ts'
 import type { Positions } from './positions.ts'
-import { only, rangesOf, readApart, type TopicRanges } from './reading.ts'
+import { only, rangesOf, readOnOwnClient, type TopicRanges } from './reading.ts'
 
-/** Time between two looks for partitions. */
+/** The interval between checks for new partitions. */
 const partitionsMs: Millis = 5000
-/** A topic that is missing for so long is not about to be created again. */
+/** A topic that is still missing after this time is considered deleted, and not just being recreated. */
 const deletedMs: Millis = 1000
 
-/** What is followed. */
+/** The topic or partition to tail. */
 export interface Followed {
   readonly topic: string
   readonly partition: number | undefined
-  /** Where partitions begin that had no leader at first; others that come later begin with their first record. */
+  /**
+   * The start position for partitions that had no leader at first. Partitions added later are read from the beginning.
+   */
   readonly start: Start
   readonly silent: TopicRanges['silent']
 }
 
-/** `positions` has the next offset of each partition, and is kept up to date. Throws AnswerError and ClientError. */
+/**
+ * Yields records as they arrive, and keeps `positions` at each partition's next offset. Throws AnswerError and
+ * ClientError.
+ */
 export async function* followRecords(
   kafka: Kafka,
   followed: Followed,
@@ -32,15 +37,15 @@ export async function* followRecords(
   while (!ended.aborted) {
     const changed = new AbortController()
     const watching = newPartitions(kafka, followed, positions, AbortSignal.any([changed.signal, ended]))
-    const found = watching.finally(() => changed.abort())
-    // An error of the reader ends this first.
-    found.catch(() => undefined)
+    const added = watching.finally(() => changed.abort())
+    // Prevent an unhandled rejection if the reader fails before this promise is awaited.
+    added.catch(() => undefined)
     const ranges = [...positions].flatMap(([partition, from]) =>
       from === null ? [] : [{ topic: followed.topic, partition, from, to: from }],
     )
     if (ranges.length === 0) await watching
     try {
-      for await (const chunk of readApart(kafka, ranges, true, AbortSignal.any([changed.signal, ended]))) {
+      for await (const chunk of readOnOwnClient(kafka, ranges, true, AbortSignal.any([changed.signal, ended]))) {
         positions.set(chunk.partition, chunk.nextOffset)
         yield chunk
         if (changed.signal.aborted) break
@@ -48,13 +53,13 @@ export async function* followRecords(
     } finally {
       changed.abort()
     }
-    for (const { partition, from } of await found) positions.set(partition, from)
+    for (const { partition, from } of await added) positions.set(partition, from)
   }
 }
 
 /**
- * Resolves once there are partitions without a position; with none when `stopped` is aborted. Throws AnswerError if the
- * topic was deleted, for which the reader would wait, and ClientError.
+ * Resolves with the partitions that have no position yet once there are any, or with none when `stopped` is aborted.
+ * Throws AnswerError if the topic was deleted, since the reader would wait forever. Also throws ClientError.
  */
 async function newPartitions(
   kafka: Kafka,
@@ -62,11 +67,11 @@ async function newPartitions(
   positions: Positions,
   stopped: AbortSignal,
 ): Promise<readonly Range[]> {
-  const isNew = (each: number): boolean => only(partition)(each) && (positions.get(each) ?? null) === null
-  const isLate = (range: Range): boolean => silent.some((each) => each.partition === range.partition)
+  const isNew = (index: number): boolean => only(partition)(index) && (positions.get(index) ?? null) === null
+  const isLate = (range: Range): boolean => silent.some((entry) => entry.partition === range.partition)
   let isMissing = false
   for (;;) {
-    await pause(kafka.ports.clock, isMissing ? deletedMs : partitionsMs, stopped)
+    await pause(kafka.deps.clock, isMissing ? deletedMs : partitionsMs, stopped)
     if (stopped.aborted) return []
     try {
       const { ranges } = await rangesOf(kafka, topic, isNew)

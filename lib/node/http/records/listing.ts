@@ -1,4 +1,4 @@
-/** Lists records of a topic in pages that go on from each other. */
+/** Lists the records of a topic with cursor-based pagination. */
 import * as v from 'valibot'
 import { type Range, rangesFrom } from '../../../client/consumer/ranges.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
@@ -9,7 +9,7 @@ import { recordPage } from './merged.ts'
 import { positionsText } from './positions.ts'
 import { checkPartition, only, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
 
-/** Parameters of a list. */
+/** The query parameters of the record list. */
 export const listing = v.object({
   partition: v.optional(numberText(0, 1_000_000)),
   limit: v.optional(numberText(1, 1000), '50'),
@@ -20,59 +20,62 @@ export const listing = v.object({
   search: v.optional(v.never('Search with /topics/TOPIC/records?search=TEXT.')),
 })
 
-/** How long leaders may take to tell what they have. */
+/** The timeout for getting the partitions' offset ranges from their leaders. */
 const boundsMs: Millis = 2000
 
-/** Newest first; with `from` or `after`, oldest first. Throws HttpFailure, AnswerError and ClientError. */
+/**
+ * Returns a page, newest first, or oldest first with `from` or `after`. Throws HttpFailure, AnswerError and
+ * ClientError.
+ */
 export async function listRecords(
   kafka: Kafka,
   topic: string,
-  wanted: v.InferOutput<typeof listing>,
+  params: v.InferOutput<typeof listing>,
   stopped: AbortSignal,
 ) {
-  const found = await rangesOf(kafka, topic, only(wanted.partition), boundsMs)
-  checkPartition(topic, wanted.partition, found)
-  const ranges = await rangesWanted(kafka, found, wanted)
-  const isForth = wanted.from !== undefined || wanted.after !== undefined
-  const page = await recordPage(kafka, ranges, isForth ? 'oldest' : 'newest', wanted.limit, stopped)
-  const place = (offsetIn: (range: Range) => Offset): string => {
-    const silent = found.silent.map(({ partition }) => [partition, null] as const)
+  const topicRanges = await rangesOf(kafka, topic, only(params.partition), boundsMs)
+  checkPartition(topic, params.partition, topicRanges)
+  const ranges = await requestedRanges(kafka, topicRanges, params)
+  const isForward = params.from !== undefined || params.after !== undefined
+  const page = await recordPage(kafka, ranges, isForward ? 'oldest' : 'newest', params.limit, stopped)
+  const cursor = (offsetIn: (range: Range) => Offset): string => {
+    const silent = topicRanges.silent.map(({ partition }) => [partition, null] as const)
     return positionsText(
-      found.topicId,
+      topicRanges.topicId,
       new Map([...silent, ...ranges.map((range) => [range.partition, offsetIn(range)] as const)]),
     )
   }
-  const next = place(({ partition, from }) => page.next.get(partition) ?? from)
+  const next = cursor(({ partition, from }) => page.next.get(partition) ?? from)
   const { partitions } = await kafka.cluster.topic(topic)
   return {
-    at: kafka.ports.clock.now(),
-    records: page.records.map((each) => cutRecordJson(topic, each.partition, each.record, wanted.cut)),
-    /** Whether there are more in the same order. */
+    at: kafka.deps.clock.now(),
+    records: page.records.map((entry) => cutRecordJson(topic, entry.partition, entry.record, params.cut)),
+    /** Whether more records follow in the same direction. */
     more: page.hasMore,
-    /** For `before`. */
-    older: isForth ? place(({ from }) => from) : next,
-    /** For `after`. */
-    newer: isForth ? next : place(({ to }) => to),
-    /** Partitions that are missing, and the nodes that should have told their records. */
+    /** The cursor to pass as `before`. */
+    older: isForward ? cursor(({ from }) => from) : next,
+    /** The cursor to pass as `after`. */
+    newer: isForward ? next : cursor(({ to }) => to),
+    /** The partitions that are missing from the page, each with the leader that did not respond. */
     silent: [
-      ...found.silent,
+      ...topicRanges.silent,
       ...page.silent.map((partition) => ({ partition, leader: partitions[partition]?.leader ?? -1 })),
     ],
   }
 }
 
-async function rangesWanted(
+async function requestedRanges(
   kafka: Kafka,
-  found: TopicRanges,
+  topicRanges: TopicRanges,
   { from, before, after }: v.InferOutput<typeof listing>,
 ): Promise<readonly Range[]> {
-  if (after !== undefined) return rangesAfter(found, after)
+  if (after !== undefined) return rangesAfter(topicRanges, after)
   if (from !== undefined)
-    return rangesFrom(kafka.cluster, found.ranges, startAt(from, kafka.ports.clock.now()), timeoutMs)
-  if (before === undefined) return found.ranges
-  return rangesAfter(found, before).map(({ from: to, ...range }, at) => ({
+    return rangesFrom(kafka.cluster, topicRanges.ranges, startAt(from, kafka.deps.clock.now()), timeoutMs)
+  if (before === undefined) return topicRanges.ranges
+  return rangesAfter(topicRanges, before).map(({ from: to, ...range }, index) => ({
     ...range,
-    from: found.ranges[at]?.from ?? to,
+    from: topicRanges.ranges[index]?.from ?? to,
     to,
   }))
 }

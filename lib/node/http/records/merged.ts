@@ -1,6 +1,6 @@
 /**
- * Records of all partitions in the order of their times, a page at a time. Within a partition the order is always that
- * of its offsets, so that pages have no gap and no record twice.
+ * Merges the records of all partitions by timestamp, one page at a time. Records of one partition always stay in offset
+ * order, so pages have no gaps and no duplicates.
  */
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import { Consumer } from '../../../client/consumer/consumer.ts'
@@ -9,14 +9,14 @@ import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import type { Kafka } from '../kafka.ts'
 
-/** Offsets that are read at first, of each partition and of all; four times as many whenever they are used up. */
+/** The number of offsets read at first, per partition and in total. A partition's count quadruples with each read. */
 const firstCount = 4
 const firstOfAll = 200
 const growth = 4
-/** Large records make short pages. */
+/** A page ends early once this many bytes have been read. */
 const maxBytes = 32 * 1024 * 1024
-/** How long a leader may take; without it, the page has what the others have. */
-const patienceMs: Millis = 2000
+/** The timeout for a leader. After it, the page is built from the other partitions. */
+const leaderTimeoutMs: Millis = 2000
 const maxWaitMs: Millis = 10
 
 /** A record and its partition. */
@@ -25,33 +25,35 @@ export interface PlacedRecord {
   readonly record: ConsumedRecord
 }
 
-/** Newest first, or oldest first. */
+/** The order of a page: newest first or oldest first. */
 export type Direction = 'newest' | 'oldest'
 
 /** A page of records. */
 export interface RecordPage {
   readonly records: readonly PlacedRecord[]
-  /** Where the next page of the same direction begins: exclusive ends for `newest`, next offsets for `oldest`. */
+  /**
+   * Where the next page in the same direction starts: exclusive end offsets for `newest`, start offsets for `oldest`.
+   */
   readonly next: ReadonlyMap<number, Offset>
   /** Whether there may be more records in this direction. */
   readonly hasMore: boolean
-  /** Partitions whose leader did not answer. */
+  /** Partitions whose leader did not respond. */
   readonly silent: readonly number[]
 }
 
-/** What is left of a partition, and what is read of it but not taken. */
+/** The merge state of one partition: its unread range, and the records that were read but are not on the page yet. */
 interface Part {
   readonly partition: number
   from: Offset
   to: Offset
   count: number
-  /** In the direction of the page. */
+  /** The buffered records, in the order of the page. */
   records: ConsumedRecord[]
-  /** Behind the last record that was taken. */
+  /** The position just past the last record that was put on the page. */
   next: Offset
 }
 
-/** `ranges`: what may be read, of one topic. Throws AnswerError and ClientError. */
+/** Reads one page from these ranges of a single topic. Throws AnswerError and ClientError. */
 export async function recordPage(
   kafka: Kafka,
   ranges: readonly Range[],
@@ -72,7 +74,7 @@ export async function recordPage(
   const silent = new Set<Part>()
   const records: PlacedRecord[] = []
   const cluster = kafka.connect()
-  // A longer wait for records to come would delay the next request.
+  // Keep the fetch wait short, because a long poll would delay the next request on this connection.
   const open = (): Consumer => new Consumer(cluster, { isolation: 'readCommitted', maxWaitMs })
   let consumer = open()
   const close = (): void => consumer.close()
@@ -84,10 +86,10 @@ export async function recordPage(
       const empty = unread.filter((part) => part.records.length === 0)
       if (empty.length > 0) {
         if (bytes >= maxBytes) break
-        // The others will be empty soon, and one request can ask for all; unless their records are large.
-        const wanted = bytes < maxBytes / 100 ? unread : empty
+        // Refill all partitions in one request, since the others will run out soon too, unless the records are large.
+        const toFill = bytes < maxBytes / 100 ? unread : empty
         const topic = ranges[0]?.topic ?? ''
-        const filled = await fill({ consumer, clock: kafka.ports.clock, topic, isNewest }, wanted)
+        const filled = await fill({ consumer, clock: kafka.deps.clock, topic, isNewest }, toFill)
         bytes += filled.bytes
         if (filled.silent.length > 0) consumer = open()
         for (const part of filled.silent) silent.add(part)
@@ -119,21 +121,22 @@ interface Reading {
   readonly isNewest: boolean
 }
 
-/** The partition with the newest or the oldest next record. */
+/** Returns the partition whose next record is the newest or the oldest. */
 function first(parts: readonly Part[], isNewest: boolean): Part | undefined {
   let best: Part | undefined
   for (const part of parts) {
     const [next] = part.records
-    const [known] = best?.records ?? []
+    const [bestRecord] = best?.records ?? []
     if (next === undefined) continue
     const isBetter =
-      known === undefined || (isNewest ? next.timestamp > known.timestamp : next.timestamp < known.timestamp)
+      bestRecord === undefined ||
+      (isNewest ? next.timestamp > bestRecord.timestamp : next.timestamp < bestRecord.timestamp)
     if (isBetter) best = part
   }
   return best
 }
 
-/** Reads the next offsets of these partitions. Closes the consumer if some are silent. */
+/** Reads the next records of these partitions. If a leader does not respond in time, the consumer is closed. */
 async function fill(
   { consumer, clock, topic, isNewest }: Reading,
   parts: readonly Part[],
@@ -146,7 +149,7 @@ async function fill(
       return [partition, { part, range, records: [] as ConsumedRecord[] }]
     }),
   )
-  const limit = clock.after(patienceMs, () => {
+  const limit = clock.after(leaderTimeoutMs, () => {
     isLate = true
     consumer.close()
   })
@@ -156,9 +159,9 @@ async function fill(
     while (waiting.size > 0) {
       const chunk = await consumer.next()
       if (chunk === undefined) break
-      const found = waiting.get(chunk.partition)
-      if (found === undefined) continue
-      const { part, range, records } = found
+      const pending = waiting.get(chunk.partition)
+      if (pending === undefined) continue
+      const { part, range, records } = pending
       for (const record of chunk.records) {
         if (record.offset >= range.to) break
         records.push(record)

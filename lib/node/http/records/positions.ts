@@ -1,38 +1,45 @@
 /**
- * Where a reader of a topic goes on, as a short text: the id of server-sent events, and the links between pages of
- * records. It has the next offset of every partition, so any node can go on from it.
+ * Encodes a reader's position in a topic as a short cursor, used for event ids and for pagination. A cursor contains
+ * the next offset of every partition, so any node can resume from it.
  */
 import type { Offset, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 
-/** Next offsets by partition; null where no leader has told the end yet, from which the reader goes on. */
+/** The next offset of each partition. null means "from the end", where no leader has reported the end yet. */
 export type Positions = ReadonlyMap<number, Offset | null>
 
-/** Characters of the topic's id: enough to notice that the topic was deleted and created again. */
+/** The length of the topic id prefix in a cursor. It is enough to detect that the topic was recreated. */
 const idLength = 6
 const radix = 36
 
-/** `ID.FIRST.OFFSET.OFFSET…`, from the first partition on; a gap for null. */
+/** Encodes a cursor as `ID.FIRST.OFFSET.OFFSET…`, where FIRST is the first partition and a null offset is empty. */
 export function positionsText(topicId: TopicId, positions: Positions): string {
   const partitions = [...positions.keys()]
   const [first, last] = [Math.min(...partitions), Math.max(...partitions)]
-  const offsets = Array.from({ length: last - first + 1 }, (_, at) => positions.get(first + at)?.toString(radix) ?? '')
+  const offsets = Array.from(
+    { length: last - first + 1 },
+    (_, index) => positions.get(first + index)?.toString(radix) ?? '',
+  )
   return [topicId.slice(0, idLength), first, ...offsets].join('.')
 }
 
-/** undefined: the positions are those of an earlier topic of this name. Throws HttpFailure. */
+/** Parses a cursor. Returns undefined if it belongs to an earlier topic with the same name. Throws HttpFailure. */
 export function parsePositions(text: string, topicId: TopicId): Positions | undefined {
   const [, id, first, rest] = /^([^.]*)\.(\d{1,7})\.([\da-z.]*)$/.exec(text) ?? []
   if (id === undefined || rest === undefined)
-    throw new HttpFailure(400, 'INVALID_REQUEST', `"${text.slice(0, 100)}" is no place that this server has named.`)
+    throw new HttpFailure(
+      400,
+      'INVALID_REQUEST',
+      `"${text.slice(0, 100)}" is not a valid cursor. Use a value from an earlier response.`,
+    )
   if (id !== topicId.slice(0, idLength)) return undefined
-  const offsets = rest.split('.').map((each) => (each === '' ? null : Number.parseInt(each, radix)))
-  return new Map(offsets.map((offset, at) => [Number(first) + at, offset]))
+  const offsets = rest.split('.').map((digits) => (digits === '' ? null : Number.parseInt(digits, radix)))
+  return new Map(offsets.map((offset, index) => [Number(first) + index, offset]))
 }
 
-/** Makes the texts of many positions of which one partition changes: those of the records of one batch. */
+/** Returns a fast encoder for cursors that differ only in one partition's offset, as those of a batch's records do. */
 export function positionsAround(topicId: TopicId, positions: Positions, partition: number): (offset: Offset) => string {
-  // No offset has this many digits, so its text is found again.
+  // No real offset has this many digits, so the marker can be found in the encoded cursor.
   const mark = Number.MAX_SAFE_INTEGER
   const [before = '', after = ''] = positionsText(topicId, new Map([...positions, [partition, mark]])).split(
     mark.toString(radix),

@@ -1,24 +1,24 @@
-/** Says how far a stream of records is; in event streams only. */
+/** Reports the progress of a record stream. Only server-sent event streams have progress events. */
 import type { Range } from '../../../client/consumer/ranges.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import { eventText, type Write } from '../stream.ts'
 
-/** Time between two events. */
+/** The interval between progress events. */
 const progressMs: Millis = 500
 
-/** Counts what is read. */
+/** Counts the records read and matched, and writes `progress` and `end` events. */
 export class Progress {
   readonly #clock: Clock
   readonly #write: Write | undefined
-  /** A reason why nothing is found. */
+  /** Returns a likely reason why no record matches. */
   readonly #hint: () => string | undefined
   readonly #total: number
-  /** Partitions that are not read up to the end that they had when the stream began. */
+  /** The partitions that have not yet been read to the end offset that they had when the stream started. */
   readonly #open: Map<number, Offset>
   #read = 0
   #found = 0
-  #toldAt: Millis
+  #reportedAt: Millis
 
   constructor(clock: Clock, write: Write | undefined, ranges: readonly Range[], hint: () => string | undefined) {
     this.#clock = clock
@@ -26,12 +26,12 @@ export class Progress {
     this.#hint = hint
     this.#total = ranges.reduce((sum, { from, to }) => sum + to - from, 0)
     this.#open = new Map(ranges.filter(({ from, to }) => from < to).map(({ partition, to }) => [partition, to]))
-    this.#toldAt = clock.monotonic()
+    this.#reportedAt = clock.monotonic()
   }
 
-  /** `id`: where a reader goes on. */
+  /** Sends the first event. `id` is the cursor from which a client would resume. */
   begin(id: string): Promise<void> {
-    return this.#tell('progress', id)
+    return this.#report('progress', id)
   }
 
   async add(
@@ -44,16 +44,16 @@ export class Progress {
     const isLast = chunk.nextOffset >= (this.#open.get(chunk.partition) ?? Infinity)
     if (isLast) this.#open.delete(chunk.partition)
     const isDone = isLast && this.#open.size === 0
-    if (isDone || this.#clock.monotonic() - this.#toldAt >= progressMs) await this.#tell('progress', id)
+    if (isDone || this.#clock.monotonic() - this.#reportedAt >= progressMs) await this.#report('progress', id)
   }
 
   finish(id: string): Promise<void> {
     this.#open.clear()
-    return this.#tell('end', id)
+    return this.#report('end', id)
   }
 
-  async #tell(event: 'progress' | 'end', id: string): Promise<void> {
-    this.#toldAt = this.#clock.monotonic()
+  async #report(event: 'progress' | 'end', id: string): Promise<void> {
+    this.#reportedAt = this.#clock.monotonic()
     const hint = this.#read > 0 && this.#found === 0 ? this.#hint() : undefined
     const data = { read: this.#read, found: this.#found, total: this.#total, done: this.#open.size === 0 }
     await this.#write?.(eventText(event, hint === undefined ? data : { ...data, hint }, id))

@@ -1,4 +1,4 @@
-/** Reads records of a topic without a group. */
+/** Reads the records of a topic without a consumer group. */
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { parseStart, type Range, readRanges, type Start } from '../../../client/consumer/ranges.ts'
@@ -8,69 +8,69 @@ import { HttpFailure } from '../failure.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { parsePositions } from './positions.ts'
 
-/** Parses a place as on the command line. Throws HttpFailure. */
+/** Parses a start position in the same syntax as the command line. Throws HttpFailure. */
 export function startAt(text: string, nowMs: Timestamp): Start {
   const start = parseStart(text, nowMs)
   if (start !== undefined) return start
   throw new HttpFailure(
     400,
     'INVALID_REQUEST',
-    `"${text}" is no place to start: use beginning, end, -10, an offset, or a time such as 2026-01-31T12:00:00Z or 10m.`,
+    `"${text}" is not a valid start position. Use beginning, end, -10, an offset, or a time such as 2026-01-31T12:00:00Z or 10m.`,
   )
 }
 
-/** A partition whose offsets are not known, and the node that should tell them; -1: it has no leader. */
+/** A partition whose offsets are unknown because its leader did not respond. `leader` is -1 if it has none. */
 export interface SilentPartition {
   readonly partition: number
   readonly leader: NodeId
 }
 
-/** What there is to read of a topic. */
+/** The readable offset ranges of a topic. */
 export interface TopicRanges {
   readonly topicId: TopicId
   readonly ranges: readonly Range[]
   readonly silent: readonly SilentPartition[]
 }
 
-/** The topic's partitions, or the given ones. Throws AnswerError and ClientError. */
+/** Fetches the offset ranges of the selected partitions. Throws AnswerError and ClientError. */
 export async function rangesOf(
   { cluster }: Kafka,
   topic: string,
-  wanted: (partition: number) => boolean,
-  answerMs: Millis = timeoutMs,
+  isSelected: (partition: number) => boolean,
+  requestTimeoutMs: Millis = timeoutMs,
 ): Promise<TopicRanges> {
-  // Partitions may have been added, or the topic created again.
+  // Refresh the metadata, because partitions may have been added or the topic recreated.
   cluster.markStale(topic)
   const { id, partitions } = await cluster.topic(topic)
-  const named = partitions.filter(({ partition }) => wanted(partition))
+  const named = partitions.filter(({ partition }) => isSelected(partition))
   const bounds = await partitionBounds(
     cluster,
     named.map(({ partition }) => ({ topic, partition })),
-    answerMs,
+    requestTimeoutMs,
     'readCommitted',
   )
-  const ranges = bounds.flatMap(({ start, end, ...place }) =>
-    start === null || end === null ? [] : [{ ...place, from: start, to: end }],
+  const ranges = bounds.flatMap(({ start, end, ...named }) =>
+    start === null || end === null ? [] : [{ ...named, from: start, to: end }],
   )
-  const known = new Set(ranges.map(({ partition }) => partition))
-  const silent = named.filter(({ partition }) => !known.has(partition))
+  const responded = new Set(ranges.map(({ partition }) => partition))
+  const silent = named.filter(({ partition }) => !responded.has(partition))
   return { topicId: id, ranges, silent: silent.map(({ partition, leader }) => ({ partition, leader })) }
 }
 
-/** Accepts one partition, or all. */
-export function only(partition: number | undefined): (each: number) => boolean {
-  return (each) => partition === undefined || each === partition
+/** Returns a filter that selects one partition, or all partitions if none is given. */
+export function only(partition: number | undefined): (candidate: number) => boolean {
+  return (candidate) => partition === undefined || candidate === partition
 }
 
-/** Throws AnswerError if there is nothing of the wanted partition. */
+/** Throws AnswerError if the requested partition does not exist. */
 export function checkPartition(topic: string, partition: number | undefined, { ranges, silent }: TopicRanges): void {
   if (ranges.length + silent.length === 0)
     throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${topic}" has no partition ${partition ?? 0}.`)
 }
 
 /**
- * The ranges from an offset on, or from positions that this server has named before. Partitions without a position are
- * new, and so are all if the topic was created again. Throws HttpFailure.
+ * Returns the ranges that start at an offset or at a cursor. Partitions that the cursor does not cover are read from
+ * the beginning, and so are all partitions if the topic was recreated. Throws HttpFailure.
  */
 export function rangesAfter({ topicId, ranges }: TopicRanges, text: string): readonly Range[] {
   const isOffset = /^\d{1,16}$/.test(text)
@@ -82,8 +82,8 @@ export function rangesAfter({ topicId, ranges }: TopicRanges, text: string): rea
   return ranges.map((range) => ({ ...range, from: Math.min(Math.max(next(range), range.from), range.to) }))
 }
 
-/** `readRanges` with connections of its own. */
-export async function* readApart(
+/** Runs `readRanges` on a dedicated client. */
+export async function* readOnOwnClient(
   kafka: Kafka,
   ranges: readonly Range[],
   follow: boolean,

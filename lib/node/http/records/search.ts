@@ -1,4 +1,4 @@
-/** Finds records: by text, and by a condition of `samsa sql`. */
+/** Filters records by a search string or by a `samsa sql` condition. */
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import type { Timestamp } from '../../../common/ids.ts'
 import { compile, type FieldUse, truth } from '../../../sql/compile.ts'
@@ -8,33 +8,36 @@ import { parseCondition } from '../../../sql/parser.ts'
 import { SqlError } from '../../../sql/syntax.ts'
 import { HttpFailure } from '../failure.ts'
 
-/** Where to look. */
-export type SearchPlace = 'key' | 'value' | 'headers'
+/** A part of a record to search. */
+export type SearchField = 'key' | 'value' | 'headers'
 
-/** Whether a record of the chunk is wanted. */
+/** Returns whether a record matches. */
 export type RecordFilter = (record: ConsumedRecord, chunk: RecordChunk) => boolean
 
-/** Whether a record has the text, in upper or lower case, in one of the places. */
-export function recordFilter(text: string | undefined, places: readonly SearchPlace[]): RecordFilter {
+/** Creates a case-insensitive filter for records that contain the text in one of the given parts. */
+export function recordFilter(text: string | undefined, places: readonly SearchField[]): RecordFilter {
   if (text === undefined || text === '') return () => true
-  const wanted = plain(text)
-  // As the page shows what is no text.
-  const binary = /^0x(?:[\da-f]{2})+$/.test(wanted) ? Buffer.from(wanted.slice(2), 'hex') : undefined
+  const needle = normalize(text)
+  // Also match hex strings, which is how the web UI displays binary data.
+  const binary = /^0x(?:[\da-f]{2})+$/.test(needle) ? Buffer.from(needle.slice(2), 'hex') : undefined
   const has = (bytes: Buffer | null): boolean => {
     if (bytes === null) return false
     if (binary !== undefined && bytes.includes(binary)) return true
-    const found = bytes.toString()
-    // What people see and type is the text that JSON may write as \u6771 or \/.
-    return plain(found).includes(wanted) || (found.includes('\\') && plain(unescaped(found)).includes(wanted))
+    const content = bytes.toString()
+    // Users search for the characters that they see, which JSON may escape as \u6771 or \/.
+    return (
+      normalize(content).includes(needle) || (content.includes('\\') && normalize(unescaped(content)).includes(needle))
+    )
   }
   return ({ key, value, headers }) =>
     (places.includes('key') && has(key)) ||
     (places.includes('value') && has(value)) ||
-    (places.includes('headers') && headers.some((each) => plain(each.key).includes(wanted) || has(each.value)))
+    (places.includes('headers') &&
+      headers.some((header) => normalize(header.key).includes(needle) || has(header.value)))
 }
 
-/** "ü" may be one character, or two as on a Mac. */
-function plain(text: string): string {
+/** Normalizes case and Unicode form: "ü" can be one code point, or two as on macOS. */
+function normalize(text: string): string {
   return text.normalize().toLowerCase()
 }
 
@@ -44,13 +47,13 @@ function unescaped(json: string): string {
   )
 }
 
-/** A condition, and a hint if it names fields that no record has. */
+/** A compiled condition, with a hint for when it refers to fields that no record has. */
 export interface Condition {
   readonly isMet: RecordFilter
   hint(): string | undefined
 }
 
-/** Parses what stands behind `where` in `samsa sql`. Throws HttpFailure. */
+/** Compiles a condition in the syntax of a `samsa sql` WHERE clause. Throws HttpFailure. */
 export function conditionOf(text: string, topic: string, nowMs: Timestamp): Condition {
   const fields = new Map<string, FieldUse>()
   let last: FetchedRecord | undefined

@@ -1,4 +1,4 @@
-/** Consumers of the common REST API for Kafka (v2): created, subscribed and read in requests of their own. */
+/** The consumer routes of the Kafka REST Proxy API (v2). Clients create, subscribe and poll in separate requests. */
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
@@ -26,7 +26,7 @@ const creation = v.object({
   format: v.optional(v.picklist(['json', 'binary'], 'Expected json or binary.'), 'binary'),
   'auto.offset.reset': v.optional(v.picklist(['earliest', 'latest', 'none']), 'latest'),
   'auto.commit.enable': v.optional(flag),
-  /** As another proxy calls it. */
+  /** The name that another REST proxy uses for this option. */
   'enable.auto.commit': v.optional(flag, true),
   'consumer.request.timeout.ms': v.optional(v.union([whole(1), numberText(1)]), defaultWaitMs),
 })
@@ -46,24 +46,24 @@ const reading = v.object({ timeout: v.optional(numberText(-1), '-1'), max_bytes:
 
 const instance = '/:group/instances/:instance'
 
-/** The routes below `/consumers`. */
+/** Creates the routes under `/consumers`. */
 export function restConsumerRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   const routes = new Hono()
   const instances = new Instances(kafka, stopped)
   routes.post('/:group', async (context) => {
-    const wanted = await body(context, creation)
+    const request = await body(context, creation)
     const group = context.req.param('group')
-    const name = wanted.name ?? wanted.id ?? `rest-consumer-${kafka.ports.random.uuid()}`
+    const name = request.name ?? request.id ?? `rest-consumer-${kafka.deps.random.uuid()}`
     const options = {
       groupId: group,
-      format: wanted.format,
-      offsetReset: wanted['auto.offset.reset'],
-      autoCommit: wanted['auto.commit.enable'] ?? wanted['enable.auto.commit'],
-      maxWaitMs: wanted['consumer.request.timeout.ms'],
+      format: request.format,
+      offsetReset: request['auto.offset.reset'],
+      autoCommit: request['auto.commit.enable'] ?? request['enable.auto.commit'],
+      maxWaitMs: request['consumer.request.timeout.ms'],
     }
     instances.add(group, name, new RestConsumer(kafka, options))
     const path = ['consumers', group, 'instances', name].map(encodeURIComponent).join('/')
-    return answer(context, { instance_id: name, base_uri: `${new URL(context.req.url).origin}/${path}` })
+    return respond(context, { instance_id: name, base_uri: `${new URL(context.req.url).origin}/${path}` })
   })
   routes.delete(instance, async (context) => {
     await instances.remove(context)
@@ -75,14 +75,14 @@ export function restConsumerRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   return routes
 }
 
-/** Subscriptions, assignments and positions. */
+/** Adds the routes for subscriptions, assignments and positions. */
 function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void {
   routes.post(`${instance}/subscription`, async (context) => {
     const { topics = [], topic_pattern: pattern } = await body(context, subscription)
     await instances.get(context).subscribe(topics, pattern ?? undefined)
     return done(context)
   })
-  routes.get(`${instance}/subscription`, (context) => answer(context, { topics: instances.get(context).topics }))
+  routes.get(`${instance}/subscription`, (context) => respond(context, { topics: instances.get(context).topics }))
   routes.delete(`${instance}/subscription`, async (context) => {
     await instances.get(context).unsubscribe()
     return done(context)
@@ -92,31 +92,33 @@ function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void 
     await instances.get(context).assign((await body(context, partitions)).partitions)
     return done(context)
   })
-  routes.get(`${instance}/assignments`, (context) => answer(context, { partitions: instances.get(context).assignment }))
+  routes.get(`${instance}/assignments`, (context) =>
+    respond(context, { partitions: instances.get(context).assignment }),
+  )
 
   routes.post(`${instance}/positions`, async (context) => {
     instances.get(context).seek((await body(context, v.object({ offsets: v.array(position) }))).offsets)
     return done(context)
   })
-  for (const [place, timestamp] of [
+  for (const [edge, timestamp] of [
     ['beginning', earliestTimestamp],
     ['end', latestTimestamp],
   ] as const) {
-    routes.post(`${instance}/positions/${place}`, async (context) => {
-      const wanted = (await body(context, partitions)).partitions.map((each) => ({ ...each, timestamp }))
-      instances.get(context).seek(await listOffsets(kafka.cluster, wanted, timeoutMs))
+    routes.post(`${instance}/positions/${edge}`, async (context) => {
+      const queries = (await body(context, partitions)).partitions.map((entry) => ({ ...entry, timestamp }))
+      instances.get(context).seek(await listOffsets(kafka.cluster, queries, timeoutMs))
       return done(context)
     })
   }
 }
 
-/** Records and committed offsets. */
+/** Adds the routes for records and committed offsets. */
 function addReading(routes: Hono, instances: Instances): void {
   routes.get(`${instance}/records`, async (context) => {
     const consumer = instances.get(context)
     const { format, maxWaitMs } = consumer.options
-    const asked = formatOf(context.req.header('accept'), 406)
-    if (asked !== undefined && asked !== format)
+    const requested = formatOf(context.req.header('accept'), 406)
+    if (requested !== undefined && requested !== format)
       throw new RestFailure(
         406,
         40601,
@@ -129,7 +131,7 @@ function addReading(routes: Hono, instances: Instances): void {
 
   routes.post(`${instance}/offsets`, async (context) => {
     const { offsets } = await body(context, v.object({ offsets: v.optional(v.array(position)) }))
-    // The offset of the last record that was processed, where Kafka has that of the next.
+    // This API commits the offset of the last processed record, whereas Kafka stores the offset of the next one.
     const next = offsets?.map(({ topic, partition: index, offset, metadata }) => ({
       topic,
       partition: index,
@@ -137,17 +139,17 @@ function addReading(routes: Hono, instances: Instances): void {
       metadata: metadata ?? '',
     }))
     await instances.get(context).commit(next)
-    return answer(context, [])
+    return respond(context, [])
   })
   routes.get(`${instance}/offsets`, async (context) => {
-    const asked = (await body(context, partitions)).partitions
-    const committed = await instances.get(context).committed(asked)
-    const offsets = committed.map(({ leaderEpoch: _, ...each }) => each)
-    return answer(context, { offsets })
+    const requested = (await body(context, partitions)).partitions
+    const committed = await instances.get(context).committed(requested)
+    const offsets = committed.map(({ leaderEpoch: _, ...offset }) => offset)
+    return respond(context, { offsets })
   })
 }
 
 const done = (context: Context): Response => context.body(null, 204)
 
-const answer = (context: Context, value: unknown): Response =>
+const respond = (context: Context, value: unknown): Response =>
   context.body(JSON.stringify(value), 200, { 'Content-Type': plainType })

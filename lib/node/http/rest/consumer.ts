@@ -1,4 +1,4 @@
-/** A consumer that a client of the REST API has created, and reads from request by request. */
+/** A consumer instance of the REST Proxy API, which a client creates and then polls with successive requests. */
 import { throwError } from '../../../client/admin/changes.ts'
 import { commitOffsets, fetchOffsets } from '../../../client/admin/group-offsets.ts'
 import type { AssignedPartition } from '../../../client/consumer/assigned-partitions.ts'
@@ -12,7 +12,7 @@ import { type Kafka, timeoutMs } from '../kafka.ts'
 import { RestFailure } from './failure.ts'
 import { type Format, recordText } from './formats.ts'
 
-/** Fixed when it is created. */
+/** The options that a consumer is created with. */
 export interface RestConsumerOptions {
   readonly groupId: string
   readonly format: Format
@@ -24,7 +24,7 @@ export interface RestConsumerOptions {
 const autoCommitMs: Millis = 5000
 const assignmentCheckMs: Millis = 5
 
-/** Must be closed. */
+/** A consumer instance. The caller must close it. */
 export class RestConsumer {
   readonly options: RestConsumerOptions
   readonly #kafka: Kafka
@@ -33,7 +33,7 @@ export class RestConsumer {
   #topics: readonly string[] = []
   #partitions: readonly NamedPartition[] | undefined
   #next: Promise<void> | undefined
-  /** A batch of which `#taken` records are delivered, and its partition. */
+  /** The current chunk, of which `#taken` records have been delivered. `#held` is its partition. */
   #chunk: RecordChunk | undefined
   #taken = 0
   #held: AssignedPartition | undefined
@@ -44,7 +44,7 @@ export class RestConsumer {
   constructor(kafka: Kafka, options: RestConsumerOptions) {
     this.#kafka = kafka
     this.options = options
-    this.usedAt = kafka.ports.clock.monotonic()
+    this.usedAt = kafka.deps.clock.monotonic()
   }
 
   get topics(): readonly string[] {
@@ -55,7 +55,7 @@ export class RestConsumer {
     return this.#consumer?.assignment ?? []
   }
 
-  /** Joins the group. `pattern` is a regular expression for topics. Throws RestFailure. */
+  /** Joins the group. `pattern` is a regular expression for topic names. Throws RestFailure. */
   async subscribe(topics: readonly string[], pattern: string | undefined): Promise<void> {
     if (this.#partitions !== undefined)
       throw new RestFailure(409, 40903, 'Illegal state: Subscription to topics and partitions are mutually exclusive')
@@ -86,24 +86,24 @@ export class RestConsumer {
     if (this.#partitions === undefined) this.#open('manual', [], undefined)
     this.#partitions = partitions
     this.#consumer?.assign(partitions)
-    // The client may seek next, which needs the assignment.
-    const { clock } = this.#kafka.ports
+    // Wait for the assignment to take effect, because the client's next request may be a seek.
+    const { clock } = this.#kafka.deps
     const deadline = clock.monotonic() + timeoutMs
     while (this.assignment.length < partitions.length && clock.monotonic() < deadline)
       await new Promise<void>((resolve) => void clock.after(assignmentCheckMs, resolve))
   }
 
-  /** Continues at these offsets. Throws RestFailure. */
+  /** Moves the consumer to these offsets. Throws RestFailure. */
   seek(positions: readonly (NamedPartition & { readonly offset: Offset })[]): void {
     for (const { topic, partition, offset } of positions) {
-      if (!this.assignment.some((each) => each.topic === topic && each.partition === partition))
+      if (!this.assignment.some((assigned) => assigned.topic === topic && assigned.partition === partition))
         throw new RestFailure(409, 40903, `Illegal state: No current assignment for partition ${topic}-${partition}`)
       if (this.#chunk?.topic === topic && this.#chunk.partition === partition) this.#chunk = undefined
       this.#consumer?.seek({ topic, partition }, offset)
     }
   }
 
-  /** Records as texts of JSON: those that are there, or the first to come within the time. */
+  /** Returns the buffered records as JSON strings, or waits up to `waitMs` for the first ones to arrive. */
   async records(maxBytes: number, waitMs: Millis): Promise<readonly string[]> {
     const consumer = this.#consumer
     if (consumer === undefined)
@@ -112,11 +112,11 @@ export class RestConsumer {
         40903,
         'Illegal state: Consumer is not subscribed to any topics or assigned any partitions',
       )
-    const { clock } = this.#kafka.ports
+    const { clock } = this.#kafka.deps
     const deadline = clock.monotonic() + Math.min(waitMs, this.options.maxWaitMs)
     const texts: string[] = []
     let bytes = 0
-    // Until it is closed by another request: then it would return nothing, again and again.
+    // Stop if another request has closed the consumer, which would otherwise make this a busy loop.
     while (consumer === this.#consumer) {
       if (this.#failure !== undefined) throw this.#failure
       for (let record = this.#peek(); record !== undefined; record = this.#peek()) {
@@ -140,7 +140,7 @@ export class RestConsumer {
     return texts
   }
 
-  /** Commits these offsets, or those of all delivered records. */
+  /** Commits these offsets, or by default the offsets of all delivered records. */
   async commit(
     offsets: readonly (NamedPartition & { readonly offset: Offset; readonly metadata?: string })[] | undefined,
   ) {
@@ -175,7 +175,7 @@ export class RestConsumer {
     })
   }
 
-  /** The client may never come back: the batch must not hold up a rebalance. */
+  /** Fetches a chunk and releases it immediately, so that a client that never polls again cannot block a rebalance. */
   async #receive(consumer: GroupConsumer): Promise<void> {
     try {
       const chunk = await consumer.next()
@@ -194,7 +194,7 @@ export class RestConsumer {
 
   #peek() {
     const next = this.#chunk?.records[this.#taken]
-    // Otherwise it has another owner, or is gone from the log.
+    // Do not deliver records of a partition that was revoked, or records that were truncated from the log.
     return next !== undefined && this.#held?.isRevoked === false && next.offset < this.#held.end ? next : undefined
   }
 

@@ -1,9 +1,9 @@
-/** Errors of the common REST API for Kafka (v2): `{"error_code": 40401, "message": "…"}`. */
+/** Errors of the Kafka REST Proxy API (v2): `{"error_code": 40401, "message": "…"}`. */
 import type { FailureStatus } from '../failure.ts'
 import { failureOf, HttpFailure } from '../failure.ts'
 import { isTransient } from '../../../client/errors.ts'
 
-/** A request failed with a code of that API. */
+/** An error response with a REST Proxy error code. */
 export class RestFailure extends HttpFailure {
   readonly code: number
 
@@ -13,12 +13,12 @@ export class RestFailure extends HttpFailure {
   }
 }
 
-/** The code for an error of a broker: for a later attempt, or for good. */
+/** Returns the code for a Kafka error: 50003 if it is retriable, otherwise 50002. */
 export function kafkaCode(error: unknown): number {
   return isTransient(error) ? 50003 : 50002
 }
 
-/** What to answer; undefined for a bug. */
+/** Converts an error to an error response. Returns undefined for an unexpected error, which indicates a bug. */
 export function restFailureOf(error: unknown): RestFailure | undefined {
   if (error instanceof RestFailure) return error
   const failure = failureOf(error)

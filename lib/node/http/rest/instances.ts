@@ -1,4 +1,4 @@
-/** The consumers that clients of the REST API have created. One without requests for five minutes is removed. */
+/** The registry of REST Proxy consumer instances. An instance is removed after five minutes without a request. */
 import type { Context } from 'hono'
 import type { Millis } from '../../../common/ids.ts'
 import type { Kafka } from '../kafka.ts'
@@ -9,7 +9,7 @@ const idleMs: Millis = 300_000
 const sweepMs: Millis = 30_000
 const maxInstances = 500
 
-/** By group and name. */
+/** The consumer instances, keyed by group and name. */
 export class Instances {
   readonly #kafka: Kafka
   readonly #byName = new Map<string, RestConsumer>()
@@ -22,7 +22,7 @@ export class Instances {
     })
   }
 
-  /** Throws RestFailure if there is one of this name. */
+  /** Adds an instance. Throws RestFailure if the name is taken or the limit is reached. */
   add(group: string, name: string, consumer: RestConsumer): void {
     if (this.#byName.has(`${group}/${name}`))
       throw new RestFailure(
@@ -31,16 +31,20 @@ export class Instances {
         'Consumer with specified consumer ID already exists in the specified consumer group.',
       )
     if (this.#byName.size >= maxInstances)
-      throw new RestFailure(429, 429, `There are ${maxInstances} consumers already: delete those that are not used.`)
+      throw new RestFailure(
+        429,
+        429,
+        `The limit of ${maxInstances} consumers has been reached. Delete consumers that are no longer used.`,
+      )
     this.#byName.set(`${group}/${name}`, consumer)
     this.#sweep()
   }
 
-  /** The consumer named in the request's path. Throws RestFailure. */
+  /** Returns the consumer that the request's path refers to. Throws RestFailure. */
   get(context: Context): RestConsumer {
     const consumer = this.#byName.get(`${context.req.param('group')}/${context.req.param('instance')}`)
     if (consumer === undefined) throw new RestFailure(404, 40403, 'Consumer instance not found.')
-    consumer.usedAt = this.#kafka.ports.clock.monotonic()
+    consumer.usedAt = this.#kafka.deps.clock.monotonic()
     return consumer
   }
 
@@ -53,9 +57,9 @@ export class Instances {
   #sweep(): void {
     if (this.#isSweeping) return
     this.#isSweeping = true
-    this.#kafka.ports.clock.after(sweepMs, () => {
+    this.#kafka.deps.clock.after(sweepMs, () => {
       this.#isSweeping = false
-      const oldest = this.#kafka.ports.clock.monotonic() - idleMs
+      const oldest = this.#kafka.deps.clock.monotonic() - idleMs
       for (const [name, consumer] of this.#byName) {
         if (consumer.usedAt > oldest) continue
         this.#byName.delete(name)

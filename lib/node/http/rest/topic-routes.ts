@@ -1,4 +1,4 @@
-/** Topics, partitions, brokers and Produce of the common REST API for Kafka (v2). */
+/** The topic, partition, broker and produce routes of the Kafka REST Proxy API (v2). */
 import { type Context, Hono } from 'hono'
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
@@ -10,47 +10,47 @@ import { type Kafka, timeoutMs } from '../kafka.ts'
 import { kafkaCode, RestFailure } from './failure.ts'
 import { plainType, recordsOf, sentFormat } from './formats.ts'
 
-/** The routes. */
+/** Creates the routes for topics and brokers. */
 export function restTopicRoutes(kafka: Kafka): Hono {
   const routes = new Hono()
-  const answer = (context: Context, value: unknown): Response =>
+  const respond = (context: Context, value: unknown): Response =>
     context.body(JSON.stringify(value), 200, { 'Content-Type': plainType })
 
   routes.get('/brokers', async (context) => {
     const { brokers } = await kafka.cluster.metadata([])
-    return answer(context, { brokers: brokers.map(({ id }) => id) })
+    return respond(context, { brokers: brokers.map(({ id }) => id) })
   })
   routes.get('/topics', async (context) => {
     const { topics } = await kafka.cluster.metadata(null)
-    return answer(context, topics.map(({ name }) => name).sort())
+    return respond(context, topics.map(({ name }) => name).sort())
   })
   routes.get('/topics/:topic', async (context) => {
     const name = context.req.param('topic')
-    const partitions = await partitionsOf(kafka, name)
+    const partitions = await fetchPartitions(kafka, name)
     const configs = await describeConfigs(kafka.cluster, { type: 'topic', name }, timeoutMs)
-    return answer(context, {
+    return respond(context, {
       name,
-      configs: Object.fromEntries(configs.map((each) => [each.name, each.value])),
+      configs: Object.fromEntries(configs.map((config) => [config.name, config.value])),
       partitions: partitions.map(partitionJson),
     })
   })
   routes.post('/topics/:topic', async (context) => produce(kafka, context, undefined))
 
   routes.get('/topics/:topic/partitions', async (context) =>
-    answer(context, (await partitionsOf(kafka, context.req.param('topic'))).map(partitionJson)),
+    respond(context, (await fetchPartitions(kafka, context.req.param('topic'))).map(partitionJson)),
   )
   routes.get('/topics/:topic/partitions/:partition', async (context) =>
-    answer(context, partitionJson(await partitionOf(kafka, context.req.param()))),
+    respond(context, partitionJson(await fetchPartition(kafka, context.req.param()))),
   )
   routes.post('/topics/:topic/partitions/:partition', async (context) => {
-    const { partition } = await partitionOf(kafka, context.req.param())
+    const { partition } = await fetchPartition(kafka, context.req.param())
     return produce(kafka, context, partition)
   })
   routes.get('/topics/:topic/partitions/:partition/offsets', async (context) => {
-    const { partition } = await partitionOf(kafka, context.req.param())
+    const { partition } = await fetchPartition(kafka, context.req.param())
     const named = { topic: context.req.param('topic'), partition }
     const [bounds] = await partitionBounds(kafka.cluster, [named], timeoutMs)
-    return answer(context, { beginning_offset: bounds?.start ?? null, end_offset: bounds?.end ?? null })
+    return respond(context, { beginning_offset: bounds?.start ?? null, end_offset: bounds?.end ?? null })
   })
   return routes
 
@@ -70,24 +70,24 @@ export function restTopicRoutes(kafka: Kafka): Hono {
         }),
       )
     const offsets = await Promise.all(records.map(send))
-    return answer(context, { offsets, key_schema_id: null, value_schema_id: null })
+    return respond(context, { offsets, key_schema_id: null, value_schema_id: null })
   }
 }
 
-/** Throws AnswerError and ClientError. */
-async function partitionsOf({ cluster }: Kafka, topic: string): Promise<readonly PartitionInfo[]> {
+/** Fetches a topic's current partitions. Throws AnswerError and ClientError. */
+async function fetchPartitions({ cluster }: Kafka, topic: string): Promise<readonly PartitionInfo[]> {
   cluster.markStale(topic)
   return (await cluster.topic(topic)).partitions
 }
 
-/** Throws RestFailure, AnswerError and ClientError. */
-async function partitionOf(
+/** Fetches one partition. Throws RestFailure, AnswerError and ClientError. */
+async function fetchPartition(
   kafka: Kafka,
   { topic = '', partition = '' }: { readonly topic?: string; readonly partition?: string },
 ): Promise<PartitionInfo> {
-  const found = (await partitionsOf(kafka, topic)).find((each) => String(each.partition) === partition)
-  if (found === undefined) throw new RestFailure(404, 40402, 'Partition not found.')
-  return found
+  const info = (await fetchPartitions(kafka, topic)).find((candidate) => String(candidate.partition) === partition)
+  if (info === undefined) throw new RestFailure(404, 40402, 'Partition not found.')
+  return info
 }
 
 function partitionJson({ partition, leader, replicas, isr }: PartitionInfo) {

@@ -1,32 +1,32 @@
 /**
- * The page's connection to the cluster. When the node that serves it dies or hangs, the page goes on with another one,
- * so that one can watch what happens without it.
+ * The web UI's connection to the cluster. If the node that serves the UI dies or hangs, the UI fails over to another
+ * node, so that users can watch the cluster recover.
  */
 import { storedLogin, storeLogin } from '../login.ts'
-import { readEvents, StreamRefusal } from './event-stream.ts'
+import { readEvents, StreamRejection } from './event-stream.ts'
 import type { LiveEvent } from './picture.ts'
 
-/** What `/api/session` says. */
+/** The response of `/api/session`. */
 interface Session {
   readonly nodeId: number | null
-  /** Allows faults; null if the cluster takes none. */
+  /** The token for fault injection, or null if fault injection is disabled. */
   readonly token: string | null
-  /** Addresses of the pages of all nodes, by id. */
+  /** The web UI URLs of all nodes, keyed by node id. */
   readonly pages: Readonly<Record<string, string>>
 }
 
-/** What to look at, besides the cluster. */
-export interface Wanted {
+/** The data to subscribe to in addition to the cluster state. */
+export interface Subscription {
   readonly topics?: boolean
-  /** Such as "orders:0-19". */
+  /** A partition range such as "orders:0-19". */
   readonly partitions?: string
   readonly group?: string
 }
 
-/** A refused or failed request, with a message for people. */
+/** A rejected or failed request. The message is shown to the user. */
 export class RequestError extends Error {
   override readonly name = 'RequestError'
-  /** Kafka's name of the error, or one in its manner. */
+  /** A Kafka error name, or a name in the same style. */
   readonly error: string
 
   constructor(error: string, message: string) {
@@ -35,30 +35,30 @@ export class RequestError extends Error {
   }
 }
 
-/** Events come about once a second, so a node that is silent for so long hangs. */
-const silenceMs = 3500
+/** Events arrive about once per second, so a node that sends nothing for this long is considered unresponsive. */
+const eventTimeoutMs = 3500
 const retryMs = 100
 
-/** One for the whole page. */
+/** The connection that all views share. */
 export class Connection {
   readonly #onEvent: (event: LiveEvent, size: number) => void
   readonly #onState: () => void
-  /** Addresses that may answer; the first is in use. */
+  /** The base URLs of the nodes to try. The first one is in use. */
   #bases: readonly string[]
   #session: Session | undefined
-  /** Ends the stream that is open. */
+  /** Aborts the open event stream. */
   #stream: AbortController | undefined
-  #wanted = ''
-  /** What is known of the topics, so that a new stream need not tell all of them again. */
+  #query = ''
+  /** The token of the last topics event, which lets a new stream send only the topics that have changed. */
   #topicsState = ''
   #authorization: string | undefined
-  #isRefused = false
-  #silence: ReturnType<typeof setTimeout> | undefined
+  #isUnauthorized = false
+  #timeout: ReturnType<typeof setTimeout> | undefined
   #isOpen = false
-  /** When an event came last. */
-  #heardAt = Date.now()
+  /** The time of the last event. */
+  #lastEventAt = Date.now()
 
-  /** `onState` is called when the node in use changes, or is lost. */
+  /** `onState` is called when the connection state or the node in use changes. */
   constructor(base: string, onEvent: (event: LiveEvent, size: number) => void, onState: () => void) {
     this.#bases = [base]
     this.#onEvent = onEvent
@@ -66,13 +66,13 @@ export class Connection {
     this.#authorization = storedLogin()
   }
 
-  /** Whether the cluster wants a login, or another one. */
-  get login(): 'accepted' | 'wanted' | 'wrong' {
-    if (!this.#isRefused) return 'accepted'
-    return this.#authorization === undefined ? 'wanted' : 'wrong'
+  /** The authentication state: whether credentials are needed or were rejected. */
+  get login(): 'accepted' | 'required' | 'wrong' {
+    if (!this.#isUnauthorized) return 'accepted'
+    return this.#authorization === undefined ? 'required' : 'wrong'
   }
 
-  /** What every request has to carry. */
+  /** The headers that every request must include. */
   get headers(): Readonly<Record<string, string>> {
     return this.#authorization === undefined ? {} : { authorization: this.#authorization }
   }
@@ -82,70 +82,70 @@ export class Connection {
     void this.#open()
   }
 
-  /** The node that answers; null beside another kind of Kafka cluster, undefined while none answers. */
+  /** The id of the connected node. It is null for `samsa http`, and undefined while no node is connected. */
   get nodeId(): number | null | undefined {
     return this.#isOpen ? (this.#session?.nodeId ?? null) : undefined
   }
 
-  /** Whether no node answers, and what was known of the cluster may be wrong by now. */
+  /** Whether no node is responding, so that the displayed state may be out of date. */
   get isLost(): boolean {
-    return !this.#isOpen && Date.now() - this.#heardAt > silenceMs
+    return !this.#isOpen && Date.now() - this.#lastEventAt > eventTimeoutMs
   }
 
   /** Whether faults can be injected. */
-  get takesFaults(): boolean {
+  get canInjectFaults(): boolean {
     return this.#session !== undefined && this.#session.token !== null
   }
 
-  /** Looks at something else from now on. */
-  watch({ topics = false, partitions = '', group }: Wanted): void {
+  /** Changes the subscription, and reopens the stream if necessary. */
+  watch({ topics = false, partitions = '', group }: Subscription): void {
     const query = new URLSearchParams()
     if (topics) query.set('topics', '')
     if (partitions !== '') query.set('partitions', partitions)
     if (group !== undefined) query.set('group', group)
-    const wanted = query.toString()
-    if (this.#stream !== undefined && wanted === this.#wanted) return
-    this.#wanted = wanted
+    const queryString = query.toString()
+    if (this.#stream !== undefined && queryString === this.#query) return
+    this.#query = queryString
     void this.#open()
   }
 
   async #open(): Promise<void> {
     this.#stream?.abort()
-    this.#listenFor(silenceMs)
+    this.#listenFor(eventTimeoutMs)
     const stream = new AbortController()
     this.#stream = stream
-    this.#isRefused = false
+    this.#isUnauthorized = false
     const [base = ''] = this.#bases
-    const wanted = this.#wanted.replace('topics=', `topics=${this.#topicsState}`)
+    const queryString = this.#query.replace('topics=', `topics=${this.#topicsState}`)
     void this.#readSession(stream)
     try {
-      await readEvents(`${base}/api/live?${wanted}`, this.headers, stream.signal, {
+      await readEvents(`${base}/api/live?${queryString}`, this.headers, stream.signal, {
         onOpen: () => {
           this.#isOpen = true
           this.#onState()
         },
         onEvent: (kind, data) => {
-          this.#listenFor(silenceMs)
-          this.#heardAt = Date.now()
+          this.#listenFor(eventTimeoutMs)
+          this.#lastEventAt = Date.now()
           const event = { kind, data: JSON.parse(data) as unknown } as LiveEvent
           if (event.kind === 'topics') this.#topicsState = event.data.state ?? ''
           this.#onEvent(event, data.length)
         },
       })
     } catch (error) {
-      if (this.#stream === stream && error instanceof StreamRefusal && error.status === 401) return this.#refused()
+      if (this.#stream === stream && error instanceof StreamRejection && error.status === 401) return this.#awaitLogin()
     }
     if (this.#stream === stream && !stream.signal.aborted) this.#tryNext(retryMs)
   }
 
-  /** Waits for another login. */
-  #refused(): void {
-    clearTimeout(this.#silence)
-    this.#isRefused = true
+  /** Stops reconnecting until the user enters new credentials. */
+  #awaitLogin(): void {
+    clearTimeout(this.#timeout)
+    this.#isUnauthorized = true
     this.#onState()
   }
 
-  /** The token is another one on each node. */
+  /** Fetches the session after each reconnect, because each node has its own token. */
   async #readSession(stream: AbortController): Promise<void> {
     try {
       const session = await this.request<Session>('GET', '/api/session')
@@ -153,16 +153,16 @@ export class Connection {
       this.#session = session
       const [base = ''] = this.#bases
       const own = session.nodeId === null ? undefined : session.pages[session.nodeId]
-      this.#bases = [base, ...Object.values(session.pages).filter((each) => each !== own && each !== base)]
+      this.#bases = [base, ...Object.values(session.pages).filter((url) => url !== own && url !== base)]
       this.#onState()
     } catch {
-      // The stream notices it too, and tries another node.
+      // The event stream fails too in this case, and triggers the failover.
     }
   }
 
   #listenFor(ms: number): void {
-    clearTimeout(this.#silence)
-    this.#silence = setTimeout(() => this.#tryNext(0), ms)
+    clearTimeout(this.#timeout)
+    this.#timeout = setTimeout(() => this.#tryNext(0), ms)
   }
 
   #tryNext(delayMs: number): void {
@@ -171,11 +171,11 @@ export class Connection {
     this.#onState()
     const [base = '', ...others] = this.#bases
     this.#bases = [...others, base]
-    clearTimeout(this.#silence)
-    this.#silence = setTimeout(() => void this.#open(), delayMs)
+    clearTimeout(this.#timeout)
+    this.#timeout = setTimeout(() => void this.#open(), delayMs)
   }
 
-  /** The address of something that the browser reads by itself. */
+  /** Returns the URL of a path on the node in use, for links and other requests that the browser makes itself. */
   address(path: string): string {
     return `${this.#bases[0] ?? ''}${path}`
   }
@@ -195,11 +195,11 @@ export class Connection {
         body: body === undefined ? null : JSON.stringify(body),
       })
     } catch {
-      throw new RequestError('BROKER_NOT_AVAILABLE', 'The node does not answer.')
+      throw new RequestError('BROKER_NOT_AVAILABLE', 'The node is not responding.')
     }
     if (response.status === 204) return undefined as T
-    const answer = (await response.json()) as T & { readonly error?: string; readonly message?: string }
-    if (response.ok) return answer
-    throw new RequestError(answer.error ?? 'UNKNOWN_SERVER_ERROR', answer.message ?? response.statusText)
+    const result = (await response.json()) as T & { readonly error?: string; readonly message?: string }
+    if (response.ok) return result
+    throw new RequestError(result.error ?? 'UNKNOWN_SERVER_ERROR', result.message ?? response.statusText)
   }
 }

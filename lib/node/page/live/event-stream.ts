@@ -1,15 +1,18 @@
-/** Server-sent events with a login: the EventSource of browsers cannot send one to another node. */
+/**
+ * A server-sent events client that supports authentication. The browser's EventSource cannot set an Authorization
+ * header.
+ */
 
-/** What happens on a stream. */
+/** Receives the events of a stream. */
 export interface StreamListener {
   onOpen(): void
-  /** Events without a name have `message`; those without an id, an empty one. */
+  /** Called for each event. The default name is `message`, and the default id is empty. */
   onEvent(name: string, data: string, id: string): void
 }
 
-/** A stream was refused; the message is for people. */
-export class StreamRefusal extends Error {
-  override readonly name = 'StreamRefusal'
+/** The server rejected the stream request. The message is shown to the user. */
+export class StreamRejection extends Error {
+  override readonly name = 'StreamRejection'
   readonly status: number
 
   constructor(status: number, message: string) {
@@ -18,7 +21,7 @@ export class StreamRefusal extends Error {
   }
 }
 
-/** Reads until the stream ends, or `ended` is aborted. Throws StreamRefusal, and errors of the network. */
+/** Reads events until the stream ends or `ended` is aborted. Throws StreamRejection and network errors. */
 export async function readEvents(
   url: string,
   headers: Readonly<Record<string, string>>,
@@ -29,7 +32,7 @@ export async function readEvents(
   const response = await fetch(url, { headers: { ...headers, ...accept }, credentials: 'omit', signal: ended })
   if (!response.ok || response.body === null) {
     const { message } = (await response.json()) as { readonly message?: string }
-    throw new StreamRefusal(response.status, message ?? response.statusText)
+    throw new StreamRejection(response.status, message ?? response.statusText)
   }
   listener.onOpen()
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader()
@@ -40,7 +43,7 @@ export async function readEvents(
     const events = (rest + value).split('\n\n')
     rest = events.pop() ?? ''
     for (const event of events) {
-      // Not ".*": JSON may contain U+2028, which ends a line for regular expressions, but not for streams.
+      // Do not use ".*" here. JSON may contain U+2028, which ends a line in a regular expression but not in the stream.
       const field = (name: string): string | undefined => new RegExp(`(?:^|\n)${name}: ([^\n]*)`).exec(event)?.[1]
       listener.onEvent(field('event') ?? 'message', field('data') ?? '', field('id') ?? '')
     }

@@ -1,71 +1,73 @@
-/** Says in sentences what has changed between two pictures: nodes that go and come back, leaders, in-sync replicas. */
+/**
+ * Builds timeline entries from the differences between two snapshots: node failures, leader changes and ISR changes.
+ */
 import type { NodeView } from '../../http/api/cluster.ts'
 import type { PartitionHistory } from '../../http/api/topics.ts'
 import { partitionName, type Picture } from './picture.ts'
 
-/** Something that happened. */
+/** An entry in the timeline. */
 export interface Moment {
   readonly at: number
   readonly text: string
   readonly tone: 'bad' | 'good' | 'plain'
-  /** Such as "orders/0", for what the cluster itself tells of it. */
+  /** The partition, such as "orders/0", if the entry comes from the partition's history. */
   readonly partition?: string
 }
 
-type Say = (tone: Moment['tone'], text: string) => void
+type Report = (tone: Moment['tone'], text: string) => void
 
 const namedPartitions = 3
 
 const faultNames: Readonly<Record<NodeView['faults'][number]['kind'], string>> = {
-  cut: 'cut off',
+  cut: 'isolated',
   slow: 'slow network',
   diskFull: 'disk full',
   diskSlow: 'slow disk',
-  skew: 'wrong clock',
+  skew: 'clock skew',
 }
 
-/** "cut off, slow disk" */
+/** Formats faults as in "isolated, slow disk". */
 export function faultText(faults: NodeView['faults']): string {
   return [...new Set(faults.map(({ kind }) => faultNames[kind]))].join(', ')
 }
 
-/** What changed from `before` to `after`; nothing about what was not known before. */
+/** Returns the entries for the changes from `before` to `after`. Nodes and partitions that are new produce none. */
 export function momentsBetween(before: Picture, after: Picture): readonly Moment[] {
-  const found: Moment[] = []
-  const say: Say = (tone, text) => found.push({ at: after.at, text, tone })
-  if (after.cluster !== before.cluster) nodeMoments(before, after, say)
-  if (after.partitions !== before.partitions) partitionMoments(before, after, say)
-  return found
+  const moments: Moment[] = []
+  const report: Report = (tone, text) => moments.push({ at: after.at, text, tone })
+  if (after.cluster !== before.cluster) nodeMoments(before, after, report)
+  if (after.partitions !== before.partitions) partitionMoments(before, after, report)
+  return moments
 }
 
-/** The moments with those of a partition's history, instead of earlier ones of it. */
+/** Merges a partition's history into the timeline, replacing any earlier history entries of that partition. */
 export function withHistory(moments: readonly Moment[], history: PartitionHistory): readonly Moment[] {
   const partition = partitionName(history)
-  const told = history.events.map(({ at, text, style }): Moment => {
+  const entries = history.events.map(({ at, text, style }): Moment => {
     return { at, text, tone: style === 'red' ? 'bad' : 'plain', partition }
   })
-  return [...moments.filter((each) => each.partition !== partition), ...told].sort((a, b) => a.at - b.at)
+  return [...moments.filter((moment) => moment.partition !== partition), ...entries].sort((a, b) => a.at - b.at)
 }
 
-function nodeMoments({ cluster: before }: Picture, { cluster: after }: Picture, say: Say): void {
-  const known = new Map(before?.nodes.map((node) => [node.id, node]))
+function nodeMoments({ cluster: before }: Picture, { cluster: after }: Picture, report: Report): void {
+  const previousNodes = new Map(before?.nodes.map((node) => [node.id, node]))
   for (const { id, fenced, faults } of after?.nodes ?? []) {
-    const then = known.get(id)
+    const then = previousNodes.get(id)
     if (then === undefined) continue
-    if (fenced && !then.fenced) say('bad', `Node ${id} is out: it is down, or the controller does not hear it.`)
-    if (!fenced && then.fenced) say('good', `Node ${id} is back.`)
-    // The faults of a fenced node are not known.
+    if (fenced && !then.fenced) report('bad', `Node ${id} is fenced: it is down or cannot reach the controller.`)
+    if (!fenced && then.fenced) report('good', `Node ${id} is back.`)
+    // The faults of a fenced node are unknown.
     if (fenced || then.fenced) continue
-    if (faults.length > then.faults.length) say('bad', `Node ${id} has a fault: ${faultText(faults)}.`)
-    if (faults.length === 0 && then.faults.length > 0) say('good', `Node ${id} has no faults any more.`)
+    if (faults.length > then.faults.length) report('bad', `Node ${id} has a fault: ${faultText(faults)}.`)
+    if (faults.length === 0 && then.faults.length > 0) report('good', `Node ${id} no longer has any faults.`)
   }
   const leaderId = after?.quorum?.leaderId ?? -1
   if (before !== undefined && leaderId !== (before.quorum?.leaderId ?? -1) && leaderId >= 0)
-    say('plain', `Node ${leaderId} is the active controller.`)
+    report('plain', `Node ${leaderId} is the active controller.`)
 }
 
-/** One sentence for all partitions to which the same has happened. */
-function partitionMoments(before: Picture, after: Picture, say: Say): void {
+/** Reports one entry for all partitions that had the same change. */
+function partitionMoments(before: Picture, after: Picture, report: Report): void {
   const left = new Map<number, string[]>()
   const joined = new Map<number, string[]>()
   const led = new Map<number, string[]>()
@@ -78,11 +80,11 @@ function partitionMoments(before: Picture, after: Picture, say: Say): void {
     for (const id of then.isr) if (!now.isr.includes(id)) add(left, id, name)
     for (const id of now.isr) if (!then.isr.includes(id)) add(joined, id, name)
   }
-  for (const [id, names] of left) say('bad', `Node ${id} is no longer in sync with ${listed(names)}.`)
+  for (const [id, names] of left) report('bad', `Node ${id} is no longer in sync with ${listed(names)}.`)
   for (const [id, names] of led)
-    if (id < 0) say('bad', `${listed(names)}: there is no leader, and nobody can write.`)
-    else say('plain', `Node ${id} leads ${listed(names)} now.`)
-  for (const [id, names] of joined) say('good', `Node ${id} is in sync again with ${listed(names)}.`)
+    if (id < 0) report('bad', `${listed(names)}: no leader, so writes are not possible.`)
+    else report('plain', `Node ${id} now leads ${listed(names)}.`)
+  for (const [id, names] of joined) report('good', `Node ${id} is in sync again with ${listed(names)}.`)
 }
 
 function listed(names: readonly string[]): string {

@@ -1,8 +1,8 @@
-/** What the page knows of the cluster: each event of `/api/live` gives the next picture. */
+/** The web UI's model of the cluster. Each event of `/api/live` produces a new immutable snapshot (`Picture`). */
 import type { ClusterView } from '../../http/api/cluster.ts'
 import type { PartitionHistory, TopicSummary } from '../../http/api/topics.ts'
 import type { GroupProgress } from '../../http/live/group-progress.ts'
-import type { FiguresEvent, PartitionFigures } from '../../http/live/partition-figures.ts'
+import type { PartitionsEvent, PartitionMetrics } from '../../http/live/partition-metrics.ts'
 
 /** Lag and members of a group. */
 export type GroupView = Awaited<ReturnType<GroupProgress['read']>>
@@ -10,7 +10,7 @@ export type GroupView = Awaited<ReturnType<GroupProgress['read']>>
 /** Topics that have changed. */
 export interface TopicsEvent {
   readonly at: number
-  /** Names what the reader knows after this event, to go on from there on another stream. */
+  /** A token for the state after this event, from which a new stream can resume. */
   readonly state?: string
   /** Whether `topics` has all topics, and not only changed ones. */
   readonly all: boolean
@@ -18,7 +18,7 @@ export interface TopicsEvent {
   readonly deleted: readonly string[]
 }
 
-/** Why something cannot be read at the moment. */
+/** Reports that some data currently cannot be read. */
 export interface FailureEvent {
   readonly at: number
   readonly of: string
@@ -30,29 +30,29 @@ export interface FailureEvent {
 export type LiveEvent =
   | { readonly kind: 'cluster'; readonly data: ClusterView }
   | { readonly kind: 'topics'; readonly data: TopicsEvent }
-  | { readonly kind: 'partitions'; readonly data: FiguresEvent }
+  | { readonly kind: 'partitions'; readonly data: PartitionsEvent }
   | { readonly kind: 'group'; readonly data: GroupView }
   | { readonly kind: 'failure'; readonly data: FailureEvent }
-  /** Not of the stream, but asked for; a part of the recording all the same. */
+  /** This event is fetched separately and does not come from the stream, but it is recorded like the others. */
   | { readonly kind: 'history'; readonly data: PartitionHistory }
 
-/** The cluster at one moment. Immutable. */
+/** An immutable snapshot of the cluster. */
 export interface Picture {
-  /** Clock of the node that told the newest part; 0 before the first event. */
+  /** The server time of the newest event, or 0 before the first event. */
   readonly at: number
   readonly cluster: ClusterView | undefined
-  /** By name. */
+  /** The topics, keyed by name. */
   readonly topics: ReadonlyMap<string, TopicSummary> | undefined
-  /** By topic and index, such as "orders/0". */
-  readonly partitions: ReadonlyMap<string, PartitionFigures>
-  /** When each node answered last, by id. */
+  /** The watched partitions, keyed by names such as "orders/0". */
+  readonly partitions: ReadonlyMap<string, PartitionMetrics>
+  /** The time of each node's last response, keyed by node id. */
   readonly heardAt: Readonly<Record<number, number>>
   readonly group: GroupView | undefined
-  /** What could not be read last time, by kind of event. */
+  /** The current failure, if any, for each kind of event. */
   readonly failures: Readonly<Record<string, FailureEvent>>
 }
 
-/** Before the first event. */
+/** The snapshot before the first event. */
 export const emptyPicture: Picture = {
   at: 0,
   cluster: undefined,
@@ -63,23 +63,23 @@ export const emptyPicture: Picture = {
   failures: {},
 }
 
-/** "orders/0" */
-export function partitionName({ topic, partition }: Pick<PartitionFigures, 'topic' | 'partition'>): string {
+/** Formats a partition as in "orders/0". */
+export function partitionName({ topic, partition }: Pick<PartitionMetrics, 'topic' | 'partition'>): string {
   return `${topic}/${partition}`
 }
 
-/** Figures of a node that are older than this are shown as old. */
-const oldMs = 2500
+/** A node's data is shown as stale when it is older than this. */
+const staleMs = 2500
 
-/** For how long a node has not answered, if that is unusual. */
+/** Returns how long a node has been unresponsive, or undefined if it is responding. */
 export function silenceOf({ heardAt }: Picture, nodeId: number): number | undefined {
-  // Compared with the other nodes, since none is asked while no partitions are shown.
+  // Compare with the other nodes and not with the clock, because no node is polled while no partitions are shown.
   const newest = Math.max(...Object.values(heardAt))
   const silence = newest - (heardAt[nodeId] ?? newest)
-  return silence > oldMs ? silence : undefined
+  return silence > staleMs ? silence : undefined
 }
 
-/** The picture after an event. */
+/** Applies an event to a snapshot, and returns the new snapshot. */
 export function nextPicture(before: Picture, { kind, data }: LiveEvent): Picture {
   const at = Math.max(before.at, data.at)
   if (kind === 'history') return before
@@ -94,7 +94,7 @@ export function nextPicture(before: Picture, { kind, data }: LiveEvent): Picture
       const { heardAt } = data
       if (data.partitions.length === 0) return { ...picture, heardAt }
       const partitions = new Map(before.partitions)
-      for (const each of data.partitions) partitions.set(partitionName(each), each)
+      for (const partition of data.partitions) partitions.set(partitionName(partition), partition)
       return { ...picture, heardAt, partitions }
     }
     case 'group':

@@ -1,14 +1,14 @@
-/** Events of the last minutes, so that one can go back in time, and save what happened. */
+/** Records the events of the last few minutes, so that users can rewind the live view or save it. */
 import { type Moment, momentsBetween, withHistory } from './moments.ts'
 import { emptyPicture, type LiveEvent, nextPicture, type Picture } from './picture.ts'
 
-/** What a saved file holds. `first` is the picture before the events. */
+/** The contents of a saved recording. `first` is the snapshot before the first event. */
 export interface SavedRecording {
   readonly first: SavedPicture
   readonly events: readonly LiveEvent[]
 }
 
-/** A picture as JSON. */
+/** A snapshot in a form that can be serialized as JSON. */
 export type SavedPicture = Omit<Picture, 'topics' | 'partitions'> & {
   readonly topics: readonly (readonly [string, NonNullable<ReturnType<NonNullable<Picture['topics']>['get']>>])[]
   readonly partitions: readonly (readonly [string, NonNullable<ReturnType<Picture['partitions']['get']>>])[]
@@ -20,14 +20,16 @@ interface Step {
   readonly size: number
 }
 
-/** Keeps the newest events of about `maxSize` characters. */
+/** Keeps the newest events, up to about `maxSize` characters in total. */
 export class Recording {
   readonly #maxSize: number
   #first: Picture
   #steps: Step[] = []
   #size = 0
   #moments: readonly Moment[] = []
-  /** The first picture with partitions: earlier ones, of a page that just opens, are not worth going back to. */
+  /**
+   * The time of the first snapshot with partitions. Earlier ones, from while the UI was loading, cannot be rewound to.
+   */
   #fullSince = 0
 
   constructor(maxSize: number, first: Picture = emptyPicture) {
@@ -35,22 +37,22 @@ export class Recording {
     this.#first = first
   }
 
-  /** The newest picture. */
+  /** The newest snapshot. */
   get picture(): Picture {
     return this.#steps.at(-1)?.picture ?? this.#first
   }
 
-  /** What happened, oldest first. */
+  /** The timeline entries, oldest first. */
   get moments(): readonly Moment[] {
     return this.#moments
   }
 
-  /** Times of the oldest and the newest picture. */
+  /** The times of the oldest and the newest snapshot. */
   get range(): { readonly from: number; readonly to: number } {
     return { from: Math.max(this.#steps[0]?.picture.at ?? this.picture.at, this.#fullSince), to: this.picture.at }
   }
 
-  /** `size`: length of the event as text. */
+  /** Records an event. `size` is the length of its JSON text. */
   add(event: LiveEvent, size: number): void {
     const before = this.picture
     const picture = nextPicture(before, event)
@@ -60,11 +62,11 @@ export class Recording {
     if (event.kind === 'history') this.#moments = withHistory(this.#moments, event.data)
     const moments = momentsBetween(before, picture)
     if (moments.length > 0) this.#moments = [...this.#moments, ...moments]
-    if (this.#size > this.#maxSize) this.#forget()
+    if (this.#size > this.#maxSize) this.#evict()
   }
 
-  /** The oldest quarter at once, so that this is rare. */
-  #forget(): void {
+  /** Evicts the oldest quarter of the events in one go, so that eviction is rare. */
+  #evict(): void {
     let gone = 0
     while (this.#size > this.#maxSize * 0.75 && gone < this.#steps.length - 1) this.#size -= this.#steps[gone++]!.size
     this.#first = this.#steps[gone - 1]?.picture ?? this.#first
@@ -73,7 +75,7 @@ export class Recording {
     this.#moments = this.#moments.filter(({ at }) => at >= from)
   }
 
-  /** The picture at a time, or the oldest one. */
+  /** Returns the snapshot at a time, or the oldest snapshot if the time is earlier. */
   pictureAt(at: number): Picture {
     let low = 0
     let high = this.#steps.length
@@ -85,7 +87,7 @@ export class Recording {
     return this.#steps[low - 1]?.picture ?? this.#steps[0]?.picture ?? this.#first
   }
 
-  /** The newest events of about `maxSize` characters. */
+  /** Exports the newest events, up to about `maxSize` characters in total. */
   save(maxSize: number): SavedRecording {
     let first = this.#steps.length
     for (let size = 0; first > 0 && size + this.#steps[first - 1]!.size <= maxSize;) size += this.#steps[--first]!.size
@@ -96,7 +98,7 @@ export class Recording {
     }
   }
 
-  /** The recording of a saved file. */
+  /** Restores a saved recording. */
   static open({ first: { topics, partitions, ...picture }, events }: SavedRecording): Recording {
     const recording = new Recording(Infinity, {
       ...picture,

@@ -1,10 +1,10 @@
-/** Requests that a click sends, with their progress and errors. */
+/** Hooks for sending requests and tracking their progress and errors. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { RequestError } from '../live/connection.ts'
 import { store } from '../store.ts'
 
-/** `problem` is to be shown near the button. */
+/** Runs a user action. The caller should render `problem`, the error message, next to the button. */
 export function useAction(): {
   readonly run: (action: () => Promise<unknown> | undefined) => void
   readonly isBusy: boolean
@@ -35,7 +35,7 @@ export function useAction(): {
   }
 }
 
-interface Found<T> {
+interface DataState<T> {
   readonly data?: T
   readonly problem?: string
 }
@@ -43,36 +43,36 @@ interface Found<T> {
 const retryMs = 1000
 
 /**
- * What a GET of `path` returns, read again when `path` or `version` changes, but not before the last answer: a large
- * cluster may need longer than the time between two versions. Also read again while no node answers; until then, the
- * last data stay.
+ * Fetches `path`, and fetches it again when `path` or `version` changes. A new version waits for the request in flight,
+ * because a large cluster may respond more slowly than versions change. While no node responds, the request is retried
+ * and the last data is kept.
  */
-export function useData<T>(path: string, version: unknown = 0): Found<T> {
-  const [{ path: foundPath, ...found }, setFound] = useState<Found<T> & { readonly path: string }>({ path })
+export function useData<T>(path: string, version: unknown = 0): DataState<T> {
+  const [{ path: resultPath, ...result }, setResult] = useState<DataState<T> & { readonly path: string }>({ path })
   const newest = useRef(version)
   newest.current = version
   const reading = useRef<{ readonly path: string } | undefined>(undefined)
   const read = async (own: { readonly path: string }): Promise<void> => {
     reading.current = own
     for (;;) {
-      const asked = newest.current
+      const requestedVersion = newest.current
       let isLost = false
       try {
         const data = await store.connection?.request<T>('GET', path)
-        if (reading.current === own && data !== undefined) setFound({ path, data })
+        if (reading.current === own && data !== undefined) setResult({ path, data })
       } catch (error) {
         const problem = error instanceof Error ? error.message : String(error)
         isLost = error instanceof RequestError && error.error === 'BROKER_NOT_AVAILABLE'
         if (reading.current === own)
-          setFound((before) => ({ ...(before.path === path ? before : undefined), path, problem }))
+          setResult((before) => ({ ...(before.path === path ? before : undefined), path, problem }))
       }
       if (isLost) await new Promise((resolve) => setTimeout(resolve, retryMs))
       if (reading.current !== own) return
-      if (!isLost && newest.current === asked) break
+      if (!isLost && newest.current === requestedVersion) break
     }
     reading.current = undefined
   }
   useEffect(() => void (reading.current?.path !== path && read({ path })), [path, version])
   useEffect(() => () => void (reading.current = undefined), [])
-  return foundPath === path ? found : {}
+  return resultPath === path ? result : {}
 }

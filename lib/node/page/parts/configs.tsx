@@ -1,4 +1,4 @@
-/** Configs of a topic or broker: those that somebody has set come first. */
+/** The configs of a topic or broker. Configs that differ from their defaults are listed first. */
 import { useState } from 'preact/hooks'
 import type { ConfigEntry } from '../../../client/admin/configs.ts'
 import { store } from '../store.ts'
@@ -7,19 +7,19 @@ import { takeFocus } from './fold.tsx'
 import { useSearch } from './search.tsx'
 import { bytes, duration, fieldOf } from './text.ts'
 
-interface Answer {
+interface ConfigsResponse {
   readonly configs: readonly ConfigEntry[]
 }
 
-/** A list that can be changed. */
+/** A searchable, editable list of configs. */
 export function Configs({ type, name }: { readonly type: 'topic' | 'broker'; readonly name: string }) {
   const path = `/api/configs/${type}/${encodeURIComponent(name)}`
   const [version, setVersion] = useState(0)
-  const { field, isFound } = useSearch('configs')
-  const { data, problem } = useData<Answer>(path, version)
+  const { field, matchesSearch } = useSearch('configs')
+  const { data, problem } = useData<ConfigsResponse>(path, version)
   const isSet = ({ source }: ConfigEntry): boolean => source !== 'default'
   const configs = (data?.configs ?? [])
-    .filter((config) => isFound(config.name))
+    .filter((config) => matchesSearch(config.name))
     .toSorted((a, b) => Number(isSet(b)) - Number(isSet(a)) || a.name.localeCompare(b.name))
   return (
     <>
@@ -75,8 +75,9 @@ function Config({
           </form>
         ) : (
           <>
-            <code>{sensitive ? 'hidden' : (value ?? 'not set')}</code> <small>{meaning(name, Number(value))}</small>{' '}
-            {source !== 'default' && <small>set: {source}</small>}{' '}
+            <code>{sensitive ? 'hidden' : (value ?? 'not set')}</code>{' '}
+            <small>{humanReadable(name, Number(value))}</small>{' '}
+            {source !== 'default' && <small>source: {source}</small>}{' '}
             {!readOnly && (
               <button
                 type="button"
@@ -96,12 +97,12 @@ function Config({
   )
 }
 
-const leastExplained = 10_000
-/** Larger ones stand for no limit. */
-const mostExplained = 1e15
+const minExplained = 10_000
+/** Larger values mean "unlimited". */
+const maxExplained = 1e15
 
-/** Large numbers of milliseconds and bytes, as people say them. */
-function meaning(name: string, value: number): string {
-  if (!(value >= leastExplained && value < mostExplained)) return ''
+/** Formats a large number of milliseconds or bytes in readable units. */
+function humanReadable(name: string, value: number): string {
+  if (!(value >= minExplained && value < maxExplained)) return ''
   return name.endsWith('.ms') ? duration(value) : name.endsWith('.bytes') ? bytes(value) : ''
 }

@@ -1,9 +1,9 @@
-/** Deletes a topic, its records, or a group, after a question. */
+/** Buttons that delete a topic, its records or a group, after asking for confirmation. */
 import { linkTo } from '../route.ts'
 import { store } from '../store.ts'
 import { useAction } from './action.tsx'
 
-/** `what`: what is lost. */
+/** Deletes a topic or group. `what` names the data that is deleted with it. */
 export function DeleteButton({
   kind,
   name,
@@ -16,7 +16,7 @@ export function DeleteButton({
   return (
     <DangerButton
       text="Delete"
-      question={`Delete ${name} with all its ${what}?`}
+      question={`Delete ${name} and all its ${what}?`}
       path={`/api/${kind}/${encodeURIComponent(name)}`}
       done={() => void (location.hash = linkTo(kind))}
     />
@@ -24,11 +24,11 @@ export function DeleteButton({
 }
 
 /** Deletes all records of a topic. */
-export function EmptyButton({ topic, emptied }: { readonly topic: string; readonly emptied: () => void }) {
+export function DeleteRecordsButton({ topic, emptied }: { readonly topic: string; readonly emptied: () => void }) {
   return (
     <DangerButton
-      text="Empty"
-      question={`Delete all records of ${topic}? The topic and its configs stay.`}
+      text="Delete records"
+      question={`Delete all records of ${topic}? The topic and its configs are kept.`}
       path={`/api/topics/${encodeURIComponent(topic)}/records`}
       done={emptied}
     />

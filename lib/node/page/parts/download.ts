@@ -1,4 +1,4 @@
-/** Lets the browser save a file that the page has made. */
+/** Makes the browser download a file that was generated in the web UI. */
 export function download(content: Blob, name: string): void {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(content)

@@ -1,7 +1,7 @@
-/** A form behind its title. Who opens it can type at once. */
+/** A collapsible form that focuses its first field when it is opened. */
 import type { ComponentChildren } from 'preact'
 
-/** `isOpen`: whether it is open at first, or from now on. */
+/** A collapsible section. Setting `isOpen` opens it. */
 export function Fold({
   title,
   isOpen = false,
@@ -25,7 +25,7 @@ export function Fold({
   )
 }
 
-/** As a `ref`: an element that comes because of a click takes the focus. */
+/** A `ref` callback that focuses an element which appears as the result of a click. */
 export function takeFocus(element: HTMLElement | null): void {
   element?.focus()
 }

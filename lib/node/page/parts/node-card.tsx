@@ -1,6 +1,6 @@
-/** A node, with the faults that a click injects. */
+/** A card that shows a node's state, with buttons for injecting faults. */
 import type { NodeView } from '../../http/api/cluster.ts'
-import type { PartitionFigures } from '../../http/live/partition-figures.ts'
+import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
 import { RequestError } from '../live/connection.ts'
 import { faultText } from '../live/moments.ts'
 import { type Picture, silenceOf } from '../live/picture.ts'
@@ -8,21 +8,21 @@ import { store } from '../store.ts'
 import { useAction } from './action.tsx'
 import { plural } from './text.ts'
 
-interface Deed {
+interface FaultAction {
   readonly action: string
   readonly text: string
   readonly title: string
   readonly more?: object | undefined
 }
 
-const hurt: readonly Deed[] = [
-  { action: 'kill', text: 'Kill', title: 'Ends the process at once, like kill -9' },
-  { action: 'pause', text: 'Pause', title: 'The process hangs; its connections stay open' },
-  { action: 'isolate', text: 'Cut off', title: 'Nothing gets to other nodes, or from them' },
-  { action: 'slow', text: 'Slow down', title: 'Messages to other nodes take 300 ms', more: { delayMs: 300 } },
+const faultActions: readonly FaultAction[] = [
+  { action: 'kill', text: 'Kill', title: 'Kills the process immediately, like kill -9' },
+  { action: 'pause', text: 'Pause', title: 'Freezes the process while its connections stay open' },
+  { action: 'isolate', text: 'Isolate', title: 'Blocks all traffic to and from other nodes' },
+  { action: 'slow', text: 'Slow down', title: 'Delays messages to other nodes by 300 ms', more: { delayMs: 300 } },
 ]
 
-/** One node. `shown`: the partitions that the page watches; of others it only knows how they were. */
+/** The card of one node. `shown` lists the watched partitions, the only ones whose data is current. */
 export function NodeCard({
   node,
   picture,
@@ -30,11 +30,11 @@ export function NodeCard({
 }: {
   readonly node: NodeView
   readonly picture: Picture
-  readonly shown?: readonly PartitionFigures[]
+  readonly shown?: readonly PartitionMetrics[]
 }) {
   const { id, fenced, faults, host, port } = node
   const { run, isBusy, problem } = useAction()
-  const takesFaults = store.connection?.takesFaults === true && store.shownAt === undefined
+  const canInjectFaults = store.connection?.canInjectFaults === true && store.shownAt === undefined
   const led = shown.filter(({ leader }) => leader === id).length
   const isOut = fenced || (shown.length > 0 && silenceOf(picture, id) !== undefined)
   const isKnown = store.connection?.isLost !== true || store.shownAt !== undefined
@@ -43,30 +43,30 @@ export function NodeCard({
     <article class="node" data-node={id} data-state={state}>
       <h2>
         Node {id}
-        {picture.cluster?.quorum?.leaderId === id && <b title="It decides which replica leads">controller</b>}
+        {picture.cluster?.quorum?.leaderId === id && <b title="Elects the partition leaders">controller</b>}
       </h2>
       <p>
         {!isKnown
-          ? 'not known'
+          ? 'unknown'
           : fenced
             ? 'down'
             : isOut
-              ? 'does not answer'
+              ? 'not responding'
               : faults.length > 0
                 ? faultText(faults)
                 : 'up'}
-        {led > 0 && <span title="Of the partitions shown">, leads {plural(led, 'partition')}</span>}
+        {led > 0 && <span title="Counts only the partitions shown">, leads {plural(led, 'partition')}</span>}
       </p>
       <p class="quiet">
         {host}:{port}
       </p>
-      {takesFaults && isKnown && (
-        <p class="deeds">
+      {canInjectFaults && isKnown && (
+        <p class="fault-actions">
           {state !== 'well' && (
             <button
               type="button"
               aria-label={`Repair node ${id}`}
-              title="Starts the node again, or ends what was done to it"
+              title="Restarts the node, or removes its faults"
               disabled={isBusy}
               onClick={() => run(() => repair(id))}
             >
@@ -74,16 +74,16 @@ export function NodeCard({
             </button>
           )}
           {!isOut &&
-            hurt.map((deed) => (
+            faultActions.map((fault) => (
               <button
                 type="button"
-                key={deed.action}
-                aria-label={`${deed.text} node ${id}`}
-                title={deed.title}
+                key={fault.action}
+                aria-label={`${fault.text} node ${id}`}
+                title={fault.title}
                 disabled={isBusy}
-                onClick={() => run(() => inject(id, deed))}
+                onClick={() => run(() => inject(id, fault))}
               >
-                {deed.text}
+                {fault.text}
               </button>
             ))}
         </p>
@@ -93,17 +93,17 @@ export function NodeCard({
   )
 }
 
-async function inject(id: number, { action, more }: Pick<Deed, 'action' | 'more'>): Promise<void> {
+async function inject(id: number, { action, more }: Pick<FaultAction, 'action' | 'more'>): Promise<void> {
   const isOwn = store.connection?.nodeId === id
   try {
     await store.connection?.request('POST', '/api/chaos', { action, nodes: [id], ...more })
   } catch (error) {
-    // A node that is told to end cannot answer.
+    // If the killed node is the one that received the request, it cannot respond.
     if (!isOwn || !(error instanceof RequestError) || error.error !== 'BROKER_NOT_AVAILABLE') throw error
   }
 }
 
-/** The page cannot tell a node that was killed from one that was paused or cut off. */
+/** Tries to resume the node first, because the web UI cannot tell a killed node from a paused or isolated one. */
 async function repair(id: number): Promise<void> {
   const isRunning = await inject(id, { action: 'resume' }).then(
     () => true,

@@ -1,12 +1,12 @@
-/** Search in a list of names. */
-import { useKept } from '../route.ts'
+/** A search field for lists of names. */
+import { useQueryParam } from '../route.ts'
 
 /**
- * The field, and whether a name contains all words that are typed there. The address keeps them. Enter opens the thing
- * of exactly this name, for which `linkOf` returns a link, or else the first of the list.
+ * Returns the search field, and a filter for names that contain all the words typed. The query is kept in the URL.
+ * Enter opens the exact match if `linkOf` returns a link for it, and otherwise the first row of the list.
  */
 export function useSearch(what: string, linkOf: (name: string) => string | undefined = () => undefined) {
-  const [search, setSearch] = useKept('search')
+  const [search, setSearch] = useQueryParam('search')
   const words = search.toLowerCase().split(/\s+/)
   const open = (): void => {
     const link = linkOf(search.trim())
@@ -14,7 +14,7 @@ export function useSearch(what: string, linkOf: (name: string) => string | undef
     else location.hash = link
   }
   return {
-    isFound: (name: string): boolean => words.every((word) => name.toLowerCase().includes(word)),
+    matchesSearch: (name: string): boolean => words.every((word) => name.toLowerCase().includes(word)),
     field: (
       <input
         type="search"

@@ -1,18 +1,18 @@
 /**
- * A partition as it is written: the end of each replica's log, the newest records on the right. The line is the high
- * watermark: consumers may read everything before it. Marks below show how far groups are.
+ * The live view of one partition. Each bar is a replica's log, with the newest records on the right. The vertical line
+ * is the high watermark, below which consumers can read. The markers underneath show each group's committed offset.
  */
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { PartitionFigures } from '../../http/live/partition-figures.ts'
+import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
 import { partitionName, type Picture, silenceOf } from '../live/picture.ts'
 import { linkTo } from '../route.ts'
 import { store } from '../store.ts'
 import { useAction } from './action.tsx'
 import { count, duration, plural } from './text.ts'
 
-/** The strip is as wide as the records of so long. */
+/** The time span that the strip shows. */
 const shownMs = 8000
-const leastRecords = 20
+const minRecords = 20
 const shownReaders = 5
 
 interface Sample {
@@ -20,33 +20,33 @@ interface Sample {
   readonly end: number
 }
 
-/** One partition. */
-export function Strip({ figures, picture }: { readonly figures: PartitionFigures; readonly picture: Picture }) {
-  const { replicas, ends, highWatermark, readers } = figures
+/** The strip of one partition. */
+export function Strip({ metrics, picture }: { readonly metrics: PartitionMetrics; readonly picture: Picture }) {
+  const { replicas, ends, highWatermark, readers } = metrics
   const end = Math.max(0, ...Object.values(ends), highWatermark ?? 0)
   const span = useSpan({ at: picture.at, end })
   const percent = (offset: number): number => Math.min(100, Math.max(0, 100 - ((end - offset) / span) * 100))
-  const place = (offset: number): string => `${percent(offset)}%`
-  // Shades of the log move to the left as it grows, so that one sees that it does.
+  const position = (offset: number): string => `${percent(offset)}%`
+  // Scroll the bar's pattern to the left as the log grows, so that growth is visible.
   const shift = `${-((end / span) % 1000) * 100}cqw`
   return (
-    <section class="strip" data-partition={partitionName(figures)}>
+    <section class="strip" data-partition={partitionName(metrics)}>
       <header>
-        <h2>{partitionName(figures)}</h2>
+        <h2>{partitionName(metrics)}</h2>
         <small title="Offset of the next record">{count(end)}</small>
-        {store.connection !== undefined && <Explain figures={figures} />}
-        {figures.leader < 0 && <b class="bad">No leader: nobody can write or read.</b>}
+        {store.connection !== undefined && <Explain metrics={metrics} />}
+        {metrics.leader < 0 && <b class="bad">No leader: the partition is offline.</b>}
       </header>
       <div class="lanes">
         {replicas.map((id) => (
-          <Lane id={id} figures={figures} picture={picture} percent={percent} shift={shift} key={id} />
+          <Lane id={id} metrics={metrics} picture={picture} percent={percent} shift={shift} key={id} />
         ))}
         <div class="marks" aria-hidden="true">
           {highWatermark !== null && (
             <i
               class="watermark"
-              style={{ left: place(highWatermark) }}
-              title={`High watermark ${count(highWatermark)}: records before it are on all replicas in sync, and can be read`}
+              style={{ left: position(highWatermark) }}
+              title={`High watermark ${count(highWatermark)}: earlier records are on all in-sync replicas and can be consumed`}
             />
           )}
         </div>
@@ -59,7 +59,7 @@ export function Strip({ figures, picture }: { readonly figures: PartitionFigures
               <a
                 class={`reader ${percent(offset) < 50 ? 'early' : ''}`}
                 href={linkTo('groups', group)}
-                style={{ left: place(offset) }}
+                style={{ left: position(offset) }}
                 title={`Group ${group} has read up to offset ${count(offset)}`}
               >
                 <span>{group}</span>
@@ -74,8 +74,8 @@ export function Strip({ figures, picture }: { readonly figures: PartitionFigures
   )
 }
 
-/** Adds the reasons for each change of leader and replicas to the timeline, also for changes to come. */
-function Explain({ figures: { topic, partition, leaderEpoch, isr } }: { readonly figures: PartitionFigures }) {
+/** A button that adds the reasons for past and future leader and ISR changes to the timeline. */
+function Explain({ metrics: { topic, partition, leaderEpoch, isr } }: { readonly metrics: PartitionMetrics }) {
   const [isOn, setOn] = useState(false)
   const { run, problem } = useAction()
   useEffect(() => {
@@ -87,7 +87,7 @@ function Explain({ figures: { topic, partition, leaderEpoch, isr } }: { readonly
         type="button"
         class="link"
         aria-label={`explain ${topic}/${partition}`}
-        title="Shows in the timeline why leader and replicas have changed"
+        title="Shows in the timeline why the leader and the in-sync replicas changed"
         disabled={isOn}
         onClick={() => setOn(true)}
       >
@@ -101,13 +101,13 @@ function Explain({ figures: { topic, partition, leaderEpoch, isr } }: { readonly
 /** The log of one replica. */
 function Lane({
   id,
-  figures: { leader, leaderEpoch, isr, ends },
+  metrics: { leader, leaderEpoch, isr, ends },
   picture,
   percent,
   shift,
 }: {
   readonly id: number
-  readonly figures: PartitionFigures
+  readonly metrics: PartitionMetrics
   readonly picture: Picture
   readonly percent: (offset: number) => number
   readonly shift: string
@@ -116,7 +116,7 @@ function Lane({
   const isOut = silence !== undefined || picture.cluster?.nodes.some((node) => node.id === id && node.fenced) === true
   const state = id === leader ? 'leader' : isr.includes(id) ? 'in sync' : 'not in sync'
   const end = ends[id]
-  // Nodes are not asked at the same instant, so small differences between those in sync mean nothing.
+  // Nodes are polled at different instants, so small differences between in-sync replicas are meaningless.
   const behind = state === 'not in sync' && end !== undefined ? Math.max(0, ...Object.values(ends)) - end : 0
   return (
     <div class={`lane ${isOut ? 'out' : ''}`} data-state={state}>
@@ -124,7 +124,7 @@ function Lane({
         node {id} <b title={id === leader ? `Leader epoch ${leaderEpoch}` : undefined}>{state}</b>
       </span>
       {end === undefined ? (
-        <div class="log unknown" title="This node has not told its end since the page was opened" />
+        <div class="log unknown" title="This node has not reported its log end offset since the web UI was opened" />
       ) : (
         <div class="log" title={`Ends at offset ${count(end)}`}>
           <div
@@ -137,23 +137,23 @@ function Lane({
           />
         </div>
       )}
-      <span class="behind">{end === undefined ? 'end not known' : lateness(silence, behind)}</span>
+      <span class="behind">{end === undefined ? 'end unknown' : lateness(silence, behind)}</span>
     </div>
   )
 }
 
 function lateness(silence: number | undefined, behind: number): string {
-  if (silence !== undefined) return `silent for ${duration(silence)}`
+  if (silence !== undefined) return `no response for ${duration(silence)}`
   return behind > 0 ? `${count(behind)} behind` : ''
 }
 
-/** Records that the strip is wide: a power of two, so that it changes rarely. */
+/** Returns the width of the strip in records. It is a power of two, so that it rarely changes. */
 function useSpan(now: Sample): number {
   const samples = useRef<readonly Sample[]>([])
   const kept = samples.current.filter(({ at }) => at <= now.at && now.at - at < shownMs)
-  // Before the first node has answered, the end is not known.
+  // The end offset is unknown until the first node has responded.
   if (now.end > 0 && kept.at(-1)?.at !== now.at) kept.push(now)
   samples.current = kept
   const grown = now.end - (kept[0]?.end ?? now.end)
-  return 2 ** Math.ceil(Math.log2(Math.max(leastRecords, grown * 1.2)))
+  return 2 ** Math.ceil(Math.log2(Math.max(minRecords, grown * 1.2)))
 }

@@ -1,24 +1,24 @@
-/** A table that draws only the rows in view, so that 5,000 topics are no problem. */
+/** A virtualized table. It renders only the visible rows, so that it can handle thousands of topics. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { useKept } from '../route.ts'
+import { useQueryParam } from '../route.ts'
 
-/** A column. */
+/** A column definition. */
 export interface Column<Row> {
   readonly title: string
   readonly cell: (row: Row) => ComponentChildren
-  /** Aligned to the right. */
+  /** Whether the column is right-aligned. */
   readonly isNumber?: boolean
-  /** Takes the room that others leave. */
+  /** Whether the column takes up the remaining width. */
   readonly isWide?: boolean
-  /** For sorting: clicks on the title turn the order round. Unknown values come last. */
+  /** The sort key. Clicking the title again reverses the order. Unknown values are sorted last. */
   readonly sortBy?: (row: Row) => string | number | null | undefined
 }
 
 const rowPixels = 33
 const moreRows = 20
 
-/** Rows need a key that does not change. */
+/** A sortable table. `keyOf` must return a stable key for each row. */
 export function Table<Row>({
   label,
   columns,
@@ -31,8 +31,8 @@ export function Table<Row>({
   readonly keyOf: (row: Row) => string
 }) {
   const [top, setTop] = useState(0)
-  // The title of a column, behind a minus for the largest first.
-  const [order, setOrder] = useKept('sort')
+  // The sort order is a column title, with a leading minus for descending order.
+  const [order, setOrder] = useQueryParam('sort')
   const isDown = order.startsWith('-')
   const sorting = columns.find(({ title, sortBy }) => sortBy !== undefined && title === order.slice(Number(isDown)))
   const rows = sorting?.sortBy === undefined ? unsorted : sorted(unsorted, sorting.sortBy, isDown)
@@ -71,8 +71,8 @@ export function Table<Row>({
       </thead>
       <tbody>
         <tr class="space" style={{ height: `${first * rowPixels}px` }} aria-hidden="true" />
-        {rows.slice(first, last).map((row, at) => (
-          <tr key={keyOf(row)} aria-rowindex={first + at + 2}>
+        {rows.slice(first, last).map((row, index) => (
+          <tr key={keyOf(row)} aria-rowindex={first + index + 2}>
             {columns.map((column) => (
               <td key={column.title} class={align(column)} data-title={column.title}>
                 {column.cell(row)}

@@ -1,29 +1,29 @@
-/** Numbers, sizes and times as text. */
+/** Formats numbers, sizes and times. */
 const whole = new Intl.NumberFormat()
 const clockTime = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit', second: '2-digit' })
 const dateTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' })
 
-/** The last time that JavaScript knows. */
+/** The latest time that a Date can represent. */
 const maxDateMs = 8.64e15
 
 const { compare } = new Intl.Collator(undefined, { numeric: true })
 
-/** Sorted as people expect it: "t2" before "t10". */
-export function byName<T extends { readonly name: string }>(each: ReadonlyMap<string, T> | undefined): readonly T[] {
-  return [...(each?.values() ?? [])].sort((a, b) => compare(a.name, b.name))
+/** Returns the values in natural order of their names, with "t2" before "t10". */
+export function byName<T extends { readonly name: string }>(items: ReadonlyMap<string, T> | undefined): readonly T[] {
+  return [...(items?.values() ?? [])].sort((a, b) => compare(a.name, b.name))
 }
 
-/** "12,345"; a dash for nothing. */
+/** Formats a number as in "12,345", or a dash if it is unknown. */
 export function count(value: number | null | undefined): string {
   return value === null || value === undefined ? '–' : whole.format(value)
 }
 
-/** "3 topics"; a dash for an unknown number. */
+/** Formats a count with its noun, as in "3 topics". An unknown count is a dash. */
 export function plural(value: number | null, noun: string): string {
   return `${count(value)} ${noun}${value === 1 ? '' : 's'}`
 }
 
-/** "1.5 MB" */
+/** Formats a size as in "1.5 MB". */
 export function bytes(value: number | null | undefined): string {
   if (value === null || value === undefined) return '–'
   const units = ['B', 'KB', 'MB', 'GB', 'TB']
@@ -33,13 +33,13 @@ export function bytes(value: number | null | undefined): string {
   return `${unit === 0 || rest >= 100 ? Math.round(rest) : rest.toFixed(1)} ${units[unit]}`
 }
 
-/** "33", "0.2"; a dash for nothing. */
+/** Formats a rate as in "33" or "0.2", or a dash if it is unknown. */
 export function perSecond(value: number | null | undefined): string {
   if (value === null || value === undefined) return '–'
   return value > 0 && value < 10 ? value.toFixed(1) : whole.format(Math.round(value))
 }
 
-/** "40 s" */
+/** Formats a duration as in "40 s". */
 export function duration(ms: number | null | undefined): string {
   if (ms === null || ms === undefined) return '–'
   if (ms < 1000) return `${Math.round(ms)} ms`
@@ -53,22 +53,22 @@ export function duration(ms: number | null | undefined): string {
   return `${Math.round(ms / size)} ${unit}`
 }
 
-/** "14:03:07" */
+/** Formats a time as in "14:03:07". */
 export function time(at: number): string {
   return clockTime.format(at)
 }
 
-/** "14:03:07" for times of the last hours, with the date for others. */
+/** Formats a time, adding the date unless the time is within 12 hours of now. */
 export function shortMoment(at: number): string {
   return Math.abs(Date.now() - at) < 12 * 3_600_000 ? time(at) : moment(at)
 }
 
-/** Date and time. */
+/** Formats a date and time. */
 export function moment(at: number): string {
   return dateTime.format(at)
 }
 
-/** "2026-01-31T12:00:00.123Z", as logs have it; empty for records without a time. */
+/** Formats a timestamp as in "2026-01-31T12:00:00.123Z". Returns an empty string for a record without a timestamp. */
 export function utc(at: number): string {
   return at < 0 || at > maxDateMs ? '' : new Date(at).toISOString()
 }
@@ -78,7 +78,7 @@ export function isCompacted(cleanup: string | null | undefined): boolean {
   return cleanup?.includes('compact') === true
 }
 
-/** The text of a form's field; empty if there is none. */
+/** Returns the value of a form field, or an empty string if there is none. */
 export function fieldOf(form: FormData, name: string): string {
   const value = form.get(name)
   return typeof value === 'string' ? value : ''

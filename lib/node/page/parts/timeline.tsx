@@ -1,14 +1,14 @@
-/** What happened, and the way back to it. */
+/** The timeline of cluster events, with controls for rewinding the live view. */
 import type { Picture } from '../live/picture.ts'
 import { useStore } from '../store.ts'
 import { saveFile } from '../save.ts'
 import { time } from './text.ts'
 
 const shownMoments = 100
-/** What an arrow key moves. */
+/** The distance that an arrow key moves the slider. */
 const sliderStepMs = 200
 
-/** A slider over the recording, and its moments, newest first. */
+/** A slider over the recording, and the list of events, newest first. */
 export function Timeline() {
   const { recording, moments, shownAt, connection, picture, show } = bound(useStore())
   const { from, to } = recording.range
@@ -25,8 +25,8 @@ export function Timeline() {
           value={shownAt ?? to}
           aria-valuetext={time(shownAt ?? to)}
           onInput={({ currentTarget }) => {
-            const at = Number(currentTarget.value)
-            show(at > to - sliderStepMs && connection !== undefined ? undefined : at)
+            const position = Number(currentTarget.value)
+            show(position > to - sliderStepMs && connection !== undefined ? undefined : position)
           }}
         />
         <output aria-live="off">{picture.at === 0 ? '' : time(shownAt ?? to)}</output>
@@ -39,7 +39,7 @@ export function Timeline() {
             </button>
             <button
               type="button"
-              title="Saves the last minutes as a page that plays by itself"
+              title="Saves the last few minutes as an HTML file that plays without a server"
               onClick={() => void saveFile()}
             >
               Save
@@ -47,7 +47,7 @@ export function Timeline() {
           </>
         )}
       </div>
-      <ol aria-live="polite" aria-label="What happened">
+      <ol aria-live="polite" aria-label="Events">
         {past.toReversed().map(({ at, text, tone, partition }, index) => (
           <li key={`${at} ${past.length - index}`} data-tone={tone}>
             <button type="button" onClick={() => show(at)} title="Show this moment">
@@ -58,16 +58,16 @@ export function Timeline() {
           </li>
         ))}
       </ol>
-      {past.length === 0 && <p class="quiet">{beginning(picture, connection?.takesFaults === true)}</p>}
+      {past.length === 0 && <p class="quiet">{emptyTimelineText(picture, connection?.canInjectFaults === true)}</p>}
     </section>
   )
 }
 
-/** Before something has happened. */
-function beginning({ cluster }: Picture, takesFaults: boolean): string {
+/** Returns the text to show while the timeline is empty. */
+function emptyTimelineText({ cluster }: Picture, canInjectFaults: boolean): string {
   const down = cluster?.nodes.filter(({ fenced }) => fenced).map(({ id }) => id) ?? []
-  if (down.length > 0) return `Node ${down.join(', ')} was down before this page was opened.`
-  return `Nothing has happened yet.${takesFaults ? ' Kill a node and see who takes over.' : ''}`
+  if (down.length > 0) return `Node ${down.join(', ')} was already down when the web UI was opened.`
+  return `Nothing has happened yet.${canInjectFaults ? ' Kill a node and see who takes over.' : ''}`
 }
 
 function bound(store: ReturnType<typeof useStore>) {
@@ -83,9 +83,9 @@ function Play() {
     const start = isAtEnd ? from : (store.shownAt ?? from)
     const startedAt = performance.now()
     const step = (): void => {
-      const at = start + performance.now() - startedAt
-      store.show(Math.min(at, to))
-      if (at < to) requestAnimationFrame(step)
+      const position = start + performance.now() - startedAt
+      store.show(Math.min(position, to))
+      if (position < to) requestAnimationFrame(step)
     }
     step()
   }

@@ -2,10 +2,10 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 
-/** The first view is read from its beginning. */
+/** The first view does not move the focus, so that it is read from the top of the document. */
 let isFirst = true
 
-/** Whoever goes to another view by keyboard, or hears the page, goes on from here. `isHidden`: it is only heard. */
+/** A heading that takes the focus on navigation, for keyboard and screen reader users. `isHidden` hides it visually. */
 export function Title({
   isHidden = false,
   children,

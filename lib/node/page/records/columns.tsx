@@ -1,14 +1,14 @@
-/** Fields of JSON values as columns, which the browser keeps for each topic. */
+/** Shows fields of JSON values as table columns. The browser stores the selection for each topic. */
 import { useState } from 'preact/hooks'
 import type { BytesJson } from '../../../client/consumer/record-json.ts'
 import type { ListedRecord } from './use-records.ts'
 import { fieldsOf } from './values.ts'
 
-/** Records in which fields are looked for. */
+/** The number of records that are sampled for field names. */
 const sampled = 20
 const maxFields = 60
 
-/** The chosen fields, such as `customer.city`, and a way to choose others. */
+/** Returns the selected fields, such as `customer.city`, and a function that changes the selection. */
 export function useColumns(topic: string): readonly [readonly string[], (fields: readonly string[]) => void] {
   const key = `samsa-columns-${topic}`
   const [fields, setFields] = useState(() => stored(key))
@@ -17,7 +17,7 @@ export function useColumns(topic: string): readonly [readonly string[], (fields:
     try {
       localStorage.setItem(key, JSON.stringify(next))
     } catch {
-      // Without storage they last as long as the page.
+      // If storage is unavailable, the selection lasts until the web UI is reloaded.
     }
   }
   return [fields, choose]
@@ -25,14 +25,14 @@ export function useColumns(topic: string): readonly [readonly string[], (fields:
 
 function stored(key: string): readonly string[] {
   try {
-    const found: unknown = JSON.parse(localStorage.getItem(key) ?? '[]')
-    return Array.isArray(found) ? found.filter((each) => typeof each === 'string') : []
+    const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? '[]')
+    return Array.isArray(parsed) ? parsed.filter((field) => typeof field === 'string') : []
   } catch {
     return []
   }
 }
 
-/** The fields of some records, and those of objects in them. */
+/** Returns the field names in a sample of the records, including one level of nested fields. */
 function fieldNames(records: readonly ListedRecord[]): readonly string[] {
   const names = new Set<string>()
   const text = (value: BytesJson): string => (typeof value === 'string' ? value : '')
@@ -44,7 +44,7 @@ function fieldNames(records: readonly ListedRecord[]): readonly string[] {
   return [...names].slice(0, maxFields)
 }
 
-/** A choice of fields. */
+/** Checkboxes for selecting the fields to show. */
 export function ColumnChoice({
   records,
   fields,
@@ -65,7 +65,7 @@ export function ColumnChoice({
             type="checkbox"
             checked={fields.includes(name)}
             onChange={({ currentTarget }) =>
-              choose(currentTarget.checked ? [...fields, name] : fields.filter((each) => each !== name))
+              choose(currentTarget.checked ? [...fields, name] : fields.filter((field) => field !== name))
             }
           />{' '}
           {name}

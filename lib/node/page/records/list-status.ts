@@ -1,13 +1,15 @@
-/** What a list of records says when some or all are missing. */
+/** The status message of a record list that is empty or incomplete. */
 
-/** A part of the answer of `/api/topics/TOPIC/records`. */
+/** The relevant part of the response of `/api/topics/TOPIC/records`. */
 export interface Listed {
   readonly records: readonly unknown[]
-  /** Partitions that are missing, and the nodes that should have told their records. */
+  /** The partitions that are missing, each with the leader that did not respond. */
   readonly silent: readonly { readonly partition: number; readonly leader: number }[]
 }
 
-/** Empty if there is nothing to say. `from`: where the list begins; empty for the newest records. */
+/**
+ * Returns the status message, or an empty string. `from` is the start position, which is empty for the newest records.
+ */
 export function statusOf({ silent, records }: Listed, from: string): string {
   if (silent.length > 0) {
     const nodes = [...new Set(silent.map(({ leader }) => (leader < 0 ? 'a new leader' : `node ${leader}`)))]
@@ -15,5 +17,5 @@ export function statusOf({ silent, records }: Listed, from: string): string {
     return `Waiting for ${nodes.join(' and ')}: records of ${partitions} are missing.`
   }
   if (records.length > 0) return ''
-  return from === '' ? 'No records yet.' : 'No records from there on.'
+  return from === '' ? 'No records yet.' : 'No records from this position on.'
 }

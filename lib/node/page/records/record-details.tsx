@@ -1,4 +1,7 @@
-/** One record: its value first, as JSON, text or bytes, with copy and download of exactly what is stored. */
+/**
+ * The dialog for one record. It shows the key and value as JSON, text or hex, and copies or downloads their exact
+ * bytes.
+ */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { BytesJson, RecordJson } from '../../../client/consumer/record-json.ts'
 import { download } from '../parts/download.ts'
@@ -6,13 +9,15 @@ import { bytes, count, moment, utc } from '../parts/text.ts'
 import { store } from '../store.ts'
 import { base64Of, bytesOf, formatOf, hexOf, indented, lineOf, numberOf, registryJson, textOf } from './values.ts'
 
-/** Where a record lies. */
-export interface Place {
+/** The partition and offset of a record. */
+export interface RecordPosition {
   readonly partition: number
   readonly offset: number
 }
 
-/** `go`: shows another record, or none. `newer` and `older` are the neighbours in the list, if it has the record. */
+/**
+ * The record dialog. `go` shows another record or closes it. `newer` and `older` are the adjacent records in the list.
+ */
 export function RecordDetails({
   record,
   problem,
@@ -23,22 +28,22 @@ export function RecordDetails({
 }: {
   readonly record: RecordJson | undefined
   readonly problem: string | undefined
-  readonly newer: Place | undefined
-  readonly older: Place | undefined
-  readonly go: (place: Place | undefined) => void
+  readonly newer: RecordPosition | undefined
+  readonly older: RecordPosition | undefined
+  readonly go: (position: RecordPosition | undefined) => void
   readonly again: () => void
 }) {
   const dialog = useRef<HTMLDialogElement>(null)
   useEffect(() => {
     dialog.current?.showModal()
-    // Not its first button: who hears the page hears what this is.
+    // Focus the dialog and not its first button, so that screen readers announce the record.
     dialog.current?.focus()
   }, [])
   useEffect(() => {
-    // Not only in the dialog: a button that is gone or disabled takes the focus along.
+    // Listen globally, because the dialog loses the focus when the focused button is removed or disabled.
     const onKey = ({ key }: KeyboardEvent): void => {
-      const place = key === 'ArrowLeft' ? newer : key === 'ArrowRight' ? older : undefined
-      if (place !== undefined) go(place)
+      const position = key === 'ArrowLeft' ? newer : key === 'ArrowRight' ? older : undefined
+      if (position !== undefined) go(position)
     }
     addEventListener('keydown', onKey)
     return () => removeEventListener('keydown', onKey)
@@ -51,13 +56,13 @@ export function RecordDetails({
         </h2>
         <span class="quiet">
           {record !== undefined &&
-            (record.timestamp < 0 ? 'without a time' : `${moment(record.timestamp)} (${utc(record.timestamp)})`)}
+            (record.timestamp < 0 ? 'no timestamp' : `${moment(record.timestamp)} (${utc(record.timestamp)})`)}
         </span>
         <span class="right">
-          <button type="button" disabled={newer === undefined} onClick={() => go(newer)} title="Arrow left">
+          <button type="button" disabled={newer === undefined} onClick={() => go(newer)} title="Left arrow key">
             Newer
           </button>{' '}
-          <button type="button" disabled={older === undefined} onClick={() => go(older)} title="Arrow right">
+          <button type="button" disabled={older === undefined} onClick={() => go(older)} title="Right arrow key">
             Older
           </button>{' '}
           <button type="button" onClick={() => dialog.current?.close()}>
@@ -94,7 +99,7 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
       )}
       <p class="bar">
         <button type="button" onClick={again}>
-          Send again …
+          Resend …
         </button>
       </p>
     </>
@@ -103,7 +108,7 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
 
 type View = 'JSON' | 'Text' | 'Hex'
 
-/** A key or value. */
+/** Shows a key or a value. */
 function Part({ title, value, file }: { readonly title: string; readonly value: BytesJson; readonly file: string }) {
   const [chosen, setChosen] = useState<View>()
   const [isCopied, setCopied] = useState(false)
@@ -111,7 +116,7 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
     return (
       <>
         <h3>{title}</h3>
-        <p class="quiet">{title === 'Key' ? 'none' : 'none: a tombstone'}</p>
+        <p class="quiet">{title === 'Key' ? 'none' : 'none (tombstone)'}</p>
       </>
     )
   const raw = bytesOf(value)
@@ -122,7 +127,7 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
     ...(text === undefined ? [] : (['Text'] as const)),
     'Hex',
   ]
-  const view = views.find((each) => each === chosen) ?? views[0]
+  const view = views.find((option) => option === chosen) ?? views[0]
   const copied = text ?? base64Of(raw)
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(copied)
@@ -133,9 +138,15 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
       <div class="bar">
         <h3>{title}</h3>
         {views.length > 1 &&
-          views.map((each) => (
-            <button type="button" class="link" aria-pressed={each === view} key={each} onClick={() => setChosen(each)}>
-              {each}
+          views.map((option) => (
+            <button
+              type="button"
+              class="link"
+              aria-pressed={option === view}
+              key={option}
+              onClick={() => setChosen(option)}
+            >
+              {option}
             </button>
           ))}
         <span class="quiet">
@@ -143,13 +154,13 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
           {text === undefined && `, ${formatOf(raw) ?? 'binary'}`}
           {text === undefined && numberOf(raw) !== undefined && `, ${numberOf(raw)} as a number`}
         </span>
-        <button type="button" class="link" title="Copies it as it is stored" onClick={() => void copy()}>
+        <button type="button" class="link" title="Copies the data exactly as it is stored" onClick={() => void copy()}>
           {isCopied ? 'Copied' : text === undefined ? 'Copy base64' : 'Copy'}
         </button>
         <button
           type="button"
           class="link"
-          title="Saves the bytes as they are stored"
+          title="Downloads the bytes exactly as they are stored"
           onClick={() => download(new Blob([raw]), file)}
         >
           Download
@@ -160,24 +171,24 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
   )
 }
 
-/** The record at a place: from the list if it is whole there. */
+/** Returns the record at a position. It is fetched unless the list already has it untruncated. */
 export function useRecord(
   topic: string,
-  place: Place | undefined,
+  position: RecordPosition | undefined,
   listed: (RecordJson & { readonly cut?: object }) | undefined,
 ): { readonly record?: RecordJson; readonly problem?: string } {
-  const [found, setFound] = useState<{ readonly record?: RecordJson; readonly problem?: string }>({})
+  const [fetched, setFetched] = useState<{ readonly record?: RecordJson; readonly problem?: string }>({})
   const whole = listed?.cut === undefined ? listed : undefined
-  const key = place === undefined ? '' : `${place.partition}/records/${place.offset}`
+  const key = position === undefined ? '' : `${position.partition}/records/${position.offset}`
   useEffect(() => {
-    setFound({})
+    setFetched({})
     if (key === '' || whole !== undefined) return undefined
     let isCurrent = true
     store.connection?.request<RecordJson>('GET', `/api/topics/${encodeURIComponent(topic)}/partitions/${key}`).then(
-      (record) => isCurrent && setFound({ record }),
-      (error: unknown) => isCurrent && setFound({ problem: error instanceof Error ? error.message : String(error) }),
+      (record) => isCurrent && setFetched({ record }),
+      (error: unknown) => isCurrent && setFetched({ problem: error instanceof Error ? error.message : String(error) }),
     )
     return () => void (isCurrent = false)
   }, [topic, key, whole === undefined])
-  return whole === undefined ? found : { record: whole }
+  return whole === undefined ? fetched : { record: whole }
 }

@@ -1,4 +1,4 @@
-/** Sends a record, a new one or one again. */
+/** The form for producing a new record or resending an existing one. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { BytesJson, RecordJson } from '../../../client/consumer/record-json.ts'
 import { useAction } from '../parts/action.tsx'
@@ -11,7 +11,9 @@ interface Sent {
   readonly offset: number
 }
 
-/** `again`: a record to start from. What is not changed is sent as it was, also if it is no text. */
+/**
+ * The record form. `again` is a record to resend; its unedited parts keep their exact bytes, even if they are binary.
+ */
 export function RecordForm({
   topic,
   again,
@@ -46,7 +48,7 @@ export function RecordForm({
       const record = {
         key: text('key') === '' && again?.key !== '' ? null : original(text('key'), again?.key),
         value: fields.has('tombstone') ? null : original(text('value'), again?.value ?? undefined),
-        headers: headersOf(text('headers'), again?.headers ?? []),
+        headers: parseHeaders(text('headers'), again?.headers ?? []),
         ...(text('partition') === '' ? {} : { partition: Number(text('partition')) }),
       }
       setSent(await store.connection?.request<Sent>('POST', `/api/topics/${encodeURIComponent(topic)}/records`, record))
@@ -67,7 +69,7 @@ export function RecordForm({
         <label>
           Partition <input name="partition" type="number" min="0" placeholder="by key" />
         </label>
-        <label title="A record without a value: compaction removes its key">
+        <label title="A record with a null value, which makes compaction remove its key">
           Tombstone <input name="tombstone" type="checkbox" />
         </label>
         <button disabled={isBusy}>Send</button>
@@ -90,7 +92,9 @@ function editable(value: BytesJson): string {
   return isBinary(value) ? value.base64 : (value ?? '')
 }
 
-/** Fields have line feeds only. What was base64 before is so after a change. */
+/**
+ * Returns the original value if the field is unedited, since form fields normalize line breaks. Binary stays base64.
+ */
 function original(text: string, before: BytesJson | undefined): BytesJson {
   if (before !== undefined && editable(before).replaceAll(/\r\n?/g, '\n') === text) return before
   return isBinary(before) ? { base64: text } : text
@@ -98,20 +102,20 @@ function original(text: string, before: BytesJson | undefined): BytesJson {
 
 type Header = RecordJson['headers'][number]
 
-/** On one line, also if the value has several. */
+/** Formats a header as a single line, escaping line breaks in its value. */
 function headerLine({ key, value }: Header): string {
   return `${key}: ${editable(value)}`.replaceAll('\r', '\\r').replaceAll('\n', '\\n')
 }
 
-/** Unchanged lines stand for the headers that they came from. Throws an error for people. */
-function headersOf(text: string, before: readonly Header[]): readonly Header[] {
+/** Parses the headers field. Unedited lines keep their original header. Throws an error to show to the user. */
+function parseHeaders(text: string, before: readonly Header[]): readonly Header[] {
   const left = [...before]
   return text.split('\n').flatMap((line) => {
-    const known = left.findIndex((header) => headerLine(header) === line)
-    if (known >= 0) return left.splice(known, 1)
+    const index = left.findIndex((header) => headerLine(header) === line)
+    if (index >= 0) return left.splice(index, 1)
     if (line.trim() === '') return []
     const [, key, value = ''] = /^([^:]*):(.*)$/.exec(line) ?? []
-    if (key === undefined) throw new Error(`The header "${line}" has no colon: write NAME: VALUE.`)
+    if (key === undefined) throw new Error(`The header "${line}" has no colon. Use the format NAME: VALUE.`)
     return [{ key: key.trim(), value: value.trim() }]
   })
 }

@@ -1,4 +1,4 @@
-/** Records of a topic. What is shown is in the address, so that it can be sent to others. */
+/** The records of a topic. The query is stored in the URL, so that it can be shared. */
 import { useState } from 'preact/hooks'
 import { Table } from '../parts/table.tsx'
 import { count, shortMoment, utc } from '../parts/text.ts'
@@ -6,48 +6,53 @@ import { linkWith, useRoute } from '../route.ts'
 import { useStore } from '../store.ts'
 import { ColumnChoice, useColumns } from './columns.tsx'
 import { DownloadLink } from './download-link.tsx'
-import { type Place, RecordDetails, useRecord } from './record-details.tsx'
+import { type RecordPosition, RecordDetails, useRecord } from './record-details.tsx'
 import { RecordForm } from './record-form.tsx'
-import { Questions } from './questions.tsx'
+import { QueryForm } from './query-form.tsx'
 import { startText } from './start-text.ts'
-import { type ListedRecord, useRecords, type Wanted } from './use-records.ts'
+import { type ListedRecord, useRecords, type RecordQuery } from './use-records.ts'
 import { fieldText, lineOf } from './values.ts'
 
-/** `partitions`: how many the topic has. */
+/** The record browser. `partitions` is the topic's partition count. */
 export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }) {
-  // Draws again when the page goes on with another node.
+  // Re-render when the web UI fails over to another node.
   useStore()
   const { query } = useRoute()
-  const asked = (name: string): string => query.get(name) ?? ''
-  const wanted: Wanted = {
+  const param = (name: string): string => query.get(name) ?? ''
+  const criteria: RecordQuery = {
     topic,
-    partition: asked('partition'),
-    from: startText(asked('from'), Date.now()),
-    search: asked('search'),
-    where: asked('where'),
-    follows: asked('follow') !== 'no',
+    partition: param('partition'),
+    from: startText(param('from'), Date.now()),
+    search: param('search'),
+    where: param('where'),
+    follows: param('follow') !== 'no',
   }
-  const { records, status, problem, more } = useRecords(wanted)
+  const { records, status, problem, more } = useRecords(criteria)
   const [columns, setColumns] = useColumns(topic)
-  const place = placeOf(asked('at'))
-  const at = records.findIndex((each) => each.partition === place?.partition && each.offset === place.offset)
-  const found = useRecord(topic, place, records[at])
-  const [again, setAgain] = useState({ record: found.record, isOpen: false })
-  if (found.record !== undefined && found.record !== again.record) setAgain({ record: found.record, isOpen: false })
-  const go = (to: Place | undefined): void => {
+  const position = parsePosition(param('at'))
+  const index = records.findIndex((row) => row.partition === position?.partition && row.offset === position.offset)
+  const selected = useRecord(topic, position, records[index])
+  const [again, setAgain] = useState({ record: selected.record, isOpen: false })
+  if (selected.record !== undefined && selected.record !== again.record)
+    setAgain({ record: selected.record, isOpen: false })
+  const go = (to: RecordPosition | undefined): void => {
     location.hash = linkWith({ at: to === undefined ? '' : `${to.partition}/${to.offset}` })
   }
-  const neighbour = (step: 1 | -1): Place | undefined =>
-    place === undefined ? undefined : at < 0 ? { ...place, offset: place.offset - step } : records[at + step]
-  const isForth = wanted.from !== '' && wanted.search === '' && wanted.where === ''
+  const neighbour = (step: 1 | -1): RecordPosition | undefined =>
+    position === undefined
+      ? undefined
+      : index < 0
+        ? { ...position, offset: position.offset - step }
+        : records[index + step]
+  const isForward = criteria.from !== '' && criteria.search === '' && criteria.where === ''
   return (
     <>
-      <Questions wanted={wanted} from={asked('from')} partitions={partitions}>
+      <QueryForm criteria={criteria} from={param('from')} partitions={partitions}>
         <ColumnChoice records={records} fields={columns} choose={setColumns} />
         <p class="bar">
-          <DownloadLink wanted={wanted} />
+          <DownloadLink criteria={criteria} />
         </p>
-      </Questions>
+      </QueryForm>
       {problem !== '' && (
         <p class="problem" role="alert">
           {problem}
@@ -61,17 +66,17 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
       {more !== undefined && (
         <p class="bar">
           <button type="button" onClick={more}>
-            {isForth ? 'Later records' : 'Older records'}
+            {isForward ? 'Newer records' : 'Older records'}
           </button>
         </p>
       )}
-      {place !== undefined && (
+      {position !== undefined && (
         <RecordDetails
-          {...{ record: found.record, problem: found.problem, go }}
-          newer={neighbour(isForth && at >= 0 ? 1 : -1)}
-          older={neighbour(isForth && at >= 0 ? -1 : 1)}
+          {...{ record: selected.record, problem: selected.problem, go }}
+          newer={neighbour(isForward && index >= 0 ? 1 : -1)}
+          older={neighbour(isForward && index >= 0 ? -1 : 1)}
           again={() => {
-            setAgain({ record: found.record, isOpen: true })
+            setAgain({ record: selected.record, isOpen: true })
             go(undefined)
           }}
         />
@@ -80,8 +85,8 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
   )
 }
 
-/** "3/751" */
-function placeOf(text: string): Place | undefined {
+/** Parses a record position such as "3/751". */
+function parsePosition(text: string): RecordPosition | undefined {
   const [, partition, offset] = /^(\d+)\/(\d+)$/.exec(text) ?? []
   return partition === undefined ? undefined : { partition: Number(partition), offset: Number(offset) }
 }

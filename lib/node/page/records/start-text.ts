@@ -1,6 +1,6 @@
-/** Where a list of records begins, as people write it. */
+/** Converts the start position that a user types into the form that the API expects. */
 
-/** Times without a zone are those of the browser, not of the node; 14:05 is the last one. */
+/** Times without a zone use the browser's time zone, not the node's. "14:05" means its most recent occurrence. */
 export function startText(typed: string, nowMs: number): string {
   const text = typed.trim()
   const [, hours, minutes, seconds = '0'] = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(text) ?? []

@@ -1,40 +1,42 @@
-/** Reads the records of a list: the newest and those that come, those from a place on, or those that are found. */
+/**
+ * Loads the records of a list: the newest records followed by new arrivals, records from a position, or search results.
+ */
 import { useEffect, useState } from 'preact/hooks'
 import type { RecordJson } from '../../../client/consumer/record-json.ts'
-import { readEvents, StreamRefusal } from '../live/event-stream.ts'
+import { readEvents, StreamRejection } from '../live/event-stream.ts'
 import { store } from '../store.ts'
 import { count } from '../parts/text.ts'
 import { type Listed, statusOf } from './list-status.ts'
 
-/** A record of a list; `cut` has the length of a key or value that is not whole. */
+/** A record in a list. `cut` holds the original length of a key or value that was truncated. */
 export interface ListedRecord extends RecordJson {
   readonly cut?: { readonly key?: number; readonly value?: number }
 }
 
-/** What to show. */
-export interface Wanted {
+/** The query of a record list. */
+export interface RecordQuery {
   readonly topic: string
   readonly partition: string
-  /** A time or offset; the newest records if it is empty. */
+  /** The start time or offset. If it is empty, the newest records are shown. */
   readonly from: string
   readonly search: string
   readonly where: string
   readonly follows: boolean
 }
 
-/** What there is by now. */
-export interface Found {
+/** The current state of a record list. */
+export interface RecordList {
   readonly records: readonly ListedRecord[]
-  /** For people: how far a search is, or why there is nothing. */
+  /** A message with the progress of a search, or the reason why the list is empty. */
   readonly status: string
   readonly problem: string
-  /** Loads the next ones, if there are more. */
+  /** Loads the next page. Undefined if there is none. */
   readonly more: (() => void) | undefined
-  /** Whether a node has answered. */
+  /** Whether a node has responded. */
   readonly isRead: boolean
 }
 
-const nothing: Found = { records: [], status: '', problem: '', more: undefined, isRead: false }
+const nothing: RecordList = { records: [], status: '', problem: '', more: undefined, isRead: false }
 
 interface Page extends Listed {
   readonly records: readonly ListedRecord[]
@@ -43,27 +45,27 @@ interface Page extends Listed {
   readonly newer: string
 }
 
-/** More are not kept while records come. */
+/** The maximum number of records kept while tailing. */
 const keptRecords = 500
 const pageSize = '100'
-/** Bytes of a key or value that a list gets. */
+/** The number of bytes to which keys and values are truncated in a list. */
 const cut = '2000'
 const retryMs = 1000
-/** After this time without an answer, the list says so. */
-const patienceMs = 1000
+/** After this time without a response, the list shows that it is waiting. */
+const slowResponseMs = 1000
 
-/** One list that is being read. */
+/** Loads and updates one record list. */
 class Reading {
-  readonly #wanted: Wanted
-  readonly #onChange: (found: Found) => void
+  readonly #criteria: RecordQuery
+  readonly #onChange: (list: RecordList) => void
   readonly #ended = new AbortController()
-  #found = nothing
+  #state = nothing
   #isScheduled = false
 
-  constructor(wanted: Wanted, onChange: (found: Found) => void) {
-    this.#wanted = wanted
+  constructor(criteria: RecordQuery, onChange: (list: RecordList) => void) {
+    this.#criteria = criteria
     this.#onChange = onChange
-    const isSearch = wanted.search !== '' || wanted.where !== ''
+    const isSearch = criteria.search !== '' || criteria.where !== ''
     void (isSearch ? this.#search() : this.#list())
   }
 
@@ -71,24 +73,24 @@ class Reading {
     this.#ended.abort()
   }
 
-  #show(change: Partial<Found>): void {
-    this.#found = { ...this.#found, ...change }
+  #show(change: Partial<RecordList>): void {
+    this.#state = { ...this.#state, ...change }
     if (this.#isScheduled || this.#ended.signal.aborted) return
     this.#isScheduled = true
     requestAnimationFrame(() => {
       this.#isScheduled = false
-      if (!this.#ended.signal.aborted) this.#onChange(this.#found)
+      if (!this.#ended.signal.aborted) this.#onChange(this.#state)
     })
   }
 
   #pathOf(base: string, parameters: Readonly<Record<string, string>>): string {
-    const { topic, partition } = this.#wanted
+    const { topic, partition } = this.#criteria
     const query = new URLSearchParams({ ...parameters, cut, ...(partition === '' ? {} : { partition }) })
     return `${base}/topics/${encodeURIComponent(topic)}/records?${query.toString()}`
   }
 
   async #load(parameters: Readonly<Record<string, string>>): Promise<Page | undefined> {
-    const late = setTimeout(() => this.#show({ status: 'Waiting for an answer …' }), patienceMs)
+    const late = setTimeout(() => this.#show({ status: 'Waiting for a response …' }), slowResponseMs)
     try {
       const path = this.#pathOf('/api', { ...parameters, limit: pageSize })
       return await store.connection?.request<Page>('GET', path)
@@ -101,34 +103,34 @@ class Reading {
   }
 
   async #list(): Promise<void> {
-    const { from, follows } = this.#wanted
+    const { from, follows } = this.#criteria
     const page = await this.#load(from === '' ? {} : { from })
     if (this.#ended.signal.aborted) return
-    if (page === undefined) return this.#again(() => this.#list())
+    if (page === undefined) return this.#retry(() => this.#list())
     const { records, silent } = page
     this.#show({ records, problem: '', status: statusOf(page, from), more: this.#moreOf(page), isRead: true })
-    if (silent.length > 0) return this.#again(() => this.#list())
+    if (silent.length > 0) return this.#retry(() => this.#list())
     if (from === '' && follows) await this.#follow({ after: page.newer })
   }
 
-  #again(action: () => Promise<void>): void {
+  #retry(action: () => Promise<void>): void {
     setTimeout(() => void (this.#ended.signal.aborted || action()), retryMs)
   }
 
   #moreOf({ more, older, newer }: Page): (() => void) | undefined {
     if (!more) return undefined
-    const next = this.#wanted.from === '' ? { before: older } : { after: newer }
+    const next = this.#criteria.from === '' ? { before: older } : { after: newer }
     return () => {
       this.#show({ more: undefined })
       void this.#load(next).then((page) => {
         if (page !== undefined)
-          this.#show({ records: [...this.#found.records, ...page.records], status: '', more: this.#moreOf(page) })
+          this.#show({ records: [...this.#state.records, ...page.records], status: '', more: this.#moreOf(page) })
       })
     }
   }
 
   async #search(): Promise<void> {
-    const { from, search, where, follows } = this.#wanted
+    const { from, search, where, follows } = this.#criteria
     this.#show({ status: 'Searching …' })
     await this.#follow({
       from: from === '' ? 'beginning' : from,
@@ -138,7 +140,7 @@ class Reading {
     })
   }
 
-  /** Adds records as they come. When the node ends, another one goes on where it was. */
+  /** Adds records as they arrive. If the node fails, the stream resumes on another node from the last event id. */
   async #follow(parameters: Readonly<Record<string, string>>): Promise<void> {
     const { signal } = this.#ended
     let id = ''
@@ -149,7 +151,7 @@ class Reading {
         if (eventId !== '' && eventId !== 'end') id = eventId
         if (name === 'message') this.#add(JSON.parse(data) as ListedRecord)
         else if (name === 'failure') this.#show({ problem: (JSON.parse(data) as { readonly message: string }).message })
-        else if ('search' in parameters || 'where' in parameters) this.#tell(data, 'until' in parameters)
+        else if ('search' in parameters || 'where' in parameters) this.#showProgress(data, 'until' in parameters)
         if (name === 'end') isOver = true
       }
       try {
@@ -158,51 +160,51 @@ class Reading {
           onEvent,
         })
       } catch (error) {
-        const refusal = error instanceof StreamRefusal ? error : undefined
-        this.#show({ problem: refusal?.message ?? 'The node does not answer.' })
-        if (refusal !== undefined && refusal.status < 500) return this.#show({ status: '' })
+        const rejection = error instanceof StreamRejection ? error : undefined
+        this.#show({ problem: rejection?.message ?? 'The node is not responding.' })
+        if (rejection !== undefined && rejection.status < 500) return this.#show({ status: '' })
       }
       if (!isOver) await new Promise((resolve) => setTimeout(resolve, retryMs))
     }
   }
 
   #add(record: ListedRecord): void {
-    const [newest] = this.#found.records
+    const [newest] = this.#state.records
     const records =
       newest === undefined || record.timestamp >= newest.timestamp
-        ? [record, ...this.#found.records]
-        : [record, ...this.#found.records].sort((a, b) => b.timestamp - a.timestamp || b.offset - a.offset)
-    this.#show({ records: records.slice(0, Math.max(keptRecords, this.#found.records.length)), isRead: true })
+        ? [record, ...this.#state.records]
+        : [record, ...this.#state.records].sort((a, b) => b.timestamp - a.timestamp || b.offset - a.offset)
+    this.#show({ records: records.slice(0, Math.max(keptRecords, this.#state.records.length)), isRead: true })
   }
 
-  #tell(data: string, isEnding: boolean): void {
+  #showProgress(data: string, isEnding: boolean): void {
     const { read, found, total, done, hint } = JSON.parse(data) as {
       readonly [name in 'read' | 'found' | 'total']: number
     } & { readonly done: boolean; readonly hint?: string }
-    const after = done ? (isEnding ? '' : '; new ones appear here') : ` of ${count(Math.max(total, read))} …`
-    const listed = Math.max(keptRecords, this.#found.records.length)
+    const after = done ? (isEnding ? '' : '; new matches appear here') : ` of ${count(Math.max(total, read))} …`
+    const listed = Math.max(keptRecords, this.#state.records.length)
     const some = found > listed ? ` (the newest ${count(listed)} are listed)` : ''
     const text = `${count(found)} found${some} in ${count(read)}${done ? ' records' : ''}${after}`
-    this.#show({ status: hint === undefined ? text : `${text}: ${hint}`, isRead: done || this.#found.isRead })
+    this.#show({ status: hint === undefined ? text : `${text}: ${hint}`, isRead: done || this.#state.isRead })
   }
 }
 
 /**
- * Reads while the component is shown, and anew when the page goes on with another node. Until that one answers, the
- * records of the last one stay.
+ * Loads records while the component is mounted, and reloads them after a failover. The old records stay visible until
+ * the new node responds.
  */
-export function useRecords(wanted: Wanted): Found {
-  const question = JSON.stringify(wanted)
-  const [found, setFound] = useState({ ...nothing, question })
+export function useRecords(criteria: RecordQuery): RecordList {
+  const queryKey = JSON.stringify(criteria)
+  const [list, setList] = useState({ ...nothing, queryKey })
   useEffect(() => {
-    const reading = new Reading(wanted, (next) =>
-      setFound((before) => ({
+    const reading = new Reading(criteria, (next) =>
+      setList((before) => ({
         ...next,
-        ...(next.isRead || before.question !== question ? {} : { records: before.records }),
-        question,
+        ...(next.isRead || before.queryKey !== queryKey ? {} : { records: before.records }),
+        queryKey,
       })),
     )
     return () => reading.end()
-  }, [question, store.connection?.address('')])
-  return found.question === question ? found : nothing
+  }, [queryKey, store.connection?.address('')])
+  return list.queryKey === queryKey ? list : nothing
 }

@@ -1,27 +1,30 @@
-/** Keys and values as people read them, without changing what is stored. */
+/** Formats keys and values for display, without changing the stored bytes. */
 import type { BytesJson } from '../../../client/consumer/record-json.ts'
 
-/** The stored bytes. */
+/** Returns the stored bytes of a key or value. */
 export function bytesOf(value: BytesJson): Uint8Array<ArrayBuffer> {
   if (value === null) return new Uint8Array()
   if (typeof value === 'string') return new TextEncoder().encode(value)
   return Uint8Array.from(atob(value.base64), (character) => character.charCodeAt(0))
 }
 
-/** For the clipboard, which takes text only. */
+/** Encodes bytes as base64 for the clipboard, which accepts only text. */
 export function base64Of(bytes: Uint8Array): string {
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
 }
 
-/** Text as people write it; undefined for bytes that only happen to be UTF-8, as those of Avro often are. */
+/**
+ * Returns a value if it is readable text. Returns undefined for binary data that happens to be valid UTF-8, such as
+ * Avro.
+ */
 export function textOf(value: BytesJson): string | undefined {
-  // Other control characters than tabs and line ends.
+  // Control characters other than tabs and line breaks indicate binary data.
   return typeof value === 'string' && !/[^\P{Cc}\t\n\r]/u.test(value) ? value : undefined
 }
 
 const maxLineBytes = 64
 
-/** On one line. */
+/** Formats a key or value for a single line. */
 export function lineOf(value: BytesJson): string {
   if (value === null) return '∅'
   const text = textOf(value)
@@ -33,7 +36,7 @@ export function lineOf(value: BytesJson): string {
   return `${format}: ${/\w{3}/.test(letters) ? letters : hexLineOf(bytes)}`
 }
 
-/** Letters and dots would make keys such as numbers all look alike. */
+/** Formats bytes as hex. Showing only printable characters would make binary keys, such as integers, all look alike. */
 function hexLineOf(bytes: Uint8Array<ArrayBuffer>): string {
   const hex = Array.from(bytes.subarray(0, maxLineBytes), (byte) => byte.toString(16).padStart(2, '0')).join('')
   const number = numberOf(bytes)
@@ -42,32 +45,32 @@ function hexLineOf(bytes: Uint8Array<ArrayBuffer>): string {
 
 const longBytes = 8
 
-/** Bytes that are as long as a number of Java: keys often are one. */
+/** Decodes 4 or 8 bytes as a Java int or long, which keys often are. */
 export function numberOf(bytes: Uint8Array<ArrayBuffer>): string | undefined {
   const view = new DataView(bytes.buffer)
   if (bytes.length === longBytes) return String(view.getBigInt64(0))
   return bytes.length === longBytes / 2 ? String(view.getInt32(0)) : undefined
 }
 
-/** Letters and digits in bytes, dots for the rest. */
+/** Shows printable ASCII characters, and a dot for every other byte. */
 function visible(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => (byte > 31 && byte < 127 ? String.fromCharCode(byte) : '·')).join('')
 }
 
-/** Bytes before those of the schema's format: a zero, and the id of the schema in a registry. */
+/** The size of the schema registry header: a zero byte followed by the schema id. */
 const registryHeader = 5
 
-/** The JSON behind the header of a schema registry. */
+/** Returns the JSON that follows a schema registry header. */
 export function registryJson(bytes: Uint8Array<ArrayBuffer>): string | undefined {
   return formatOf(bytes)?.startsWith('JSON') === true
     ? new TextDecoder().decode(bytes.subarray(registryHeader))
     : undefined
 }
 
-/** What bytes that are no text probably are. */
+/** Guesses the format of binary data. */
 export function formatOf(bytes: Uint8Array<ArrayBuffer>): string | undefined {
   const id = bytes.length > registryHeader && bytes[0] === 0 ? new DataView(bytes.buffer).getUint32(1) : 0
-  // Numbers begin with zeros, too.
+  // Exclude 8-byte values, because small integers start with zeros too.
   if (id > 0 && bytes.length !== longBytes) {
     const content = bytes.subarray(registryHeader)
     if (content[0] === 0x7b) return `JSON, schema ${id}`
@@ -76,58 +79,58 @@ export function formatOf(bytes: Uint8Array<ArrayBuffer>): string | undefined {
   return visible(bytes.subarray(0, 3)) === 'Obj' && bytes[3] === 1 ? 'Avro file' : undefined
 }
 
-/** Whether the bytes are the indexes of a message, 0 for the first one, and whole fields. */
+/** Returns whether the bytes are the message index 0 followed by complete Protobuf fields. */
 function isProtobuf(bytes: Uint8Array): boolean {
-  let at = 1
+  let offset = 1
   const number = (): number => {
     let value = 0
-    for (let factor = 1; at < bytes.length; factor *= 128) {
-      const byte = bytes[at++] ?? 0
+    for (let factor = 1; offset < bytes.length; factor *= 128) {
+      const byte = bytes[offset++] ?? 0
       value += (byte & 127) * factor
       if (byte < 128) return value
     }
     return Number.NaN
   }
   if (bytes[0] !== 0) return false
-  while (at < bytes.length) {
+  while (offset < bytes.length) {
     const tag = number()
     const sizes = [() => number() * 0, () => 8, number, () => Number.NaN, () => Number.NaN, () => 4]
-    // Not at once: reading a number moves the place, too.
+    // This must be a separate statement, because reading a varint advances `offset` too.
     const size = tag < 8 ? Number.NaN : (sizes[tag % 8]?.() ?? Number.NaN)
-    at += size
+    offset += size
   }
-  return at === bytes.length
+  return offset === bytes.length
 }
 
 const bytesPerLine = 16
 const maxHexBytes = 64 * 1024
 
-/** Offset, bytes and letters, as hex editors show them. */
+/** Formats a hex dump with offsets, bytes and printable characters. */
 export function hexOf(bytes: Uint8Array): string {
   const lines: string[] = []
-  for (let at = 0; at < Math.min(bytes.length, maxHexBytes); at += bytesPerLine) {
-    const part = bytes.subarray(at, at + bytesPerLine)
+  for (let offset = 0; offset < Math.min(bytes.length, maxHexBytes); offset += bytesPerLine) {
+    const part = bytes.subarray(offset, offset + bytesPerLine)
     const hex = Array.from(part, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${hex.padEnd(bytesPerLine * 3)} ${visible(part)}`)
+    lines.push(`${offset.toString(16).padStart(6, '0')}  ${hex.padEnd(bytesPerLine * 3)} ${visible(part)}`)
   }
   if (bytes.length > maxHexBytes) lines.push(`… and ${bytes.length - maxHexBytes} more bytes`)
   return lines.join('\n')
 }
 
-/** A text with quotes, a sign between values, or anything else. */
+/** Matches a JSON token: a string, a punctuation character, or a literal. */
 const tokens = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g
 
 /**
- * JSON with line breaks and indents; undefined for other texts. Numbers, doubled fields and their order stay as they
- * are; only letters that are escaped are shown as letters.
+ * Pretty-prints JSON, or returns undefined for other text. Numbers, duplicate fields and field order are preserved;
+ * only escaped characters are unescaped.
  */
 export function indented(text: string): string | undefined {
   if (!isJson(text)) return undefined
   const parts = text.match(tokens) ?? []
   let indent = '\n'
   let json = ''
-  for (const [at, part] of parts.entries()) {
-    const isFirst = ['{', '['].includes(parts[at - 1] ?? '')
+  for (const [index, part] of parts.entries()) {
+    const isFirst = ['{', '['].includes(parts[index - 1] ?? '')
     if (part === '}' || part === ']') {
       indent = indent.slice(0, -2)
       json += isFirst ? part : indent + part
@@ -150,7 +153,7 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Not of control characters, quotes and backslashes, whose letters would change the JSON. */
+/** Unescapes characters, except for control characters, quotes and backslashes, which would change the JSON. */
 function unescaped(text: string): string {
   if (!text.includes('\\')) return text
   return text.replace(/\\\\|\\\/|(?:\\u[\da-f]{4})+/gi, (escaped) => {
@@ -161,14 +164,17 @@ function unescaped(text: string): string {
   })
 }
 
-/** The text of a field, such as `customer.city`; undefined without it, or if the JSON is cut off before. */
+/**
+ * Returns the text of a field such as `customer.city`, or undefined if it is missing or the JSON is truncated before
+ * it.
+ */
 export function fieldText(json: string, path: string): string | undefined {
-  let found: string | undefined = json
-  for (const name of path.split('.')) found = found === undefined ? undefined : fieldsOf(found).get(name)
-  return found?.startsWith('"') === true ? unescaped(found.slice(1, -1)) : found
+  let current: string | undefined = json
+  for (const name of path.split('.')) current = current === undefined ? undefined : fieldsOf(current).get(name)
+  return current?.startsWith('"') === true ? unescaped(current.slice(1, -1)) : current
 }
 
-/** Names and texts of an object's fields. Takes JSON of which the end is missing. */
+/** Returns the names and raw values of an object's fields. The JSON may be truncated. */
 export function fieldsOf(json: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>()
   if (!/^\s*\{/.test(json)) return fields

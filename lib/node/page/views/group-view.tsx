@@ -1,4 +1,4 @@
-/** One group: how far it is behind, in records and in time, and a reset of its offsets. */
+/** The view of one consumer group: its lag in records and in time, and a form for resetting its offsets. */
 import { useState } from 'preact/hooks'
 import type { GroupView as Group } from '../live/picture.ts'
 import { useAction, useData } from '../parts/action.tsx'
@@ -11,13 +11,13 @@ import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
 
-/** Records that are unread for less than this are on their way. */
+/** A group is keeping up if its oldest unread record is younger than this. */
 const keepsUpMs = 3000
-/** A cause is looked for when records have waited for this long, and again at this interval. */
+/** The cause of lag is looked up once records have waited this long, and refreshed every `explainedAgainMs`. */
 const explainedMs = 15_000
 const explainedAgainMs = 60_000
 
-/** One group, live. */
+/** The live view of one group. */
 export function GroupView({ name }: { readonly name: string }) {
   const { picture } = useStore()
   useWatch({ group: name })
@@ -63,14 +63,15 @@ export function GroupView({ name }: { readonly name: string }) {
               },
               { title: 'End', isNumber: true, cell: ({ end }) => count(end) },
               {
-                title: 'Behind',
+                title: 'Lag',
                 isNumber: true,
                 cell: ({ lag, reason }) => <span title={reason ?? undefined}>{count(lag)}</span>,
               },
-              { title: 'First unread is', cell: ({ lag, lagMs }) => (lag === 0 ? '' : `${duration(lagMs)} old`) },
+              { title: 'Oldest unread', cell: ({ lag, lagMs }) => (lag === 0 ? '' : `${duration(lagMs)} old`) },
               {
-                title: 'Read by',
-                cell: ({ memberId }) => group.members.find((each) => each.memberId === memberId)?.clientId ?? 'nobody',
+                title: 'Consumer',
+                cell: ({ memberId }) =>
+                  group.members.find((member) => member.memberId === memberId)?.clientId ?? 'none',
               },
             ]}
           />
@@ -81,23 +82,24 @@ export function GroupView({ name }: { readonly name: string }) {
   )
 }
 
-/** The lag in a sentence. */
+/** Summarizes the group's lag in a sentence or two. */
 function progress({ lag, lagMs, catchUpMs, members, partitions, consumedPerSecond }: Group): string {
-  const reason = partitions.find((each) => each.reason !== null)?.reason ?? null
-  if (lag === null) return reason === null ? 'It has committed no offsets yet.' : `Its lag is unknown: ${reason}.`
-  if (lag === 0) return 'It has read everything.'
-  const behind = `It is ${plural(lag, 'record')} behind${lagMs === null ? '' : `, and the oldest of them is ${duration(lagMs)} old`}.`
+  const reason = partitions.find((partition) => partition.reason !== null)?.reason ?? null
+  if (lag === null)
+    return reason === null ? 'The group has not committed any offsets yet.' : `The lag is unknown: ${reason}.`
+  if (lag === 0) return 'The group has consumed all records.'
+  const behind = `The group is ${plural(lag, 'record')} behind${lagMs === null ? '' : `, and the oldest unread record is ${duration(lagMs)} old`}.`
   const last = partitions.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0))[0]
-  if (members.length === 0) return `${behind} It has no members: nobody reads.`
-  if (catchUpMs !== null) return `${behind} At this rate the lag is gone in ${duration(catchUpMs)}.`
-  if (lagMs !== null && lagMs < keepsUpMs) return `${behind} It keeps up.`
-  if (consumedPerSecond === null) return `${behind} How fast it reads is known after half a minute.`
+  if (members.length === 0) return `${behind} It has no members, so nothing is being consumed.`
+  if (catchUpMs !== null) return `${behind} At this rate it will catch up in ${duration(catchUpMs)}.`
+  if (lagMs !== null && lagMs < keepsUpMs) return `${behind} It is keeping up.`
+  if (consumedPerSecond === null) return `${behind} Measuring its consumption rate takes 30 seconds.`
   if (consumedPerSecond === 0 && last !== undefined)
-    return `${behind} It makes no progress; ${last.topic}/${last.partition} holds it up most.`
-  return `${behind} More records come than it reads.`
+    return `${behind} It is making no progress; ${last.topic}/${last.partition} has the highest lag.`
+  return `${behind} Records are arriving faster than it consumes them.`
 }
 
-/** Whether the lag does not go by itself, as far as the figures show. */
+/** Returns whether the metrics suggest that the group will not catch up on its own. */
 function isStuck({ lag, lagMs, catchUpMs }: Group): boolean {
   return lag !== 0 && catchUpMs === null && (lagMs === null || lagMs > explainedMs)
 }
@@ -108,12 +110,12 @@ interface Finding {
   readonly remedies: readonly { readonly purpose: string; readonly command: string }[]
 }
 
-/** The causes, as `samsa explain group` says them. */
+/** Shows the causes of the lag, as `samsa explain group` reports them. */
 function Why({ name, at }: { readonly name: string; readonly at: number }) {
   const path = `/api/groups/${encodeURIComponent(name)}/explanation`
   const { data, problem } = useData<{ readonly findings: readonly Finding[] }>(path, Math.floor(at / explainedAgainMs))
   if (problem !== undefined) return <p class="problem">{problem}</p>
-  if (data === undefined) return <p class="quiet">Looking for the cause, which takes some seconds …</p>
+  if (data === undefined) return <p class="quiet">Looking for the cause, which takes a few seconds …</p>
   return (
     <section aria-label="Why">
       {data.findings.map(({ cause, sentences, remedies }) => (
@@ -163,12 +165,12 @@ function Reset({ name }: { readonly name: string }) {
   const request = (execute: boolean): void =>
     run(async () => {
       const path = `/api/groups/${encodeURIComponent(name)}/reset`
-      const found = await store.connection?.request<Plan>('POST', path, { to: target(kind, value), execute })
-      setPlan(execute ? undefined : found)
+      const result = await store.connection?.request<Plan>('POST', path, { to: target(kind, value), execute })
+      setPlan(execute ? undefined : result)
       setDone(execute)
     })
   return (
-    <Fold title="Reset its offsets">
+    <Fold title="Reset offsets">
       <form
         onSubmit={(event) => {
           event.preventDefault()
@@ -182,7 +184,7 @@ function Reset({ name }: { readonly name: string }) {
             <option value="latest">the end</option>
             <option value="time">a time</option>
             <option value="offset">an offset</option>
-            <option value="shift">so many records forth or back</option>
+            <option value="shift">shift by N records</option>
           </select>
         </label>
         {kind === 'time' && (
@@ -204,7 +206,7 @@ function Reset({ name }: { readonly name: string }) {
         )}
         <button disabled={isBusy}>Preview</button>
         {problem}
-        {isDone && <output>The offsets are reset.</output>}
+        {isDone && <output>The offsets have been reset.</output>}
       </form>
       {plan !== undefined && <Preview plan={plan} isBusy={isBusy} execute={() => request(true)} />}
     </Fold>
@@ -228,8 +230,8 @@ function Preview({
         keyOf={({ topic, partition }) => `${topic}/${partition}`}
         columns={[
           { title: 'Partition', cell: ({ topic, partition }) => `${topic}/${partition}` },
-          { title: 'Now', isNumber: true, cell: ({ before }) => count(before) },
-          { title: 'Then', isNumber: true, cell: ({ after }) => count(after) },
+          { title: 'Current', isNumber: true, cell: ({ before }) => count(before) },
+          { title: 'New', isNumber: true, cell: ({ after }) => count(after) },
         ]}
       />
       {members > 0 ? (

@@ -1,4 +1,4 @@
-/** All consumer groups, those that are furthest behind first. */
+/** The list of consumer groups, sorted by lag in descending order. */
 import type { LagSummary } from '../../http/live/lags.ts'
 import { useData } from '../parts/action.tsx'
 import { useSearch } from '../parts/search.tsx'
@@ -18,7 +18,7 @@ interface Group {
 const refreshMs = 2000
 const lagRefreshMs = 5000
 
-/** The list. */
+/** The group list. */
 export function GroupsView() {
   const { picture } = useStore()
   const topic = useRoute().query.get('topic')
@@ -31,16 +31,16 @@ export function GroupsView() {
     '/api/lags',
     Math.floor(picture.at / lagRefreshMs),
   )
-  const known = new Map(lags?.groups.map((each) => [each.group, each]))
-  const lagOf = ({ groupId }: Group): number => known.get(groupId)?.lag ?? -1
+  const summaries = new Map(lags?.groups.map((summary) => [summary.group, summary]))
+  const lagOf = ({ groupId }: Group): number => summaries.get(groupId)?.lag ?? -1
   const all = (data?.groups ?? []).filter(
-    ({ groupId }) => topic === null || known.get(groupId)?.topics.includes(topic) === true,
+    ({ groupId }) => topic === null || summaries.get(groupId)?.topics.includes(topic) === true,
   )
-  const { field, isFound } = useSearch('groups', (name) =>
+  const { field, matchesSearch } = useSearch('groups', (name) =>
     all.some(({ groupId }) => groupId === name) ? linkTo('groups', name) : undefined,
   )
   const groups = all
-    .filter(({ groupId }) => isFound(groupId))
+    .filter(({ groupId }) => matchesSearch(groupId))
     .toSorted((a, b) => lagOf(b) - lagOf(a) || a.groupId.localeCompare(b.groupId))
   return (
     <main>
@@ -49,7 +49,7 @@ export function GroupsView() {
         {field}
         {topic !== null && (
           <span>
-            that read {topic} <a href={linkTo('groups')}>Show all</a>
+            that consume {topic} <a href={linkTo('groups')}>Show all</a>
           </span>
         )}
       </header>
@@ -58,39 +58,46 @@ export function GroupsView() {
       {data?.groups.length === 0 && <p class="quiet">No groups yet.</p>}
       {data !== undefined && lags !== undefined && lags.groups.length < data.groups.length && (
         <p class="quiet">
-          Only {count(lags.groups.length)} of {count(data.groups.length)} groups have their lag and topics here; the
-          others have them on their own page.
+          Lag and topics are shown for only {count(lags.groups.length)} of {count(data.groups.length)} groups. Open a
+          group to see its details.
         </p>
       )}
-      <Table label="Groups" rows={groups} keyOf={({ groupId }) => groupId} columns={columnsOf(known)} />
+      <Table label="Groups" rows={groups} keyOf={({ groupId }) => groupId} columns={columnsOf(summaries)} />
     </main>
   )
 }
 
-function columnsOf(known: ReadonlyMap<string, LagSummary>): readonly Column<Group>[] {
-  const of = ({ groupId }: Group): LagSummary | undefined => known.get(groupId)
+function columnsOf(summaries: ReadonlyMap<string, LagSummary>): readonly Column<Group>[] {
+  const summaryOf = ({ groupId }: Group): LagSummary | undefined => summaries.get(groupId)
   return [
     {
       title: 'Group',
       sortBy: ({ groupId }) => groupId,
       cell: ({ groupId }) => <a href={linkTo('groups', groupId)}>{groupId}</a>,
     },
-    { title: 'Behind', isNumber: true, sortBy: (group) => of(group)?.lag, cell: (group) => count(of(group)?.lag) },
     {
-      title: 'First unread is',
-      sortBy: (group) => of(group)?.lagMs,
-      cell: (group) => (of(group)?.lag === 0 ? '' : ageText(of(group)?.lagMs)),
+      title: 'Lag',
+      isNumber: true,
+      sortBy: (group) => summaryOf(group)?.lag,
+      cell: (group) => count(summaryOf(group)?.lag),
+    },
+    {
+      title: 'Oldest unread',
+      sortBy: (group) => summaryOf(group)?.lagMs,
+      cell: (group) => (summaryOf(group)?.lag === 0 ? '' : ageText(summaryOf(group)?.lagMs)),
     },
     {
       title: 'Members',
       isNumber: true,
-      sortBy: (group) => of(group)?.members,
-      cell: (group) => count(of(group)?.members),
+      sortBy: (group) => summaryOf(group)?.members,
+      cell: (group) => count(summaryOf(group)?.members),
     },
     {
       title: 'Topics',
       isWide: true,
-      cell: (group) => <span title={of(group)?.topics.join(', ')}>{topicsText(of(group)?.topics ?? [])}</span>,
+      cell: (group) => (
+        <span title={summaryOf(group)?.topics.join(', ')}>{topicsText(summaryOf(group)?.topics ?? [])}</span>
+      ),
     },
     { title: 'State', sortBy: ({ state }) => state, cell: ({ state }) => state },
     { title: 'Protocol', sortBy: ({ type }) => type, cell: ({ type }) => type },

@@ -1,7 +1,7 @@
-/** The cluster at work: its nodes, the partitions of one topic as they are written, and what happened. */
+/** The live view: the cluster's nodes, the partitions of one topic as they are written, and the timeline. */
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
-import type { TopicFigures } from '../../http/live/topic-figures.ts'
+import type { TopicStats } from '../../http/live/topic-usage.ts'
 import { NodeCard } from '../parts/node-card.tsx'
 import { Strip } from '../parts/strip.tsx'
 import { byName, plural } from '../parts/text.ts'
@@ -13,7 +13,9 @@ import { store, useStore, useWatch } from '../store.ts'
 
 const partitionsPerPage = 12
 
-/** `chosen`: the topic to look at; by default the one with the most traffic, or that of a recording. */
+/**
+ * The live view. `chosen` is the topic to show; the default is the busiest topic, or the topic of a saved recording.
+ */
 export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
   const { picture, connection } = useStore()
   const [page, setPage] = useState(0)
@@ -21,14 +23,14 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
   const shown = [...picture.partitions.values()]
   const busiest = useBusiest(topics, chosen === undefined)
   const name = chosen ?? (connection === undefined ? shown[0]?.topic : busiest)
-  const topic = topics.find((each) => each.name === name)
+  const topic = topics.find((candidate) => candidate.name === name)
   const first = page * partitionsPerPage
   useWatch({
     topics: true,
     ...(topic === undefined ? {} : { partitions: `${name}:${first}-${first + partitionsPerPage - 1}` }),
   })
   const partitions = shown
-    .filter((each) => each.topic === name && each.partition >= first && each.partition < first + partitionsPerPage)
+    .filter((entry) => entry.topic === name && entry.partition >= first && entry.partition < first + partitionsPerPage)
     .toSorted((a, b) => a.partition - b.partition)
   return (
     <main>
@@ -52,11 +54,11 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
             <Pages first={first} total={topic?.partitions ?? 0} go={(step) => setPage(page + step)} />
           </header>
           {picture.topics !== undefined && chosen !== undefined && topic === undefined && connection !== undefined && (
-            <p class="problem">There is no topic {chosen}.</p>
+            <p class="problem">Topic {chosen} does not exist.</p>
           )}
           {partitions.length > 0 && <Legend />}
-          {partitions.map((figures) => (
-            <Strip figures={figures} picture={picture} key={`${figures.topic}/${figures.partition}`} />
+          {partitions.map((metrics) => (
+            <Strip metrics={metrics} picture={picture} key={`${metrics.topic}/${metrics.partition}`} />
           ))}
           {picture.topics !== undefined && topics.length === 0 && connection !== undefined && (
             <p class="quiet">
@@ -71,40 +73,40 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
   )
 }
 
-/** Stays with its first answer, so that the picture does not change by itself. */
-function useBusiest(topics: readonly TopicSummary[], isAsked: boolean): string | undefined {
-  const [found, setFound] = useState<string>()
+/** Returns the busiest topic. It is determined only once, so that the view does not switch topics on its own. */
+function useBusiest(topics: readonly TopicSummary[], isEnabled: boolean): string | undefined {
+  const [busiestName, setBusiestName] = useState<string>()
   const isKnown = topics.some(({ internal }) => !internal)
   useEffect(() => {
-    if (!isAsked || !isKnown || found !== undefined) return
+    if (!isEnabled || !isKnown || busiestName !== undefined) return
     const names = new Set(topics.flatMap(({ name, internal }) => (internal ? [] : [name])))
     const [first] = names
-    store.connection?.request<{ readonly topics: readonly TopicFigures[] }>('GET', '/api/usage').then(
+    store.connection?.request<{ readonly topics: readonly TopicStats[] }>('GET', '/api/usage').then(
       ({ topics: all }) => {
         const [busiest] = all
           .filter(({ name }) => names.has(name))
           .sort((a, b) => (b.perSecond ?? 0) - (a.perSecond ?? 0) || (b.records ?? 0) - (a.records ?? 0))
-        setFound(busiest?.name ?? first)
+        setBusiestName(busiest?.name ?? first)
       },
-      () => setFound(first),
+      () => setBusiestName(first),
     )
-  }, [isAsked, isKnown, found])
-  return found
+  }, [isEnabled, isKnown, busiestName])
+  return busiestName
 }
 
-/** What one has to know to understand the picture. */
+/** Explains the symbols in the partition strips. */
 function Legend() {
   return (
     <ul class="legend">
-      <li data-is="leader">the leader takes all records</li>
-      <li data-is="follower">followers copy them, and one takes over if it dies</li>
-      <li data-is="watermark">records before this line are safe, and can be read</li>
-      <li data-is="reader">a consumer group has read up to here</li>
+      <li data-is="leader">the leader receives all writes</li>
+      <li data-is="follower">followers replicate them, and one takes over if the leader fails</li>
+      <li data-is="watermark">high watermark: earlier records are committed and can be read</li>
+      <li data-is="reader">committed offset of a consumer group</li>
     </ul>
   )
 }
 
-/** Drawn only when topics come or go: there may be thousands. */
+/** The topic selector. It is memoized, because there may be thousands of topics. */
 function TopicChoice({
   topics,
   name,
@@ -120,19 +122,19 @@ function TopicChoice({
         <input
           list="topics"
           aria-label="Topic"
-          title="Type a part of a topic's name"
+          title="Type part of a topic name"
           key={name}
           defaultValue={name}
           onFocus={({ currentTarget }) => currentTarget.select()}
           onChange={({ currentTarget: { value } }) => {
-            if (!topics.some((each) => each.name === value)) return
+            if (!topics.some((candidate) => candidate.name === value)) return
             choose()
             location.hash = linkTo('live', value)
           }}
         />
         <datalist id="topics">
-          {topics.map((each) => (
-            <option key={each.name} value={each.name} />
+          {topics.map((candidate) => (
+            <option key={candidate.name} value={candidate.name} />
           ))}
         </datalist>
       </>
@@ -141,7 +143,7 @@ function TopicChoice({
   )
 }
 
-/** Which partitions are shown, if there are too many for one page. */
+/** Pagination controls for topics with too many partitions to show at once. */
 function Pages({
   first,
   total,

@@ -1,9 +1,9 @@
-/** Asks for a user and a password. */
+/** The login form. */
 import type { Connection } from '../live/connection.ts'
 import { fieldOf } from '../parts/text.ts'
 import { Title } from '../parts/title.tsx'
 
-/** `isWrong`: the last ones were refused. */
+/** Asks for a user name and password. `isWrong` is set if the previous credentials were rejected. */
 export function LoginView({ connection, isWrong }: { readonly connection: Connection; readonly isWrong: boolean }) {
   const logIn = (event: SubmitEvent): void => {
     event.preventDefault()
@@ -14,7 +14,8 @@ export function LoginView({ connection, isWrong }: { readonly connection: Connec
     <main>
       <Title>Log in</Title>
       <p class="quiet">
-        as a user of the cluster. <code>samsa user settings admin --for page</code> prints an address that logs in.
+        Use the credentials of a cluster user. <code>samsa user settings admin --for page</code> prints a URL that logs
+        you in.
       </p>
       <form class="bar" onSubmit={logIn}>
         <label>
@@ -27,7 +28,7 @@ export function LoginView({ connection, isWrong }: { readonly connection: Connec
       </form>
       {isWrong && (
         <p class="problem" role="alert">
-          There is no user with this name and password.
+          Wrong user name or password.
         </p>
       )}
     </main>

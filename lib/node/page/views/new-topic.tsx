@@ -1,4 +1,4 @@
-/** Creates a topic: a new one, or one like another. */
+/** The form for creating a topic, either from scratch or as a clone of another topic's settings. */
 import type { ConfigEntry } from '../../../client/admin/configs.ts'
 import type { TopicSummary } from '../../http/api/topics.ts'
 import { useAction, useData } from '../parts/action.tsx'
@@ -7,7 +7,7 @@ import { fieldOf } from '../parts/text.ts'
 import { linkTo } from '../route.ts'
 import { store } from '../store.ts'
 
-/** `like`: the topic from which the form has its numbers and configs. */
+/** The form. `like` is a topic whose partition count, replication factor and configs are filled in. */
 export function NewTopic({ like }: { readonly like: TopicSummary | undefined }) {
   return (
     <Fold title="New topic" isOpen={like !== undefined}>
@@ -36,7 +36,7 @@ function Form({ like, configs }: { readonly like?: TopicSummary; readonly config
         name,
         partitions: number('partitions'),
         replicationFactor: number('replicas'),
-        configs: configsOf(fieldOf(fields, 'configs')),
+        configs: parseConfigs(fieldOf(fields, 'configs')),
       })
       location.hash = linkTo('topics', name)
     })
@@ -69,13 +69,14 @@ function Form({ like, configs }: { readonly like?: TopicSummary; readonly config
   )
 }
 
-/** Lines such as `retention.ms=7d`. Throws an error for people. */
-function configsOf(text: string): Readonly<Record<string, string>> {
+/** Parses lines such as `retention.ms=7d`. Throws an error to show to the user. */
+function parseConfigs(text: string): Readonly<Record<string, string>> {
   const lines = text.split('\n').filter((line) => line.trim() !== '')
   return Object.fromEntries(
     lines.map((line) => {
       const [, name, value] = /^\s*([^=:\s]+)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? []
-      if (name === undefined || value === undefined) throw new Error(`"${line}" has no value: write NAME=VALUE.`)
+      if (name === undefined || value === undefined)
+        throw new Error(`"${line}" has no value. Use the format NAME=VALUE.`)
       return [name, value]
     }),
   )

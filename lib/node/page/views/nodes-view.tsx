@@ -1,4 +1,4 @@
-/** Nodes, the quorum of the controllers, and configs of brokers. */
+/** The nodes view: node states, the controller quorum, and broker configs. */
 import { Configs } from '../parts/configs.tsx'
 import { NodeCard } from '../parts/node-card.tsx'
 import { Table } from '../parts/table.tsx'
@@ -8,7 +8,7 @@ import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
 
-/** `broker`: whose configs to show; "default" for those of all. */
+/** The nodes view. `broker` selects whose configs are shown; "default" selects the cluster-wide defaults. */
 export function NodesView({ broker }: { readonly broker: string }) {
   const { picture } = useStore()
   useWatch({})
@@ -27,7 +27,8 @@ export function NodesView({ broker }: { readonly broker: string }) {
         <>
           <h2>Controllers</h2>
           <p class="quiet">
-            Node {quorum.leaderId} decides, in epoch {quorum.leaderEpoch}; the others follow its log.
+            Node {quorum.leaderId} is the active controller in epoch {quorum.leaderEpoch}. The other nodes replicate its
+            log.
           </p>
           <Table
             label="Controllers"
@@ -37,19 +38,19 @@ export function NodesView({ broker }: { readonly broker: string }) {
               { title: 'Node', isNumber: true, cell: ({ id }) => id },
               {
                 title: 'Role',
-                cell: (each) =>
-                  each.id === quorum.leaderId ? 'leader' : quorum.voters.includes(each) ? 'follower' : 'observer',
+                cell: (replica) =>
+                  replica.id === quorum.leaderId ? 'leader' : quorum.voters.includes(replica) ? 'follower' : 'observer',
               },
-              { title: 'Log ends at', isNumber: true, cell: ({ logEndOffset }) => count(logEndOffset) },
+              { title: 'Log end offset', isNumber: true, cell: ({ logEndOffset }) => count(logEndOffset) },
             ]}
           />
         </>
       )}
       <h2>Configs</h2>
       <nav class="tabs" aria-label="Brokers">
-        {['default', ...nodes.map(({ id }) => String(id))].map((each) => (
-          <a href={linkTo('nodes', each)} key={each} aria-current={each === broker ? 'page' : undefined}>
-            {each === 'default' ? 'All brokers' : `Node ${each}`}
+        {['default', ...nodes.map(({ id }) => String(id))].map((tab) => (
+          <a href={linkTo('nodes', tab)} key={tab} aria-current={tab === broker ? 'page' : undefined}>
+            {tab === 'default' ? 'All brokers' : `Node ${tab}`}
           </a>
         ))}
       </nav>

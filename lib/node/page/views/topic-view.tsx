@@ -1,9 +1,9 @@
-/** One topic: its records, partitions and configs. */
+/** The view of one topic: its records, partitions and configs. */
 import { useRef, useState } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
 import { useAction, useData } from '../parts/action.tsx'
 import { Configs } from '../parts/configs.tsx'
-import { DeleteButton, EmptyButton } from '../parts/delete-button.tsx'
+import { DeleteButton, DeleteRecordsButton } from '../parts/delete-button.tsx'
 import { Table } from '../parts/table.tsx'
 import { bytes, count, fieldOf, isCompacted, plural } from '../parts/text.ts'
 import { Records } from '../records/records-view.tsx'
@@ -25,20 +25,20 @@ interface TopicDetails extends Omit<TopicSummary, 'partitions'> {
 }
 
 const refreshMs = 10_000
-/** The answer about thousands of partitions is large. */
+/** Topics with many partitions are refreshed less often, because their description is large. */
 const wideRefreshMs = 60_000
 const wide = 200
 
-/** `tab`: what is shown of it. */
+/** The view of one topic. `tab` selects records, partitions or configs. */
 export function TopicView({ name, tab }: { readonly name: string; readonly tab: string }) {
   const [version, setVersion] = useState(0)
   const { picture } = useStore()
-  const pauseMs = useRef(refreshMs)
+  const intervalMs = useRef(refreshMs)
   const { data, problem } = useData<TopicDetails>(
     `/api/topics/${encodeURIComponent(name)}`,
-    `${version} ${Math.floor(picture.at / pauseMs.current)}`,
+    `${version} ${Math.floor(picture.at / intervalMs.current)}`,
   )
-  if ((data?.partitions.length ?? 0) > wide) pauseMs.current = wideRefreshMs
+  if ((data?.partitions.length ?? 0) > wide) intervalMs.current = wideRefreshMs
   useWatch({})
   const size = sum(data?.partitions.flatMap(({ sizes }) => Object.values(sizes)))
   const kept = sum(data?.partitions.map(({ start, end }) => (start === null || end === null ? null : end - start)))
@@ -49,19 +49,19 @@ export function TopicView({ name, tab }: { readonly name: string; readonly tab: 
         {data !== undefined && (
           <span class="quiet">
             {plural(data.partitions.length, 'partition')}, {isCompacted(data.cleanup) && 'up to '}
-            {plural(kept, 'record')} kept, {bytes(size)} on disk
+            {plural(kept, 'record')} retained, {bytes(size)} on disk
           </span>
         )}
         <a href={linkTo('live', name)}>Watch it live</a>
-        <a href={`${linkTo('groups')}?topic=${encodeURIComponent(name)}`}>Who reads it</a>
-        <a href={`${linkTo('topics')}?like=${encodeURIComponent(name)}`}>New one like it</a>
-        <EmptyButton topic={name} emptied={() => setVersion(version + 1)} />
+        <a href={`${linkTo('groups')}?topic=${encodeURIComponent(name)}`}>Consumer groups</a>
+        <a href={`${linkTo('topics')}?like=${encodeURIComponent(name)}`}>Clone</a>
+        <DeleteRecordsButton topic={name} emptied={() => setVersion(version + 1)} />
         <DeleteButton kind="topics" name={name} what="records" />
       </header>
-      <nav class="tabs" aria-label="Of this topic">
-        {['records', 'partitions', 'configs'].map((each) => (
-          <a href={linkTo('topics', name, each)} key={each} aria-current={each === tab ? 'page' : undefined}>
-            {each[0]?.toUpperCase() + each.slice(1)}
+      <nav class="tabs" aria-label="Topic sections">
+        {['records', 'partitions', 'configs'].map((section) => (
+          <a href={linkTo('topics', name, section)} key={section} aria-current={section === tab ? 'page' : undefined}>
+            {section[0]?.toUpperCase() + section.slice(1)}
           </a>
         ))}
       </nav>
@@ -89,9 +89,9 @@ function Partitions({
   const { run, isBusy, problem } = useAction()
   const grow = (event: SubmitEvent): void => {
     event.preventDefault()
-    const wanted = Number(fieldOf(new FormData(event.currentTarget as HTMLFormElement), 'partitions'))
+    const total = Number(fieldOf(new FormData(event.currentTarget as HTMLFormElement), 'partitions'))
     run(async () => {
-      await store.connection?.request('PATCH', `/api/topics/${encodeURIComponent(topic)}`, { partitions: wanted })
+      await store.connection?.request('PATCH', `/api/topics/${encodeURIComponent(topic)}`, { partitions: total })
       refresh()
     })
   }
@@ -99,10 +99,10 @@ function Partitions({
     <>
       <form class="bar" onSubmit={grow}>
         <button type="button" onClick={refresh}>
-          Read again
+          Refresh
         </button>
-        <label title="Keys may then go to other partitions than before">
-          More partitions: <input name="partitions" type="number" min={partitions.length + 1} required />
+        <label title="Adding partitions changes which partition a key is written to">
+          New partition count: <input name="partitions" type="number" min={partitions.length + 1} required />
         </label>
         <button disabled={isBusy}>Add</button>
         {problem}
@@ -129,7 +129,7 @@ function Partitions({
   )
 }
 
-/** null if one of them is not known. */
+/** Returns the sum, or null if any value is unknown. */
 function sum(values: readonly (number | null)[] = []): number | null {
   return values.reduce<number | null>((total, value) => (total === null || value === null ? null : total + value), 0)
 }

@@ -1,34 +1,34 @@
-/** All topics with what they keep and get, and a form for a new one. */
+/** The list of topics with their size, rate and retention, and a form for creating a topic. */
 import { useMemo } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
-import type { TopicFigures } from '../../http/live/topic-figures.ts'
+import type { TopicStats } from '../../http/live/topic-usage.ts'
 import { useData } from '../parts/action.tsx'
 import { useSearch } from '../parts/search.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import { byName, bytes, count, duration, isCompacted, perSecond, plural } from '../parts/text.ts'
 import { Title } from '../parts/title.tsx'
 import { Waiting } from '../parts/waiting.tsx'
-import { linkTo, useKept, useRoute } from '../route.ts'
+import { linkTo, useQueryParam, useRoute } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
 import { NewTopic } from './new-topic.tsx'
 
 const usageMs = 5000
 
-/** The list. */
+/** The topic list. */
 export function TopicsView() {
   const { picture } = useStore()
   const like = useRoute().query.get('like')
-  const [internal, setInternal] = useKept('internal')
+  const [internal, setInternal] = useQueryParam('internal')
   const showsInternal = internal !== ''
   useWatch({ topics: true })
-  const { data } = useData<{ readonly topics: readonly TopicFigures[] }>('/api/usage', Math.floor(picture.at / usageMs))
-  const usage = useMemo(() => new Map(data?.topics.map((each) => [each.name, each])), [data])
+  const { data } = useData<{ readonly topics: readonly TopicStats[] }>('/api/usage', Math.floor(picture.at / usageMs))
+  const usage = useMemo(() => new Map(data?.topics.map((topic) => [topic.name, topic])), [data])
   const all = useMemo(() => byName(picture.topics), [picture.topics])
-  const open = all.filter((each) => showsInternal || !each.internal)
-  const { field, isFound } = useSearch('topics', (name) =>
+  const open = all.filter((topic) => showsInternal || !topic.internal)
+  const { field, matchesSearch } = useSearch('topics', (name) =>
     picture.topics?.has(name) === true ? linkTo('topics', name) : undefined,
   )
-  const topics = open.filter(({ name }) => isFound(name))
+  const topics = open.filter(({ name }) => matchesSearch(name))
   return (
     <main>
       <header class="bar">
@@ -36,7 +36,7 @@ export function TopicsView() {
         {field}
         <label>
           <input type="checkbox" checked={showsInternal} onChange={() => setInternal(showsInternal ? '' : 'yes')} />{' '}
-          internal ones
+          internal topics
         </label>
         <NewTopic like={picture.topics?.get(like ?? '')} />
       </header>
@@ -49,8 +49,8 @@ export function TopicsView() {
   )
 }
 
-function columnsOf(usage: ReadonlyMap<string, TopicFigures>): readonly Column<TopicSummary>[] {
-  const of = ({ name }: TopicSummary): TopicFigures | undefined => usage.get(name)
+function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<TopicSummary>[] {
+  const usageOf = ({ name }: TopicSummary): TopicStats | undefined => usage.get(name)
   const number = (
     title: string,
     value: (topic: TopicSummary) => number | null | undefined,
@@ -66,12 +66,12 @@ function columnsOf(usage: ReadonlyMap<string, TopicFigures>): readonly Column<To
     {
       title: 'Records',
       isNumber: true,
-      sortBy: (topic) => of(topic)?.records,
-      cell: (topic) => `${isCompacted(of(topic)?.cleanup) ? '≤ ' : ''}${count(of(topic)?.records)}`,
+      sortBy: (topic) => usageOf(topic)?.records,
+      cell: (topic) => `${isCompacted(usageOf(topic)?.cleanup) ? '≤ ' : ''}${count(usageOf(topic)?.records)}`,
     },
-    number('Size', (topic) => of(topic)?.bytes, bytes),
-    number('Per second', (topic) => of(topic)?.perSecond, perSecond),
-    { title: 'Keeps', sortBy: (topic) => keptMs(of(topic)), cell: (topic) => retentionText(of(topic)) },
+    number('Size', (topic) => usageOf(topic)?.bytes, bytes),
+    number('Per second', (topic) => usageOf(topic)?.perSecond, perSecond),
+    { title: 'Retention', sortBy: (topic) => keptMs(usageOf(topic)), cell: (topic) => retentionText(usageOf(topic)) },
     number('Partitions', ({ partitions }) => partitions),
     number('Replicas', ({ replicas }) => replicas),
     {
@@ -89,15 +89,15 @@ function columnsOf(usage: ReadonlyMap<string, TopicFigures>): readonly Column<To
   ]
 }
 
-function keptMs(figures: TopicFigures | undefined): number | null {
-  const { retentionMs = null, cleanup = null } = figures ?? {}
+function keptMs(metrics: TopicStats | undefined): number | null {
+  const { retentionMs = null, cleanup = null } = metrics ?? {}
   return retentionMs === -1 || cleanup === 'compact' ? Infinity : retentionMs
 }
 
-/** "7 days", or what compaction keeps. */
-function retentionText(figures: TopicFigures | undefined): string {
-  const { retentionMs = null, cleanup = null } = figures ?? {}
-  if (cleanup === 'compact') return 'last of each key'
-  const time = retentionMs === -1 ? 'for ever' : duration(retentionMs)
-  return isCompacted(cleanup) ? `last of each key, ${time}` : time
+/** Formats the retention as in "7 days", and notes compaction. */
+function retentionText(metrics: TopicStats | undefined): string {
+  const { retentionMs = null, cleanup = null } = metrics ?? {}
+  if (cleanup === 'compact') return 'compacted'
+  const time = retentionMs === -1 ? 'forever' : duration(retentionMs)
+  return isCompacted(cleanup) ? `compacted, ${time}` : time
 }

@@ -1,18 +1,18 @@
-/** The form above a list of records. Its fields are a part of the address. */
+/** The query form above a record list. Its fields are stored in the URL. */
 import type { ComponentChildren, RefObject } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import { linkWith } from '../route.ts'
-import type { Wanted } from './use-records.ts'
+import type { RecordQuery } from './use-records.ts'
 
 interface FieldEvent {
   readonly currentTarget: { readonly form: HTMLFormElement | null }
 }
 
-/** Goes to the records that the form asks for. */
-function ask(form: HTMLFormElement): void {
+/** Navigates to the records that the form selects. */
+function submit(form: HTMLFormElement): void {
   const fields = Object.fromEntries(new FormData(form)) as Record<string, string>
   const from = fields['from'] ?? ''
-  // As in the address of a record, or as clients write it into their logs: orders-3@751.
+  // Accept 3/751 as in a record's URL, and orders-3@751 as clients log it.
   const [, partition, offset] = /^\s*(?:\S+-)?(\d+)\s*[/@]\s*(\d+)\s*$/.exec(from) ?? []
   location.hash = linkWith({
     search: fields['search'] ?? '',
@@ -24,40 +24,41 @@ function ask(form: HTMLFormElement): void {
 }
 
 /**
- * A field that was typed in does not follow the address by itself, such as on the way back. The others stay as they
- * are: the next one may be typed in already.
+ * Updates a field when its value in the URL changes, for example on back navigation, which an edited field would
+ * ignore. Other fields are left alone, because the user may already be typing in them.
  */
-function useAddress(form: RefObject<HTMLFormElement | null>, name: string, text: string): void {
+function useUrlValue(form: RefObject<HTMLFormElement | null>, name: string, text: string): void {
   useEffect(() => {
     const field = form.current?.elements.namedItem(name)
     if (field instanceof HTMLInputElement) field.value = text
   }, [text])
 }
 
-/** What to look for; the rest is behind "More". */
-export function Questions({
-  wanted,
+/** The query form. `children` are shown in its collapsible section. */
+export function QueryForm({
+  criteria,
   from,
   partitions,
   children,
 }: {
-  readonly wanted: Wanted
+  readonly criteria: RecordQuery
   readonly from: string
   readonly partitions: number
   readonly children: ComponentChildren
 }) {
   const form = useRef<HTMLFormElement>(null)
-  useAddress(form, 'search', wanted.search)
-  useAddress(form, 'where', wanted.where)
-  useAddress(form, 'from', from)
-  const askNow = ({ currentTarget }: FieldEvent): void => void (currentTarget.form !== null && ask(currentTarget.form))
+  useUrlValue(form, 'search', criteria.search)
+  useUrlValue(form, 'where', criteria.where)
+  useUrlValue(form, 'from', from)
+  const submitNow = ({ currentTarget }: FieldEvent): void =>
+    void (currentTarget.form !== null && submit(currentTarget.form))
   return (
     <form
       class="questions"
       ref={form}
       onSubmit={(event) => {
         event.preventDefault()
-        ask(event.currentTarget)
+        submit(event.currentTarget)
       }}
     >
       <div class="bar">
@@ -66,10 +67,10 @@ export function Questions({
           name="search"
           placeholder="Search keys, values and headers /"
           aria-label="Search records"
-          defaultValue={wanted.search}
-          onInput={(event) => void (event.currentTarget.value === '' && wanted.search !== '' && askNow(event))}
+          defaultValue={criteria.search}
+          onInput={(event) => void (event.currentTarget.value === '' && criteria.search !== '' && submitNow(event))}
         />
-        <select name="partition" aria-label="Partition" value={wanted.partition} onChange={askNow}>
+        <select name="partition" aria-label="Partition" value={criteria.partition} onChange={submitNow}>
           <option value="">all partitions</option>
           {Array.from({ length: partitions }, (_, index) => (
             <option value={index} key={index}>
@@ -77,22 +78,22 @@ export function Questions({
             </option>
           ))}
         </select>
-        <StartField from={from} ask={askNow} />
+        <StartField from={from} onChange={submitNow} />
         <button>Show</button>
         <label>
-          <input type="checkbox" name="follow" checked={wanted.follows} onChange={askNow} /> follow
+          <input type="checkbox" name="follow" checked={criteria.follows} onChange={submitNow} /> follow
         </label>
       </div>
-      <details class="new" open={wanted.where !== ''}>
+      <details class="new" open={criteria.where !== ''}>
         <summary>Filter, columns, download</summary>
         <label class="where">
           Where{' '}
           <input
             name="where"
             placeholder="amount > 100 and customer.country = 'DE'"
-            title="A condition as in samsa sql"
-            defaultValue={wanted.where}
-            onChange={askNow}
+            title="A condition in the syntax of samsa sql"
+            defaultValue={criteria.where}
+            onChange={submitNow}
           />
         </label>
         {children}
@@ -101,7 +102,7 @@ export function Questions({
   )
 }
 
-function StartField({ from, ask }: { readonly from: string; readonly ask: (event: FieldEvent) => void }) {
+function StartField({ from, onChange }: { readonly from: string; readonly onChange: (event: FieldEvent) => void }) {
   return (
     <>
       <input
@@ -110,13 +111,13 @@ function StartField({ from, ask }: { readonly from: string; readonly ask: (event
         size={14}
         placeholder="from: newest"
         aria-label="From: a time or an offset"
-        title="10m ago, 14:05, 2026-01-31 12:00, an offset, 3/751 for that of partition 3, or beginning"
+        title="10m (ten minutes ago), 14:05, 2026-01-31 12:00, an offset, 3/751 for offset 751 of partition 3, or beginning"
         defaultValue={from}
-        onChange={ask}
+        onChange={onChange}
       />
       <datalist id="starts">
-        {['10m', '1h', '1d', 'beginning'].map((each) => (
-          <option value={each} key={each} />
+        {['10m', '1h', '1d', 'beginning'].map((start) => (
+          <option value={start} key={start} />
         ))}
       </datalist>
     </>

@@ -1,6 +1,6 @@
 /**
- * Partitions as they are written: the end of each replica's log, the high watermark, and what groups have committed.
- * Every broker is asked for itself, so a node that hangs only makes its own figures old.
+ * Live partition metrics: each replica's log end offset, the high watermark, and the offsets that groups have
+ * committed. Each broker is polled separately, so an unresponsive node makes only its own values stale.
  */
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import { eachGroup, listGroups } from '../../../client/admin/groups.ts'
@@ -12,60 +12,60 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { Topology } from './topology.ts'
 
-/** Time between two requests to a broker: while something changes, and while nothing does. */
+/** The interval for polling a broker while partitions are changing. `quietMs` applies while they are idle. */
 const busyMs: Millis = 200
 const quietMs: Millis = 1000
-/** Nothing has changed for this long: it is quiet. */
-const restMs: Millis = 3000
-/** Time between two readings of committed offsets, and between two searches for groups that read these topics. */
+/** Partitions count as idle after this long without a change. */
+const idleAfterMs: Millis = 3000
+/** The intervals for fetching committed offsets and, below, for finding the groups that consume the watched topics. */
 const readersMs: Millis = 500
 const quietReadersMs: Millis = 2000
 const groupsMs: Millis = 5000
 const quietGroupsMs: Millis = 20_000
 const maxGroups = 100
 
-/** Partitions of one topic, from `first` to `last`. */
+/** The partitions `first` to `last` of a topic. */
 export interface WatchedTopic {
   readonly topic: string
   readonly first: number
   readonly last: number
 }
 
-/** A partition at one moment. */
-export interface PartitionFigures
+/** The current metrics of a partition. */
+export interface PartitionMetrics
   extends NamedPartition, Pick<PartitionDescription, 'leader' | 'leaderEpoch' | 'replicas' | 'isr'> {
-  /** null until the leader has told it. */
+  /** The high watermark, or null until the leader has reported it. */
   readonly highWatermark: Offset | null
-  /** Ends of the logs (exclusive), by node; a node that never answered is missing. */
+  /** Log end offsets keyed by node. A node that has never responded is omitted. */
   readonly ends: Readonly<Record<NodeId, Offset>>
-  /** Committed offsets, by group. */
+  /** Committed offsets keyed by group. */
   readonly readers: Readonly<Record<string, Offset>>
 }
 
-/** Changes since the previous event. */
-export interface FiguresEvent {
+/** The partitions that have changed since the previous event. */
+export interface PartitionsEvent {
   readonly at: Timestamp
-  /** When each node last answered. */
+  /** The time of each node's last response. */
   readonly heardAt: Readonly<Record<NodeId, Timestamp>>
-  readonly partitions: readonly PartitionFigures[]
+  readonly partitions: readonly PartitionMetrics[]
 }
 
-/** Reads the figures of some partitions until it is closed. */
-export class FiguresReader {
+/** Polls the metrics of the watched partitions. */
+export class PartitionMetricsReader {
   readonly #kafka: Kafka
   readonly #topology: Topology
   readonly #watched: readonly WatchedTopic[]
   readonly #ends = new Map<NodeId, ReadonlyMap<string, Offset>>()
   readonly #highWatermarks = new Map<string, Offset>()
   readonly #heardAt = new Map<NodeId, Timestamp>()
-  /** Brokers that have not answered yet, and when others may be asked again. */
-  readonly #asked = new Set<NodeId>()
-  readonly #askAt = new Map<NodeId, Millis>()
+  /** The brokers with a request in flight. `#nextPollAt` holds the time at which each broker may be polled again. */
+  readonly #polling = new Set<NodeId>()
+  readonly #nextPollAt = new Map<NodeId, Millis>()
   readonly #sent = new Map<string, string>()
   #readers: ReadonlyMap<string, ReadonlyMap<string, Offset>> = new Map()
   #groups: readonly string[] = []
   #groupsAt: Millis = -Infinity
-  /** They know which broker to ask. */
+  /** Cached, so that each group's coordinator is looked up only once. */
   readonly #coordinators = new Map<string, GroupCoordinator>()
   #readersAt: Millis = -Infinity
   #isReadingGroups = false
@@ -75,34 +75,39 @@ export class FiguresReader {
     this.#kafka = kafka
     this.#topology = topology
     this.#watched = watched
-    this.#changedAt = kafka.ports.clock.monotonic()
+    this.#changedAt = kafka.deps.clock.monotonic()
   }
 
-  /** Asks the brokers that are due, and returns what is new since the last call, without waiting for them. */
-  async next(): Promise<FiguresEvent> {
+  /**
+   * Starts polling the brokers that are due and, without waiting for them, returns what has changed since the last
+   * call.
+   */
+  async next(): Promise<PartitionsEvent> {
     const topics = await this.#topology.topics()
     const partitions = this.#watched.flatMap(({ topic, first, last }) =>
-      (topics.get(topic)?.partitions ?? []).slice(first, last + 1).map((each) => ({ topic, ...each })),
+      (topics.get(topic)?.partitions ?? []).slice(first, last + 1).map((partition) => ({ topic, ...partition })),
     )
-    const { clock } = this.#kafka.ports
+    const { clock } = this.#kafka.deps
     const now = clock.monotonic()
     const nodes = new Set(partitions.flatMap(({ replicas }) => replicas))
     for (const id of nodes)
-      if (!this.#asked.has(id) && now >= (this.#askAt.get(id) ?? 0)) void this.#ask(id, partitions)
-    if (!this.#isReadingGroups && now - this.#readersAt >= this.#pauseMs(readersMs, quietReadersMs))
+      if (!this.#polling.has(id) && now >= (this.#nextPollAt.get(id) ?? 0)) void this.#poll(id, partitions)
+    if (!this.#isReadingGroups && now - this.#readersAt >= this.#intervalMs(readersMs, quietReadersMs))
       void this.#readGroups(partitions)
-    const changed = partitions.map((each) => this.#figuresOf(each)).filter((each) => this.#isNew(each))
+    const changed = partitions
+      .map((partition) => this.#metricsFor(partition))
+      .filter((partition) => this.#isNew(partition))
     if (changed.length > 0) this.#changedAt = now
     return { at: clock.now(), heardAt: Object.fromEntries(this.#heardAt), partitions: changed }
   }
 
-  #pauseMs(whileBusy: Millis, whileQuiet = quietMs): Millis {
-    return this.#kafka.ports.clock.monotonic() - this.#changedAt > restMs ? whileQuiet : whileBusy
+  #intervalMs(whileBusy: Millis, whileQuiet = quietMs): Millis {
+    return this.#kafka.deps.clock.monotonic() - this.#changedAt > idleAfterMs ? whileQuiet : whileBusy
   }
 
-  async #ask(id: NodeId, all: readonly (NamedPartition & PartitionDescription)[]): Promise<void> {
-    const { cluster, ports } = this.#kafka
-    this.#asked.add(id)
+  async #poll(id: NodeId, all: readonly (NamedPartition & PartitionDescription)[]): Promise<void> {
+    const { cluster, deps } = this.#kafka
+    this.#polling.add(id)
     try {
       const led = all.filter(({ leader }) => leader === id)
       const [ends, marks] = await Promise.all([
@@ -115,42 +120,42 @@ export class FiguresReader {
       ])
       this.#ends.set(id, ends)
       for (const [key, offset] of marks) this.#highWatermarks.set(key, offset)
-      this.#heardAt.set(id, ports.clock.now())
+      this.#heardAt.set(id, deps.clock.now())
     } catch {
-      // The node is down or hangs: its figures stay as they are, with their age.
+      // The node is down or unresponsive. Its last values are kept, and `heardAt` shows their age.
     } finally {
-      this.#asked.delete(id)
-      this.#askAt.set(id, ports.clock.monotonic() + this.#pauseMs(busyMs))
+      this.#polling.delete(id)
+      this.#nextPollAt.set(id, deps.clock.monotonic() + this.#intervalMs(busyMs))
     }
   }
 
   async #readGroups(partitions: readonly NamedPartition[]): Promise<void> {
-    const { cluster, ports } = this.#kafka
+    const { cluster, deps } = this.#kafka
     this.#isReadingGroups = true
     try {
-      const isSearch = ports.clock.monotonic() - this.#groupsAt >= this.#pauseMs(groupsMs, quietGroupsMs)
+      const isSearch = deps.clock.monotonic() - this.#groupsAt >= this.#intervalMs(groupsMs, quietGroupsMs)
       const names = isSearch
         ? (await listGroups(cluster, timeoutMs)).slice(0, maxGroups).map(({ groupId }) => groupId)
         : this.#groups
       const gone = isSearch ? [...this.#coordinators.keys()].filter((group) => !names.includes(group)) : []
       for (const group of gone) this.#coordinators.delete(group)
-      const found = await eachGroup(names, (name) => committedOffsets(this.#coordinatorOf(name), timeoutMs))
-      const wanted = new Set(partitions.map(partitionKey))
+      const outcomes = await eachGroup(names, (name) => committedOffsets(this.#coordinatorOf(name), timeoutMs))
+      const watchedKeys = new Set(partitions.map(partitionKey))
       this.#readers = new Map(
-        found.flatMap(({ name, result = [] }) => {
-          const own = result.filter((each) => wanted.has(partitionKey(each)))
+        outcomes.flatMap(({ name, result = [] }) => {
+          const own = result.filter((commit) => watchedKeys.has(partitionKey(commit)))
           return own.length === 0
             ? []
-            : [[name, new Map(own.map((each) => [partitionKey(each), each.offset]))] as const]
+            : [[name, new Map(own.map((commit) => [partitionKey(commit), commit.offset]))] as const]
         }),
       )
       this.#groups = [...this.#readers.keys()]
-      if (isSearch) this.#groupsAt = ports.clock.monotonic()
+      if (isSearch) this.#groupsAt = deps.clock.monotonic()
     } catch {
-      // Coordinators move when nodes die; the next reading finds the new ones.
+      // Coordinators move when nodes fail. The next poll finds the new ones.
     } finally {
       this.#isReadingGroups = false
-      this.#readersAt = ports.clock.monotonic()
+      this.#readersAt = deps.clock.monotonic()
     }
   }
 
@@ -160,9 +165,9 @@ export class FiguresReader {
     return coordinator
   }
 
-  #figuresOf({ topic, partition, leader, leaderEpoch, replicas, isr }: NamedPartition & PartitionDescription) {
+  #metricsFor({ topic, partition, leader, leaderEpoch, replicas, isr }: NamedPartition & PartitionDescription) {
     const key = partitionKey({ topic, partition })
-    const at = (offsets: ReadonlyMap<string, Offset> | undefined): readonly Offset[] => {
+    const lookUp = (offsets: ReadonlyMap<string, Offset> | undefined): readonly Offset[] => {
       const offset = offsets?.get(key)
       return offset === undefined ? [] : [offset]
     }
@@ -174,16 +179,16 @@ export class FiguresReader {
       replicas,
       isr,
       highWatermark: this.#highWatermarks.get(key) ?? null,
-      ends: Object.fromEntries(replicas.flatMap((id) => at(this.#ends.get(id)).map((offset) => [id, offset]))),
+      ends: Object.fromEntries(replicas.flatMap((id) => lookUp(this.#ends.get(id)).map((offset) => [id, offset]))),
       readers: Object.fromEntries(
-        [...this.#readers].flatMap(([name, offsets]) => at(offsets).map((one) => [name, one])),
+        [...this.#readers].flatMap(([name, offsets]) => lookUp(offsets).map((committed) => [name, committed])),
       ),
-    } satisfies PartitionFigures
+    } satisfies PartitionMetrics
   }
 
-  #isNew(figures: PartitionFigures): boolean {
-    const key = partitionKey(figures)
-    const text = JSON.stringify(figures)
+  #isNew(metrics: PartitionMetrics): boolean {
+    const key = partitionKey(metrics)
+    const text = JSON.stringify(metrics)
     if (this.#sent.get(key) === text) return false
     this.#sent.set(key, text)
     return true

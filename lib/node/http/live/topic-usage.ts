@@ -1,4 +1,4 @@
-/** How much topics have and get: records, bytes, records a second, and how long they keep them. */
+/** `/api/usage`: the record count, size, write rate and retention of each topic. */
 import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { replicaSizes } from '../../../client/admin/log-dirs.ts'
@@ -8,40 +8,40 @@ import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Kafka } from '../kafka.ts'
 import type { Topology } from './topology.ts'
 
-/** What is known of a topic; null: not known. */
-export interface TopicFigures {
+/** The usage of a topic. Unknown values are null. */
+export interface TopicStats {
   readonly name: string
-  /** Offsets that it keeps; compaction may have removed some of the records. */
+  /** The number of retained offsets. Compaction may have removed some of their records. */
   readonly records: number | null
-  /** On the disks of the leaders. */
+  /** The size of the leader replicas on disk. */
   readonly bytes: number | null
   readonly perSecond: number | null
-  /** -1: no limit. */
+  /** The retention time, or -1 for unlimited. */
   readonly retentionMs: number | null
   readonly cleanup: string | null
 }
 
 interface Reading {
   readonly atMs: Millis
-  /** Sums of the ends of all partitions, by topic. */
+  /** The sum of the end offsets of all partitions, keyed by topic. */
   readonly ends: ReadonlyMap<string, Offset>
 }
 
-const answerMs: Millis = 3000
-/** Asking again earlier gets the same answer; if reading takes long, it is read more rarely. */
+const requestTimeoutMs: Millis = 3000
+/** The minimum time for which a result is cached. A result that took long to read is cached for longer. */
 const freshMs: Millis = 2000
 const share = 20
-/** Rates are those since a reading of this age. */
+/** The period over which rates are averaged. */
 const ratesMs: Millis = 10_000
-/** The first answer has rates too, of this short time. */
+/** The first request takes two readings this far apart, so that it can report rates too. */
 const firstMs: Millis = 300
 
-/** Shared by all who ask. */
+/** Reads and caches the usage of all topics. One instance is shared by all requests. */
 export class TopicUsage {
   readonly #kafka: Kafka
   readonly #topology: Topology
   #readings: readonly Reading[] = []
-  #figures: Promise<readonly TopicFigures[]> | undefined
+  #metrics: Promise<readonly TopicStats[]> | undefined
   #staleAt: Millis = 0
 
   constructor(kafka: Kafka, topology: Topology) {
@@ -49,39 +49,41 @@ export class TopicUsage {
     this.#topology = topology
   }
 
-  /** Throws AnswerError and ClientError. */
-  figures(): Promise<readonly TopicFigures[]> {
-    const { clock } = this.#kafka.ports
+  /** Returns the usage of all topics. Throws AnswerError and ClientError. */
+  metrics(): Promise<readonly TopicStats[]> {
+    const { clock } = this.#kafka.deps
     const startedAt = clock.monotonic()
-    if (this.#figures !== undefined && startedAt < this.#staleAt) return this.#figures
+    if (this.#metrics !== undefined && startedAt < this.#staleAt) return this.#metrics
     this.#staleAt = Infinity
-    const figures = this.#read().finally(() => {
+    const metrics = this.#read().finally(() => {
       const now = clock.monotonic()
       this.#staleAt = now + Math.max(freshMs, (now - startedAt) * share)
     })
-    // After a failure the next one asks again.
-    figures.catch(() => (this.#figures = undefined))
-    return (this.#figures = figures)
+    // Do not cache a failure.
+    metrics.catch(() => (this.#metrics = undefined))
+    return (this.#metrics = metrics)
   }
 
-  async #read(): Promise<readonly TopicFigures[]> {
-    const { cluster, ports } = this.#kafka
+  async #read(): Promise<readonly TopicStats[]> {
+    const { cluster, deps } = this.#kafka
     const topics = [...(await this.#topology.topics()).values()]
     if (this.#readings.length === 0) {
       await this.#bounds(topics)
-      await new Promise<void>((resolve) => void ports.clock.after(firstMs, resolve))
+      await new Promise<void>((resolve) => void deps.clock.after(firstMs, resolve))
     }
     const names = topics.map(({ name }) => name)
     const [kept, sizes, configs] = await Promise.all([
       this.#bounds(topics),
       this.#sizes(topics),
-      describeTopicsConfigs(cluster, names, ['retention.ms', 'cleanup.policy'], answerMs).catch(() => undefined),
+      describeTopicsConfigs(cluster, names, ['retention.ms', 'cleanup.policy'], requestTimeoutMs).catch(
+        () => undefined,
+      ),
     ])
     const [before] = this.#readings
     const now = this.#readings.at(-1)
     return names.map((name) => {
       const valueOf = (config: string): string | null =>
-        configs?.get(name)?.find((each) => each.name === config)?.value ?? null
+        configs?.get(name)?.find((entry) => entry.name === config)?.value ?? null
       const retention = valueOf('retention.ms')
       const [then, end] = [before?.ends.get(name), now?.ends.get(name)]
       const seconds = ((now?.atMs ?? 0) - (before?.atMs ?? 0)) / 1000
@@ -96,25 +98,25 @@ export class TopicUsage {
     })
   }
 
-  /** Offsets that each topic keeps. A topic of which a leader is silent is missing. */
+  /** Returns each topic's number of retained offsets. A topic is omitted if one of its leaders does not respond. */
   async #bounds(topics: readonly TopicDescription[]): Promise<ReadonlyMap<string, number>> {
-    const { cluster, ports } = this.#kafka
+    const { cluster, deps } = this.#kafka
     const named = topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partition }) => ({ topic: name, partition })),
     )
-    const bounds = await partitionBounds(cluster, named, answerMs)
+    const bounds = await partitionBounds(cluster, named, requestTimeoutMs)
     const ends = new Map<string, number>()
     const kept = new Map<string, number>()
     for (const { topic, start, end } of bounds) {
       ends.set(topic, (ends.get(topic) ?? 0) + (end ?? Number.NaN))
       kept.set(topic, (kept.get(topic) ?? 0) + (end ?? Number.NaN) - (start ?? Number.NaN))
     }
-    const known = (sums: ReadonlyMap<string, number>): ReadonlyMap<string, number> =>
+    const withoutUnknown = (sums: ReadonlyMap<string, number>): ReadonlyMap<string, number> =>
       new Map([...sums].filter(([, sum]) => !Number.isNaN(sum)))
-    const atMs = ports.clock.monotonic()
-    const enough = this.#readings.findLastIndex((each) => atMs - each.atMs >= ratesMs)
-    this.#readings = [...this.#readings.slice(Math.max(0, enough)), { atMs, ends: known(ends) }]
-    return known(kept)
+    const atMs = deps.clock.monotonic()
+    const enough = this.#readings.findLastIndex((reading) => atMs - reading.atMs >= ratesMs)
+    this.#readings = [...this.#readings.slice(Math.max(0, enough)), { atMs, ends: withoutUnknown(ends) }]
+    return withoutUnknown(kept)
   }
 
   async #sizes(topics: readonly TopicDescription[]): Promise<ReadonlyMap<string, number>> {
@@ -129,14 +131,17 @@ export class TopicUsage {
           cluster,
           id,
           led.filter(({ leader }) => leader === id),
-          answerMs,
+          requestTimeoutMs,
         ).catch(() => []),
       ),
     )
-    const known = new Map(sizes.flat().map((each) => [partitionKey(each), each.sizeBytes]))
+    const sizeByPartition = new Map(sizes.flat().map((replica) => [partitionKey(replica), replica.sizeBytes]))
     const sums = new Map<string, number>()
-    for (const each of led)
-      sums.set(each.topic, (sums.get(each.topic) ?? 0) + (known.get(partitionKey(each)) ?? Number.NaN))
+    for (const partition of led)
+      sums.set(
+        partition.topic,
+        (sums.get(partition.topic) ?? 0) + (sizeByPartition.get(partitionKey(partition)) ?? Number.NaN),
+      )
     return new Map([...sums].filter(([, sum]) => !Number.isNaN(sum)))
   }
 }

@@ -1,4 +1,4 @@
-/** The alerts of docs/production.md, with the metrics of a node. */
+/** Evaluates the alert rules in docs/production.md against a node's metrics. */
 import t from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { pageSection } from '../../support/pages.ts'
