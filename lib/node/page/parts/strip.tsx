@@ -143,7 +143,7 @@ function Lane({
 }
 
 function lateness(silence: number | undefined, behind: number): string {
-  if (silence !== undefined) return `no response for ${duration(silence)}`
+  if (silence !== undefined) return `stale for ${duration(silence)}`
   return behind > 0 ? `${count(behind)} behind` : ''
 }
 
