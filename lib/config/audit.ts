@@ -1,6 +1,7 @@
 /**
- * Finds settings that do not do what they say. The tables declare for each config whether it works, has no effect or is
- * refused; here is what depends on several configs, or on what earlier releases accepted.
+ * Finds settings that would not behave as documented. The config tables declare whether each config works, has no
+ * effect or is rejected. This file adds the checks that involve several configs, or values that earlier releases
+ * accepted.
  */
 import { brokerConfigs, isBrokerConfig } from './broker-configs.ts'
 import { type ConfigDefinition, invalidValue, isDefault, parseValue } from './define.ts'
@@ -11,11 +12,11 @@ import { isLoopback, type ListenerAddress, parseProtocolMap } from './listeners.
 import { type BrokerConfig, explicit, interBrokerListener, listenersOf, orderProblems, tolerated } from './resolve.ts'
 import { isTopicConfig, topicConfigs } from './topic-configs.ts'
 
-/** Settings that do not do what they say. */
+/** The settings that would not behave as documented. */
 export interface ConfigAudit {
-  /** Reasons. A new node does not start with these; one that ran before may have them from an earlier release. */
+  /** Errors that prevent a new node from starting. An existing node may have inherited them from an earlier release. */
   readonly refused: readonly string[]
-  /** Names of configs that have no effect, and need none. */
+  /** Names of the configs that are set but can safely be ignored. */
   readonly ignored: readonly string[]
 }
 
@@ -61,7 +62,7 @@ const topicProblem = (name: string, text: string): string | undefined =>
 function brokerProblem(name: string, text: string): string | undefined {
   if (!isBrokerConfig(name)) return undefined
   return brokerConfigs[name].scope === 'read-only'
-    ? 'it only works in the config file of a node'
+    ? 'it can only be set in the config file of a node'
     : parseValue(brokerConfigs[name], text).problem
 }
 
@@ -72,8 +73,8 @@ function isIgnored(name: string, text: string): boolean {
 }
 
 /**
- * Where clients prove who they are, whoever reaches the port for nodes must not get around that by accident. Those who
- * trust their network can say PLAINTEXT.
+ * If clients must authenticate, an unprotected peer listener must not let them bypass that by accident. Operators who
+ * trust their network can map the listener to PLAINTEXT explicitly.
  */
 function openPeerProblems(config: BrokerConfig): string[] {
   const isPlain = ({ name }: ListenerAddress): boolean => protocolNameOf(config, name) === 'PLAINTEXT'
@@ -82,10 +83,10 @@ function openPeerProblems(config: BrokerConfig): string[] {
   const isExplicit = config[explicit].has('listener.security.protocol.map')
   const chosen = parseProtocolMap(isExplicit ? config['listener.security.protocol.map'] : [])
   return peer
-    .filter((each) => isPlain(each) && !isLoopback(each) && !chosen.has(each.name))
+    .filter((listener) => isPlain(listener) && !isLoopback(listener) && !chosen.has(listener.name))
     .map(
       ({ name }) =>
-        `listener.security.protocol.map has nothing for ${name}, by which everyone in the network could act as a node; add ${name}:SSL, or ${name}:PLAINTEXT if you trust the network`,
+        `listener.security.protocol.map has no entry for ${name}, so anyone on the network could impersonate a node; add ${name}:SSL, or ${name}:PLAINTEXT if you trust the network`,
     )
 }
 
@@ -93,18 +94,18 @@ function interBrokerProblems(config: BrokerConfig): string[] {
   const name = config['inter.broker.listener.name']
   if (name === null) return []
   const { client, peer } = listenersOf(config)
-  const wanted = interBrokerListener(config, [...client, ...peer])
-  if (wanted === undefined) {
+  const interBroker = interBrokerListener(config, [...client, ...peer])
+  if (interBroker === undefined) {
     if (!config['process.roles'].includes('broker')) return []
     return [invalidValue('inter.broker.listener.name', name, 'it is not among listeners')]
   }
   const [used] = peer
-  if (used === undefined || !isOtherNetwork(wanted, used)) return []
-  const reason = `brokers use the network of ${used.name} (${used.host}), not ${wanted.host}; give both the same host`
+  if (used === undefined || !isOtherNetwork(interBroker, used)) return []
+  const reason = `brokers use the network of ${used.name} (${used.host}), not ${interBroker.host}; give both the same host`
   return [invalidValue('inter.broker.listener.name', name, reason)]
 }
 
-/** Whether the listeners are bound to different addresses of the machine, as far as the texts tell. */
+/** Whether the listeners are bound to different addresses, as far as that is known without a DNS lookup. */
 function isOtherNetwork(one: ListenerAddress, other: ListenerAddress): boolean {
   const [a, b] = [one, other].map(({ host }) => (host === 'localhost' ? '127.0.0.1' : host)) as [string, string]
   const isAny = (host: string): boolean => host === '' || host === '0.0.0.0' || host === '::'

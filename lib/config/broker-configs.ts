@@ -32,10 +32,10 @@ export function isBrokerConfig(name: string): name is BrokerConfigName {
   return Object.hasOwn(brokerConfigs, name)
 }
 
-/** A key of Kafka that is not in the table. Without a `refusal`, it is accepted and has no effect. */
+/** A Kafka key that is not in the table. Unless it has a `refusal`, it is accepted and has no effect. */
 export type UnlistedKey = { readonly refusal: string | undefined }
 
-/** By the beginning of the name. The first match applies. */
+/** Patterns for unlisted keys, each with the reason for rejecting it, if any. The first match applies. */
 const unlisted: readonly (readonly [RegExp, string | undefined])[] = [
   [/^(share|metrics|kafka\.metrics|remote|config\.providers|alter\.log\.dirs)\./, undefined],
   [
@@ -47,17 +47,17 @@ const unlisted: readonly (readonly [RegExp, string | undefined])[] = [
     undefined,
   ],
   [/^server\.max\.startup\.time\.ms$/, undefined],
-  // Of share groups and streams groups.
+  // Keys of share groups and streams groups.
   [/^(errors\.deadletterqueue|group\.streams\.(assignors|rack|topology))\b/, undefined],
   [/^zookeeper\./, 'ZooKeeper is not used'],
   [/^(inter\.broker\.protocol|log\.message\.format)\.version$/, 'removed in Kafka 4.0'],
   [/^(ssl\.(provider|keymanager|trustmanager|secure\.random|allow)|sasl\.(kerberos|login|mechanism))\./, undefined],
-  [/^(ssl|sasl|delegation|password|principal|security)\b/, 'Samsa does not have it'],
-  [/^listener\.name\./, 'a listener cannot have this config of its own'],
+  [/^(ssl|sasl|delegation|password|principal|security)\b/, 'Samsa does not support it'],
+  [/^listener\.name\./, 'this config cannot be set per listener'],
 ]
 
 /** Looks up a key that is not in the table; undefined if Kafka's brokers do not have it either. */
 export function unlistedKey(name: string): UnlistedKey | undefined {
-  const found = isTopicConfig(name) ? undefined : unlisted.find(([pattern]) => pattern.test(name))
-  return found === undefined ? undefined : { refusal: found[1] }
+  const match = isTopicConfig(name) ? undefined : unlisted.find(([pattern]) => pattern.test(name))
+  return match === undefined ? undefined : { refusal: match[1] }
 }

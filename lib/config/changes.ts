@@ -12,7 +12,7 @@ import { isTopicConfig, topicConfigs } from './topic-configs.ts'
 
 const none: ConfigTexts = new Map()
 
-/** Describes what is wrong with the configs of a topic, or returns undefined. Those in `kept` are not checked. */
+/** Validates the configs of a topic and returns the first error, if any. Unchanged values in `kept` are not checked. */
 export function topicConfigProblem(texts: ConfigTexts, kept = none): string | undefined {
   for (const [name, text] of changed(texts, kept)) {
     if (!isTopicConfig(name)) return `Unknown topic config name: ${name}${suggestTopicConfig(name)}`
@@ -27,16 +27,16 @@ export function topicConfigProblem(texts: ConfigTexts, kept = none): string | un
 }
 
 /**
- * Describes what is wrong with the dynamic configs of a broker, or returns undefined. Those in `kept` are not checked.
- * An empty `resourceName` means all brokers. Like Kafka, accepts unknown names, which may be those of plugins, but not
- * mistyped ones.
+ * Validates the dynamic configs of a broker and returns the first error, if any. Unchanged values in `kept` are not
+ * checked. An empty `resourceName` means all brokers. As in Kafka, unknown names are accepted because they may belong
+ * to plugins, but names that look like typos are rejected.
  */
 export function brokerConfigProblem(resourceName: string, texts: ConfigTexts, kept = none): string | undefined {
   for (const [name, text] of changed(texts, kept)) {
     if (!isBrokerConfig(name)) {
-      const known = unlistedKey(name)
-      if (known?.refusal !== undefined) return invalidValue(name, text, known.refusal)
-      const near = known === undefined ? suggestBrokerConfig(name) : ''
+      const unlisted = unlistedKey(name)
+      if (unlisted?.refusal !== undefined) return invalidValue(name, text, unlisted.refusal)
+      const near = unlisted === undefined ? suggestBrokerConfig(name) : ''
       if (near !== '') return `Unknown broker config name: ${name}${near}`
       continue
     }
@@ -49,7 +49,7 @@ export function brokerConfigProblem(resourceName: string, texts: ConfigTexts, ke
   return perIpProblem(kept) === undefined ? perIpProblem(texts) : undefined
 }
 
-/** Describes a limit that would keep out everybody, or returns undefined. */
+/** Returns an error if the per-IP connection limit would lock out all clients. */
 export function perIpProblem(texts: ConfigTexts): string | undefined {
   return perIpLimitProblem(
     Number(texts.get('max.connections.per.ip') ?? 1),
@@ -60,7 +60,7 @@ export function perIpProblem(texts: ConfigTexts): string | undefined {
 const changed = (texts: ConfigTexts, kept: ConfigTexts): (readonly [string, string])[] =>
   [...texts].filter(([name, text]) => kept.get(name) !== text)
 
-/** The configs in `names` that need a restart. */
+/** Returns the configs in `names` that cannot be changed without a restart. */
 export function readOnlyBrokerConfigs(names: readonly string[]): string[] {
   return names.filter((name) => isBrokerConfig(name) && brokerConfigs[name].scope === 'read-only')
 }

@@ -27,30 +27,33 @@ export type ConfigScope = 'read-only' | 'per-broker' | 'cluster-wide'
 export type ConfigImportance = 'high' | 'medium' | 'low'
 
 /**
- * What setting the config does. `full`: what its description says. `none`: nothing, as it has no meaning in Samsa.
- * `planned`: nothing, as its feature does not exist yet. `refused`: it would promise something that Samsa does not do.
+ * The effect of setting a config.
+ * - `full`: it works as described.
+ * - `none`: it has no meaning in Samsa.
+ * - `planned`: its feature is not implemented yet.
+ * - `refused`: it is rejected, because it would promise something that Samsa does not do.
  */
 export type ConfigEffect = 'full' | 'none' | 'planned' | 'refused'
 
 /** The definition of a config. */
 export interface ConfigDefinition<T extends ConfigType = ConfigType, D extends string | null = string | null> {
   readonly type: T
-  /** As text; null means not set. */
+  /** The default as an unparsed string; null means not set. */
   readonly default: D
   readonly min?: number | undefined
   readonly max?: number | undefined
   /** Allowed values; for a list, allowed members. */
   readonly oneOf?: readonly string[] | undefined
-  /** Whether a member of a list is valid. */
+  /** Validates one element of a list value. */
   readonly isMember?: ((member: string, members: readonly string[]) => boolean) | undefined
   readonly scope: ConfigScope
   readonly importance: ConfigImportance
   readonly effect: ConfigEffect
-  /** Why all values but the default are refused. */
+  /** The reason why every value except the default is rejected. */
   readonly refusal: string | undefined
-  /** An earlier release accepted values that are invalid now: they must not stop a node that is upgraded. */
+  /** True if an earlier release accepted values that are now invalid. Such values must not stop an upgraded node. */
   readonly wasLax: boolean
-  /** Accepted, but not described to clients. */
+  /** A hidden config is accepted, but DescribeConfigs does not list it. */
   readonly hidden: boolean
   readonly doc: string
 }
@@ -72,13 +75,13 @@ export interface ConfigOptions {
 /** Defines a config. */
 export function define<T extends ConfigType, const D extends string | null>(
   type: T,
-  standard: D,
+  defaultText: D,
   doc: string,
   options: ConfigOptions = {},
 ): ConfigDefinition<T, D> {
   return {
     type,
-    default: standard,
+    default: defaultText,
     doc,
     min: options.min,
     max: options.max,
@@ -103,7 +106,7 @@ export const maxIntText = '2147483647'
 /** The largest long. */
 export const maxLongText = '9223372036854775807'
 
-/** Why configs that name a Java class are refused. */
+/** The reason for rejecting configs that name a Java class. */
 export const noClasses = 'Samsa cannot run Java classes'
 
 const ranges = {
@@ -130,7 +133,7 @@ function parseTyped(definition: ConfigDefinition, text: string): Parsed {
     case 'short':
     case 'int':
     case 'long':
-      return parseWhole(definition, definition.type, trimmed)
+      return parseInteger(definition, definition.type, trimmed)
     case 'double':
       return parseDouble(definition, trimmed)
     case 'list':
@@ -149,20 +152,20 @@ function parseBoolean(text: string): Parsed {
   return { problem: 'Expected value to be either true or false' }
 }
 
-function parseWhole(definition: ConfigDefinition, type: 'short' | 'int' | 'long', text: string): Parsed {
+function parseInteger(definition: ConfigDefinition, type: 'short' | 'int' | 'long', text: string): Parsed {
   const wrong = { problem: `Not a number of type ${type.toUpperCase()}` }
   if (!/^[+-]?\d{1,30}$/.test(text)) return wrong
   const exact = BigInt(text.startsWith('+') ? text.slice(1) : text)
   const [low, high] = ranges[type]
-  return exact < low || exact > high ? wrong : within(definition, Number(exact))
+  return exact < low || exact > high ? wrong : checkRange(definition, Number(exact))
 }
 
 function parseDouble(definition: ConfigDefinition, text: string): Parsed {
   const value = Number(text)
-  return text === '' || !Number.isFinite(value) ? { problem: 'Not a number of type DOUBLE' } : within(definition, value)
+  return text === '' || !Number.isFinite(value) ? { problem: 'Not a number of type DOUBLE' } : checkRange(definition, value)
 }
 
-function within(definition: ConfigDefinition, value: number): Parsed {
+function checkRange(definition: ConfigDefinition, value: number): Parsed {
   if (definition.min !== undefined && value < definition.min)
     return { problem: `Value must be at least ${definition.min}` }
   if (definition.max !== undefined && value > definition.max)
@@ -192,12 +195,12 @@ export function isDefault(definition: ConfigDefinition, text: string): boolean {
   return text.trim().toLowerCase() === (definition.default ?? '').toLowerCase()
 }
 
-/** Splits the text of a list. */
+/** Splits a comma-separated list. */
 export function splitList(text: string): readonly string[] {
   return text.trim() === '' ? [] : text.split(',').map((member) => member.trim())
 }
 
-/** The message of Kafka for an invalid value. */
+/** Formats Kafka's error message for an invalid value. */
 export function invalidValue(name: string, text: string, problem: string): string {
   return `Invalid value ${text} for configuration ${name}: ${problem}`
 }

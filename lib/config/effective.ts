@@ -1,6 +1,6 @@
 /**
- * The effective value of each config and its source. The order is that of Kafka: topic, this broker (dynamic), all
- * brokers (dynamic), config file of the broker, default. Also produces the results of DescribeConfigs.
+ * Resolves the effective value and source of each config, and builds the results of DescribeConfigs. The order of
+ * precedence is Kafka's: topic, this broker (dynamic), all brokers (dynamic), the broker's config file, default.
  */
 import { type BrokerConfigName, brokerConfigs, isBrokerConfig } from './broker-configs.ts'
 import { type ConfigDefinition, type ConfigType, type ConfigValue, defaultValue, define, parseValue } from './define.ts'
@@ -11,7 +11,7 @@ import { type BrokerSynonym, isTopicConfig, type TopicConfig, topicConfigs, topi
 /** Sources of values; the first has the highest priority. */
 export type ConfigSource = 'topic' | 'group' | 'dynamicBroker' | 'dynamicDefaultBroker' | 'staticBroker' | 'default'
 
-/** Config values as text, by name. */
+/** Unparsed config values, keyed by name. */
 export type ConfigTexts = ReadonlyMap<string, string>
 
 /** All sources of broker configs. */
@@ -23,7 +23,7 @@ export interface BrokerLayers {
   readonly node: BrokerConfig
 }
 
-/** One place that sets a config. */
+/** The value of a config in one source. */
 export interface ConfigSynonym {
   readonly name: string
   /** null if the config is sensitive. */
@@ -41,11 +41,11 @@ export interface DescribedConfig {
   readonly isSensitive: boolean
   readonly type: ConfigType
   readonly documentation: string
-  /** All places that set it, by priority. */
+  /** All sources that set the config, highest priority first. */
   readonly synonyms: readonly ConfigSynonym[]
 }
 
-/** The layers of a broker from the configs of a metadata image (by `configKey`). */
+/** Collects a broker's config layers from the configs of a metadata image, which are keyed by `configKey`. */
 export function brokerLayers(
   configs: ReadonlyMap<string, ConfigTexts>,
   brokerId: number,
@@ -55,11 +55,11 @@ export function brokerLayers(
 }
 
 /** All configs of a topic. Values that cannot be parsed are ignored; they are rejected before they are stored. */
-export function topicConfig(own: ConfigTexts | undefined, layers: BrokerLayers): TopicConfig {
+export function topicConfig(overrides: ConfigTexts | undefined, layers: BrokerLayers): TopicConfig {
   const values: Record<string, ConfigValue> = {}
   for (const [name, definition] of Object.entries<ConfigDefinition>(topicConfigs)) {
     values[name] =
-      parsed(definition, own?.get(name)) ??
+      parsed(definition, overrides?.get(name)) ??
       parsed(definition, fromBroker(name, layers)[0]?.text) ??
       defaultValue(definition)
   }
@@ -91,11 +91,13 @@ export function effectiveBrokerConfig(layers: BrokerLayers): BrokerConfig {
   return Object.freeze(values) as unknown as BrokerConfig
 }
 
-/** Earlier releases also stored configs that need a restart. */
+/** Whether a stored config applies. Earlier releases also stored configs that require a restart. */
 const isDynamic = (name: string): name is BrokerConfigName =>
   isBrokerConfig(name) && brokerConfigs[name].scope !== 'read-only'
 
-/** A stored value of a broker config if it applies: earlier releases stored some that are refused now. */
+/**
+ * Returns the stored value of a broker config, unless it is one that an earlier release accepted and this one rejects.
+ */
 function storedText(texts: ConfigTexts | undefined, name: string, definition: ConfigDefinition): string | undefined {
   const text = definition.scope === 'read-only' ? undefined : texts?.get(name)
   return parsed(definition, text) === undefined ? undefined : text
@@ -104,33 +106,33 @@ function storedText(texts: ConfigTexts | undefined, name: string, definition: Co
 /** A broker config that provides the value of a topic config. */
 interface BrokerValue {
   readonly name: string
-  /** In the unit of the topic config. */
+  /** The value, converted to the unit of the topic config. */
   readonly text: string
   /** The value as written. */
   readonly written: string
   readonly source: ConfigSource
 }
 
-/** Values for a topic config from the broker, by priority, the default last. */
+/** Returns the broker configs that provide a value for a topic config, highest priority first and the default last. */
 function fromBroker(topicName: string, layers: BrokerLayers): readonly BrokerValue[] {
   const synonyms = isTopicConfig(topicName) ? (topicSynonyms[topicName] ?? []) : []
-  const found: BrokerValue[] = []
-  const places = [
+  const values: BrokerValue[] = []
+  const sources = [
     { texts: layers.perBroker, source: 'dynamicBroker' },
     { texts: layers.clusterDefault, source: 'dynamicDefaultBroker' },
     { texts: layers.node[explicit], source: 'staticBroker' },
   ] as const
-  for (const { texts, source } of places) {
+  for (const { texts, source } of sources) {
     for (const synonym of synonyms) {
       const written = texts?.get(synonym.name)
-      if (written !== undefined) found.push({ name: synonym.name, text: inUnit(synonym, written), written, source })
+      if (written !== undefined) values.push({ name: synonym.name, text: inUnit(synonym, written), written, source })
     }
   }
   const [first] = synonyms
-  const standard = first !== undefined && isBrokerConfig(first.name) ? brokerConfigs[first.name].default : null
-  if (first !== undefined && standard !== null)
-    found.push({ name: first.name, text: standard, written: standard, source: 'default' })
-  return found
+  const defaultText = first !== undefined && isBrokerConfig(first.name) ? brokerConfigs[first.name].default : null
+  if (first !== undefined && defaultText !== null)
+    values.push({ name: first.name, text: defaultText, written: defaultText, source: 'default' })
+  return values
 }
 
 /** A negative time means unlimited in any unit. */
@@ -140,13 +142,13 @@ function inUnit({ factor }: BrokerSynonym, text: string): string {
 
 /** Describes the configs of a topic, sorted by name. */
 export function effectiveTopicConfigs(
-  own: ConfigTexts | undefined,
+  overrides: ConfigTexts | undefined,
   layers: BrokerLayers,
   names: readonly string[] | null = null,
 ): DescribedConfig[] {
   return selectConfigs(topicConfigs, names).map(([name, definition]) => {
     const synonyms = fromBroker(name, layers)
-    const text = own?.get(name)
+    const text = overrides?.get(name)
     const first = synonyms[0]
     return {
       name,
@@ -172,13 +174,13 @@ export function effectiveBrokerConfigs(
   const table = withUnknown(brokerConfigs, layers.clusterDefault, layers.perBroker)
   return selectConfigs(table, names).map(([name, definition]) => {
     const isSensitive = definition.type === 'password'
-    const places: readonly (readonly [string | null | undefined, ConfigSource])[] = [
+    const sources: readonly (readonly [string | null | undefined, ConfigSource])[] = [
       [storedText(layers.perBroker, name, definition), 'dynamicBroker'],
       [storedText(layers.clusterDefault, name, definition), 'dynamicDefaultBroker'],
       [layers.node[explicit].get(name), 'staticBroker'],
       [definition.default, 'default'],
     ]
-    const set = places.flatMap(([value, source]) =>
+    const set = sources.flatMap(([value, source]) =>
       value === undefined || value === null ? [] : [{ name, value: isSensitive ? null : value, source }],
     )
     return {
@@ -196,13 +198,13 @@ export function effectiveBrokerConfigs(
 
 /** Describes the configs of a group, sorted by name. */
 export function effectiveGroupConfigs(
-  own: ConfigTexts | undefined,
+  overrides: ConfigTexts | undefined,
   layers: BrokerLayers,
   names: readonly string[] | null = null,
 ): DescribedConfig[] {
   return selectConfigs(groupOverrides, names).map(([name, definition]) => {
     const [broker] = effectiveBrokerConfigs(layers, [`group.${name}`])
-    const text = own?.get(name)
+    const text = overrides?.get(name)
     return {
       name,
       value: text ?? broker?.value ?? definition.default,
@@ -249,7 +251,7 @@ export function clusterDefaultConfigs(
 
 type ConfigTable = Readonly<Record<string, ConfigDefinition>>
 
-/** Adds the stored configs that the table does not have. Like Kafka, their values are hidden. */
+/** Adds stored configs that are not in the table. As in Kafka, their values are treated as sensitive. */
 function withUnknown(table: ConfigTable, ...stored: readonly (ConfigTexts | undefined)[]): ConfigTable {
   const names = stored.flatMap((texts) => [...(texts?.keys() ?? [])]).filter((name) => !Object.hasOwn(table, name))
   if (names.length === 0) return table

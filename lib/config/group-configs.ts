@@ -1,36 +1,36 @@
 /** Broker configs of consumer, share and streams groups. */
 import { type ConfigDefinition, define, maxIntText } from './define.ts'
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const groupConfigs = {
   'group.coordinator.rebalance.protocols': define('list', 'classic,consumer,streams', 'Supported group protocols.', {
     oneOf: ['classic', 'consumer', 'share', 'streams'],
   }),
-  'group.coordinator.threads': define('int', '4', 'Kafka: threads of the group coordinator.', {
+  'group.coordinator.threads': define('int', '4', 'Kafka: number of group coordinator threads.', {
     min: 1,
     effect: 'none',
   }),
   'group.coordinator.background.threads': define(
     'int',
     '2',
-    'Kafka: threads that match topics to regular expressions.',
+    'Kafka: number of threads that match topics against regular expressions.',
     { min: 1, effect: 'none' },
   ),
   'group.coordinator.append.linger.ms': define(
     'int',
     '-1',
-    'How long a coordinator collects records before it writes them; -1 adapts to the load.',
+    'How long a coordinator accumulates records before it writes them; -1 adapts to the load.',
     { min: -1 },
   ),
-  'group.coordinator.cached.buffer.max.bytes': define('int', '1048588', 'Kafka: largest buffer that is reused.', {
+  'group.coordinator.cached.buffer.max.bytes': define('int', '1048588', 'Kafka: maximum size of a reusable buffer.', {
     min: 524288,
     effect: 'none',
   }),
-  'offsets.commit.timeout.ms': define('int', '5000', 'Maximum wait for the replicas when offsets are committed.', {
+  'offsets.commit.timeout.ms': define('int', '5000', 'Maximum time that an offset commit waits for replication.', {
     min: 1,
     importance: 'high',
   }),
-  'offsets.load.buffer.size': define('int', '5242880', 'Kafka: bytes read at a time when a coordinator loads.', {
+  'offsets.load.buffer.size': define('int', '5242880', 'Kafka: read size for loading a coordinator.', {
     min: 1,
     importance: 'high',
     effect: 'none',
@@ -38,10 +38,10 @@ export const groupConfigs = {
   'offsets.topic.replication.factor': define(
     'short',
     '3',
-    'Replicas of __consumer_offsets. If it is set, groups wait until there are enough brokers; if not, a smaller cluster has one replica on each broker. Missing replicas are added once there are enough brokers.',
+    'Replication factor of __consumer_offsets. If it is set, groups are unavailable until there are enough brokers. Otherwise, a smaller cluster gets one replica on each broker. Missing replicas are added once there are enough brokers.',
     { min: 1, importance: 'high' },
   ),
-  'offsets.topic.num.partitions': define('int', '50', 'Partitions of __consumer_offsets.', {
+  'offsets.topic.num.partitions': define('int', '50', 'Number of partitions of __consumer_offsets.', {
     min: 1,
     importance: 'high',
   }),
@@ -49,7 +49,7 @@ export const groupConfigs = {
     min: 1,
     importance: 'high',
   }),
-  'offsets.topic.compression.codec': define('int', '0', 'Codec of __consumer_offsets, by number.', {
+  'offsets.topic.compression.codec': define('int', '0', 'Numeric id of the compression codec of __consumer_offsets.', {
     min: 0,
     max: 4,
     importance: 'high',
@@ -58,7 +58,7 @@ export const groupConfigs = {
   'offset.metadata.max.bytes': define('int', '4096', 'Maximum length of the metadata of a committed offset.', {
     importance: 'high',
   }),
-  'offsets.retention.minutes': define('int', '10080', 'How long offsets of a group without members are kept.', {
+  'offsets.retention.minutes': define('int', '10080', 'How long the offsets of an empty group are retained.', {
     min: 1,
     importance: 'high',
   }),
@@ -66,37 +66,37 @@ export const groupConfigs = {
     min: 1,
     importance: 'high',
   }),
-  'group.min.session.timeout.ms': define('int', '6000', "Shortest session timeout of a classic group's member."),
-  'group.max.session.timeout.ms': define('int', '1800000', "Longest session timeout of a classic group's member."),
+  'group.min.session.timeout.ms': define('int', '6000', 'Minimum session timeout that a member of a classic group can request.'),
+  'group.max.session.timeout.ms': define('int', '1800000', 'Maximum session timeout that a member of a classic group can request.'),
   'group.initial.rebalance.delay.ms': define('int', '3000', 'How long a new classic group waits for more members.'),
   'group.max.size': define('int', maxIntText, 'Maximum number of members of a classic group.', { min: 1 }),
   'group.consumer.session.timeout.ms': define(
     'int',
     '45000',
-    'Time without a heartbeat after which a member is removed, in consumer groups.',
+    'Time without a heartbeat after which a member of a consumer group is removed.',
     { min: 1 },
   ),
-  'group.consumer.min.session.timeout.ms': define('int', '45000', 'Smallest value that a group may set.', { min: 1 }),
-  'group.consumer.max.session.timeout.ms': define('int', '60000', 'Largest value that a group may set.', { min: 1 }),
+  'group.consumer.min.session.timeout.ms': define('int', '45000', 'Minimum consumer.session.timeout.ms that a group can set.', { min: 1 }),
+  'group.consumer.max.session.timeout.ms': define('int', '60000', 'Maximum consumer.session.timeout.ms that a group can set.', { min: 1 }),
   'group.consumer.heartbeat.interval.ms': define(
     'int',
     '5000',
-    "Interval of a member's heartbeats, in consumer groups.",
+    'Heartbeat interval of the members of a consumer group.',
     { min: 1 },
   ),
-  'group.consumer.min.heartbeat.interval.ms': define('int', '5000', 'Smallest value that a group may set.', { min: 1 }),
-  'group.consumer.max.heartbeat.interval.ms': define('int', '15000', 'Largest value that a group may set.', { min: 1 }),
+  'group.consumer.min.heartbeat.interval.ms': define('int', '5000', 'Minimum consumer.heartbeat.interval.ms that a group can set.', { min: 1 }),
+  'group.consumer.max.heartbeat.interval.ms': define('int', '15000', 'Maximum consumer.heartbeat.interval.ms that a group can set.', { min: 1 }),
   'group.consumer.assignment.interval.ms': define(
     'int',
     '1000',
-    'Shortest time between two assignments of a consumer group.',
+    'Minimum time between two assignments of a consumer group.',
     { min: 0, scope: 'cluster-wide' },
   ),
-  'group.consumer.min.assignment.interval.ms': define('int', '0', 'Smallest value that a group may set.', {
+  'group.consumer.min.assignment.interval.ms': define('int', '0', 'Minimum consumer.assignment.interval.ms that a group can set.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'group.consumer.max.assignment.interval.ms': define('int', '15000', 'Largest value that a group may set.', {
+  'group.consumer.max.assignment.interval.ms': define('int', '15000', 'Maximum consumer.assignment.interval.ms that a group can set.', {
     min: 0,
     scope: 'cluster-wide',
   }),
@@ -104,41 +104,41 @@ export const groupConfigs = {
   'group.share.session.timeout.ms': define(
     'int',
     '45000',
-    'Time without a heartbeat after which a member is removed, in share groups.',
+    'Time without a heartbeat after which a member of a share group is removed.',
     { min: 1, effect: 'planned' },
   ),
-  'group.share.min.session.timeout.ms': define('int', '45000', 'Smallest value that a group may set.', {
+  'group.share.min.session.timeout.ms': define('int', '45000', 'Minimum share.session.timeout.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.share.max.session.timeout.ms': define('int', '60000', 'Largest value that a group may set.', {
+  'group.share.max.session.timeout.ms': define('int', '60000', 'Maximum share.session.timeout.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.share.heartbeat.interval.ms': define('int', '5000', "Interval of a member's heartbeats, in share groups.", {
+  'group.share.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval of the members of a share group.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.share.min.heartbeat.interval.ms': define('int', '5000', 'Smallest value that a group may set.', {
+  'group.share.min.heartbeat.interval.ms': define('int', '5000', 'Minimum share.heartbeat.interval.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.share.max.heartbeat.interval.ms': define('int', '15000', 'Largest value that a group may set.', {
+  'group.share.max.heartbeat.interval.ms': define('int', '15000', 'Maximum share.heartbeat.interval.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
   'group.share.assignment.interval.ms': define(
     'int',
     '1000',
-    'Shortest time between two assignments of a share group.',
+    'Minimum time between two assignments of a share group.',
     { min: 0, scope: 'cluster-wide', effect: 'planned' },
   ),
-  'group.share.min.assignment.interval.ms': define('int', '0', 'Smallest value that a group may set.', {
+  'group.share.min.assignment.interval.ms': define('int', '0', 'Minimum share.assignment.interval.ms that a group can set.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'planned',
   }),
-  'group.share.max.assignment.interval.ms': define('int', '15000', 'Largest value that a group may set.', {
+  'group.share.max.assignment.interval.ms': define('int', '15000', 'Maximum share.assignment.interval.ms that a group can set.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'planned',
@@ -152,43 +152,43 @@ export const groupConfigs = {
   'group.streams.session.timeout.ms': define(
     'int',
     '45000',
-    'Time without a heartbeat after which a member is removed, in streams groups.',
+    'Time without a heartbeat after which a member of a streams group is removed.',
     { min: 1, effect: 'planned' },
   ),
-  'group.streams.min.session.timeout.ms': define('int', '45000', 'Smallest value that a group may set.', {
+  'group.streams.min.session.timeout.ms': define('int', '45000', 'Minimum streams.session.timeout.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.streams.max.session.timeout.ms': define('int', '60000', 'Largest value that a group may set.', {
+  'group.streams.max.session.timeout.ms': define('int', '60000', 'Maximum streams.session.timeout.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
   'group.streams.heartbeat.interval.ms': define(
     'int',
     '5000',
-    "Interval of a member's heartbeats, in streams groups.",
+    'Heartbeat interval of the members of a streams group.',
     { min: 1, effect: 'planned' },
   ),
-  'group.streams.min.heartbeat.interval.ms': define('int', '5000', 'Smallest value that a group may set.', {
+  'group.streams.min.heartbeat.interval.ms': define('int', '5000', 'Minimum streams.heartbeat.interval.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.streams.max.heartbeat.interval.ms': define('int', '15000', 'Largest value that a group may set.', {
+  'group.streams.max.heartbeat.interval.ms': define('int', '15000', 'Maximum streams.heartbeat.interval.ms that a group can set.', {
     min: 1,
     effect: 'planned',
   }),
   'group.streams.assignment.interval.ms': define(
     'int',
     '1000',
-    'Shortest time between two assignments of a streams group.',
+    'Minimum time between two assignments of a streams group.',
     { min: 0, scope: 'cluster-wide', effect: 'planned' },
   ),
-  'group.streams.min.assignment.interval.ms': define('int', '0', 'Smallest value that a group may set.', {
+  'group.streams.min.assignment.interval.ms': define('int', '0', 'Minimum streams.assignment.interval.ms that a group can set.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'planned',
   }),
-  'group.streams.max.assignment.interval.ms': define('int', '15000', 'Largest value that a group may set.', {
+  'group.streams.max.assignment.interval.ms': define('int', '15000', 'Maximum streams.assignment.interval.ms that a group can set.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'planned',
@@ -197,7 +197,7 @@ export const groupConfigs = {
     min: 1,
     effect: 'planned',
   }),
-  'group.consumer.assignors': define('list', 'uniform,range', 'Assignors of consumer groups, the default first.'),
+  'group.consumer.assignors': define('list', 'uniform,range', 'Server-side assignors for consumer groups. The first one is the default.'),
   'group.consumer.migration.policy': define(
     'string',
     'bidirectional',
@@ -210,13 +210,13 @@ export const groupConfigs = {
     max: 10,
     effect: 'planned',
   }),
-  'group.share.min.delivery.count.limit': define('int', '2', 'Smallest value that a group may set.', {
+  'group.share.min.delivery.count.limit': define('int', '2', 'Minimum share.delivery.count.limit that a group can set.', {
     min: 2,
     max: 5,
     wasLax: true,
     effect: 'planned',
   }),
-  'group.share.max.delivery.count.limit': define('int', '10', 'Largest value that a group may set.', {
+  'group.share.max.delivery.count.limit': define('int', '10', 'Maximum share.delivery.count.limit that a group can set.', {
     min: 5,
     max: 25,
     wasLax: true,
@@ -228,13 +228,13 @@ export const groupConfigs = {
     'How long a delivered record stays locked for its consumer.',
     { min: 1000, max: 3600000, wasLax: true, effect: 'planned' },
   ),
-  'group.share.min.record.lock.duration.ms': define('int', '15000', 'Smallest value that a group may set.', {
+  'group.share.min.record.lock.duration.ms': define('int', '15000', 'Minimum share.record.lock.duration.ms that a group can set.', {
     min: 1000,
     max: 30000,
     wasLax: true,
     effect: 'planned',
   }),
-  'group.share.max.record.lock.duration.ms': define('int', '60000', 'Largest value that a group may set.', {
+  'group.share.max.record.lock.duration.ms': define('int', '60000', 'Maximum share.record.lock.duration.ms that a group can set.', {
     min: 30000,
     max: 3600000,
     wasLax: true,
@@ -243,16 +243,16 @@ export const groupConfigs = {
   'group.share.partition.max.record.locks': define(
     'int',
     '2000',
-    'Maximum number of delivered records of a partition that are not acknowledged.',
+    'Maximum number of delivered but unacknowledged records per partition.',
     { min: 100, max: 10000, wasLax: true, effect: 'planned' },
   ),
-  'group.share.min.partition.max.record.locks': define('int', '100', 'Smallest value that a group may set.', {
+  'group.share.min.partition.max.record.locks': define('int', '100', 'Minimum share.partition.max.record.locks that a group can set.', {
     min: 100,
     max: 2000,
     wasLax: true,
     effect: 'planned',
   }),
-  'group.share.max.partition.max.record.locks': define('int', '4000', 'Largest value that a group may set.', {
+  'group.share.max.partition.max.record.locks': define('int', '4000', 'Maximum share.partition.max.record.locks that a group can set.', {
     min: 2000,
     max: 10000,
     wasLax: true,
@@ -266,7 +266,7 @@ export const groupConfigs = {
     min: 0,
     effect: 'planned',
   }),
-  'group.streams.max.standby.replicas': define('int', '2', 'Largest value that a group may set.', {
+  'group.streams.max.standby.replicas': define('int', '2', 'Maximum streams.num.standby.replicas that a group can set.', {
     min: 0,
     effect: 'planned',
   }),

@@ -1,6 +1,6 @@
 /**
- * Configs of single groups (KIP-848), which override the broker configs of the same name. `min` and `max` configs of
- * the broker limit them: new values are validated, and older ones are clamped if the limits change.
+ * Per-group configs (KIP-848), which override the broker configs of the same name. The broker's `min` and `max` configs
+ * define the allowed range: new values are validated against it, and existing values are clamped if it changes.
  */
 import { type ConfigDefinition, define, invalidValue, parseValue } from './define.ts'
 import type { BrokerConfig } from './resolve.ts'
@@ -9,11 +9,11 @@ type Texts = ReadonlyMap<string, string>
 
 /** All group configs. Share groups and streams groups are not supported. */
 export const groupOverrides = {
-  'consumer.assignment.interval.ms': define('int', '1000', 'Shortest time between two assignments of the group.', {
+  'consumer.assignment.interval.ms': define('int', '1000', 'Minimum time between two assignments of the group.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'consumer.heartbeat.interval.ms': define('int', '5000', "Interval of a member's heartbeats.", {
+  'consumer.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval of the members.', {
     min: 1,
     scope: 'cluster-wide',
   }),
@@ -43,16 +43,16 @@ const bounds = {
   'consumer.session.timeout.ms': ['group.consumer.min.session.timeout.ms', 'group.consumer.max.session.timeout.ms'],
 } as const satisfies Readonly<Record<GroupOverride, readonly [keyof BrokerConfig, keyof BrokerConfig]>>
 
-/** The effective value of a group: its own within the limits of the broker, or that of the broker. */
-export function groupValue(name: GroupOverride, own: Texts | undefined, broker: BrokerConfig): number {
-  const text = own?.get(name)
+/** Returns the group's override, clamped to the broker's limits, or the broker's value if there is no override. */
+export function groupValue(name: GroupOverride, overrides: Texts | undefined, broker: BrokerConfig): number {
+  const text = overrides?.get(name)
   const parsed = text === undefined ? undefined : parseValue(groupOverrides[name], text)
   if (parsed === undefined || parsed.problem !== undefined) return broker[`group.${name}`]
   const [least, most] = bounds[name]
   return Math.min(Math.max(Number(parsed.value), broker[least]), broker[most])
 }
 
-/** Describes what is wrong with the configs of a group, in the words of Kafka, or returns undefined. */
+/** Validates the configs of a group and returns the first error, with Kafka's message. */
 export function groupConfigProblem(texts: Texts, broker: BrokerConfig): string | undefined {
   for (const [name, text] of texts) {
     if (!isGroupOverride(name)) return `Unknown group config name: ${name}`

@@ -1,13 +1,13 @@
 /**
- * Internal topics that the cluster creates itself, and the rule for their number of replicas:
+ * The internal topics that the cluster creates itself, and the rules for their replication factor:
  *
- * - The target is the config of the topic. If it is not set, it is 3 as in Kafka, or the number of brokers if that is
- *   smaller.
- * - The topic is created only once enough brokers are registered; until then clients must retry.
- * - An existing topic with fewer replicas gets more as soon as enough brokers are alive: it may be from an earlier
- *   release, or the config or the number of brokers has increased.
- * - After a reassignment that changes the number of replicas, this rule no longer applies. The topic config
- *   `samsa.raise.replicas=false` records that, until an operator sets it to true. Replicas are never removed.
+ * - The target is the broker config for the topic. If that is not set, the target is 3, as in Kafka, or the number of
+ *   brokers if there are fewer.
+ * - The topic is created only once enough brokers are registered. Until then, clients must retry.
+ * - An existing topic with fewer replicas gets more as soon as enough brokers are alive. This happens if an earlier
+ *   release created the topic, or if the config or the number of brokers has increased.
+ * - A reassignment that changes the replication factor turns this off by setting `samsa.raise.replicas=false`, until an
+ *   operator sets it back to true. Replicas are never removed.
  */
 import { type BrokerConfig, explicit } from './resolve.ts'
 import { minSegmentBytes } from './topic-configs.ts'
@@ -29,7 +29,7 @@ const settings = {
 /** A topic that the cluster creates itself. */
 export type ManagedTopic = keyof typeof settings
 
-/** All of them. */
+/** The names of all topics that the cluster creates itself. */
 export const managedTopics = Object.keys(settings) as readonly ManagedTopic[]
 
 /** Whether the cluster creates this topic itself. */
@@ -47,12 +47,14 @@ export function replicasSetting(name: ManagedTopic): (typeof settings)[ManagedTo
   return settings[name].replicas
 }
 
-/** Target number of replicas; `value` is that of its config, and `isSet` whether it is explicit. */
+/**
+ * Returns the target replication factor. `value` is the config's value, and `isSet` is true if it was set explicitly.
+ */
 export function targetReplicationFactor(value: number, isSet: boolean, brokers: number): number {
   return isSet ? value : Math.max(1, Math.min(value, brokers))
 }
 
-/** Target number of replicas by the config of a broker. */
+/** Returns the target replication factor according to a broker's config. */
 export function replicasOf(name: ManagedTopic, config: BrokerConfig, brokers: number): number {
   const setting = replicasSetting(name)
   return targetReplicationFactor(config[setting], config[explicit].has(setting), brokers)
@@ -64,12 +66,12 @@ interface InitialSettings {
   readonly configs: readonly { readonly name: string; readonly value: string }[]
 }
 
-/** Partitions and configs of a new topic by the config of a broker. */
+/** Returns the partition count and configs for creating the topic, according to a broker's config. */
 export function initialSettings(name: ManagedTopic, config: BrokerConfig): InitialSettings {
   const { partitions, segmentBytes } = settings[name]
   const configs = {
     'cleanup.policy': 'compact',
-    // Kafka allows less in the broker config than in that of a topic.
+    // Kafka allows a smaller value in the broker config than in the topic config.
     'segment.bytes': String(Math.max(minSegmentBytes, config[segmentBytes])),
     ...ownConfigs(name, config),
   }

@@ -6,10 +6,10 @@ import { tlsConfigs } from './tls-configs.ts'
 
 const overridable = { ...tlsConfigs, ...saslConfigs }
 
-/** The configs that a listener can have of its own. */
+/** The configs that can be overridden per listener. */
 export type ListenerConfig = ConfigValues<typeof overridable>
 
-/** How a listener protects and authenticates. */
+/** The encryption and authentication that a listener uses. */
 export interface SecurityProtocol {
   readonly tls: boolean
   readonly sasl: boolean
@@ -23,7 +23,7 @@ export const securityProtocols: Readonly<Record<string, SecurityProtocol>> = {
   SASL_SSL: { tls: true, sasl: true },
 }
 
-/** The part of a config that says how listeners are protected. */
+/** The configs that determine the security protocol of each listener. */
 export interface ProtocolConfig {
   readonly 'listener.security.protocol.map': readonly string[]
   readonly 'controller.listener.names': readonly string[]
@@ -34,7 +34,10 @@ export function isForNodes(config: ProtocolConfig, listener: string): boolean {
   return config['controller.listener.names'].some((name) => name.toUpperCase() === listener)
 }
 
-/** The name of a listener's security protocol. Listeners named like a protocol use it, those for nodes PLAINTEXT. */
+/**
+ * Returns the name of a listener's security protocol. Without an entry in the protocol map, the peer listener uses
+ * PLAINTEXT, and any other listener uses the protocol that it is named after.
+ */
 export function protocolNameOf(config: ProtocolConfig, listener: string): string {
   return (
     parseProtocolMap(config['listener.security.protocol.map']).get(listener) ??
@@ -47,7 +50,7 @@ export function protocolOf(config: ProtocolConfig, listener: string): SecurityPr
   return securityProtocols[protocolNameOf(config, listener)] ?? { tls: false, sasl: false }
 }
 
-/** The definition behind `listener.name.NAME.KEY`; a login module may be named before its key. */
+/** Returns the definition of KEY in `listener.name.NAME.KEY`. For `sasl.jaas.config`, a mechanism may precede KEY. */
 export function overriddenConfig(name: string) {
   const key = /^listener\.name\.[\w-]+(?:\.[\w-]+(?=\.sasl\.jaas\.config$))?\.(.+)$/.exec(name)?.[1]
   return key !== undefined && isOverridable(key) ? overridable[key] : undefined
@@ -55,7 +58,7 @@ export function overriddenConfig(name: string) {
 
 const isOverridable = (key: string): key is keyof typeof overridable => Object.hasOwn(overridable, key)
 
-/** The configs of a listener, from those of the node and its own among `texts`. */
+/** Returns the configs of a listener: the node's configs, with the listener's overrides from `texts` applied. */
 export function listenerConfig(
   config: ListenerConfig,
   texts: ReadonlyMap<string, string>,
@@ -71,7 +74,10 @@ export function listenerConfig(
   return values as unknown as ListenerConfig
 }
 
-/** The users of PLAIN in the login module of a listener, as `user_NAME="PASSWORD"`; undefined without any. */
+/**
+ * Parses the `user_NAME="PASSWORD"` entries of a listener's PLAIN JAAS config. Returns undefined if it has no such
+ * config.
+ */
 export function plainUsers(
   texts: ReadonlyMap<string, string>,
   listener: string,

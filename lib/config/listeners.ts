@@ -1,13 +1,13 @@
 /**
- * Listeners in the format of Kafka: NAME://host:port, separated by commas. Several names may use the same security
- * protocol.
+ * Parses listeners in Kafka's format: a comma-separated list of NAME://host:port. Several names may use the same
+ * security protocol.
  */
 
 /** An entry of `listeners` or `advertised.listeners`. */
 export interface ListenerAddress {
-  /** In upper case, as in `listener.security.protocol.map`. */
+  /** The name in upper case, as in `listener.security.protocol.map`. */
   readonly name: string
-  /** An empty host means all addresses of the machine. IPv6 is without brackets. */
+  /** An empty host means all addresses of the machine. IPv6 addresses have no brackets. */
   readonly host: string
   /** 0 means any free port. */
   readonly port: number
@@ -31,18 +31,18 @@ export function parseListeners(texts: readonly string[]): ParsedListeners {
   return problem === undefined ? { listeners } : { problem }
 }
 
-/** Describes listeners with the same name, or returns undefined. */
+/** Returns an error if two listeners have the same name. */
 function duplicateName(listeners: readonly ListenerAddress[]): string | undefined {
   const names = listeners.map(({ name }) => name)
   const twice = names.find((name, i) => names.indexOf(name) < i)
   return twice === undefined ? undefined : `two listeners are named ${twice}`
 }
 
-/** Describes listeners that would bind the same address, or returns undefined. Advertised addresses may be the same. */
+/** Returns an error if two listeners would bind the same address. Advertised addresses do not have to be unique. */
 export function duplicateAddress(listeners: readonly ListenerAddress[]): string | undefined {
-  for (const [i, one] of listeners.entries()) {
-    const other = listeners.slice(0, i).find(({ host, port }) => port !== 0 && port === one.port && host === one.host)
-    if (other !== undefined) return `${other.name} and ${one.name} have the same address`
+  for (const [i, listener] of listeners.entries()) {
+    const other = listeners.slice(0, i).find(({ host, port }) => port !== 0 && port === listener.port && host === listener.host)
+    if (other !== undefined) return `${other.name} and ${listener.name} have the same address`
   }
   return undefined
 }
@@ -57,12 +57,12 @@ export function parseProtocolMap(texts: readonly string[]): ReadonlyMap<string, 
   )
 }
 
-/** Whether this is the name of an HTTP listener. Clients of Kafka are not given its address. */
+/** Whether this is the name of an HTTP listener, whose address is not advertised to Kafka clients. */
 export function isHttpListener(name: string): boolean {
   return name === 'HTTP' || name === 'HTTPS'
 }
 
-/** Whether only programs on the same machine reach it. */
+/** Whether the address is reachable only from the local machine. */
 export function isLoopback({ host }: Pick<ListenerAddress, 'host'>): boolean {
   return /^(localhost|127\.[\d.]+|::1)$/.test(host)
 }

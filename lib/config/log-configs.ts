@@ -2,62 +2,62 @@
 import { type ConfigDefinition, define, maxLongText, noClasses } from './define.ts'
 import { gzipLevels, maxRecordBytesText, minSegmentBytes } from './topic-configs.ts'
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const logConfigs = {
   'num.partitions': define('int', '1', 'Default number of partitions of new topics.', { min: 1 }),
   'default.replication.factor': define('int', '1', 'Default number of replicas of new topics.', { min: 1 }),
   'auto.create.topics.enable': define(
     'boolean',
     'true',
-    'Create a topic when a client asks for one that does not exist.',
+    'Automatically create a topic when a client requests one that does not exist.',
     { importance: 'high' },
   ),
   'delete.topic.enable': define('boolean', 'true', 'Allow deleting topics.', { importance: 'high' }),
-  'create.topic.policy.class.name': define('class', null, 'Kafka: a class that may refuse new topics.', {
+  'create.topic.policy.class.name': define('class', null, 'Kafka: a class that validates topic creation.', {
     importance: 'low',
     refusal: noClasses,
   }),
-  'alter.config.policy.class.name': define('class', null, 'Kafka: a class that may refuse changes of configs.', {
+  'alter.config.policy.class.name': define('class', null, 'Kafka: a class that validates config changes.', {
     importance: 'low',
     refusal: noClasses,
   }),
-  'log.dir': define('string', '.samsa-data', "Directory of this node's data.", { importance: 'high' }),
+  'log.dir': define('string', '.samsa-data', 'Data directory of this node.', { importance: 'high' }),
   'log.dirs': define(
     'list',
     null,
-    'Like log.dir, which it overrides. Only one directory is supported; combine several disks into one file system.',
+    'Overrides log.dir. Only one directory is supported, so combine several disks into one file system.',
     { importance: 'high' },
   ),
   'cordoned.log.dirs': define('list', '', 'Kafka: directories that get no new partitions.', {
     scope: 'per-broker',
-    refusal: 'Samsa cannot keep new partitions off a directory',
+    refusal: 'Samsa does not support cordoned directories',
   }),
-  'log.cleanup.policy': define('list', 'delete', 'Default of cleanup.policy.', {
+  'log.cleanup.policy': define('list', 'delete', 'Default for the topic config cleanup.policy.', {
     oneOf: ['compact', 'delete'],
     scope: 'cluster-wide',
   }),
-  'compression.type': define('string', 'producer', "Default of a topic's compression.type.", {
+  'compression.type': define('string', 'producer', "Default for the topic config compression.type.", {
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'compression.gzip.level': define('int', '-1', "Default of a topic's compression.gzip.level.", {
+  'compression.gzip.level': define('int', '-1', "Default for the topic config compression.gzip.level.", {
     oneOf: gzipLevels,
     wasLax: true,
     scope: 'cluster-wide',
   }),
-  'compression.lz4.level': define('int', '9', "Default of a topic's compression.lz4.level.", {
+  'compression.lz4.level': define('int', '9', "Default for the topic config compression.lz4.level.", {
     min: 1,
     max: 17,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'compression.zstd.level': define('int', '3', "Default of a topic's compression.zstd.level.", {
+  'compression.zstd.level': define('int', '3', "Default for the topic config compression.zstd.level.", {
     min: -131072,
     max: 22,
     scope: 'cluster-wide',
   }),
-  'message.max.bytes': define('int', '1048588', 'Default of max.message.bytes: the largest record batch.', {
+  'message.max.bytes': define('int', '1048588', 'Default for the topic config max.message.bytes: the largest record batch.', {
     min: 0,
     scope: 'cluster-wide',
     importance: 'high',
@@ -65,34 +65,34 @@ export const logConfigs = {
   'max.decompressed.message.bytes': define(
     'int',
     maxRecordBytesText,
-    "Default of a topic's max.decompressed.message.bytes.",
+    "Default for the topic config max.decompressed.message.bytes.",
     { min: 1, max: Number(maxRecordBytesText), scope: 'cluster-wide' },
   ),
-  'min.insync.replicas': define('int', '1', "Default of a topic's min.insync.replicas.", {
+  'min.insync.replicas': define('int', '1', "Default for the topic config min.insync.replicas.", {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'unclean.leader.election.enable': define('boolean', 'false', "Default of a topic's unclean.leader.election.enable.", {
+  'unclean.leader.election.enable': define('boolean', 'false', "Default for the topic config unclean.leader.election.enable.", {
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'log.message.timestamp.type': define('string', 'CreateTime', 'Default of message.timestamp.type.', {
+  'log.message.timestamp.type': define('string', 'CreateTime', 'Default for the topic config message.timestamp.type.', {
     oneOf: ['CreateTime', 'LogAppendTime'],
     scope: 'cluster-wide',
   }),
-  'log.message.timestamp.before.max.ms': define('long', maxLongText, 'Default of message.timestamp.before.max.ms.', {
+  'log.message.timestamp.before.max.ms': define('long', maxLongText, 'Default for the topic config message.timestamp.before.max.ms.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'log.message.timestamp.after.max.ms': define('long', '3600000', 'Default of message.timestamp.after.max.ms.', {
+  'log.message.timestamp.after.max.ms': define('long', '3600000', 'Default for the topic config message.timestamp.after.max.ms.', {
     min: 0,
     scope: 'cluster-wide',
   }),
   'log.retention.ms': define(
     'long',
     null,
-    'Default of retention.ms; overrides log.retention.minutes and log.retention.hours.',
+    'Default for the topic config retention.ms; overrides log.retention.minutes and log.retention.hours.',
     { min: -1, scope: 'cluster-wide', importance: 'high' },
   ),
   'log.retention.minutes': define('int', null, 'Like log.retention.ms, in minutes; overrides log.retention.hours.', {
@@ -105,7 +105,7 @@ export const logConfigs = {
     'Like log.retention.ms, in hours; used when neither log.retention.ms nor log.retention.minutes is set.',
     { min: -1, importance: 'high' },
   ),
-  'log.retention.bytes': define('long', '-1', 'Default of retention.bytes.', {
+  'log.retention.bytes': define('long', '-1', 'Default for the topic config retention.bytes.', {
     min: -1,
     scope: 'cluster-wide',
     importance: 'high',
@@ -113,23 +113,23 @@ export const logConfigs = {
   'log.retention.check.interval.ms': define('long', '300000', 'Interval at which retention checks all logs.', {
     min: 1,
   }),
-  'log.segment.bytes': define('int', '1073741824', 'Default of segment.bytes.', {
+  'log.segment.bytes': define('int', '1073741824', 'Default for the topic config segment.bytes.', {
     min: minSegmentBytes,
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'log.segment.delete.delay.ms': define('long', '60000', 'Default of file.delete.delay.ms.', {
+  'log.segment.delete.delay.ms': define('long', '60000', 'Default for the topic config file.delete.delay.ms.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.roll.ms': define('long', null, 'Default of segment.ms; overrides log.roll.hours.', {
+  'log.roll.ms': define('long', null, 'Default for the topic config segment.ms; overrides log.roll.hours.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
   }),
   'log.roll.hours': define('int', '168', 'Like log.roll.ms, in hours.', { min: 1, importance: 'high' }),
-  'log.roll.jitter.ms': define('long', null, 'Default of segment.jitter.ms; overrides log.roll.jitter.hours.', {
+  'log.roll.jitter.ms': define('long', null, 'Default for the topic config segment.jitter.ms; overrides log.roll.jitter.hours.', {
     min: 0,
     scope: 'cluster-wide',
     importance: 'high',
@@ -140,23 +140,23 @@ export const logConfigs = {
     importance: 'high',
     effect: 'planned',
   }),
-  'log.index.size.max.bytes': define('int', '10485760', 'Default of segment.index.bytes.', {
+  'log.index.size.max.bytes': define('int', '10485760', 'Default for the topic config segment.index.bytes.', {
     min: 4,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.index.interval.bytes': define('int', '4096', 'Default of index.interval.bytes.', {
+  'log.index.interval.bytes': define('int', '4096', 'Default for the topic config index.interval.bytes.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.preallocate': define('boolean', 'false', 'Default of preallocate.', { scope: 'cluster-wide', effect: 'none' }),
-  'log.flush.interval.messages': define('long', maxLongText, 'Default of flush.messages.', {
+  'log.preallocate': define('boolean', 'false', 'Default for the topic config preallocate.', { scope: 'cluster-wide', effect: 'none' }),
+  'log.flush.interval.messages': define('long', maxLongText, 'Default for the topic config flush.messages.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'log.flush.interval.ms': define('long', null, 'Default of flush.ms; overrides log.flush.scheduler.interval.ms.', {
+  'log.flush.interval.ms': define('long', null, 'Default for the topic config flush.ms; overrides log.flush.scheduler.interval.ms.', {
     min: 0,
     scope: 'cluster-wide',
     importance: 'high',
@@ -164,7 +164,7 @@ export const logConfigs = {
   'log.flush.scheduler.interval.ms': define(
     'long',
     maxLongText,
-    'Minimum time between two flushes caused by flush.ms; by default there is no minimum.',
+    'Minimum time between two flushes that flush.ms triggers. By default there is no minimum.',
     { min: 1, importance: 'high' },
   ),
   'log.flush.offset.checkpoint.interval.ms': define('int', '60000', 'Kafka: how often recovery points are written.', {
@@ -175,10 +175,10 @@ export const logConfigs = {
   'log.flush.start.offset.checkpoint.interval.ms': define(
     'int',
     '60000',
-    'Kafka: how often log start offsets are written. Samsa writes them at once.',
+    'Kafka: how often log start offsets are written. Samsa writes them immediately.',
     { min: 0, importance: 'high', effect: 'none' },
   ),
-  'num.recovery.threads.per.data.dir': define('int', '2', 'Kafka: threads that recover logs at start.', {
+  'num.recovery.threads.per.data.dir': define('int', '2', 'Kafka: number of threads that recover logs at startup.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
@@ -191,7 +191,7 @@ export const logConfigs = {
     refusal: 'tiered storage is not supported',
     hidden: true,
   }),
-  'log.initial.task.delay.ms': define('long', '30000', 'Kafka: wait before the first cleanup after a start.', {
+  'log.initial.task.delay.ms': define('long', '30000', 'Kafka: delay before the first log cleanup after startup.', {
     min: 0,
     importance: 'low',
     effect: 'none',
@@ -200,53 +200,53 @@ export const logConfigs = {
   'log.dir.failure.timeout.ms': define(
     'long',
     '30000',
-    'Kafka: how long a broker with a failed directory may continue.',
+    'Kafka: how long a broker keeps running after a log directory has failed.',
     { min: 1, importance: 'low', effect: 'none' },
   ),
-  'log.local.retention.bytes': define('long', '-2', 'Default of local.retention.bytes.', {
+  'log.local.retention.bytes': define('long', '-2', 'Default for the topic config local.retention.bytes.', {
     min: -2,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.local.retention.ms': define('long', '-2', 'Default of local.retention.ms.', {
+  'log.local.retention.ms': define('long', '-2', 'Default for the topic config local.retention.ms.', {
     min: -2,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.remote.copy.lag.bytes': define('long', '-1', 'Default of remote.copy.lag.bytes.', {
+  'log.remote.copy.lag.bytes': define('long', '-1', 'Default for the topic config remote.copy.lag.bytes.', {
     min: -1,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.remote.copy.lag.ms': define('long', '0', 'Default of remote.copy.lag.ms.', {
+  'log.remote.copy.lag.ms': define('long', '0', 'Default for the topic config remote.copy.lag.ms.', {
     min: -1,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.cleaner.enable': define('boolean', 'true', 'Compact the topics whose cleanup.policy has compact.'),
-  'log.cleaner.threads': define('int', '1', 'Kafka: threads that compact.', {
+  'log.cleaner.enable': define('boolean', 'true', 'Enable compaction for topics whose cleanup.policy includes compact.'),
+  'log.cleaner.threads': define('int', '1', 'Kafka: number of compaction threads.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.cleaner.backoff.ms': define('long', '15000', 'Pause when no log needs compaction.', {
+  'log.cleaner.backoff.ms': define('long', '15000', 'Time to wait when no log needs compaction.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'log.cleaner.delete.retention.ms': define('long', '86400000', 'Default of delete.retention.ms.', {
+  'log.cleaner.delete.retention.ms': define('long', '86400000', 'Default for the topic config delete.retention.ms.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'log.cleaner.min.cleanable.ratio': define('double', '0.5', 'Default of min.cleanable.dirty.ratio.', {
+  'log.cleaner.min.cleanable.ratio': define('double', '0.5', 'Default for the topic config min.cleanable.dirty.ratio.', {
     min: 0,
     max: 1,
     scope: 'cluster-wide',
   }),
-  'log.cleaner.min.compaction.lag.ms': define('long', '0', 'Default of min.compaction.lag.ms.', {
+  'log.cleaner.min.compaction.lag.ms': define('long', '0', 'Default for the topic config min.compaction.lag.ms.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'log.cleaner.max.compaction.lag.ms': define('long', maxLongText, 'Default of max.compaction.lag.ms.', {
+  'log.cleaner.max.compaction.lag.ms': define('long', maxLongText, 'Default for the topic config max.compaction.lag.ms.', {
     min: 1,
     scope: 'cluster-wide',
   }),
@@ -256,10 +256,10 @@ export const logConfigs = {
     'Maximum bytes per second that compaction reads and writes.',
     { scope: 'cluster-wide' },
   ),
-  'log.cleaner.dedupe.buffer.size': define('long', '134217728', 'Memory for the keys of a compaction.', {
+  'log.cleaner.dedupe.buffer.size': define('long', '134217728', 'Memory that compaction uses to deduplicate keys.', {
     scope: 'cluster-wide',
   }),
-  'log.cleaner.io.buffer.size': define('int', '524288', 'Kafka: buffer of the compaction.', {
+  'log.cleaner.io.buffer.size': define('int', '524288', 'Kafka: size of the compaction I/O buffer.', {
     min: 0,
     scope: 'cluster-wide',
     effect: 'none',
@@ -267,7 +267,7 @@ export const logConfigs = {
   'log.cleaner.io.buffer.load.factor': define(
     'double',
     '0.9',
-    "Kafka: how full the compaction's table of keys may get.",
+    'Kafka: load factor of the deduplication buffer.',
     { scope: 'cluster-wide', effect: 'none' },
   ),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

@@ -9,14 +9,14 @@ export function parseIpOverride(text: string): { readonly host: string; readonly
   return host === undefined ? undefined : { host, limit: Number(limit) }
 }
 
-/** As Kafka, refuses a limit of 0 for all addresses, since nobody could connect to change it. */
+/** As in Kafka, rejects a limit of 0 for all addresses, because no client could then connect to change it. */
 export function perIpLimitProblem(limit: number, overrides: number): string | undefined {
   return limit === 0 && overrides === 0
     ? 'max.connections.per.ip can be 0 only if max.connections.per.ip.overrides is set'
     : undefined
 }
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const networkConfigs = {
   'node.id': define('int', '1', 'Id of this node, unique in its cluster.', { min: 0, importance: 'high' }),
   'broker.id': define('int', '-1', 'Old name of node.id; if both are set, they must be equal.', {
@@ -26,34 +26,34 @@ export const networkConfigs = {
   'process.roles': define(
     'list',
     'broker,controller',
-    'Roles of this node: a broker keeps partitions and serves clients, a controller votes on metadata.',
+    'Roles of this node. A broker stores partitions and serves clients, and a controller takes part in the metadata quorum.',
     { oneOf: ['broker', 'controller'], importance: 'high' },
   ),
   'broker.rack': define('string', null, 'Rack of this node; replicas of a partition are spread over racks.'),
   'controller.listener.names': define(
     'list',
     'CONTROLLER',
-    'Names of the listeners for other nodes, not for clients. In a cluster of several nodes, each node has exactly one. A dedicated broker without one uses a free port.',
+    'Names of the peer listeners, which serve other nodes instead of clients. In a multi-node cluster, each node has exactly one. A dedicated broker without a peer listener uses a free port.',
   ),
   'controller.quorum.voters': define(
     'list',
     '',
-    'Voters as id@host:port. They found a new cluster once all of them are running with empty directories. Later the list helps to find the quorum; `samsa quorum` changes the voters.',
+    'Voters as id@host:port. They bootstrap a new cluster once all of them are running with empty directories. After that, the list is only used to discover the quorum; use `samsa quorum` to change the voters.',
     { importance: 'high' },
   ),
-  'controller.quorum.bootstrap.servers': define('list', '', 'Addresses of the quorum: peer listeners as host:port.', {
+  'controller.quorum.bootstrap.servers': define('list', '', 'Peer listeners, as host:port, through which this node discovers the quorum.', {
     importance: 'high',
   }),
   'controller.quorum.auto.join.enable': define(
     'boolean',
     'false',
-    'Let a controller without a vote join the voters automatically, and replace its old vote if its data directory was lost. By default true for one of several in controller.quorum.voters, unless it was removed from the voters.',
+    'Let a controller that is not a voter add itself to the voters, and replace its old voter entry if its data directory was lost. The default is true if the node is one of several in controller.quorum.voters, unless it was removed from the voters.',
     { importance: 'low' },
   ),
   'controller.quorum.election.timeout.ms': define(
     'int',
     '500',
-    "Minimum time that a candidate waits for votes; the maximum is twice as long, and the actual time random. Kafka's default is 1000; this one suits one machine or one rack.",
+    "Minimum time that a candidate waits for votes. The actual time is random, up to twice this value. Kafka's default is 1000, whereas Samsa's suits one machine or one rack.",
     { min: 50, importance: 'high' },
   ),
   'controller.quorum.fetch.timeout.ms': define(
@@ -65,19 +65,19 @@ export const networkConfigs = {
   'controller.quorum.election.backoff.max.ms': define(
     'int',
     '1000',
-    'Kafka: longest random pause after an election without a winner. In Samsa it is part of the election timeout.',
+    'Kafka: maximum random backoff after a failed election. In Samsa, the backoff is part of the election timeout.',
     { min: 0, importance: 'high', effect: 'none' },
   ),
   'controller.quorum.request.timeout.ms': define(
     'int',
     '2000',
-    'Maximum wait for the active controller if the request has no timeout.',
+    'Maximum time to wait for the active controller if the request has no timeout.',
     { min: 1 },
   ),
   'controller.quorum.append.linger.ms': define(
     'int',
     '25',
-    'Kafka: how long changes are collected before they are written. Samsa writes at once, including all changes that wait.',
+    'Kafka: how long changes are accumulated before they are written. Samsa immediately writes all pending changes.',
     { min: 0, effect: 'none' },
   ),
   'controller.quorum.fetch.max.bytes': define('int', '1048576', 'Maximum bytes of the metadata log in one fetch.', {
@@ -98,7 +98,7 @@ export const networkConfigs = {
   'broker.session.timeout.ms': define(
     'int',
     '2000',
-    "Time without a heartbeat after which the controller fences a broker. A killed one is detected sooner, by its closed connections. Kafka's default is 9000.",
+    "Time without a heartbeat after which the controller fences a broker. A crashed broker is detected sooner, because its connections close. Kafka's default is 9000.",
     { min: 100 },
   ),
   'initial.broker.registration.timeout.ms': define(
@@ -110,7 +110,7 @@ export const networkConfigs = {
   'metadata.log.dir': define(
     'string',
     null,
-    'Kafka: separate directory of the metadata log. Samsa keeps it in log.dir.',
+    'Kafka: separate directory for the metadata log. Samsa stores the metadata log in log.dir.',
     {
       importance: 'high',
       effect: 'none',
@@ -151,37 +151,37 @@ export const networkConfigs = {
   'metadata.max.idle.interval.ms': define(
     'int',
     '0',
-    'Kafka: how often the active controller writes an empty record while nothing happens. In Samsa, an idle cluster writes nothing.',
+    'Kafka: how often the active controller writes a no-op record while the cluster is idle. An idle Samsa cluster writes nothing.',
     { min: 0, importance: 'low', effect: 'none' },
   ),
   listeners: define(
     'list',
     'PLAINTEXT://127.0.0.1:9092',
-    'Addresses on which the node listens, as NAME://host:port. An empty host means all addresses of the machine, port 0 a free port.',
+    'Addresses on which the node listens, as NAME://host:port. An empty host means all addresses of the machine, and port 0 means any free port.',
     { importance: 'high' },
   ),
   'advertised.listeners': define(
     'list',
     null,
-    "Addresses for clients, when they differ from listeners. An empty host means that of the listener, or this machine's name.",
+    "Addresses that are advertised to clients, if they differ from listeners. An empty host means the listener's host, or this machine's host name.",
     { importance: 'high' },
   ),
   'listener.security.protocol.map': define(
     'list',
     'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
-    'Security protocol by listener name: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. A listener that is named like its protocol needs no entry. That for other nodes has PLAINTEXT or SSL.',
+    'Maps listener names to security protocols: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. A listener that is named after its protocol needs no entry. The peer listener must use PLAINTEXT or SSL.',
     { importance: 'low' },
   ),
   'security.inter.broker.protocol': define(
     'string',
     'PLAINTEXT',
-    'Kafka: security protocol between brokers. In Samsa, it is that of the listener in controller.listener.names.',
+    'Kafka: security protocol between brokers. Samsa uses the protocol of the listener in controller.listener.names.',
     { oneOf: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'], effect: 'none' },
   ),
   'inter.broker.listener.name': define(
     'string',
     null,
-    'Listener whose network brokers use among themselves. They use the port of the listener in controller.listener.names, whose host must not be another one.',
+    'Listener whose network carries the traffic between brokers. That traffic uses the port of the listener in controller.listener.names, so both listeners must have the same host.',
   ),
   'early.start.listeners': define('list', null, 'Kafka: listeners that open before the node is ready.', {
     importance: 'low',
@@ -190,38 +190,38 @@ export const networkConfigs = {
   'socket.send.buffer.bytes': define(
     'int',
     '102400',
-    "Kafka: size of the operating system's send buffer. Samsa leaves it to the system.",
+    "Kafka: size of the socket send buffer. Samsa uses the operating system's default.",
     { min: -1, importance: 'high', effect: 'none' },
   ),
   'socket.receive.buffer.bytes': define(
     'int',
     '102400',
-    "Kafka: size of the operating system's receive buffer. Samsa leaves it to the system.",
+    "Kafka: size of the socket receive buffer. Samsa uses the operating system's default.",
     { min: -1, importance: 'high', effect: 'none' },
   ),
   'socket.request.max.bytes': define(
     'int',
     '104857600',
-    'Largest request; a connection that announces a larger one is closed.',
+    'Maximum size of a request. A connection that announces a larger request is closed.',
     { min: 1, importance: 'high' },
   ),
-  'socket.listen.backlog.size': define('int', '50', 'Connections that may wait to be accepted.', { min: 1 }),
+  'socket.listen.backlog.size': define('int', '50', 'Maximum number of connections that can wait to be accepted.', { min: 1 }),
   'max.connections': define(
     'int',
     maxIntText,
-    'Maximum number of client connections of this node; more wait until others close. If it is lowered, the longest idle ones are closed. Beyond the open files that the system allows (ulimit -n), less those of the node itself, the longest idle connection is closed for a new one, or the new one refused.',
+    'Maximum number of client connections to this node. Additional connections wait until others close. If the limit is lowered, the connections that have been idle longest are closed. If the node reaches the open file limit (ulimit -n, minus the files that it needs itself), it closes the longest-idle connection to make room, or rejects the new connection.',
     { min: 1, wasLax: true, scope: 'cluster-wide' },
   ),
   'max.connections.per.ip': define(
     'int',
     maxIntText,
-    'Maximum number of client connections from one address; more are closed.',
+    'Maximum number of client connections from one IP address. Additional connections are closed.',
     { min: 0, scope: 'cluster-wide' },
   ),
   'max.connections.per.ip.overrides': define(
     'list',
     '',
-    'Limits for single addresses or host names that replace max.connections.per.ip, as 10.0.0.1:100,host:200.',
+    'Overrides of max.connections.per.ip for individual addresses or host names, such as 10.0.0.1:100,host:200.',
     {
       scope: 'cluster-wide',
       isMember: (text) => parseIpOverride(text) !== undefined,
@@ -231,7 +231,7 @@ export const networkConfigs = {
   'max.connection.creation.rate': define(
     'int',
     maxIntText,
-    'Maximum number of new client connections per second; more wait.',
+    'Maximum number of new client connections per second. Additional connections are delayed.',
     { min: 1, wasLax: true, scope: 'cluster-wide' },
   ),
   'connections.max.idle.ms': define(
@@ -242,24 +242,24 @@ export const networkConfigs = {
   'connection.failed.authentication.delay.ms': define(
     'int',
     '100',
-    'Pause before a connection that failed to authenticate is closed.',
+    'Delay before a connection that failed to authenticate is closed.',
     { min: 0, importance: 'low' },
   ),
   'queued.max.requests': define(
     'int',
     '500',
-    'Kafka: requests that wait for a thread. See samsa.connection.max.requests.',
+    'Kafka: size of the request queue. See samsa.connection.max.requests.',
     { min: 1, importance: 'high', effect: 'none' },
   ),
   'queued.max.request.bytes': define(
     'long',
     '-1',
-    'Maximum bytes of requests in memory; others wait in their sockets. Zero or less means 256 MiB.',
+    'Maximum total size of the requests in memory. Further requests are not read until memory is available. Zero or less means 256 MiB.',
   ),
   'socket.connection.setup.timeout.ms': define(
     'long',
     '10000',
-    'Kafka: first timeout for connecting to another node.',
+    'Kafka: initial timeout for connecting to another node.',
     {
       effect: 'none',
       hidden: true,
@@ -268,10 +268,10 @@ export const networkConfigs = {
   'socket.connection.setup.timeout.max.ms': define(
     'long',
     '30000',
-    'Kafka: longest timeout for connecting to another node.',
+    'Kafka: maximum timeout for connecting to another node.',
     { effect: 'none', hidden: true },
   ),
-  'request.timeout.ms': define('int', '30000', 'Maximum wait for a response of another node.', {
+  'request.timeout.ms': define('int', '30000', 'Maximum time to wait for a response from another node.', {
     min: 1,
     importance: 'high',
     effect: 'planned',
@@ -297,7 +297,7 @@ export const networkConfigs = {
   'controlled.shutdown.enable': define(
     'boolean',
     'true',
-    'Tell the controller before stopping, so that leadership moves first.',
+    'Notify the controller before shutting down, so that leadership moves to other brokers first.',
   ),
   'max.incremental.fetch.session.cache.slots': define('int', '1000', 'Maximum number of fetch sessions of a node.', {
     min: 0,
@@ -309,7 +309,7 @@ export const networkConfigs = {
     'Maximum number of partitions in one response to DescribeTopicPartitions.',
     { min: 1 },
   ),
-  'config.providers': define('list', '', 'Kafka: classes that look up values elsewhere.', {
+  'config.providers': define('list', '', 'Kafka: classes that load config values from external sources.', {
     scope: 'cluster-wide',
     importance: 'low',
     refusal: `${noClasses}: write the values into the config`,

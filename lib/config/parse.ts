@@ -1,9 +1,9 @@
-/** Parses properties like Java. Entries keep their line number for error messages. */
+/** Parses properties files as Java does. Entries keep their line number for error messages. */
 
 /** A value and where it was set. */
 export interface ConfigEntry {
   readonly value: string
-  /** For messages: `server.properties:12`, or `--set`. */
+  /** The location for error messages: `server.properties:12` or `--set`. */
   readonly where: string
 }
 
@@ -15,7 +15,7 @@ export interface ParsedConfig {
 
 /**
  * Parses the Java properties format: comments with # or !, continuation lines with a backslash, keys separated by =, :
- * or a space, escapes. Of a repeated key, the last value counts.
+ * or a space, and escapes. If a key is repeated, the last value wins.
  */
 export function parseProperties(fileName: string, text: string): ParsedConfig {
   const entries = new Map<string, ConfigEntry>()
@@ -25,7 +25,7 @@ export function parseProperties(fileName: string, text: string): ParsedConfig {
     const where = `${fileName}:${i + 1}`
     let line = trimStart(lines[i])
     if (line === '' || line.startsWith('#') || line.startsWith('!')) continue
-    while (endsOpen(line) && i + 1 < lines.length) line = line.slice(0, -1) + trimStart(lines[++i])
+    while (isContinued(line) && i + 1 < lines.length) line = line.slice(0, -1) + trimStart(lines[++i])
     const { key, value } = splitProperty(line)
     entries.set(key, { value, where })
   }
@@ -35,7 +35,7 @@ export function parseProperties(fileName: string, text: string): ParsedConfig {
 const trimStart = (line: string | undefined): string => (line ?? '').replace(/^[ \t\f]+/, '')
 
 /** Whether the line continues: it ends with an odd number of backslashes. */
-const endsOpen = (line: string): boolean => (/\\*$/.exec(line)?.[0].length ?? 0) % 2 === 1
+const isContinued = (line: string): boolean => (/\\*$/.exec(line)?.[0].length ?? 0) % 2 === 1
 
 function splitProperty(line: string): { key: string; value: string } {
   const match = /^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s.exec(line)

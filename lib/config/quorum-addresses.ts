@@ -24,11 +24,11 @@ export function parseServers(texts: readonly string[]): ParsedServers {
 export function parseVoters(texts: readonly string[]): ParsedVoters {
   const voters: ListedVoter[] = []
   for (const text of texts) {
-    const [id = '', at = ''] = [text.slice(0, Math.max(0, text.indexOf('@'))), text.slice(text.indexOf('@') + 1)]
-    if (!/^\d{1,9}$/.test(id) || parseAddress(at) === undefined)
+    const [id = '', address = ''] = [text.slice(0, Math.max(0, text.indexOf('@'))), text.slice(text.indexOf('@') + 1)]
+    if (!/^\d{1,9}$/.test(id) || parseAddress(address) === undefined)
       return { problem: `"${text}" is not a voter; use id@host:port` }
     if (voters.some((other) => other.id === Number(id))) return { problem: `two voters have the id ${id}` }
-    voters.push({ id: Number(id), address: at })
+    voters.push({ id: Number(id), address: address })
   }
   return { voters }
 }

@@ -1,12 +1,12 @@
 /** Broker configs of replication and of quotas on it. */
 import { type ConfigDefinition, define, maxLongText } from './define.ts'
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const replicationConfigs = {
   'replica.lag.time.max.ms': define(
     'long',
     '30000',
-    'A follower that has not caught up for this long leaves the in-sync replicas.',
+    'A follower that has not caught up for this long is removed from the ISR.',
     { importance: 'high' },
   ),
   'replica.fetch.max.bytes': define(
@@ -21,22 +21,22 @@ export const replicationConfigs = {
     'Maximum bytes in one response to a follower, up to 2 MiB: larger responses would delay other messages between nodes.',
     { min: 0 },
   ),
-  'replica.fetch.wait.max.ms': define('int', '500', 'Maximum time that the fetch of a follower waits for records.', {
+  'replica.fetch.wait.max.ms': define('int', '500', "Maximum time that a follower's fetch waits for records.", {
     importance: 'high',
   }),
   'replica.fetch.min.bytes': define(
     'int',
     '1',
-    "Kafka: bytes that a follower's fetch waits for. Samsa sends whatever there is.",
+    "Kafka: minimum bytes that a follower's fetch waits for. Samsa responds as soon as any records are available.",
     { importance: 'high', effect: 'none' },
   ),
   'replica.fetch.backoff.ms': define(
     'int',
     '1000',
-    'Maximum backoff of a follower after failed fetches. It starts at 20 ms and ends with a new connection.',
+    'Maximum backoff of a follower after failed fetches. The backoff starts at 20 ms, and is reset when the follower reconnects.',
     { min: 0 },
   ),
-  'num.replica.fetchers': define('int', '1', 'Kafka: threads per leader that fetch.', {
+  'num.replica.fetchers': define('int', '1', 'Kafka: number of fetcher threads per leader.', {
     min: 1,
     wasLax: true,
     scope: 'cluster-wide',
@@ -46,7 +46,7 @@ export const replicationConfigs = {
   'replica.socket.timeout.ms': define(
     'int',
     '30000',
-    'Maximum time that a follower waits for the response of a slow leader. It starts 0.6 seconds above the wait of the fetch.',
+    "Maximum time that a follower waits for a response from a slow leader. The timeout starts at the fetch's maximum wait plus 0.6 seconds, and grows up to this value.",
     { importance: 'high' },
   ),
   'replica.socket.receive.buffer.bytes': define('int', '65536', 'Kafka: receive buffer of a follower.', {
@@ -62,7 +62,7 @@ export const replicationConfigs = {
   'replica.selector.class': define(
     'class',
     null,
-    'With org.apache.kafka.common.replica.RackAwareReplicaSelector, consumers that set their rack read from a replica there; by default, all read from the leader.',
+    'With org.apache.kafka.common.replica.RackAwareReplicaSelector, consumers that specify their rack read from a replica in that rack. By default, all consumers read from the leader.',
     {
       oneOf: [
         'org.apache.kafka.common.replica.LeaderSelector',
@@ -74,16 +74,16 @@ export const replicationConfigs = {
   'follower.fetch.last.tiered.offset.enable': define(
     'boolean',
     'false',
-    'Tiered storage: let a new follower start after it.',
+    'Tiered storage: let a new follower start after the last tiered offset.',
     { scope: 'cluster-wide', effect: 'none' },
   ),
-  'fetch.purgatory.purge.interval.requests': define('int', '1000', 'Kafka: housekeeping of waiting fetches.', {
+  'fetch.purgatory.purge.interval.requests': define('int', '1000', 'Kafka: purge interval of the fetch purgatory.', {
     effect: 'none',
   }),
-  'producer.purgatory.purge.interval.requests': define('int', '1000', 'Kafka: housekeeping of waiting writes.', {
+  'producer.purgatory.purge.interval.requests': define('int', '1000', 'Kafka: purge interval of the produce purgatory.', {
     effect: 'none',
   }),
-  'delete.records.purgatory.purge.interval.requests': define('int', '1', 'Kafka: housekeeping of waiting deletions.', {
+  'delete.records.purgatory.purge.interval.requests': define('int', '1', 'Kafka: purge interval of the delete records purgatory.', {
     effect: 'none',
   }),
   'auto.leader.rebalance.enable': define(
@@ -101,10 +101,10 @@ export const replicationConfigs = {
   'leader.imbalance.per.broker.percentage': define(
     'int',
     '10',
-    'Percentage of the preferred partitions of a broker that others may lead before leadership moves back.',
+    "Percentage of a broker's preferred partitions that other brokers can lead before leadership is moved back.",
     { importance: 'high' },
   ),
-  'controller.socket.timeout.ms': define('int', '30000', 'Kafka: longest wait for the controller.', { effect: 'none' }),
+  'controller.socket.timeout.ms': define('int', '30000', 'Kafka: socket timeout for connections to the controller.', { effect: 'none' }),
   'leader.replication.throttled.rate': define(
     'long',
     maxLongText,
@@ -123,35 +123,35 @@ export const replicationConfigs = {
     'Kafka: bytes per second when replicas move between directories.',
     { min: 0, scope: 'cluster-wide', effect: 'none' },
   ),
-  'quota.window.num': define('int', '11', 'Samples that a quota is measured over.', {
+  'quota.window.num': define('int', '11', 'Number of samples over which client quotas are measured.', {
     min: 1,
     importance: 'low',
   }),
-  'quota.window.size.seconds': define('int', '1', 'Length of a sample of the quota.', {
+  'quota.window.size.seconds': define('int', '1', 'Duration of each client quota sample.', {
     min: 1,
     importance: 'low',
   }),
   'replication.quota.window.num': define(
     'int',
     '11',
-    "Kafka: samples that replication's throttling is measured over.",
+    'Kafka: number of samples over which replication throttles are measured.',
     { min: 1, importance: 'low', effect: 'none' },
   ),
   'replication.quota.window.size.seconds': define(
     'int',
     '1',
-    "Seconds of a throttle's rate that may be used at once.",
+    'Burst size of a replication throttle, in seconds of its rate.',
     { min: 1, importance: 'low' },
   ),
-  'controller.quota.window.num': define('int', '11', 'Samples that the quota of changes is measured over.', {
+  'controller.quota.window.num': define('int', '11', 'Number of samples over which the controller mutation quota is measured.', {
     min: 1,
     importance: 'low',
   }),
-  'controller.quota.window.size.seconds': define('int', '1', 'Length of a sample of the quota.', {
+  'controller.quota.window.size.seconds': define('int', '1', 'Duration of each controller mutation quota sample.', {
     min: 1,
     importance: 'low',
   }),
-  'telemetry.max.bytes': define('int', '1048576', "Largest report of a client's metrics.", {
+  'telemetry.max.bytes': define('int', '1048576', 'Maximum size of the metrics that a client can push.', {
     min: 1,
     importance: 'low',
     effect: 'planned',

@@ -1,6 +1,6 @@
 /**
- * Resolves config files and command line options into a typed, validated config. All problems are reported together,
- * each with its place and a suggestion.
+ * Resolves config files and command line options into a typed, validated config. All errors are reported together, each
+ * with its location and a suggestion.
  */
 import { plainConfigValue } from '../common/config-value.ts'
 import { type BrokerConfigName, brokerConfigs, isBrokerConfig, unlistedKey } from './broker-configs.ts'
@@ -19,23 +19,29 @@ export const tolerated: unique symbol = Symbol('tolerated')
 
 /** The config of a node: `config['message.max.bytes']`. */
 export interface BrokerConfig extends ConfigValues<typeof brokerConfigs> {
-  /** Values from files and the command line, as text, with keys that Samsa ignores; all others are defaults. */
+  /**
+   * The unparsed values from files and the command line, including keys that Samsa ignores. All other configs have
+   * defaults.
+   */
   readonly [explicit]: ReadonlyMap<string, string>
-  /** Only nodes that ran before start with these; see audit.ts. The defaults apply instead of invalid values. */
+  /** Errors that only an existing node may start with (see audit.ts). Defaults replace the invalid values. */
   readonly [tolerated]: readonly string[]
 }
 
 /** The listeners of a node. */
 export interface NodeListeners {
-  /** For clients. */
+  /** The listeners for clients. */
   readonly client: readonly ListenerAddress[]
-  /** For other nodes: the listeners in `controller.listener.names`. */
+  /** The listeners for other nodes, which are those in `controller.listener.names`. */
   readonly peer: readonly ListenerAddress[]
-  /** Advertised addresses; port 0 means that of the listener. A listener without one advertises its own address. */
+  /**
+   * Advertised addresses. Port 0 means the listener's actual port. A listener without an entry advertises its own
+   * address.
+   */
   readonly advertised: readonly ListenerAddress[]
 }
 
-/** What a file has, when decoded, instead of bytes that are invalid in its encoding. */
+/** The replacement character, which decoding substitutes for invalid bytes. */
 const undecodable = '\uFFFD'
 
 /** An invalid config; `problems` has one line for each problem. */
@@ -50,8 +56,8 @@ export class ConfigError extends Error {
 }
 
 /**
- * Merges entries, of which later ones have priority, and validates them. Throws ConfigError with all problems: unknown
- * keys with the nearest known one, invalid values, and conflicts.
+ * Merges and validates config entries. Later sources override earlier ones.
+ * @throws {ConfigError} with all unknown keys, invalid values and conflicts.
  */
 export function resolveConfig(...sources: readonly ReadonlyMap<string, ConfigEntry>[]): BrokerConfig {
   const problems: string[] = []
@@ -62,16 +68,16 @@ export function resolveConfig(...sources: readonly ReadonlyMap<string, ConfigEnt
   const merged = new Map(sources.flatMap((source) => [...source]))
   for (const [name, { value: written, where }] of merged) {
     const value = plainConfigValue(name, written)
-    const own = overriddenConfig(name)
-    if (own !== undefined) {
-      const { problem } = parseValue(own, value)
+    const definition = overriddenConfig(name)
+    if (definition !== undefined) {
+      const { problem } = parseValue(definition, value)
       if (problem === undefined) texts.set(name, value.trim())
-      else problems.push(`${where}: ${invalidValue(name, own.type === 'password' ? '[hidden]' : value, problem)}`)
+      else problems.push(`${where}: ${invalidValue(name, definition.type === 'password' ? '[hidden]' : value, problem)}`)
       continue
     }
     if (!isBrokerConfig(name)) {
-      const known = unlistedKey(name)
-      if (known === undefined || known.refusal !== undefined) problems.push(`${where}: ${unknownKey(name)}`)
+      const unlisted = unlistedKey(name)
+      if (unlisted === undefined || unlisted.refusal !== undefined) problems.push(`${where}: ${unknownKey(name)}`)
       else texts.set(name, value.trim())
       continue
     }
@@ -83,7 +89,7 @@ export function resolveConfig(...sources: readonly ReadonlyMap<string, ConfigEnt
       texts.set(name, value.trim())
     } else {
       const list = brokerConfigs[name].wasLax ? newProblems : problems
-      const comment = /\s#/.test(value) ? '; write the comment in a line of its own' : ''
+      const comment = /\s#/.test(value) ? '; put the comment on a separate line' : ''
       list.push(`${where}: ${invalidValue(name, value, parsed.problem)}${comment}`)
     }
   }
@@ -93,7 +99,7 @@ export function resolveConfig(...sources: readonly ReadonlyMap<string, ConfigEnt
   return config
 }
 
-/** The config of a node where only `entries` are set, for tests and embedded nodes. */
+/** Builds a config in which only `entries` are set, for tests and embedded nodes. */
 export function configOf(entries: Readonly<Partial<Record<BrokerConfigName, string>>> = {}): BrokerConfig {
   return resolveConfig(new Map(Object.entries(entries).map(([name, value]) => [name, { value, where: name }])))
 }
@@ -164,13 +170,13 @@ function quorumProblems(config: BrokerConfig): string[] {
   const { peer } = listenersOf(config)
   const names = config['controller.listener.names'].join(', ')
   if (peer.length > 1)
-    problems.push(`listeners: several are for other nodes (controller.listener.names=${names}); only one is allowed`)
+    problems.push(`listeners: there are several peer listeners (controller.listener.names=${names}); only one is allowed`)
   if (peer.length === 0 && config['process.roles'].includes('controller')) {
     if (!config['process.roles'].includes('broker'))
-      problems.push(`listeners: a controller needs one that is in controller.listener.names (${names})`)
+      problems.push(`listeners: a controller needs a listener that is in controller.listener.names (${names})`)
     else if (others)
       problems.push(
-        `listeners: in a cluster of several nodes, each needs one for the others, in controller.listener.names (${names})`,
+        `listeners: in a multi-node cluster, each node needs a listener that is in controller.listener.names (${names})`,
       )
   }
   if (!config['process.roles'].includes('controller') && config['process.roles'].length > 0 && !others)
@@ -179,18 +185,18 @@ function quorumProblems(config: BrokerConfig): string[] {
 }
 
 function listenerProblems(config: BrokerConfig): string[] {
-  const own = parseListeners(config.listeners)
+  const bound = parseListeners(config.listeners)
   const advertised = parseListeners(config['advertised.listeners'] ?? [])
-  const problem = own.problem ?? duplicateAddress(own.listeners)
-  if (own.problem !== undefined || problem !== undefined) return [`listeners: ${problem}`]
+  const problem = bound.problem ?? duplicateAddress(bound.listeners)
+  if (bound.problem !== undefined || problem !== undefined) return [`listeners: ${problem}`]
   if (advertised.problem !== undefined) return [`advertised.listeners: ${advertised.problem}`]
   const problems: string[] = []
-  const names = new Set(own.listeners.map(({ name }) => name))
+  const names = new Set(bound.listeners.map(({ name }) => name))
   for (const name of names) {
     const protocol = protocolNameOf(config, name)
     if (protocol.startsWith('SASL_') && isForNodes(config, name))
       problems.push(
-        `listener.security.protocol.map: nodes do not log in on ${name}; use SSL, which proves who they are`,
+        `listener.security.protocol.map: the peer listener ${name} does not support SASL; use SSL, which authenticates nodes by certificate`,
       )
     if (!Object.hasOwn(securityProtocols, protocol))
       problems.push(
@@ -203,32 +209,32 @@ function listenerProblems(config: BrokerConfig): string[] {
       problems.push(`advertised.listeners: ${name} needs a host that clients can connect to`)
     if (port === 0) problems.push(`advertised.listeners: ${name} needs a port other than 0`)
   }
-  if (config['process.roles'].includes('broker') && clientListeners(config, own.listeners).length === 0) {
-    problems.push('listeners: a broker needs one that is not in controller.listener.names')
+  if (config['process.roles'].includes('broker') && clientListeners(config, bound.listeners).length === 0) {
+    problems.push('listeners: a broker needs a listener that is not in controller.listener.names')
   }
   return problems
 }
 
 const clientListeners = (config: BrokerConfig, all: readonly ListenerAddress[]): ListenerAddress[] =>
-  all.filter((one) => !isForNodes(config, one.name))
+  all.filter((listener) => !isForNodes(config, listener.name))
 
 /** The listeners of a valid config. */
 export function listenersOf(config: BrokerConfig): NodeListeners {
-  const own = parseListeners(config.listeners)
+  const bound = parseListeners(config.listeners)
   const parsed = parseListeners(config['advertised.listeners'] ?? [])
-  const all = own.problem === undefined ? own.listeners : []
+  const all = bound.problem === undefined ? bound.listeners : []
   const advertised = parsed.problem === undefined ? parsed.listeners : []
   const client = clientListeners(config, all)
-  const peer = all.filter((one) => isForNodes(config, one.name))
-  const between = interBrokerListener(config, client)
-  if (peer.length > 0 || between === undefined || config['process.roles'].includes('controller'))
+  const peer = all.filter((listener) => isForNodes(config, listener.name))
+  const interBroker = interBrokerListener(config, client)
+  if (peer.length > 0 || interBroker === undefined || config['process.roles'].includes('controller'))
     return { client, peer, advertised }
-  // Kafka's brokers have no listener for the controllers: other nodes reach this one where its brokers do.
+  // A Kafka broker config has no controller listener, so other nodes reach this one on its inter-broker host.
   const name = (config['controller.listener.names'][0] ?? 'CONTROLLER').toUpperCase()
-  const host = advertised.find((one) => one.name === between.name)?.host
+  const host = advertised.find((listener) => listener.name === interBroker.name)?.host
   return {
     client,
-    peer: [{ name, host: between.host, port: 0 }],
+    peer: [{ name, host: interBroker.host, port: 0 }],
     advertised: host === undefined ? advertised : [...advertised, { name, host, port: 0 }],
   }
 }
@@ -243,16 +249,18 @@ export function httpListener(config: BrokerConfig): ListenerAddress | string | u
     : `"${text}" is not an address; use http://HOST:PORT or https://HOST:PORT`
 }
 
-/** The listener for clients whose logins are those of HTTP too: the first one that has any, or else the first. */
+/**
+ * Returns the listener whose authentication HTTP also uses: the first SASL listener, or else the first client listener.
+ */
 export function loginListener(config: BrokerConfig): ListenerAddress | undefined {
   const { client } = listenersOf(config)
   return client.find(({ name }) => protocolOf(config, name).sasl) ?? client[0]
 }
 
-/** Whether visitors of the HTTP listener log in. */
+/** Whether HTTP clients must authenticate. */
 export function hasHttpLogin(config: BrokerConfig): boolean {
   const listener = loginListener(config)
-  // A node that is only a controller has no listener for clients, but the same users.
+  // A dedicated controller has no client listener, but it has the same users.
   return listener === undefined
     ? (config['authorizer.class.name'] ?? '') !== ''
     : protocolOf(config, listener.name).sasl
@@ -264,7 +272,7 @@ export function interBrokerListener(
   listeners: readonly ListenerAddress[],
 ): ListenerAddress | undefined {
   const name = config['inter.broker.listener.name']?.toUpperCase()
-  return name === undefined ? listeners[0] : listeners.find((one) => one.name === name)
+  return name === undefined ? listeners[0] : listeners.find((listener) => listener.name === name)
 }
 
 /** The node id, from `node.id` or `broker.id`. */

@@ -1,12 +1,12 @@
 /** Broker configs that Kafka does not have. */
 import { type ConfigDefinition, define } from './define.ts'
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const samsaConfigs = {
   'log.flush.before.ack': define(
     'boolean',
     'false',
-    'Acknowledge a write only once it is flushed to disk, so that it survives a power cut. Otherwise it survives only a crash of the process, as with Kafka.',
+    'Acknowledge a write only after it has been flushed to disk with fsync, so that it survives a power failure. Otherwise, as in Kafka, a write only survives a crash of the process.',
     { importance: 'high' },
   ),
   'chaos.enabled': define(
@@ -18,19 +18,19 @@ export const samsaConfigs = {
   'cluster.id': define(
     'string',
     null,
-    'Identity of the cluster for a new data directory: 22 characters of base64. Random if not set.',
+    'Cluster id for a new data directory, as 22 characters of URL-safe base64. A random id is generated if this is not set.',
     { importance: 'low' },
   ),
   'samsa.tail.cache.bytes': define(
     'long',
     '16777216',
-    'Cache for the newest batches of all partitions, which consumers and followers that keep up read.',
+    'Size of the cache for the newest batches of all partitions. It serves consumers and followers that are caught up.',
     { min: 0, importance: 'high' },
   ),
   'samsa.disk.reserve.bytes': define(
     'long',
     '20971520',
-    'Disk space that the node reserves for a full disk: deletions, votes and metadata can then still be written, so that deleting a topic makes space. 0 reserves none.',
+    'Disk space that the node reserves so that it can still write deletions, votes and metadata when the disk is full. This lets you free space by deleting a topic. 0 disables the reserve.',
     { min: 0 },
   ),
   'samsa.fetch.response.bytes': define(
@@ -42,59 +42,59 @@ export const samsaConfigs = {
   'samsa.connection.max.requests': define(
     'int',
     '64',
-    'Maximum number of requests in progress per connection; others wait in the socket.',
+    'Maximum number of in-flight requests per connection. Further requests are not read until one completes.',
     { min: 1, max: 100000 },
   ),
   'samsa.connection.max.response.bytes': define(
     'long',
     '16777216',
-    'Maximum bytes of responses that wait for a slow client; then the node stops reading from its connection.',
+    'Maximum size of the responses that are buffered for a slow client. Above this size, the node stops reading from the connection.',
     { min: 1 },
   ),
   'samsa.login.timeout.ms': define(
     'int',
     '10000',
-    'Time that a connection has for its TLS handshake and login; then it is closed.',
+    'Time in which a connection must complete its TLS handshake and authentication before it is closed.',
     { min: 100 },
   ),
   'samsa.login.max.connections': define(
     'int',
     '500',
-    'Maximum number of connections in their TLS handshake or login; for more, the oldest of them is closed. They never take more than half of max.connections.',
+    'Maximum number of connections that have not completed their TLS handshake or authentication. Above this limit, the oldest one is closed. These connections never use more than half of max.connections.',
     { min: 1 },
   ),
   'samsa.peer.plaintext': define(
     'string',
     'refused',
-    'While a cluster moves to TLS between its nodes: a node with `allowed` also talks to those without TLS. Then restart all nodes without this config.',
+    'With `allowed`, a node that uses TLS also communicates with nodes that do not. Set this only while you migrate the peer listener to TLS, and then restart all nodes without it.',
     { oneOf: ['refused', 'allowed'] },
   ),
   'samsa.peer.principals': define(
     'string',
     null,
-    'Names of the certificates of other nodes, as `super.users` has names, if they differ from that of this node: `User:CN=node-2;User:CN=node-3`. By default those in `super.users`, whose owners can then act as nodes.',
+    "Certificate principals of the other nodes, if they differ from this node's, in the format of `super.users`: `User:CN=node-2;User:CN=node-3`. The default is the value of `super.users`, so the owners of those certificates can act as nodes.",
   ),
   'samsa.broker.disconnect.grace.ms': define(
     'int',
     '150',
-    'Time that a broker has to reconnect to the active controller after its connections closed, before it is fenced.',
+    'Time in which a broker must reconnect to the active controller after its connections have closed. Otherwise, the broker is fenced.',
     { min: 0 },
   ),
   'samsa.http.listener': define(
     'string',
     null,
-    'Address for HTTP, such as `http://127.0.0.1:8080`: the page, metrics, health checks, and records. With `https://`, it uses the keys of the listeners. Visitors log in if clients must. Off if not set; `samsa up` sets it.',
+    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the same keystore as the Kafka listeners. It requires authentication if the Kafka listeners do. It is disabled if not set; `samsa up` sets it.',
   ),
   'samsa.http.allowed.hosts': define(
     'list',
     '',
-    'Host names under which browsers and other clients may use the HTTP listener, such as that of a forwarded port; `.example.com` stands for all names below. IP addresses, localhost and the host of the listener are always allowed.',
+    "Host names that clients can use to reach the HTTP listener, such as the name of a forwarded port. `.example.com` matches all subdomains. IP addresses, localhost and the listener's own host are always allowed.",
     { importance: 'low' },
   ),
   'samsa.http.allowed.origins': define(
     'list',
     '',
-    'Origins of other pages that may use the HTTP listener from a browser, such as `http://localhost:5173` of a development server. Such a page can do all that its visitor can.',
+    'Origins of other web pages that can call the HTTP listener from a browser (CORS), such as the development server `http://localhost:5173`. Such a page has all permissions of its user.',
     { importance: 'low' },
   ),
   'samsa.log.level': define('string', 'info', 'Minimum log level.', {

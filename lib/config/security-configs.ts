@@ -4,30 +4,30 @@ import { type ConfigDefinition, define } from './define.ts'
 /** Kafka's class name of the built-in authorizer. */
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const securityConfigs = {
   'authorizer.class.name': define(
     'class',
     null,
-    `With ${standardAuthorizer}, clients may do only what ACLs allow. By default, all may do everything. Set it on every node.`,
+    `With ${standardAuthorizer}, clients can do only what ACLs allow. By default, there is no authorization. Set it on every node.`,
     { oneOf: ['', standardAuthorizer], importance: 'low' },
   ),
   'super.users': define(
     'string',
     '',
-    'Users that may do everything, whatever the ACLs say, separated by semicolons: `User:admin;User:operator`.',
+    'Users that bypass all ACLs, separated by semicolons: `User:admin;User:operator`.',
     { importance: 'low' },
   ),
   'allow.everyone.if.no.acl.found': define(
     'boolean',
     'false',
-    'Allow everyone to use resources for which there is no ACL. By default, only super users may.',
+    'Allow all users to access resources that have no ACL. By default, only super users can.',
     { importance: 'low' },
   ),
   'samsa.initial.security': define(
     'password',
     null,
-    'Users and ACLs that a new cluster has from the start, as `samsa up --secure` writes them.',
+    'Initial users and ACLs of a new cluster. `samsa up --secure` generates this value.',
     { hidden: true, importance: 'low' },
   ),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>
@@ -40,7 +40,7 @@ export function parseSuperUsers(text: string): readonly string[] {
     .filter((user) => user !== '')
 }
 
-/** What is wrong with `super.users`. */
+/** Validates `super.users` and returns the errors. */
 export function superUserProblems(text: string): string[] {
   return parseSuperUsers(text)
     .filter((user) => !user.includes(':'))

@@ -1,11 +1,11 @@
-/** Suggestions for unknown configs: the same config of the other level, or the most similar name. */
+/** Suggestions for unknown configs: the equivalent topic or broker config, or the most similar name. */
 import { brokerConfigs, isBrokerConfig } from './broker-configs.ts'
 import { nearest } from '../common/nearest.ts'
 import { isTopicConfig, topicConfigs, topicSynonyms } from './topic-configs.ts'
 
 /** Completes a message about an unknown topic config: `; did you mean "retention.ms"?` */
 export function suggestTopicConfig(name: string): string {
-  const [same] = Object.entries(topicSynonyms).find(([, own]) => own.some((each) => each.name === name)) ?? []
+  const [same] = Object.entries(topicSynonyms).find(([, synonyms]) => synonyms.some((synonym) => synonym.name === name)) ?? []
   if (same === undefined && isBrokerConfig(name)) return '; it is a broker config'
   return question(same ?? nearest(name, Object.keys(topicConfigs)))
 }

@@ -3,12 +3,12 @@ import { type ConfigDefinition, define, noClasses } from './define.ts'
 
 const storeTypes = ['PEM', 'PKCS12', 'JKS'] as const
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const tlsConfigs = {
   'ssl.keystore.type': define(
     'string',
     'JKS',
-    "Type of ssl.keystore.location. As in Java, a PKCS#12 file is recognized whatever this says. Java's own format cannot be read: convert it with keytool.",
+    'Type of ssl.keystore.location. As in Java, a PKCS#12 file is recognized regardless of this setting. Files in the JKS format are not supported; convert them with keytool.',
     { oneOf: storeTypes },
   ),
   'ssl.keystore.location': define(
@@ -24,13 +24,13 @@ export const tlsConfigs = {
   'ssl.keystore.key': define(
     'password',
     null,
-    'The private key itself, as PEM, with ssl.keystore.certificate.chain instead of a file.',
+    'The private key in PEM format. Use it with ssl.keystore.certificate.chain instead of a keystore file.',
     { importance: 'high' },
   ),
   'ssl.keystore.certificate.chain': define(
     'password',
     null,
-    'The certificates themselves, as PEM, with ssl.keystore.key instead of a file.',
+    'The certificate chain in PEM format. Use it with ssl.keystore.key instead of a keystore file.',
     { importance: 'high' },
   ),
   'ssl.truststore.type': define('string', 'JKS', 'Type of ssl.truststore.location, as for ssl.keystore.type.', {
@@ -39,7 +39,7 @@ export const tlsConfigs = {
   'ssl.truststore.location': define(
     'string',
     null,
-    'File with the certificates of the authorities that sign those of clients and other nodes: PEM or PKCS#12.',
+    'PEM or PKCS#12 file with the CA certificates that verify the certificates of clients and other nodes.',
     { importance: 'high' },
   ),
   'ssl.truststore.password': define('password', null, 'Password of the PKCS#12 file in ssl.truststore.location.', {
@@ -48,16 +48,16 @@ export const tlsConfigs = {
   'ssl.truststore.certificates': define(
     'password',
     null,
-    'The trusted certificates themselves, as PEM, instead of ssl.truststore.location.',
+    'The trusted certificates in PEM format, as an alternative to ssl.truststore.location.',
     { importance: 'high' },
   ),
   'ssl.client.auth': define(
     'string',
     'none',
-    'Whether clients need a certificate: required, requested (they may do without) or none. Other nodes always need one.',
+    'Whether clients must present a certificate: required, requested (optional) or none. Other nodes must always present one.',
     { oneOf: ['required', 'requested', 'none'] },
   ),
-  'ssl.enabled.protocols': define('list', 'TLSv1.2,TLSv1.3', 'Versions of TLS that may be used.', {
+  'ssl.enabled.protocols': define('list', 'TLSv1.2,TLSv1.3', 'Enabled TLS versions.', {
     oneOf: ['TLSv1.2', 'TLSv1.3'],
   }),
   'ssl.protocol': define('string', 'TLSv1.3', 'Kafka: the newest version of TLS. See ssl.enabled.protocols.', {
@@ -66,22 +66,22 @@ export const tlsConfigs = {
   'ssl.cipher.suites': define(
     'list',
     '',
-    'Cipher suites that may be used, with the names of OpenSSL or the standard. By default those of Node.js.',
+    'Enabled cipher suites, by their OpenSSL or IANA names. By default, the Node.js defaults apply.',
     { importance: 'low' },
   ),
   'ssl.endpoint.identification.algorithm': define(
     'string',
     'https',
-    'With https, a node connects only to nodes whose certificate names their host. Empty: their certificate is enough.',
+    'With https, a node verifies that the certificate of another node matches its host name. An empty value disables host name verification.',
     { oneOf: ['https', ''], importance: 'low' },
   ),
   'ssl.principal.mapping.rules': define(
     'string',
     'DEFAULT',
-    'How the subject of a certificate becomes the name of a user: the first rule that matches applies, as `RULE:^CN=(.*?),.*$/$1/L,DEFAULT`.',
+    'Rules that map the subject of a certificate to a user name, such as `RULE:^CN=(.*?),.*$/$1/L,DEFAULT`. The first matching rule applies.',
     { importance: 'low' },
   ),
-  'ssl.engine.factory.class': define('class', null, 'Kafka: a class that makes TLS engines.', {
+  'ssl.engine.factory.class': define('class', null, 'Kafka: a class that creates TLS engines.', {
     importance: 'low',
     refusal: noClasses,
     hidden: true,

@@ -7,7 +7,7 @@ export const gzipLevels = ['-1', '1', '2', '3', '4', '5', '6', '7', '8', '9'] as
 /** Smallest segment.bytes of a topic. */
 export const minSegmentBytes = 1048576
 
-/** Default of max.decompressed.message.bytes: the largest array of Java. */
+/** Default of max.decompressed.message.bytes, which is the maximum size of a Java array. */
 export const maxRecordBytesText = '2147483639'
 
 const policies = ['compact', 'delete'] as const
@@ -21,16 +21,16 @@ export const topicConfigs = {
   'cleanup.policy': define(
     'list',
     'delete',
-    'What happens to old records: delete drops them by age and size, compact keeps the last one of every key; both may be given.',
+    'How old records are removed: delete removes them by age and size, and compact keeps the latest record of each key. Both can be combined.',
     { oneOf: policies },
   ),
   'compression.gzip.level': define(
     'int',
     '-1',
-    "Level when the broker itself compresses with gzip; -1 means gzip's own default.",
+    "Compression level when the broker compresses with gzip; -1 means gzip's default.",
     { oneOf: gzipLevels, wasLax: true },
   ),
-  'compression.lz4.level': define('int', '9', 'Level when the broker itself compresses with lz4, 1 to 17.', {
+  'compression.lz4.level': define('int', '9', 'Compression level when the broker compresses with lz4.', {
     min: 1,
     max: 17,
     effect: 'none',
@@ -38,10 +38,10 @@ export const topicConfigs = {
   'compression.type': define(
     'string',
     'producer',
-    'Codec of the stored batches. producer keeps the batches of the producer; with any other value, the leader recompresses batches that use another codec.',
+    'Compression codec of the stored batches. With producer, batches are stored as they were sent. With any other value, the leader recompresses batches that use a different codec.',
     { oneOf: codecs },
   ),
-  'compression.zstd.level': define('int', '3', 'Level when the broker itself compresses with zstd.', {
+  'compression.zstd.level': define('int', '3', 'Compression level when the broker compresses with zstd.', {
     min: -131072,
     max: 22,
   }),
@@ -54,19 +54,19 @@ export const topicConfigs = {
   'errors.deadletterqueue.group.enable': define(
     'boolean',
     'false',
-    'Kafka: share groups may write records to this topic that they could not process. Samsa has no share groups.',
+    'Kafka: allow share groups to use this topic as a dead-letter topic. Samsa does not support share groups.',
     { effect: 'none' },
   ),
   'file.delete.delay.ms': define(
     'long',
     '60000',
-    "Kafka: wait before a deleted segment's file goes. Samsa deletes old data in the background, without a delay.",
+    'Kafka: delay before the file of a deleted segment is removed. Samsa deletes old data in the background, without a delay.',
     { min: 0, effect: 'none' },
   ),
   'flush.messages': define(
     'long',
     maxLongText,
-    'Number of unflushed records after which a partition is flushed to disk, before the last one is acknowledged. 1 is like log.flush.before.ack, but for one topic.',
+    'Number of unflushed records after which a partition is flushed to disk, before the last of them is acknowledged. A value of 1 is the per-topic equivalent of log.flush.before.ack.',
     { min: 1 },
   ),
   'flush.ms': define('long', maxLongText, 'Time after which a record is flushed to disk in the background.', {
@@ -75,7 +75,7 @@ export const topicConfigs = {
   'follower.replication.throttled.replicas': define(
     'list',
     '',
-    'Replicas, as partition:broker or *, whose fetching is throttled during a reassignment.',
+    'Follower replicas that are throttled during a reassignment, as partition:broker or *.',
     { isMember: isThrottledReplica, wasLax: true },
   ),
   'index.interval.bytes': define(
@@ -87,76 +87,76 @@ export const topicConfigs = {
   'leader.replication.throttled.replicas': define(
     'list',
     '',
-    'Replicas, as partition:broker or *, whose sending is throttled during a reassignment.',
+    'Leader replicas that are throttled during a reassignment, as partition:broker or *.',
     { isMember: isThrottledReplica, wasLax: true },
   ),
   'local.retention.bytes': define(
     'long',
     '-2',
-    'Bytes kept on the node when older data lies in tiered storage; -2 follows retention.bytes.',
+    'Tiered storage: bytes to retain locally; -2 means retention.bytes.',
     { min: -2, effect: 'none' },
   ),
   'local.retention.ms': define(
     'long',
     '-2',
-    'Time data is kept on the node when older data lies in tiered storage; -2 follows retention.ms.',
+    'Tiered storage: time to retain data locally; -2 means retention.ms.',
     { min: -2, effect: 'none' },
   ),
   'max.compaction.lag.ms': define('long', maxLongText, 'Maximum time before a record is compacted.', { min: 1 }),
   'max.decompressed.message.bytes': define(
     'int',
     maxRecordBytesText,
-    'Largest record in a compressed batch, decompressed. By default there is only the limit for all records of a batch together.',
+    'Maximum decompressed size of one record in a compressed batch. By default, only the limit for the whole batch applies.',
     { min: 1, max: Number(maxRecordBytesText) },
   ),
   'max.message.bytes': define(
     'int',
     '1048588',
-    'Largest accepted record batch, as sent by the producer, compressed or not.',
+    'Maximum size of a record batch as the producer sends it, that is, after compression.',
     { min: 0, importance: 'high' },
   ),
   'message.timestamp.after.max.ms': define(
     'long',
     '3600000',
-    "How far a record's timestamp may lie ahead of the broker's clock.",
+    "How far a record's timestamp can be ahead of the broker's clock.",
     { min: 0 },
   ),
   'message.timestamp.before.max.ms': define(
     'long',
     maxLongText,
-    "How far a record's timestamp may lie behind the broker's clock.",
+    "How far a record's timestamp can be behind the broker's clock.",
     { min: 0 },
   ),
   'message.timestamp.type': define(
     'string',
     'CreateTime',
-    'Who sets the timestamp of a record: the producer, or the broker when it appends the record.',
+    "Whether a record's timestamp is set by the producer, or by the broker when it appends the record.",
     { oneOf: ['CreateTime', 'LogAppendTime'] },
   ),
   'min.cleanable.dirty.ratio': define(
     'double',
     '0.5',
-    'Share of a log that must be new since its last compaction before it is compacted again.',
+    'Fraction of a log that must be uncompacted before the log is compacted again.',
     { min: 0, max: 1 },
   ),
   'min.compaction.lag.ms': define('long', '0', 'Minimum time before a record is compacted.', { min: 0 }),
   'min.insync.replicas': define(
     'int',
     '1',
-    'Minimum number of in-sync replicas for a write with acks=all; it is refused if there are fewer.',
+    'Minimum number of in-sync replicas for a write with acks=all. The write is rejected if there are fewer.',
     { min: 1, importance: 'high' },
   ),
   preallocate: define(
     'boolean',
     'false',
-    "Kafka: reserve a segment's file at its full size. Samsa has no segment files.",
+    'Kafka: preallocate segment files. Samsa has no segment files.',
     { effect: 'none' },
   ),
-  'remote.copy.lag.bytes': define('long', '-1', 'Tiered storage: size of newer data from which a segment is copied.', {
+  'remote.copy.lag.bytes': define('long', '-1', 'Tiered storage: amount of newer data after which a segment is copied.', {
     min: -1,
     effect: 'none',
   }),
-  'remote.copy.lag.ms': define('long', '0', 'Tiered storage: age from which a segment is copied.', {
+  'remote.copy.lag.ms': define('long', '0', 'Tiered storage: age at which a segment is copied.', {
     min: -1,
     effect: 'none',
   }),
@@ -173,23 +173,23 @@ export const topicConfigs = {
   'retention.bytes': define(
     'long',
     '-1',
-    'Size above which the oldest records of a partition are dropped; -1 means no limit.',
+    'Size above which the oldest records of a partition are deleted; -1 means no limit.',
     { min: -1, importance: 'high' },
   ),
-  'retention.ms': define('long', '604800000', 'Age at which records are dropped; -1 means never.', {
+  'retention.ms': define('long', '604800000', 'Age at which records are deleted; -1 means never.', {
     min: -1,
     importance: 'high',
   }),
   'samsa.raise.replicas': define(
     'boolean',
     'true',
-    'For internal topics only: add replicas if there are fewer than configured. A reassignment that changes their number sets this to false.',
+    'For internal topics only: automatically add replicas if there are fewer than configured. A reassignment that changes the replication factor sets this to false.',
     { hidden: true },
   ),
   'segment.bytes': define(
     'int',
     '1073741824',
-    'Size at which a new segment starts; retention and compaction work on whole segments.',
+    'Size at which a new segment is started. Retention and compaction work on whole segments.',
     { min: minSegmentBytes },
   ),
   'segment.index.bytes': define('int', '10485760', "Kafka: size of a segment's index file.", {
@@ -199,24 +199,24 @@ export const topicConfigs = {
   'segment.jitter.ms': define(
     'long',
     '0',
-    'Random part of segment.ms by which a segment closes earlier, so that not all close at once.',
+    'Maximum random jitter that is subtracted from segment.ms, so that segments do not all roll at the same time.',
     { min: 0, effect: 'planned' },
   ),
   'segment.ms': define(
     'long',
     '604800000',
-    'Age at which a new segment starts, even if the last one is not full; only closed segments are dropped and compacted.',
+    'Age at which a new segment is started, even if the active one is not full. Only closed segments are deleted and compacted.',
     { min: 1 },
   ),
   'unclean.leader.election.enable': define(
     'boolean',
     'false',
-    'Let a replica that is not in sync become leader when no other is left; acknowledged records may be lost.',
+    'Allow a replica that is not in sync to become leader as a last resort. Acknowledged records may be lost.',
   ),
   'message.downconversion.enable': define(
     'boolean',
     'true',
-    'Without effect since Kafka 4.0; accepted because old scripts still set it.',
+    'Has had no effect since Kafka 4.0. It is accepted because old scripts still set it.',
     { effect: 'none', hidden: true },
   ),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

@@ -1,12 +1,12 @@
 /** Broker configs of transactions and idempotent producers. */
 import { type ConfigDefinition, define } from './define.ts'
 
-/** Part of `brokerConfigs`. */
+/** The definitions, which are merged into `brokerConfigs`. */
 export const transactionConfigs = {
   'producer.id.expiration.ms': define(
     'int',
     '86400000',
-    'Time after which a partition forgets an inactive idempotent producer.',
+    'Time after which a partition expires the state of an inactive idempotent producer.',
     { min: 1, scope: 'cluster-wide', importance: 'low' },
   ),
   'transaction.max.timeout.ms': define('int', '900000', 'Maximum transaction timeout of a producer.', {
@@ -38,23 +38,23 @@ export const transactionConfigs = {
   'transaction.two.phase.commit.enable': define(
     'boolean',
     'false',
-    'Kafka: allow transactions of an external coordinator. Only clients of an unreleased API version could begin them.',
+    'Kafka: allow transactions that an external coordinator manages. Only an unreleased API version can start them.',
     { importance: 'low', effect: 'none' },
   ),
   'transaction.state.log.replication.factor': define(
     'short',
     '3',
-    'Replicas of __transaction_state, by the same rule as offsets.topic.replication.factor.',
+    'Replication factor of __transaction_state. The rules of offsets.topic.replication.factor apply.',
     { min: 1, importance: 'high' },
   ),
-  'transaction.state.log.num.partitions': define('int', '50', 'Partitions of __transaction_state.', {
+  'transaction.state.log.num.partitions': define('int', '50', 'Number of partitions of __transaction_state.', {
     min: 1,
     importance: 'high',
   }),
   'transaction.state.log.min.isr': define(
     'int',
     '2',
-    'min.insync.replicas of __transaction_state. Limited to its number of replicas.',
+    'min.insync.replicas of __transaction_state, capped at its replication factor.',
     { min: 1, importance: 'high' },
   ),
   'transaction.state.log.segment.bytes': define('int', '104857600', 'segment.bytes of __transaction_state.', {
@@ -64,19 +64,19 @@ export const transactionConfigs = {
   'transaction.state.log.load.buffer.size': define(
     'int',
     '5242880',
-    'Kafka: bytes read at a time when a coordinator loads.',
+    'Kafka: read size for loading a coordinator.',
     { min: 1, importance: 'high', effect: 'none' },
   ),
   'add.partitions.to.txn.retry.backoff.ms': define(
     'int',
     '20',
-    'Kafka: pause before a partition is added to a transaction again. In Samsa, the coordinator waits instead.',
+    'Kafka: backoff before retrying to add a partition to a transaction. In Samsa, the coordinator waits instead.',
     { min: 1, effect: 'none' },
   ),
   'add.partitions.to.txn.retry.backoff.max.ms': define(
     'int',
     '100',
-    'Kafka: longest pause before a partition is added to a transaction again.',
+    'Kafka: maximum backoff before retrying to add a partition to a transaction.',
     { min: 0, effect: 'none' },
   ),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

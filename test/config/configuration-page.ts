@@ -6,37 +6,45 @@ import { logConfigs } from '../../lib/config/log-configs.ts'
 import { networkConfigs } from '../../lib/config/network-configs.ts'
 import { replicationConfigs } from '../../lib/config/replication-configs.ts'
 import { samsaConfigs } from '../../lib/config/samsa-configs.ts'
+import { saslConfigs } from '../../lib/config/sasl-configs.ts'
+import { securityConfigs } from '../../lib/config/security-configs.ts'
+import { tlsConfigs } from '../../lib/config/tls-configs.ts'
 import { topicConfigs, topicSynonyms } from '../../lib/config/topic-configs.ts'
 import { transactionConfigs } from '../../lib/config/transaction-configs.ts'
 
 const introduction = `# Configuration
 
-A node takes the keys of Kafka's \`server.properties\`:
+A node uses the same config keys as Kafka's \`server.properties\`.
+You can set them in three ways:
 
 | source | example |
 |---|---|
-| a file, as properties or YAML | \`samsa node start --config server.properties\` |
+| a properties or YAML file | \`samsa node start --config server.properties\` |
 | the command line, which overrides the file | \`samsa node start --set num.partitions=6\`, \`samsa up --set num.partitions=6\` |
-| a running cluster | \`samsa config set topic orders retention.ms=86400000\`; also \`group ID\`, \`broker ID\` and \`cluster\` |
+| dynamic configs of a running cluster | \`samsa config set topic orders retention.ms=86400000\`; the other targets are \`group ID\`, \`broker ID\` and \`cluster\` |
 
-Kafka's own \`server.properties\`, \`broker.properties\` and \`controller.properties\` start a node as they are; those for ZooKeeper do not.
-Files may be in UTF-8 or UTF-16, with any line ends.
-Of a repeated key, the last value counts; in YAML it is a mistake.
-All mistakes are reported at once.
+The \`server.properties\`, \`broker.properties\` and \`controller.properties\` files that ship with Kafka work unchanged, but files for ZooKeeper mode do not.
+Files can be encoded in UTF-8 or UTF-16, with any line endings.
+If a key is repeated, a properties file uses the last value, and a YAML file is rejected.
+A node reports all config errors together.
 
-The first of these that sets a key applies: topic or group, single broker, cluster, file or command line, default.
+The order of precedence is: topic or group config, dynamic config of one broker, dynamic config of the cluster, file or command line, default.
 \`samsa config describe\` shows the source of each value.
 
-**Takes effect** says when a change applies: *after a restart* of the node; *at once*, set for the cluster or one broker; or *at once, per broker* only.
+The **takes effect** column shows when a change applies:
 
-## No setting lies
+- *After a restart*: the key can be set only in the file or on the command line.
+- *Immediately*: the key can also be changed dynamically, for the whole cluster or for one broker.
+- *Immediately, per broker*: the key can also be changed dynamically, but only for one broker at a time.
 
-- A key works as described, or is refused with the reason if it promises durability, a limit, a policy or a network.
-- Other keys of Kafka [without effect](#keys-without-effect) are accepted, and one warning at the start names them.
-- An unknown key is refused, and the nearest known one is named.
-  Those of Kafka's plugins and other features (\`metrics.…\`, \`share.…\`, \`remote.…\`) only get the warning.
-- A node that ran before also starts with keys that a newer release refuses.
-  It uses their defaults, and each start warns.
+## Unsupported and unknown keys
+
+- If Samsa cannot honour a key that affects durability, a limit, a policy or the network, it rejects the key and reports the reason.
+- Other Kafka keys [without effect](#keys-without-effect) are accepted, and a single warning at startup lists them.
+- An unknown key is rejected, and the error suggests the most similar known key.
+  Keys of Kafka's plugins and optional features (\`metrics.…\`, \`share.…\`, \`remote.…\`) only cause the warning.
+- After an upgrade, an existing node still starts with keys that the new release rejects.
+  It uses their default values and logs a warning at every startup.
 
 `
 
@@ -44,21 +52,24 @@ type Table = Readonly<Record<string, ConfigDefinition>>
 
 const scopes = {
   'read-only': 'after a restart',
-  'per-broker': 'at once, per broker',
-  'cluster-wide': 'at once',
+  'per-broker': 'immediately, per broker',
+  'cluster-wide': 'immediately',
 } as const
-const idle = { none: 'never', planned: 'not yet', refused: 'refused' } as const
+const idle = { none: 'never', planned: 'not yet', refused: 'rejected' } as const
 
 const brokerTables: readonly (readonly [string, Table])[] = [
-  ['Nodes, quorum, network', networkConfigs],
+  ['Nodes, quorum and network', networkConfigs],
   ['Topics and logs', logConfigs],
-  ['Samsa only', samsaConfigs],
+  ['Samsa-specific settings', samsaConfigs],
   ['Replication and quotas', replicationConfigs],
   ['Group coordinator', groupConfigs],
   ['Transactions', transactionConfigs],
+  ['TLS', tlsConfigs],
+  ['SASL authentication', saslConfigs],
+  ['Authorization', securityConfigs],
 ]
 
-/** The page. */
+/** Returns the Markdown text of the page. */
 export function configurationPage(): string {
   const sections = [
     topicSection(),
@@ -74,12 +85,12 @@ function topicSection(): string {
     const synonyms = ((topicSynonyms as Record<string, readonly { readonly name: string }[]>)[name] ?? [])
       .map((synonym) => code(synonym.name))
       .join(', ')
-    return [code(name), definition.type, standard(definition), synonyms, meaning(definition)]
+    return [code(name), definition.type, formatDefault(definition), synonyms, meaning(definition)]
   })
   return section(
     'Topics',
-    "Set per topic; changes take effect at once.\nA topic without the key uses the broker's.",
-    ['key', 'type', 'default', "broker's key", 'meaning'],
+    'These keys are set per topic, and changes take effect immediately.\nA topic that does not set a key uses the corresponding broker key.',
+    ['key', 'type', 'default', 'broker key', 'description'],
     rows,
   )
 }
@@ -92,33 +103,33 @@ function groupSection(): string {
     meaning(definition),
   ])
   const text =
-    "Set per group; changes take effect at once.\nA group without the key uses the broker's.\nThe broker's `group.consumer.min.…` and `group.consumer.max.…` limit all of them."
-  return section('Groups', text, ['key', 'type', "broker's key", 'meaning'], rows)
+    'These keys are set per group, and changes take effect immediately.\nA group that does not set a key uses the corresponding broker key.\nThe broker keys `group.consumer.min.…` and `group.consumer.max.…` define the allowed range.'
+  return section('Groups', text, ['key', 'type', 'broker key', 'description'], rows)
 }
 
 function brokerSection(title: string, table: Table): string {
   const rows = effective(table).map(([name, definition]) => [
     code(name),
     definition.type,
-    standard(definition),
+    formatDefault(definition),
     scopes[definition.scope],
     meaning(definition),
   ])
-  return section(`Brokers: ${title}`, undefined, ['key', 'type', 'default', 'takes effect', 'meaning'], rows)
+  return section(`Brokers: ${title}`, undefined, ['key', 'type', 'default', 'takes effect', 'description'], rows)
 }
 
 function withoutEffect(): string {
   const text =
-    "Accepted, unless refused, so that Kafka's config files and tools work.\n*Never*: the key has no meaning in Samsa.\n*Not yet*: its feature does not exist yet.\n*Refused*: only the default is accepted."
+    "Samsa recognizes these keys so that Kafka's config files and tools work.\n*Never*: the key has no meaning in Samsa.\n*Not yet*: the feature is not implemented.\n*Rejected*: only the default value is accepted."
   const tables = [['topic', topicConfigs] as const, ...brokerTables.map(([, table]) => ['broker', table] as const)]
   const rows = tables.flatMap(([of, table]) =>
     sorted(table).flatMap(([name, definition]) =>
       definition.effect === 'full'
         ? []
-        : [[code(name), of, definition.type, standard(definition), idle[definition.effect], meaning(definition)]],
+        : [[code(name), of, definition.type, formatDefault(definition), idle[definition.effect], meaning(definition)]],
     ),
   )
-  return section('Keys without effect', text, ['key', 'of', 'type', 'default', 'takes effect', 'meaning'], rows)
+  return section('Keys without effect', text, ['key', 'level', 'type', 'default', 'takes effect', 'description'], rows)
 }
 
 function section(
@@ -140,7 +151,7 @@ const sorted = (table: Table): (readonly [string, ConfigDefinition])[] =>
 
 const code = (text: string): string => `\`${text}\``
 
-const standard = (definition: ConfigDefinition): string =>
+const formatDefault = (definition: ConfigDefinition): string =>
   definition.default === null ? 'not set' : definition.default === '' ? 'empty' : code(definition.default)
 
 function meaning({ doc, oneOf, min, max }: ConfigDefinition): string {

@@ -5,7 +5,7 @@ import { pageSection } from '../../support/pages.ts'
 import { startNodeProcess } from '../../support/node-process.ts'
 
 t.test('every metric of an alert exists, and none fires for a healthy node', async (t) => {
-  const rules = pageSection('docs/production.md', '## Five alerts')
+  const rules = pageSection('docs/production.md', '## Monitoring and alerts')
   const conditions = [...rules.matchAll(/expr: (.*)/g)].map(([, condition = '']) => condition)
   const httpPort = await freePort()
   const node = await startNodeProcess({ set: { 'samsa.http.listener': `http://127.0.0.1:${httpPort}` } })
