@@ -1,6 +1,6 @@
 /**
- * ACLs by resource and principal, so that a decision looks only at those that apply. The rules are those of Kafka's
- * StandardAuthorizer: an ACL that denies wins over all that allow, and what no ACL allows is denied.
+ * Indexes ACLs by resource and principal, so that a decision examines only the ACLs that apply. As in Kafka's
+ * StandardAuthorizer, a deny ACL overrides all allow ACLs, and an operation that no ACL allows is denied.
  */
 import { type Acl, type AclOperation, type AclResourceType, anyName, anyUser } from '../../common/acls.ts'
 import { addTo } from '../../common/lists.ts'
@@ -30,11 +30,11 @@ type PatternAcls = ReadonlyMap<string, readonly Acl[]>
 interface TypeAcls {
   readonly literal: Map<string, Map<string, Acl[]>>
   readonly prefixed: Map<string, Map<string, Acl[]>>
-  /** The lengths of the prefixes, so that few of a name's beginnings are looked up. */
+  /** The distinct prefix lengths, so that only a few prefixes of a name have to be looked up. */
   readonly prefixLengths: Set<number>
 }
 
-/** Operations that an allowed one includes. An ACL that denies them has no such effect. */
+/** The operation that each allowed operation implies. Deny ACLs imply nothing. */
 const implied: Readonly<Partial<Record<AclOperation, AclOperation>>> = {
   read: 'describe',
   write: 'describe',
@@ -51,12 +51,12 @@ export class AclIndex {
     for (const acl of acls) this.#add({ ...acl, host: canonicalHost(acl.host) })
   }
 
-  /** Decides whether `requester` may do `operation` to the resource. */
+  /** Decides whether `requester` may perform `operation` on the resource. */
   decide(requester: Requester, operation: AclOperation, { type, name }: Resource): Verdict {
     const acls = this.#types.get(type)
     if (acls === undefined) return 'noAcls'
     let verdict: Verdict = 'noAcls'
-    for (const pattern of patternsOf(acls, name)) {
+    for (const pattern of matchingPatterns(acls, name)) {
       if (verdict === 'noAcls') verdict = 'denied'
       for (const acl of aclsFor(pattern, requester)) {
         if (acl.permission === 'deny' ? !covers(acl, operation) : !covers(acl, operation) && !implies(acl, operation))
@@ -69,22 +69,22 @@ export class AclIndex {
   }
 
   /**
-   * Whether `requester` may do `operation` to at least one resource that could exist: a pattern allows it, and no other
-   * one denies it for all that the first is for.
+   * Whether `requester` may perform `operation` on at least one possible resource: some pattern allows it, and no deny
+   * ACL covers that whole pattern.
    */
   allowsAny(requester: Requester, operation: AclOperation, type: AclResourceType): boolean {
     const acls = this.#types.get(type)
     if (acls === undefined) return false
-    const says = (pattern: PatternAcls | undefined, permission: Acl['permission']): boolean =>
+    const hasAcl = (pattern: PatternAcls | undefined, permission: Acl['permission']): boolean =>
       pattern !== undefined &&
       aclsFor(pattern, requester).some((acl) => acl.permission === permission && covers(acl, operation))
-    const everything = acls.literal.get(anyName)
-    if (says(everything, 'deny')) return false
-    if (says(everything, 'allow')) return true
-    const isDenied = (name: string): boolean => prefixesOf(acls, name).some((pattern) => says(pattern, 'deny'))
-    for (const [name, pattern] of acls.prefixed) if (says(pattern, 'allow') && !isDenied(name)) return true
+    const wildcard = acls.literal.get(anyName)
+    if (hasAcl(wildcard, 'deny')) return false
+    if (hasAcl(wildcard, 'allow')) return true
+    const isDenied = (name: string): boolean => matchingPrefixes(acls, name).some((pattern) => hasAcl(pattern, 'deny'))
+    for (const [name, pattern] of acls.prefixed) if (hasAcl(pattern, 'allow') && !isDenied(name)) return true
     for (const [name, pattern] of acls.literal)
-      if (says(pattern, 'allow') && !says(pattern, 'deny') && !isDenied(name)) return true
+      if (hasAcl(pattern, 'allow') && !hasAcl(pattern, 'deny') && !isDenied(name)) return true
     return false
   }
 
@@ -101,16 +101,16 @@ export class AclIndex {
 }
 
 /** The patterns that apply to a resource. */
-function patternsOf(acls: TypeAcls, name: string): PatternAcls[] {
-  const patterns: PatternAcls[] = prefixesOf(acls, name)
-  const own = acls.literal.get(name)
-  if (own !== undefined) patterns.push(own)
-  const everything = name === anyName ? undefined : acls.literal.get(anyName)
-  if (everything !== undefined) patterns.push(everything)
+function matchingPatterns(acls: TypeAcls, name: string): PatternAcls[] {
+  const patterns: PatternAcls[] = matchingPrefixes(acls, name)
+  const exact = acls.literal.get(name)
+  if (exact !== undefined) patterns.push(exact)
+  const wildcard = name === anyName ? undefined : acls.literal.get(anyName)
+  if (wildcard !== undefined) patterns.push(wildcard)
   return patterns
 }
 
-function prefixesOf({ prefixed, prefixLengths }: TypeAcls, name: string): PatternAcls[] {
+function matchingPrefixes({ prefixed, prefixLengths }: TypeAcls, name: string): PatternAcls[] {
   const patterns: PatternAcls[] = []
   for (const length of prefixLengths) {
     const pattern = length <= name.length ? prefixed.get(name.slice(0, length)) : undefined

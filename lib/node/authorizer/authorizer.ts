@@ -1,8 +1,8 @@
-/** Decides who may do what: super users, then ACLs, then the default. */
+/** Authorizes operations by checking super users first, then ACLs, then the default for resources without ACLs. */
 import type { Acl, AclOperation, AclResourceType } from '../../common/acls.ts'
 import { AclIndex, type Requester, type Resource } from './acl-index.ts'
 
-/** Answers whether a client may do something. */
+/** Decides whether a client is allowed to perform an operation. */
 export interface Authorizer {
   allows(requester: Requester, operation: AclOperation, resource: Resource): boolean
   /** Whether `operation` is allowed on at least one resource of the type, which need not exist. */
@@ -11,7 +11,7 @@ export interface Authorizer {
 
 /** Kafka's settings of the StandardAuthorizer. */
 export interface AuthorizerSettings {
-  /** Principals that may do everything, whatever the ACLs say. */
+  /** Principals that bypass all ACLs. */
   readonly superUsers: readonly string[]
   /** `allow.everyone.if.no.acl.found` */
   readonly allowsWithoutAcls: boolean
@@ -20,7 +20,7 @@ export interface AuthorizerSettings {
 /** No resource has this name. */
 const noName = '\u0000'
 
-/** Decides like Kafka's StandardAuthorizer, by the ACLs that `acls` returns at that moment. */
+/** Implements the rules of Kafka's StandardAuthorizer, using the current result of `acls` for each decision. */
 export class StandardAuthorizer implements Authorizer {
   readonly #superUsers: ReadonlySet<string>
   readonly #allowsWithoutAcls: boolean
@@ -28,7 +28,7 @@ export class StandardAuthorizer implements Authorizer {
   #indexed: ReadonlyMap<string, Acl> | undefined
   #index = new AclIndex([])
 
-  /** `acls` must return another map after a change. */
+  /** `acls` must return a new map after every change, because the index is rebuilt only then. */
   constructor({ superUsers, allowsWithoutAcls }: AuthorizerSettings, acls: () => ReadonlyMap<string, Acl>) {
     this.#superUsers = new Set(superUsers)
     this.#allowsWithoutAcls = allowsWithoutAcls

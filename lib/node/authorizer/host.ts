@@ -1,8 +1,8 @@
-/** Addresses of clients as ACLs name them. */
+/** Normalizes client addresses for comparison with the hosts in ACLs. */
 
 /**
- * One spelling for each IP address: IPv4-mapped addresses as IPv4, IPv6 as short as possible and without a zone. So an
- * ACL applies however its host was written. Other text is returned unchanged.
+ * Returns the canonical form of an IP address, so that an ACL applies however its host was written. IPv4-mapped
+ * addresses become IPv4, and IPv6 addresses are shortened and lose their zone. Other strings are returned unchanged.
  */
 export function canonicalHost(text: string): string {
   if (!text.includes(':')) return text

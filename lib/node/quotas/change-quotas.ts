@@ -1,6 +1,6 @@
 /**
- * The quotas on partitions that clients create and delete (KIP-599). The active controller counts them, so that a
- * client has one quota in the whole cluster, whichever nodes it asks.
+ * Controller mutation quotas (KIP-599), which limit the partitions that clients create and delete. The active
+ * controller enforces them, so a client has one quota for the whole cluster, whichever nodes it contacts.
  */
 import type { Millis } from '../../common/ids.ts'
 import type { AppliedQuota } from './rules.ts'
@@ -8,22 +8,22 @@ import { type QuotaWindows, TokenBucket } from './usage.ts'
 
 /** The changes of one request. */
 export interface ChangeCount extends AppliedQuota {
-  /** Partitions of each change, in the order of the request. */
+  /** The number of partitions that each change affects, in request order. */
   readonly partitions: readonly number[]
-  /** Whether changes above the quota are refused. Older clients do not know the error, and only have to pause. */
+  /** Whether changes above the quota are rejected. Older clients do not know the error, so they are only throttled. */
   readonly refuses: boolean
 }
 
-/** Which changes the quota allows, and how long the client must pause. */
+/** Which changes the quota allows, and the client's throttle time. */
 export interface CountedChanges {
   readonly accepted: readonly boolean[]
-  /** Whole milliseconds. */
+  /** The throttle time, in whole milliseconds. */
   readonly pauseMs: Millis
 }
 
 const sweepAbove = 1000
 
-/** The change quotas of all clients, by scope. Time is an argument. */
+/** The mutation quotas of all clients, keyed by scope. The caller passes in the time. */
 export class ChangeQuotas {
   readonly #windows: QuotaWindows
   readonly #buckets = new Map<string, { readonly bucket: TokenBucket; limit: number }>()
@@ -33,11 +33,11 @@ export class ChangeQuotas {
     this.#windows = windows
   }
 
-  /** Counts changes. What is accepted may overdraw once. */
+  /** Records changes against the quota. The last accepted change may exceed the remaining tokens. */
   count({ scope, limit, partitions, refuses }: ChangeCount, nowMs: Millis): CountedChanges {
-    const known = this.#buckets.get(scope)
-    if (known === undefined && this.#buckets.size >= this.#sweepAt) this.#sweep(nowMs)
-    const { bucket } = known ?? { bucket: new TokenBucket(this.#windows) }
+    const existing = this.#buckets.get(scope)
+    if (existing === undefined && this.#buckets.size >= this.#sweepAt) this.#sweep(nowMs)
+    const { bucket } = existing ?? { bucket: new TokenBucket(this.#windows) }
     this.#buckets.set(scope, { bucket, limit })
     const accepted = partitions.map((count) => {
       if (refuses && bucket.pauseMs(nowMs, limit) > 0) return false

@@ -1,4 +1,4 @@
-/** Which quota applies to a client, and with whom it shares it. */
+/** Determines which quota applies to a client, and which other clients share it. */
 import { type ClientQuotas, quotaKey } from '../metadata/security-image.ts'
 import type { QuotaEntity } from '../metadata/security-records.ts'
 
@@ -20,7 +20,9 @@ export interface AppliedQuota {
   readonly scope: string
 }
 
-/** The quota `key` of a client. Kafka's order: rules of the user come first, and names before defaults. */
+/**
+ * Finds a client's quota for `key`. As in Kafka, user quotas take precedence, and names take precedence over defaults.
+ */
 export function clientQuota(quotas: QuotaMap, key: QuotaKey, user: string, clientId: string): AppliedQuota | undefined {
   for (const byUser of [user, null, undefined]) {
     for (const byClientId of [clientId, null, undefined]) {
@@ -30,7 +32,7 @@ export function clientQuota(quotas: QuotaMap, key: QuotaKey, user: string, clien
       }
       const limit = quotas.get(quotaKey(entity))?.values.get(key)
       if (limit === undefined) continue
-      // A default is a quota for each one it applies to, not for all together.
+      // A default quota applies to each client separately; it is not shared between them.
       const sharedBy: QuotaEntity = {
         ...(byUser === undefined ? {} : { user }),
         ...(byClientId === undefined ? {} : { clientId }),

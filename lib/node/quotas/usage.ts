@@ -1,4 +1,4 @@
-/** How much of a quota is used, and how long a client must pause when it is too much. Time is an argument. */
+/** Tracks quota usage and computes throttle times. The caller passes in the time. */
 import type { Millis } from '../../common/ids.ts'
 
 /** Kafka's `quota.window.num` and `quota.window.size.seconds`. */
@@ -7,16 +7,16 @@ export interface QuotaWindows {
   readonly sizeMs: Millis
 }
 
-/** What the clients that share a quota used. `limit` is per second. */
+/** The usage of the clients that share a quota. `limit` is a rate per second. */
 export interface QuotaUsage {
   record(amount: number, nowMs: Millis, limit: number): void
-  /** How long to pause so that the quota is kept again; 0 if it is. */
+  /** Returns the throttle time that brings the usage back within the quota, or 0. */
   pauseMs(nowMs: Millis, limit: number): Millis
-  /** Whether it is as good as new. */
+  /** Whether no usage remains, so that this object can be discarded. */
   isUnused(nowMs: Millis, limit: number): boolean
 }
 
-/** What was used in the last windows, for quotas on a rate. */
+/** Measures a rate over a sliding series of windows. */
 export class WindowedUsage implements QuotaUsage {
   readonly #windows: QuotaWindows
   /** Oldest first. */
@@ -27,13 +27,13 @@ export class WindowedUsage implements QuotaUsage {
   }
 
   record(amount: number, nowMs: Millis): void {
-    this.#forgetOld(nowMs)
+    this.#expireSamples(nowMs)
     const last = this.#samples.at(-1)
     if (last !== undefined && nowMs - last.startMs < this.#windows.sizeMs) last.total += amount
     else this.#samples.push({ startMs: nowMs, total: amount })
   }
 
-  /** What may still be used now without a pause. */
+  /** Returns the amount that can still be used without throttling. */
   left(nowMs: Millis, limit: number): number {
     return Math.max(0, (limit * this.#periodMs(nowMs)) / 1000 - this.#total())
   }
@@ -44,7 +44,7 @@ export class WindowedUsage implements QuotaUsage {
   }
 
   isUnused(nowMs: Millis): boolean {
-    this.#forgetOld(nowMs)
+    this.#expireSamples(nowMs)
     return this.#samples.length === 0
   }
 
@@ -53,26 +53,26 @@ export class WindowedUsage implements QuotaUsage {
   }
 
   /**
-   * The time that the rate is measured over. As in Kafka, all windows but the current one count as full from the start,
-   * so that a short burst is no excess.
+   * Returns the period over which the rate is measured. As in Kafka, all windows except the current one count in full
+   * from the start, so that a short burst does not exceed the quota.
    */
   #periodMs(nowMs: Millis): Millis {
-    this.#forgetOld(nowMs)
+    this.#expireSamples(nowMs)
     const { count, sizeMs } = this.#windows
     const elapsedMs = nowMs - (this.#samples[0]?.startMs ?? nowMs)
     const missing = Math.max(0, Math.max(1, count - 1) - Math.floor(elapsedMs / sizeMs))
     return elapsedMs + missing * sizeMs
   }
 
-  #forgetOld(nowMs: Millis): void {
+  #expireSamples(nowMs: Millis): void {
     const { count, sizeMs } = this.#windows
     while (this.#samples[0] !== undefined && nowMs - this.#samples[0].startMs >= count * sizeMs) this.#samples.shift()
   }
 }
 
 /**
- * A token bucket, for changes that the controller makes (KIP-599): they come in bursts, and one that is accepted may
- * use more than is left.
+ * A token bucket for controller mutations (KIP-599). Mutations come in bursts, so an accepted mutation may take more
+ * tokens than remain.
  */
 export class TokenBucket implements QuotaUsage {
   readonly #windows: QuotaWindows

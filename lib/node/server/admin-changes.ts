@@ -1,6 +1,6 @@
 /**
- * What requests of administrators change, for the audit log. Only what is listed here is logged: values of configs may
- * be secrets, as are passwords.
+ * Describes the changes made by administrative requests, for the audit log. Only the fields listed here are logged,
+ * because config values and passwords may be secret.
  */
 import { nameOfCode, operationCodes, permissionCodes, resourceTypeCodes } from '../../common/acls.ts'
 import type { ApiSchema, RequestOf, ResponseInput } from '../../protocol/schema.ts'
@@ -27,24 +27,24 @@ import { resourceTypeCode } from './config-resources.ts'
 /** Describes the changes of a request; there may be none. `response` is undefined if it failed as a whole. */
 type Describe = (request: unknown, response: unknown) => readonly string[]
 
-/** By API key. */
+/** The describe function of each audited API, keyed by API key. */
 export const adminChanges: ReadonlyMap<number, Describe> = new Map([
-  of(createTopics, ({ topics, validateOnly }) => (validateOnly ? [] : topics.map(({ name }) => name))),
+  auditEntry(createTopics, ({ topics, validateOnly }) => (validateOnly ? [] : topics.map(({ name }) => name))),
   // The response has the names of topics that were deleted by id.
-  of(deleteTopics, ({ topicNames, topics }, response) =>
+  auditEntry(deleteTopics, ({ topicNames, topics }, response) =>
     response === undefined
       ? [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)]
       : response.responses.map(({ name, topicId }) => name ?? topicId ?? ''),
   ),
-  of(createPartitions, ({ topics, validateOnly }) =>
+  auditEntry(createPartitions, ({ topics, validateOnly }) =>
     validateOnly ? [] : topics.map(({ name, count }) => `${name} to ${count}`),
   ),
-  of(deleteRecords, ({ topics }) => topics.map(({ name }) => name)),
-  of(alterPartitionReassignments, ({ topics }) => topics.map(({ name }) => name)),
-  of(alterConfigs, configNames),
-  of(incrementalAlterConfigs, configNames),
-  of(createAcls, ({ creations }) => creations.map(aclText)),
-  of(deleteAcls, ({ filters }) =>
+  auditEntry(deleteRecords, ({ topics }) => topics.map(({ name }) => name)),
+  auditEntry(alterPartitionReassignments, ({ topics }) => topics.map(({ name }) => name)),
+  auditEntry(alterConfigs, configNames),
+  auditEntry(incrementalAlterConfigs, configNames),
+  auditEntry(createAcls, ({ creations }) => creations.map(aclText)),
+  auditEntry(deleteAcls, ({ filters }) =>
     filters.map(({ resourceTypeFilter, resourceNameFilter, principalFilter, ...entry }) =>
       aclText({
         ...entry,
@@ -54,11 +54,11 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
       }),
     ),
   ),
-  of(alterUserScramCredentials, ({ deletions, upsertions }) => [
+  auditEntry(alterUserScramCredentials, ({ deletions, upsertions }) => [
     ...deletions.map(({ name }) => `delete ${name}`),
     ...upsertions.map(({ name }) => `set ${name}`),
   ]),
-  of(alterClientQuotas, ({ entries, validateOnly }) =>
+  auditEntry(alterClientQuotas, ({ entries, validateOnly }) =>
     validateOnly
       ? []
       : entries.map(({ entity, ops }) =>
@@ -68,21 +68,21 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
           ].join(' '),
         ),
   ),
-  of(deleteGroups, ({ groupsNames }) => groupsNames),
-  of(offsetDelete, ({ groupId }) => [groupId]),
-  // Members of the group name themselves. Consumers without a group's assignment look like administrators.
-  of(offsetCommit, ({ groupId, memberId, generationIdOrMemberEpoch }) =>
+  auditEntry(deleteGroups, ({ groupsNames }) => groupsNames),
+  auditEntry(offsetDelete, ({ groupId }) => [groupId]),
+  // Only commits without a member id are audited. These come from admin tools and from manually assigned consumers.
+  auditEntry(offsetCommit, ({ groupId, memberId, generationIdOrMemberEpoch }) =>
     memberId === '' && generationIdOrMemberEpoch < 0 ? [groupId] : [],
   ),
-  of(updateFeatures, ({ featureUpdates, validateOnly }) =>
+  auditEntry(updateFeatures, ({ featureUpdates, validateOnly }) =>
     validateOnly ? [] : featureUpdates.map(({ feature, maxVersionLevel }) => `${feature} to ${maxVersionLevel}`),
   ),
-  of(unregisterBroker, ({ brokerId }) => [`broker ${brokerId}`]),
-  of(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
-  of(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
+  auditEntry(unregisterBroker, ({ brokerId }) => [`broker ${brokerId}`]),
+  auditEntry(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
+  auditEntry(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
 ])
 
-function of<A extends ApiSchema>(
+function auditEntry<A extends ApiSchema>(
   schema: A,
   describe: (request: RequestOf<A>, response: ResponseInput<A> | undefined) => readonly string[],
 ): [number, Describe] {

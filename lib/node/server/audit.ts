@@ -1,6 +1,6 @@
 /**
- * The audit log: what the authorizer refuses, and what administrators change. Who, from where, what, and whether it was
- * allowed.
+ * The audit log, which records denied requests and administrative changes. Each line has the principal, its address,
+ * the operation and the result.
  */
 import type { Requester, Resource } from '../authorizer/acl-index.ts'
 import type { Authorizer } from '../authorizer/authorizer.ts'
@@ -14,9 +14,9 @@ import type { GroupActivity } from './group-activity.ts'
 import type { ApiHandler, RequestContext } from './handler.ts'
 import { observe } from './observe.ts'
 
-/** Lines per minute for the same client and resource. */
+/** Maximum number of lines per minute for the same principal and resource. */
 const maxSimilar = 5
-/** A request for thousands of topics is not remembered in full. */
+/** Limits the denials that are tracked for a request with thousands of topics. */
 const maxDenials = 100
 const maxTextLength = 500
 
@@ -39,7 +39,7 @@ export class Audit {
   readonly #clock: Clock
   readonly #groupActivity: GroupActivity
   readonly #similar = new LogLimit(maxSimilar)
-  /** Denials while a request is handled. Many are no refusals: a list only leaves out what the client may not see. */
+  /** The denials of each request in flight. Many do not fail the request: a list simply omits unauthorized entries. */
   readonly #denials = new WeakMap<Requester, Denial[]>()
 
   constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity) {
@@ -48,7 +48,7 @@ export class Audit {
     this.#clock = clock
   }
 
-  /** Notes what `authorizer` denies. */
+  /** Wraps `authorizer` so that its denials are recorded. */
   watch(authorizer: Authorizer): Authorizer {
     return {
       allows: (requester, operation, resource) => {
@@ -60,7 +60,7 @@ export class Audit {
     }
   }
 
-  /** The same API, with an audit log if it can have lines there. */
+  /** Wraps a handler with audit logging. A handler that cannot produce audit lines is returned unchanged. */
   wrap(api: ApiHandler, hasAuthorizer: boolean): ApiHandler {
     if (!hasAuthorizer && !adminChanges.has(api.schema.key)) return api
     const done = (request: unknown, context: RequestContext, response: unknown, failure?: ErrorName): void => {
@@ -68,7 +68,7 @@ export class Audit {
       const denials = this.#denials.get(context)
       if (changes.length === 0 && denials === undefined) return
       const errors = failure === undefined ? errorsIn(response) : [failure]
-      if (denials !== undefined) this.#logRefusals(api, context, denials, errors)
+      if (denials !== undefined) this.#logDenials(api, context, denials, errors)
       if (changes.length > 0) this.#logChange(api, context, changes, errors)
     }
     return {
@@ -88,13 +88,13 @@ export class Audit {
     else if (denials.length < maxDenials) denials.push(denial)
   }
 
-  #logRefusals(api: ApiHandler, context: RequestContext, denials: readonly Denial[], errors: readonly ErrorName[]) {
+  #logDenials(api: ApiHandler, context: RequestContext, denials: readonly Denial[], errors: readonly ErrorName[]) {
     for (const { operation, resource } of denials) {
       const error = errorOf[resource.type]
       if (error === undefined || !errors.includes(error)) continue
       this.#groupActivity.refused(context, operation, resource)
       const what = `${operation} ${resource.type} ${resource.name}`.slice(0, maxTextLength)
-      const fields = this.#limited({ ...who(api, context), result: 'denied', what }, `${context.principal} ${what}`)
+      const fields = this.#limited({ ...requesterFields(api, context), result: 'denied', what }, `${context.principal} ${what}`)
       if (fields !== undefined) this.#logger.warn(fields, 'denied')
     }
   }
@@ -103,10 +103,10 @@ export class Audit {
     if (errors.length > 0 && errors.every((error) => error.endsWith('_AUTHORIZATION_FAILED'))) return
     const failures = [...new Set(errors)].filter((error) => error !== 'NONE')
     const what = changes.join(', ').slice(0, maxTextLength)
-    const all = { ...who(api, context), result: 'allowed', what, ...(failures.length > 0 ? { errors: failures } : {}) }
-    // Consumers without a group's assignment commit all the time.
+    const all = { ...requesterFields(api, context), result: 'allowed', what, ...(failures.length > 0 ? { errors: failures } : {}) }
+    // Manually assigned consumers commit constantly, so their lines are rate-limited.
     const fields = api.schema === offsetCommit ? this.#limited(all, `${context.principal} ${what}`) : all
-    // The text differs, so that the node's limit on equal messages leaves no change out.
+    // Each change gets a distinct message, so that the node's limit on repeated log messages does not drop any.
     if (fields !== undefined) this.#logger.info(fields, `${api.schema.name}: ${what}`)
   }
 
@@ -115,11 +115,13 @@ export class Audit {
   }
 }
 
-function who({ schema }: ApiHandler, { principal, remote, clientId }: RequestContext) {
+function requesterFields({ schema }: ApiHandler, { principal, remote, clientId }: RequestContext) {
   return { principal, remote, clientId, api: schema.name }
 }
 
-/** The errors in a response, NONE included. A connection is closed for errors of requests without a response. */
+/**
+ * Collects the errors in a response, including NONE. A closed connection stands for any authorization error (acks=0).
+ */
 function errorsIn(response: unknown): readonly ErrorName[] {
   if (response === 'close') return Object.values(errorOf)
   if (typeof response !== 'object' || response === null || Buffer.isBuffer(response)) return []

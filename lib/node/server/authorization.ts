@@ -5,31 +5,31 @@ import { ApiError } from '../../common/errors.ts'
 import type { RequestContext } from './handler.ts'
 import { messageOf } from './messages.ts'
 
-/** The operations that a type of resource has (KIP-430). */
+/** The operations that each resource type supports (KIP-430). */
 const operationsOf = {
   topic: ['read', 'write', 'create', 'delete', 'alter', 'describe', 'describeConfigs', 'alterConfigs'],
   cluster: ['create', 'alter', 'describe', 'clusterAction', 'describeConfigs', 'alterConfigs', 'idempotentWrite'],
   group: ['read', 'delete', 'describe', 'describeConfigs', 'alterConfigs'],
 } as const satisfies Readonly<Record<string, readonly AclOperation[]>>
 
-/** Authorized-operations fields of requests that do not ask for them. */
+/** The value of an authorized-operations field if the request did not ask for it. */
 export const operationsOmitted = -2147483648
 
-/** The cluster itself. */
+/** The cluster as an ACL resource. */
 export const clusterResource: Resource & { readonly type: 'cluster' } = { type: 'cluster', name: clusterName }
 
-/** Whether the request's principal may do `operation` to `resource`. */
+/** Whether the request's principal may perform `operation` on `resource`. */
 export function authorize(context: RequestContext, operation: AclOperation, resource: Resource): boolean {
   return context.authorizer === undefined || context.authorizer.allows(context, operation, resource)
 }
 
-/** Throws ApiError if the request's principal may not do `operation` to the cluster. */
+/** Throws ApiError unless the request's principal may perform `operation` on the cluster. */
 export function requireCluster(context: RequestContext, operation: AclOperation): void {
   if (!authorize(context, operation, clusterResource))
     throw new ApiError('CLUSTER_AUTHORIZATION_FAILED', messageOf('CLUSTER_AUTHORIZATION_FAILED'))
 }
 
-/** Whether the request's principal may write to some topic, or use idempotent producers anyway. */
+/** Whether the request's principal may write to at least one topic, or has the IdempotentWrite permission. */
 export function mayProduce(context: RequestContext): boolean {
   return (
     authorize(context, 'idempotentWrite', clusterResource) ||
@@ -38,7 +38,10 @@ export function mayProduce(context: RequestContext): boolean {
   )
 }
 
-/** Bit field of the operations that the principal may perform (KIP-430). Who may not describe the cluster sees none. */
+/**
+ * Returns the operations that the principal may perform, as a bit field (KIP-430). For the cluster, the result is empty
+ * unless the principal may describe it.
+ */
 export function authorizedOperations(
   context: RequestContext,
   resource: Resource & { readonly type: keyof typeof operationsOf },

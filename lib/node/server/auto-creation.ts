@@ -1,6 +1,6 @@
 /**
- * Automatic topic creation (`auto.create.topics.enable`). Concurrent requests for a topic share one creation: without a
- * controller, clients retry again and again.
+ * Automatic topic creation (`auto.create.topics.enable`). Concurrent requests for a topic share one creation, because
+ * clients keep retrying while there is no controller.
  */
 import { ApiError, type ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -15,12 +15,12 @@ import type { TopicToCreate } from '../controller/requests.ts'
 import type { Services } from './handler.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 
-/** Undefined if the topic exists now. */
+/** The error of a creation, or undefined if the topic now exists. */
 type CreationError = ErrorName | undefined
 
 type CreationServices = Pick<Services, 'config' | 'quorum' | 'clock' | 'random' | 'logger'>
 
-/** How long after its start a node expects voters that are not registered as brokers to register. */
+/** How long after startup a node assumes that voters will also register as brokers. */
 const registrationGraceMs: Millis = 10_000
 
 /** A node's pending creations. */
@@ -28,7 +28,7 @@ export class AutoCreation {
   readonly #services: CreationServices
   readonly #pending = new Map<string, Promise<CreationError>>()
   readonly #startedMs: Millis
-  /** Internal topics whose wait for brokers was logged. */
+  /** Internal topics for which the wait for more brokers has already been logged. */
   readonly #waiting = new Set<ManagedTopic>()
 
   constructor(services: CreationServices) {
@@ -37,8 +37,8 @@ export class AutoCreation {
   }
 
   /**
-   * Creates topics with the default numbers of partitions and replicas, internal topics with theirs. Resolves with the
-   * errors by topic; never rejects.
+   * Creates topics with the default partition count and replication factor, or with the settings for internal topics.
+   * Resolves with the errors by topic, and never rejects.
    */
   async create(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
     const fresh = names.filter((name) => !this.#pending.has(name))
@@ -69,10 +69,10 @@ export class AutoCreation {
   async #createIfEnoughBrokers(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
     const early = names.filter((name) => isManagedTopic(name) && this.#awaitsBrokers(name))
     if (early.length === 0) return this.#create(names)
-    const refused = new Map<string, ErrorName>(early.map((name) => [name, 'INVALID_REPLICATION_FACTOR']))
-    const others = names.filter((name) => !refused.has(name))
-    if (others.length > 0) for (const [name, error] of await this.#create(others)) refused.set(name, error)
-    return refused
+    const errors = new Map<string, ErrorName>(early.map((name) => [name, 'INVALID_REPLICATION_FACTOR']))
+    const others = names.filter((name) => !errors.has(name))
+    if (others.length > 0) for (const [name, error] of await this.#create(others)) errors.set(name, error)
+    return errors
   }
 
   /** Whether the topic needs more replicas than there are brokers. Logged once per topic. */
@@ -91,8 +91,8 @@ export class AutoCreation {
   }
 
   /**
-   * Most voters are brokers too. Soon after the start, voters that have not registered as brokers are expected to do
-   * so; later they count as controllers only.
+   * Returns the replication factor of an internal topic. Most voters are also brokers, so shortly after startup, voters
+   * that have not registered as brokers yet are counted as brokers. Later, they are treated as dedicated controllers.
    */
   #replicasOf(name: ManagedTopic): number {
     const {
@@ -119,19 +119,19 @@ export class AutoCreation {
   async #create(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
     const { quorum, random, logger } = this.#services
     const topics = names.map((name): TopicToCreate => ({ ...this.#topic(name), topicId: random.uuid() }))
-    const refused = new Map<string, ErrorName>()
+    const errors = new Map<string, ErrorName>()
     try {
       const created = await quorum.request({ kind: 'createTopics', topics, validateOnly: false }, controllerTimeoutMs)
       for (const { name, failed } of created.topics)
-        if (failed !== undefined && failed.error !== 'TOPIC_ALREADY_EXISTS') refused.set(name, failed.error)
+        if (failed !== undefined && failed.error !== 'TOPIC_ALREADY_EXISTS') errors.set(name, failed.error)
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
-      // All clients retry this one.
-      for (const name of names) refused.set(name, 'LEADER_NOT_AVAILABLE')
+      // All clients retry after this error.
+      for (const name of names) errors.set(name, 'LEADER_NOT_AVAILABLE')
       logger.info({ topics: names, error: error.error, reason: error.message }, 'could not auto-create topics')
-      return refused
+      return errors
     }
-    for (const [topic, error] of refused) logger.info({ topic, error }, 'could not auto-create topic')
-    return refused
+    for (const [topic, error] of errors) logger.info({ topic, error }, 'could not auto-create topic')
+    return errors
   }
 }

@@ -1,12 +1,12 @@
-/** Says in the log why connections are closed that send something else than requests of Kafka's protocol. */
+/** Logs why a connection is closed when its client sends data that is not a Kafka request. */
 import type { BadFrameError } from '../../common/frame-splitter.ts'
 import { LogLimit } from '../../common/log-limit.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
 
-/** Lines in the log for each reason and minute. */
+/** Maximum number of log lines per minute for each reason. */
 const linesPerMinute = 10
 
-/** One per listener. */
+/** Reports the invalid frames of one listener. */
 export class BadFrames {
   readonly #ports: { readonly clock: Clock; readonly logger: Logger }
   readonly #limit = new LogLimit(linesPerMinute)
@@ -15,17 +15,17 @@ export class BadFrames {
     this.#ports = ports
   }
 
-  /** Reports a frame whose length cannot be right, or is above the limit. */
+  /** Reports a frame whose length is invalid or exceeds the limit. */
   report(remote: string, { message, length }: BadFrameError): void {
-    const protocol = length === undefined ? undefined : protocolOf(length)
+    const protocol = length === undefined ? undefined : detectProtocol(length)
     const reason = protocol === undefined ? message : `the client speaks ${protocol}`
     const fields = this.#limit.admit({ remote, reason }, protocol ?? 'length', this.#ports.clock.monotonic())
-    if (fields !== undefined) this.#ports.logger.warn(fields, 'closing connection: these are no requests')
+    if (fields !== undefined) this.#ports.logger.warn(fields, 'closing connection: the data is not a Kafka request')
   }
 }
 
-/** What begins with four bytes that were taken for a length. */
-function protocolOf(length: number): string | undefined {
+/** Recognizes HTTP and TLS from their first four bytes, which were read as a frame length. */
+function detectProtocol(length: number): string | undefined {
   const first = Buffer.alloc(4)
   first.writeInt32BE(length)
   if (/^(GET |HEAD|POST|PUT |DELE|OPTI|PATC|PRI )/.test(first.toString('latin1'))) return 'HTTP'

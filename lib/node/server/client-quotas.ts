@@ -1,10 +1,10 @@
-/** Client quotas in the protocol: entities, and the checks of new values. */
+/** Converts quota entities between the wire format and the internal one, and validates quota values. */
 import { isIP } from 'node:net'
 import type { ItemError } from '../controller/item-error.ts'
 import type { QuotaEntity, QuotaEntityType } from '../metadata/security-records.ts'
 import type { QuotaKey } from '../quotas/rules.ts'
 
-/** An entity in the protocol. */
+/** A quota entity in the wire format. */
 export type EntityFields = readonly { readonly entityType: string; readonly entityName: string | null }[]
 
 const protocolNames: Readonly<Record<QuotaEntityType, string>> = { user: 'user', clientId: 'client-id', ip: 'ip' }
@@ -15,7 +15,7 @@ export function quotaEntityType(name: string): QuotaEntityType | undefined {
   return types.find((type) => protocolNames[type] === name)
 }
 
-/** An entity as the protocol has it. */
+/** Converts an entity to the wire format. */
 export function entityFields(entity: QuotaEntity): EntityFields {
   return types.flatMap((type) => {
     const entityName = entity[type]
@@ -23,7 +23,7 @@ export function entityFields(entity: QuotaEntity): EntityFields {
   })
 }
 
-/** The entity of a request, or what is wrong with it. */
+/** Parses the entity of a request, or returns an error message. */
 export function quotaEntity(fields: EntityFields): QuotaEntity | string {
   const entity: { -readonly [K in QuotaEntityType]?: string | null } = {}
   for (const { entityType, entityName } of fields) {
@@ -40,7 +40,7 @@ export function quotaEntity(fields: EntityFields): QuotaEntity | string {
   return entity.ip === null || isIP(entity.ip) > 0 ? entity : `${entity.ip} is not a valid IP.`
 }
 
-/** Keys by whether they are for IP addresses, and whether their values are whole numbers. */
+/** For each quota key: whether it applies to IP addresses, whether it must be an integer, and its maximum. */
 const keys: Readonly<Record<QuotaKey, { readonly isForIp: boolean; readonly isWhole: boolean; readonly max: number }>> =
   {
     producer_byte_rate: { isForIp: false, isWhole: true, max: 2 ** 63 },
@@ -50,17 +50,17 @@ const keys: Readonly<Record<QuotaKey, { readonly isForIp: boolean; readonly isWh
     connection_creation_rate: { isForIp: true, isWhole: true, max: 2 ** 31 - 1 },
   }
 
-/** What is wrong with a new value. */
+/** Validates a quota value and returns the error, if any. */
 export function quotaProblem(entity: QuotaEntity, key: string, value: number): ItemError | undefined {
-  const known = Object.hasOwn(keys, key) ? keys[key as QuotaKey] : undefined
+  const rule = Object.hasOwn(keys, key) ? keys[key as QuotaKey] : undefined
   const message =
-    known === undefined || known.isForIp !== (entity.ip !== undefined)
+    rule === undefined || rule.isForIp !== (entity.ip !== undefined)
       ? `Invalid configuration key ${key}`
       : !(value > 0)
         ? `Quota ${key} must be greater than 0`
-        : value > known.max
+        : value > rule.max
           ? `Proposed value for ${key} is too large`
-          : known.isWhole && value % 1 > 1e-6
+          : rule.isWhole && value % 1 > 1e-6
             ? `${key} cannot be a fractional value.`
             : undefined
   return message === undefined ? undefined : { error: 'INVALID_REQUEST', message }

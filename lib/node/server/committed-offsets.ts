@@ -1,4 +1,7 @@
-/** Shared by OffsetCommit and TxnOffsetCommit. Unknown partitions get errors of their own; the others go together. */
+/**
+ * Shared by OffsetCommit and TxnOffsetCommit. Unknown partitions get individual errors, and all other partitions are
+ * committed together.
+ */
 import { errorCode, type ErrorName } from '../../common/errors.ts'
 import type { TopicId } from '../../common/ids.ts'
 import type { OffsetCommitPartition } from '../coordinator/groups/requests.ts'
@@ -22,17 +25,17 @@ interface RequestTopic {
 interface Slot {
   readonly partitionIndex: number
   readonly error: ErrorName
-  /** -1 with an error. */
+  /** The index in the request to the coordinator, or -1 if there is an error. */
   readonly at: number
 }
 
-/** What goes to the coordinator, and where its errors belong in the response. */
+/** The offsets to pass to the coordinator, and the position of each one in the response. */
 export interface CommitPlan {
   readonly offsets: readonly OffsetCommitPartition[]
   readonly topics: readonly { readonly name: string; readonly topicId: TopicId; readonly slots: readonly Slot[] }[]
 }
 
-/** `byId`: the request's version has topic ids. */
+/** Resolves and authorizes the partitions of a commit. `byId` is true if the request identifies topics by id. */
 export function planCommit(
   topics: readonly RequestTopic[],
   byId: boolean,
@@ -62,7 +65,7 @@ export function planCommit(
   return { offsets, topics: planned }
 }
 
-/** The topics of the response; `errors` are the coordinator's. */
+/** Builds the topics of the response, merging in the `errors` that the coordinator returned. */
 export function committedTopics({ topics }: CommitPlan, errors: readonly ErrorName[]) {
   return topics.map(({ name, topicId, slots }) => ({
     name,

@@ -1,4 +1,4 @@
-/** Resources with configs, for the APIs that alter and describe them. */
+/** Validates and alters config resources, for the APIs that alter and describe configs. */
 import { errorCode, type ErrorName } from '../../common/errors.ts'
 import { repeatedIn } from '../../common/lists.ts'
 import type { ItemError } from '../controller/item-error.ts'
@@ -80,40 +80,40 @@ function resourceProblem(
   return { error: 'INVALID_REQUEST', message: `Configs of resource type ${resourceType} cannot be changed here.` }
 }
 
-/** Each broker alters and describes its own configs; the empty name means all brokers. */
-export function brokerIdProblem(name: string, { nodeId }: Services, what: string): ItemError | undefined {
+/** Validates a broker resource name. A broker handles only its own id, and the empty name, which means all brokers. */
+export function brokerIdProblem(name: string, { nodeId }: Services, label: string): ItemError | undefined {
   if (name === '') return undefined
   if (!/^-?\d+$/.test(name))
-    return { error: 'INVALID_REQUEST', message: `${what} must be an integer, but it is: ${name}` }
+    return { error: 'INVALID_REQUEST', message: `${label} must be an integer, but it is: ${name}` }
   if (Number(name) === nodeId) return undefined
   return { error: 'INVALID_REQUEST', message: `Unexpected broker id, expected ${nodeId}, but received ${name}` }
 }
 
-/** The changes of one resource, or why there are none; Kafka has no message for some errors. */
-type WantedChanges = readonly ConfigChange[] | { readonly error: ErrorName; readonly message: string | null }
+/** The changes to one resource, or the error that prevents them. Kafka has no message for some errors. */
+type ChangesOrError = readonly ConfigChange[] | { readonly error: ErrorName; readonly message: string | null }
 
-/** Alters the configs of resources. Those that `changesOf` refuses do not reach the controller. */
+/** Alters the configs of resources. A resource for which `changesOf` returns an error does not reach the controller. */
 export async function alterResources<R extends NamedResource>(
   { quorum }: Services,
   resources: readonly R[],
-  changesOf: (resource: R) => WantedChanges,
+  changesOf: (resource: R) => ChangesOrError,
   options: { readonly replace: boolean; readonly validateOnly: boolean },
 ): Promise<readonly ResourceResponse[]> {
-  const refused: ResourceResponse[] = []
-  const wanted: ResourceChanges[] = []
+  const rejected: ResourceResponse[] = []
+  const accepted: ResourceChanges[] = []
   for (const resource of resources) {
     const changes = changesOf(resource)
     const resourceType = configResourceType(resource.resourceType)
-    if ('error' in changes) refused.push(resourceFailure(resource, changes.error, changes.message))
-    else if (resourceType === undefined) refused.push(resourceFailure(resource, 'INVALID_REQUEST'))
-    else wanted.push({ resourceType, resourceName: resource.resourceName, changes })
+    if ('error' in changes) rejected.push(resourceFailure(resource, changes.error, changes.message))
+    else if (resourceType === undefined) rejected.push(resourceFailure(resource, 'INVALID_REQUEST'))
+    else accepted.push({ resourceType, resourceName: resource.resourceName, changes })
   }
-  if (wanted.length === 0) return refused
-  const done = await quorum.request({ kind: 'alterConfigs', resources: wanted, ...options }, controllerTimeoutMs)
-  const answers = done.resources.map(({ resourceType, resourceName, failed }) => {
+  if (accepted.length === 0) return rejected
+  const done = await quorum.request({ kind: 'alterConfigs', resources: accepted, ...options }, controllerTimeoutMs)
+  const responses = done.resources.map(({ resourceType, resourceName, failed }) => {
     const resource = { resourceType: resourceTypeCode[resourceType], resourceName }
     if (failed !== undefined) return resourceFailure(resource, failed.error, failed.message)
     return { ...resource, errorCode: 0, errorMessage: null }
   })
-  return [...refused, ...answers]
+  return [...rejected, ...responses]
 }

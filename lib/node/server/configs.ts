@@ -1,4 +1,4 @@
-/** Configs in the protocol's form: codes of sources and types, synonyms. */
+/** Converts config descriptions to the wire format. */
 import type { ConfigType } from '../../config/define.ts'
 import { brokerLayers, type BrokerLayers, type ConfigSource, type DescribedConfig } from '../../config/effective.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
@@ -40,7 +40,7 @@ export function peerListenerName(config: BrokerConfig): string {
   return config['controller.listener.names'][0] ?? 'CONTROLLER'
 }
 
-/** The layers that this node's configs currently come from. */
+/** Returns the current layers of this node's config. */
 export function layersOf({ quorum, nodeId, config }: Services): BrokerLayers {
   return brokerLayers(quorum.image.configs, nodeId, config)
 }

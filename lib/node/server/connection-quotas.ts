@@ -1,7 +1,7 @@
 /**
- * Limits the client connections of a broker, all listeners together. As in Kafka, connections above `max.connections`
- * or `max.connection.creation.rate` wait for a place, and those above `max.connections.per.ip` are closed. Those above
- * the quota of their address are closed after a pause (KIP-612).
+ * Limits a broker's client connections across all listeners. As in Kafka, connections above `max.connections` or
+ * `max.connection.creation.rate` wait for a slot, and connections above `max.connections.per.ip` are closed.
+ * Connections that exceed the quota of their IP address are closed after the throttle time (KIP-612).
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../common/ids.ts'
@@ -11,16 +11,16 @@ import type { Clock, Logger } from '../../common/ports.ts'
 export interface QuotaLimits {
   readonly maxConnections: number
   readonly maxPerIp: number
-  /** Replace `maxPerIp` for these addresses, written as by `plainAddress`. */
+  /** Overrides of `maxPerIp`, keyed by address in the format of `plainAddress`. */
   readonly maxPerIpOverrides: ReadonlyMap<string, number>
   /** New connections per second. */
   readonly maxCreationRate: number
 }
 
-/** A connection that has a place, or its TLS handshake. */
+/** A connection, or a TLS handshake, that occupies a slot. */
 export interface Served {
   readonly remoteAddress: string
-  /** Undefined while it is busy. */
+  /** The time of the last activity, or undefined while a request is in flight. */
   readonly idleSince: Millis | undefined
   abortWaits(): void
   end(): void
@@ -29,25 +29,25 @@ export interface Served {
 
 /** An idle connection is closed for a new one only after this time, so that busy clients do not evict each other. */
 const minIdleMs: Millis = 5000
-/** A waiting client has sent little more than its first request. */
+/** Maximum bytes buffered for a waiting connection. Such a client sends little more than its first request. */
 const maxWaitingBytes = 16 * 1024
 
-/** Serves connections while there are places; none before the first `apply`. */
+/** Admits connections while slots are free. No connection is admitted before the first call to `apply`. */
 export class ConnectionQuotas {
-  /** Includes waiting sockets; leaves the node enough file descriptors for its own files. */
+  /** Limit on all sockets, including waiting ones, which leaves enough file descriptors for the node's own files. */
   readonly #maxSockets: number
   readonly #clock: Clock
   readonly #logger: Logger
   #limits: QuotaLimits | undefined
-  /** In the order of arrival, each with the function that serves it. */
+  /** Waiting sockets in order of arrival, each with the function that serves it. */
   readonly #waiting = new Map<Socket, () => void>()
-  /** With their addresses. */
+  /** Admitted connections and their IP addresses. */
   readonly #served = new Map<Served, string>()
   readonly #perIp = new Map<string, number>()
   #second = { startedAt: -Infinity, connections: 0 }
   #nextSecond: unknown
   #pauseMsOf = (_ip: string): Millis => 0
-  /** Connections that will be closed after a pause. */
+  /** The number of throttled connections that are waiting to be closed. */
   #paused = 0
 
   constructor(maxSockets: number, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
@@ -56,12 +56,15 @@ export class ConnectionQuotas {
     this.#logger = logger
   }
 
-  /** The number of connections that wait for a place. */
+  /** The number of connections that are waiting for a slot. */
   get waitingCount(): number {
     return this.#waiting.size
   }
 
-  /** `pauseMsOf` counts a new connection of an address; above 0, it is closed after this time. */
+  /**
+   * Sets the per-IP quota. `pauseMsOf` records a new connection; if it returns a throttle time, the connection is
+   * closed after that time.
+   */
   throttleBy(pauseMsOf: (ip: string) => Millis): void {
     this.#pauseMsOf = pauseMsOf
   }
@@ -80,26 +83,26 @@ export class ConnectionQuotas {
     this.#serveWaiting()
   }
 
-  /** Calls `serve` once there is a place for the connection, or closes it. */
+  /** Calls `serve` once a slot is free, or closes the connection. */
   admit(socket: Socket, serve: () => Served): void {
     const pauseMs = this.#pauseMsOf(plainAddress(socket.remoteAddress ?? '?'))
     if (this.#paused + this.#waiting.size + this.#served.size >= this.#maxSockets && !this.#closeLongestIdle()) {
-      this.#refuse(socket, 'refusing connections: too few file descriptors')
+      this.#reject(socket, 'rejecting connections: too few file descriptors')
     } else if (pauseMs > 0) {
       this.#closeAfter(socket, pauseMs)
-    } else if (this.#waiting.size === 0 && this.#hasPlace()) {
+    } else if (this.#waiting.size === 0 && this.#hasFreeSlot()) {
       this.#serve(socket, serve)
     } else {
       if (this.#waiting.size === 0 && this.#limits !== undefined)
         this.#logger.warn(
           { connections: this.#served.size },
-          'new connections wait: max.connections or max.connection.creation.rate reached',
+          'new connections are waiting: max.connections or max.connection.creation.rate reached',
         )
       this.#wait(socket, serve)
     }
   }
 
-  /** A served connection was closed. */
+  /** Releases the slot of a closed connection. */
   closed(connection: Served): void {
     const ip = this.#served.get(connection)
     if (ip === undefined) return
@@ -114,7 +117,7 @@ export class ConnectionQuotas {
     const ip = plainAddress(socket.remoteAddress ?? '?')
     const sameIp = this.#perIp.get(ip) ?? 0
     if (sameIp >= (this.#limits?.maxPerIpOverrides.get(ip) ?? this.#limits?.maxPerIp ?? 0)) {
-      this.#refuse(socket, 'refusing connections: max.connections.per.ip reached')
+      this.#reject(socket, 'rejecting connections: max.connections.per.ip reached')
       return
     }
     this.#second.connections++
@@ -122,7 +125,7 @@ export class ConnectionQuotas {
     this.#served.set(serve(), ip)
   }
 
-  /** Reads what the client sends meanwhile: otherwise it would not be noticed if the client gives up. */
+  /** Queues a socket. It is read while it waits, because a disconnect would otherwise go unnoticed. */
   #wait(socket: Socket, serve: () => Served): void {
     const chunks: Buffer[] = []
     const receive = (chunk: Buffer): void => {
@@ -143,13 +146,13 @@ export class ConnectionQuotas {
 
   #serveWaiting(): void {
     for (const [socket, serve] of this.#waiting) {
-      if (!this.#hasPlace()) return
+      if (!this.#hasFreeSlot()) return
       this.#waiting.delete(socket)
       if (!socket.destroyed) serve()
     }
   }
 
-  #hasPlace(): boolean {
+  #hasFreeSlot(): boolean {
     if (this.#limits === undefined || this.#served.size >= this.#limits.maxConnections) return false
     const now = this.#clock.monotonic()
     if (now - this.#second.startedAt >= 1000) this.#second = { startedAt: now, connections: 0 }
@@ -161,7 +164,7 @@ export class ConnectionQuotas {
     return false
   }
 
-  /** Returns false if no connection is idle, or others already wait for a place. */
+  /** Closes the longest-idle connection. Returns false if none is idle, or if other connections are already waiting. */
   #closeLongestIdle(): boolean {
     const [longest] = this.#waiting.size > 0 ? [] : this.#longestIdleFirst()
     if (longest?.idleSince === undefined || this.#clock.monotonic() - longest.idleSince < minIdleMs) return false
@@ -186,14 +189,14 @@ export class ConnectionQuotas {
       })
   }
 
-  #refuse(socket: Socket, reason: string): void {
+  #reject(socket: Socket, reason: string): void {
     this.#logger.warn({ remote: socket.remoteAddress, connections: this.#served.size }, reason)
     socket.on('error', () => undefined)
     socket.destroy()
   }
 }
 
-/** An IP address as text; a listener for all addresses sees IPv4 ones as ::ffff:127.0.0.1. */
+/** Strips the IPv4-mapped prefix: a listener on all addresses sees IPv4 clients as ::ffff:127.0.0.1. */
 export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '')
 }

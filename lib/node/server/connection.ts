@@ -1,10 +1,10 @@
 /**
- * A client's connection: starts requests and sends responses in the order of arrival. It stops reading while too many
- * requests are in flight, or the client does not read its responses.
+ * A client connection, which starts requests and sends responses in order of arrival. It stops reading while too many
+ * requests are in flight, or while the client is not reading its responses.
  *
- * Overlapping requests (Produce) start while others of their kind are in flight; any other request waits for all before
- * it. So clients see the effects of their earlier requests, as with Kafka, and pipelined batches still keep the disk
- * busy.
+ * Overlapping requests (Produce) may start while other overlapping requests are in flight. Any other request waits for
+ * all earlier ones. Clients therefore see the effects of their earlier requests, as in Kafka, while pipelined batches
+ * still keep the disk busy.
  */
 import { setMaxListeners } from 'node:events'
 import type { Socket } from 'node:net'
@@ -23,15 +23,15 @@ const maxRequestBytes = 16 * 1024 * 1024
 
 /** Limits of one connection. */
 export interface ConnectionLimits {
-  /** Largest frame, not counting its length prefix. */
+  /** Maximum frame size, excluding the length prefix. */
   readonly maxFrameBytes: number
-  /** Requests queued or in flight. */
+  /** Maximum number of requests that are queued or in flight. */
   readonly maxRequests: number
   /** With this many unsent bytes of responses, no further request starts. */
   readonly maxUnsentBytes: number
 }
 
-/** What a connection depends on. */
+/** Dependencies of a connection. */
 export interface ConnectionPorts {
   readonly dispatcher: RequestDispatcher
   readonly memory: RequestMemory
@@ -42,7 +42,7 @@ export interface ConnectionPorts {
   readonly closed: (connection: Connection) => void
 }
 
-/** Where a connection comes from. */
+/** The listener and initial principal of a connection. */
 export type ConnectionOrigin = Pick<ConnectionContext, 'listener' | 'principal'>
 
 /** A request in flight. Its response is sent after all earlier ones. */
@@ -60,19 +60,19 @@ export class Connection implements FrameReader {
   readonly #context: ConnectionContext
   readonly #queue: Buffer[] = []
   readonly #started: InFlight[] = []
-  /** How many requests in flight do not overlap: 0 or 1. */
+  /** The number of non-overlapping requests in flight, which is 0 or 1. */
   #exclusive = 0
   #heldBytes = 0
   #partialBytes = 0
   #corked = false
   #paused = false
-  /** No more requests are accepted; those in flight are still answered. */
+  /** True once no more requests are accepted. Requests in flight still get their responses. */
   #ending = false
   #inputEnded = false
-  /** No more responses are sent. */
+  /** True once no more responses are sent. */
   #muted = false
   #closed = false
-  /** Runs while the client must pause because of a quota. */
+  /** The timer that runs while the client is throttled. */
   #pause: Timer | undefined
   #pauseEnd: Millis = 0
   #lastActive: Millis
@@ -90,18 +90,18 @@ export class Connection implements FrameReader {
       signal: this.#aborted.signal,
       pause: (pauseMs) => this.#pauseFor(pauseMs),
     }
-    // Each request in flight and each member of a group may listen, and their number is bounded elsewhere.
+    // Every request in flight and every group member may add a listener. Their number is bounded elsewhere.
     setMaxListeners(0, this.#aborted.signal)
     socket.setNoDelay(true)
-    socket.on('data', (chunk: Buffer) => this.#contain(() => this.#received(chunk)))
-    socket.on('drain', () => this.#contain(() => this.#pump()))
+    socket.on('data', (chunk: Buffer) => this.#runGuarded(() => this.#handleData(chunk)))
+    socket.on('drain', () => this.#runGuarded(() => this.#pump()))
     socket.on('end', () => {
       // Requests already received are still processed: a producer may send with acks=0 and disconnect.
       this.#inputEnded = true
-      this.#contain(() => this.#closeIfDone())
+      this.#runGuarded(() => this.#closeIfDone())
     })
     socket.on('error', (error) => ports.logger.debug({ remote: this.#context.remote, err: error }, 'connection failed'))
-    socket.on('close', () => this.#contain(() => this.#gone()))
+    socket.on('close', () => this.#runGuarded(() => this.#handleClose()))
   }
 
   /** Bytes received of an incomplete frame. */
@@ -114,27 +114,27 @@ export class Connection implements FrameReader {
     return this.#socket.remoteAddress ?? '?'
   }
 
-  /** When it last received or sent something; undefined while a request is in flight. */
+  /** The time of the last read or write, or undefined while a request is in flight. */
   get idleSince(): Millis | undefined {
     return this.#started.length === 0 ? this.#lastActive : undefined
   }
 
-  /** Runs what an event or a timer calls for. Whatever fails there ends this connection, and no other. */
-  #contain(call: () => void): void {
+  /** Runs an event or timer callback. If it throws, only this connection is closed. */
+  #runGuarded(call: () => void): void {
     try {
       call()
     } catch (error) {
-      this.#unexpected(error)
+      this.#logUnexpected(error)
       this.#socket.destroy()
     }
   }
 
-  #unexpected(error: unknown): 'close' {
+  #logUnexpected(error: unknown): 'close' {
     this.#ports.logger.error({ remote: this.#context.remote, err: error }, 'closing connection: unexpected error')
     return 'close'
   }
 
-  /** Accepts no more requests; closes once those in flight are answered. */
+  /** Stops accepting requests, and closes the connection once the requests in flight have their responses. */
   end(): void {
     this.#ending = true
     this.#dropQueue()
@@ -146,22 +146,22 @@ export class Connection implements FrameReader {
     this.#splitter.limit(maxBytes)
   }
 
-  /** Ends the waits of long polls. */
+  /** Aborts long polls, so that they respond immediately. */
   abortWaits(): void {
     this.#aborted.abort()
   }
 
-  /** Closes at once. */
+  /** Closes the connection immediately. */
   destroy(): void {
     this.#socket.destroy()
   }
 
-  /** The node has memory for requests again. */
+  /** Called when request memory is available again. */
   resumeReading(): void {
-    this.#readOn()
+    this.#updateReading()
   }
 
-  /** Holds clients that ignore the throttle time of responses. */
+  /** Stops reading for the throttle time, which enforces the quota even if the client ignores `throttleTimeMs`. */
   #pauseFor(pauseMs: Millis): void {
     const end = this.#ports.clock.monotonic() + pauseMs
     if (end <= this.#pauseEnd || this.#closed) return
@@ -169,11 +169,11 @@ export class Connection implements FrameReader {
     this.#pause?.cancel()
     this.#pause = this.#ports.clock.after(pauseMs, () => {
       this.#pause = undefined
-      this.#contain(() => this.#pump())
+      this.#runGuarded(() => this.#pump())
     })
   }
 
-  #received(chunk: Buffer): void {
+  #handleData(chunk: Buffer): void {
     if (this.#ending || this.#closed) return
     this.#lastActive = this.#ports.clock.monotonic()
     this.#ports.memory.hold(chunk.length)
@@ -197,10 +197,10 @@ export class Connection implements FrameReader {
     this.#heldBytes += complete
     this.#partialBytes += chunk.length - complete
     this.#pump()
-    this.#readOn()
+    this.#updateReading()
   }
 
-  /** Starts the requests that may start. */
+  /** Starts queued requests as far as ordering and the limits allow. */
   #pump(): void {
     const { maxUnsentBytes } = this.#ports.limits
     while (this.#queue.length > 0 && !this.#ending && this.#socket.writableLength < maxUnsentBytes) {
@@ -211,7 +211,7 @@ export class Connection implements FrameReader {
       this.#queue.shift()
       this.#start(frame, overlaps)
     }
-    this.#readOn()
+    this.#updateReading()
   }
 
   #start(frame: Buffer, overlaps: boolean): void {
@@ -223,14 +223,14 @@ export class Connection implements FrameReader {
       const waits = this.#ports.dispatcher.waits(frame)
       if (waits) this.#ports.memory.park()
       const settle = (settled: Reply): void =>
-        this.#contain(() => {
+        this.#runGuarded(() => {
           if (waits) this.#ports.memory.begin()
-          this.#answered(started, overlaps, settled)
+          this.#complete(started, overlaps, settled)
           this.#pump()
         })
-      void reply.then(settle, (error: unknown) => settle(this.#unexpected(error)))
+      void reply.then(settle, (error: unknown) => settle(this.#logUnexpected(error)))
     } else {
-      this.#answered(started, overlaps, reply)
+      this.#complete(started, overlaps, reply)
     }
   }
 
@@ -238,11 +238,11 @@ export class Connection implements FrameReader {
     try {
       return this.#ports.dispatcher.dispatch(frame, this.#context)
     } catch (error) {
-      return this.#unexpected(error)
+      return this.#logUnexpected(error)
     }
   }
 
-  #answered(started: InFlight, overlaps: boolean, reply: Reply): void {
+  #complete(started: InFlight, overlaps: boolean, reply: Reply): void {
     started.reply = reply
     if (!overlaps) this.#exclusive--
     for (let first = this.#started[0]; first?.reply !== undefined; first = this.#started[0]) {
@@ -255,7 +255,7 @@ export class Connection implements FrameReader {
     this.#closeIfDone()
   }
 
-  /** Drops the responses after this one, as if their requests had not been received. */
+  /** Closes the connection after the earlier responses, and drops later requests as if they had never arrived. */
   #closeAfterResponses(): void {
     this.#muted = true
     this.#ending = true
@@ -264,7 +264,7 @@ export class Connection implements FrameReader {
     this.#finish()
   }
 
-  /** Responses of one turn of the event loop are sent by one system call. */
+  /** Writes a response. Responses from one iteration of the event loop are sent in one system call. */
   #send(pieces: readonly Buffer[]): void {
     if (!this.#corked) {
       this.#corked = true
@@ -283,7 +283,7 @@ export class Connection implements FrameReader {
     this.#socket.uncork()
   }
 
-  #readOn(): void {
+  #updateReading(): void {
     if (this.#closed || this.#ending) return
     const { maxRequests, maxUnsentBytes } = this.#ports.limits
     const waiting = this.#queue.length + this.#started.length
@@ -322,7 +322,7 @@ export class Connection implements FrameReader {
     this.#socket.end(() => this.#socket.destroy())
   }
 
-  #gone(): void {
+  #handleClose(): void {
     if (this.#closed) return
     this.#closed = true
     this.#muted = true

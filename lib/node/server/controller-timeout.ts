@@ -2,17 +2,17 @@
 import type { Millis } from '../../common/ids.ts'
 
 /**
- * For requests without a timeout. Long enough for a hung controller to be replaced, short enough for the error to
- * arrive before the client's own timeout.
+ * The timeout for requests that do not specify one. It is long enough for an unresponsive controller to be replaced,
+ * and short enough for the error to arrive before the client's own timeout.
  */
 export const controllerTimeoutMs: Millis = 5000
 
-/** Enough for an immediate decision, also with a timeout of 0. */
+/** Leaves enough time for an immediate decision, even if the request's timeout is 0. */
 const minTimeoutMs: Millis = 100
-/** A pending request blocks its connection, so it must not wait for ever. */
+/** A pending request blocks its connection, so it must not wait indefinitely. */
 const maxTimeoutMs: Millis = 120_000
 
-/** For requests with a timeout. */
+/** Clamps the timeout that a request specifies. */
 export function controllerTimeoutOf(timeoutMs: Millis): Millis {
   return Math.min(Math.max(timeoutMs, minTimeoutMs), maxTimeoutMs)
 }

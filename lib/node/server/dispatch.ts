@@ -1,6 +1,6 @@
 /**
- * Decodes requests, calls their handlers and encodes the responses. An invalid request gets an error response or a
- * closed connection, as with Kafka. So does one that fails unexpectedly; the log then has the reason.
+ * Decodes requests, calls their handlers and encodes the responses. As in Kafka, an invalid request results in an error
+ * response or a closed connection. The same applies to a request that fails unexpectedly, whose error is logged.
  */
 import type { Authorizer } from '../authorizer/authorizer.ts'
 import { ApiError, errorCode } from '../../common/errors.ts'
@@ -16,20 +16,20 @@ import type { ApiResponse, ApiHandler, RequestContext } from './handler.ts'
 import { messageOf } from './messages.ts'
 import type { RequestUsage, Throttling } from './throttling.ts'
 
-/** The response frame in pieces, no response, or a closed connection. */
+/** The buffers of a response frame, no response, or an instruction to close the connection. */
 export type Reply = readonly Buffer[] | 'none' | 'close'
 
 /** The context shared by all requests of a connection. */
 export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> & {
-  /** Starts no more requests for this time. */
+  /** Throttles the connection: no request starts for this time. */
   pause(pauseMs: Millis): void
 }
 
-/** What a connection does with its requests. */
+/** The part of a dispatcher that a connection uses. */
 export type RequestDispatcher = Pick<Dispatcher, 'overlaps' | 'waits' | 'dispatch'>
 
 /** Bounds the memory for clients that change their ids. */
-const maxRefused = 1000
+const maxLoggedRejections = 1000
 
 /** Dispatches the requests of a listener to their handlers. */
 export class Dispatcher {
@@ -37,8 +37,8 @@ export class Dispatcher {
   readonly #logger: Logger
   readonly #authorizer: Authorizer | undefined
   readonly #throttling: Throttling | undefined
-  /** Refused requests that have been logged. */
-  readonly #refused = new Set<string>()
+  /** Unsupported requests that have already been logged. */
+  readonly #loggedRejections = new Set<string>()
 
   /** Without `authorizer`, everything is allowed. */
   constructor(handlers: readonly ApiHandler[], logger: Logger, authorizer?: Authorizer, throttling?: Throttling) {
@@ -59,8 +59,8 @@ export class Dispatcher {
   }
 
   /**
-   * Whatever depends on the order of requests happens before it returns. Fails only if even the error response cannot
-   * be made; the connection must then close.
+   * Handles one request. All order-dependent work happens before this method returns. It throws only if even the error
+   * response cannot be built, in which case the connection must be closed.
    */
   dispatch(frame: Buffer, connection: ConnectionContext): Reply | Promise<Reply> {
     let header: RequestHeader
@@ -69,7 +69,7 @@ export class Dispatcher {
     try {
       header = readRequestHeader(frame)
       handler = this.#handlers.get(header.apiKey)
-      if (handler === undefined) return this.#refuse(header, connection, String(header.apiKey), 'none')
+      if (handler === undefined) return this.#reject(header, connection, String(header.apiKey), 'none')
       if (!inRange(handler.schema.versions, header.apiVersion))
         return this.#unsupported(handler.schema, header, connection)
       request = decodeRequest(handler.schema, header.apiVersion, header.body)
@@ -82,18 +82,18 @@ export class Dispatcher {
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
     const { principal, host, listener, remote, signal } = connection
     const authorizer = this.#authorizer
-    // A spread that other fields follow takes V8 several microseconds.
+    // The fields are listed explicitly, because a spread followed by other fields takes V8 several microseconds.
     const context = { principal, host, listener, remote, signal, apiVersion, clientId, authorizer, usage }
     const exchange: Exchange = { handler, header, request, context, connection, bytes: frame.length }
-    let answer
+    let response
     try {
-      answer = handler.handle(request, context)
+      response = handler.handle(request, context)
     } catch (error) {
       return this.#failed(exchange, error)
     }
-    if (!(answer instanceof Promise)) return this.#reply(exchange, answer)
+    if (!(response instanceof Promise)) return this.#reply(exchange, response)
     usage?.wait()
-    return answer.then(
+    return response.then(
       (settled) => this.#reply(exchange, settled),
       (error: unknown) => this.#failed(exchange, error),
     )
@@ -103,39 +103,39 @@ export class Dispatcher {
     return frame.length < 2 ? undefined : this.#handlers.get(frame.readInt16BE(0))
   }
 
-  #reply(exchange: Exchange, answer: ApiResponse<unknown>): Reply {
+  #reply(exchange: Exchange, response: ApiResponse<unknown>): Reply {
     try {
-      return this.#encode(exchange, answer)
+      return this.#encode(exchange, response)
     } catch (error) {
       return this.#failed(exchange, error)
     }
   }
 
-  #encode(exchange: Exchange, answer: ApiResponse<unknown>): Reply {
+  #encode(exchange: Exchange, response: ApiResponse<unknown>): Reply {
     return exchange.context.usage === undefined
-      ? this.#encodeResponse(exchange, answer)
-      : this.#throttled(exchange, exchange.context.usage, answer)
+      ? this.#encodeResponse(exchange, response)
+      : this.#throttled(exchange, exchange.context.usage, response)
   }
 
-  /** Pauses the connection if the client has used too much, and says so in the response. */
-  #throttled(exchange: Exchange, usage: RequestUsage, answer: ApiResponse<unknown>): Reply {
+  /** Encodes a response. If the client has exceeded a quota, throttles the connection and sets the throttle time. */
+  #throttled(exchange: Exchange, usage: RequestUsage, response: ApiResponse<unknown>): Reply {
     usage.resume()
-    const reply = this.#encodeResponse(exchange, answer)
+    const reply = this.#encodeResponse(exchange, response)
     const { schema } = exchange.handler
     if (schema === produce) usage.produced(exchange.bytes)
     if (schema === fetch && typeof reply !== 'string') usage.fetched(reply.reduce((sum, { length }) => sum + length, 0))
     const pauseMs = usage.finish()
     if (pauseMs === 0) return reply
     exchange.connection.pause(pauseMs)
-    return typeof answer === 'object' && answer !== null
-      ? this.#encodeResponse(exchange, { ...answer, throttleTimeMs: pauseMs })
+    return typeof response === 'object' && response !== null
+      ? this.#encodeResponse(exchange, { ...response, throttleTimeMs: pauseMs })
       : reply
   }
 
-  #encodeResponse(exchange: Exchange, answer: ApiResponse<unknown>): Reply {
-    if (answer === 'none' || answer === 'close') return answer
+  #encodeResponse(exchange: Exchange, response: ApiResponse<unknown>): Reply {
+    if (response === 'none' || response === 'close') return response
     const { handler, header } = exchange
-    return encodeResponse(handler.schema, header.apiVersion, header.correlationId, answer as ResponseInput<ApiSchema>)
+    return encodeResponse(handler.schema, header.apiVersion, header.correlationId, response as ResponseInput<ApiSchema>)
   }
 
   #failed(exchange: Exchange, error: unknown): Reply {
@@ -153,27 +153,30 @@ export class Dispatcher {
   #unsupported(schema: ApiSchema, header: RequestHeader, connection: ConnectionContext): Reply {
     if (header.apiKey !== apiVersions.key) {
       const { min, max } = schema.versions
-      return this.#refuse(header, connection, schema.name, `${min}-${max}`)
+      return this.#reject(header, connection, schema.name, `${min}-${max}`)
     }
     const { min, max } = apiVersions.versions
-    const answer = {
+    const response = {
       errorCode: errorCode('UNSUPPORTED_VERSION'),
       apiKeys: [{ apiKey: apiVersions.key, minVersion: min, maxVersion: max }],
     }
-    return encodeResponse(apiVersions, 0, header.correlationId, answer)
+    return encodeResponse(apiVersions, 0, header.correlationId, response)
   }
 
-  /** Closes the connection, as Kafka does, and says why, since the client sees nothing else. It may try for ever. */
-  #refuse(
+  /**
+   * Closes the connection, as Kafka does. The client sees no error, so the reason is logged, but only once, because the
+   * client may retry forever.
+   */
+  #reject(
     { apiVersion, clientId }: RequestHeader,
     { remote }: ConnectionContext,
     api: string,
     servedVersions: string,
   ): Reply {
     const request = `${api} ${apiVersion} ${clientId ?? ''}`
-    if (!this.#refused.has(request)) {
-      if (this.#refused.size >= maxRefused) this.#refused.clear()
-      this.#refused.add(request)
+    if (!this.#loggedRejections.has(request)) {
+      if (this.#loggedRejections.size >= maxLoggedRejections) this.#loggedRejections.clear()
+      this.#loggedRejections.add(request)
       this.#logger.warn(
         { clientId, remote, api, apiVersion, servedVersions },
         'closing connection: unsupported request',
@@ -197,6 +200,6 @@ interface Exchange {
   readonly request: unknown
   readonly context: RequestContext
   readonly connection: ConnectionContext
-  /** Length of the request. */
+  /** Size of the request frame. */
   readonly bytes: number
 }

@@ -40,7 +40,7 @@ export interface PartitionUpdate {
   readonly logStartOffset: Offset
 }
 
-/** How to answer a request. */
+/** The session state that determines the response to a request. */
 export type FetchContext =
   | { readonly kind: 'error'; readonly error: ErrorName }
   /** The response has every partition; `session` is the one created, if any. */
@@ -67,7 +67,7 @@ interface SessionPartition {
   logStartOffset: Offset
 }
 
-/** The partitions of one consumer, and what it knows about them. */
+/** The partitions of one consumer, and the offsets that were last sent to it. */
 export class FetchSession {
   readonly id: number
   readonly usesTopicIds: boolean
@@ -113,7 +113,9 @@ export class FetchSession {
     }
   }
 
-  /** Returns whether an incremental response must include the partition, and remembers what the client knows then. */
+  /**
+   * Records the state that the client will see, and returns whether an incremental response must include the partition.
+   */
   update(partition: RequestedPartition, update: PartitionUpdate): boolean {
     const key = keyOf(partition)
     const tracked = this.#tracked.get(key)
@@ -131,7 +133,7 @@ export class FetchSession {
   }
 }
 
-/** The sessions of a node, at most `slots`. A client whose partitions do not fit fetches without a session. */
+/** The fetch sessions of a node, at most `slots`. A client whose partitions do not fit fetches without a session. */
 export class FetchSessions {
   readonly #slots: number
   readonly #evictAfterMs: Millis
@@ -140,7 +142,10 @@ export class FetchSessions {
   readonly #sessions = new Map<number, FetchSession>()
   #partitionCount = 0
 
-  /** When all slots are taken, sessions idle for `evictAfterMs` are evicted, and older ones by larger ones. */
+  /**
+   * When the cache is full, a new session evicts one that has been idle for `evictAfterMs`, or a smaller one that is
+   * older than that.
+   */
   constructor(slots: number, evictAfterMs: Millis, random: Random, maxPartitions = defaultMaxPartitions) {
     this.#maxPartitions = maxPartitions
     this.#slots = slots
@@ -228,7 +233,7 @@ function keyOf({ topic, topicId, partition }: ForgottenPartition): string {
   return topicId === zeroUuid ? `${partition}/${topic}` : `${partition}:${topicId}`
 }
 
-/** Of a partition named twice, only the last entry counts. */
+/** Removes duplicates, keeping the last entry for each partition. */
 function withoutDuplicates(partitions: readonly RequestedPartition[]): readonly RequestedPartition[] {
   if (partitions.length < 2) return partitions
   const byKey = new Map<string, RequestedPartition>()

@@ -1,7 +1,7 @@
 /**
- * What a node remembers of the clients of groups, so that `samsa explain group` can say why one stands still: when
- * members were last heard of, how earlier ones ended, and what was refused. It watches requests from outside, costs
- * nothing but memory, and is lost with the process.
+ * Tracks the activity of group members, so that `samsa explain group` can report why a group is stuck: when each member
+ * was last seen, how former members left, and which requests were denied. It only observes requests and responses, and
+ * its state is in memory only.
  */
 import type { Resource } from '../authorizer/acl-index.ts'
 import type { AclOperation } from '../../common/acls.ts'
@@ -21,17 +21,17 @@ import type { Client, EndedMember, Fetcher, KnownActivity, MemberEnd, Refusal, S
 import { observe } from './observe.ts'
 
 interface Group {
-  /** Few, and a map would take more memory than they do. */
+  /** An array, because groups have few members and a map would use more memory. */
   readonly members: SeenMember[]
   ended: EndedMember[]
 }
 
 const maxGroups = 20_000
 const maxEnded = 16
-const maxRefusals = 200
-/** Longer requests are not kept. */
+const maxDenials = 200
+/** The fetch positions of requests with more partitions than this are not recorded. */
 const maxPositions = 100
-/** How long refusals are kept for a group without members. */
+/** How long a denial is reported. */
 const recentMs: Millis = 600_000
 
 type Watch = (request: unknown, response: unknown, context: RequestContext) => void
@@ -41,27 +41,27 @@ export class GroupActivity {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #groups = new Map<string, Group>()
-  /** By connection. */
+  /** Keyed by the abort signal of the connection. */
   readonly #fetches = new Map<AbortSignal, Fetcher>()
-  readonly #refusals = new Map<string, Refusal>()
+  readonly #denials = new Map<string, Refusal>()
   readonly #watches = new Map<number, Watch>([
     watch(joinGroup, (request, { errorCode, memberId }, context) => {
-      if (errorCode === 0) this.#saw(request.groupId, memberId, context)
+      if (errorCode === 0) this.#recordSeen(request.groupId, memberId, context)
     }),
-    watch(syncGroup, (request, { errorCode }, context) => this.#answered(request, errorCode, context)),
-    watch(heartbeat, (request, { errorCode }, context) => this.#answered(request, errorCode, context)),
+    watch(syncGroup, (request, { errorCode }, context) => this.#recordResponse(request, errorCode, context)),
+    watch(heartbeat, (request, { errorCode }, context) => this.#recordResponse(request, errorCode, context)),
     watch(offsetCommit, ({ groupId, memberId }, { topics }, context) => {
-      if (memberId !== '') this.#answered({ groupId, memberId }, topics[0]?.partitions[0]?.errorCode ?? 0, context)
+      if (memberId !== '') this.#recordResponse({ groupId, memberId }, topics[0]?.partitions[0]?.errorCode ?? 0, context)
     }),
     watch(leaveGroup, ({ groupId, memberId, members }, { errorCode }) => {
       if (errorCode !== 0) return
-      for (const each of members.length === 0 ? [{ memberId, reason: null }] : members)
-        this.#end(groupId, each.memberId, 'left', each.reason)
+      for (const leaving of members.length === 0 ? [{ memberId, reason: null }] : members)
+        this.#end(groupId, leaving.memberId, 'left', leaving.reason)
     }),
     watch(consumerGroupHeartbeat, (request, { errorCode, memberId }, context) => {
       const id = memberId ?? request.memberId
       if (request.memberEpoch < 0 && errorCode === 0) this.#end(request.groupId, id, 'left', null)
-      else this.#answered({ groupId: request.groupId, memberId: id }, errorCode, context)
+      else this.#recordResponse({ groupId: request.groupId, memberId: id }, errorCode, context)
     }),
   ])
 
@@ -70,13 +70,13 @@ export class GroupActivity {
     this.#logger = logger
   }
 
-  /** The same API, watched if members of groups use it. */
+  /** Wraps a handler with tracking if group members use its API. Other handlers are returned unchanged. */
   wrap(api: ApiHandler): ApiHandler {
     if (api.schema === fetch)
       return {
         ...api,
         handle: (request, context) => {
-          this.#fetched(request as RequestOf<typeof fetch>, context)
+          this.#recordFetch(request as RequestOf<typeof fetch>, context)
           return api.handle(request, context)
         },
       }
@@ -91,17 +91,17 @@ export class GroupActivity {
     }
   }
 
-  /** A client lacks a right. */
+  /** Records that a client was denied an operation. */
   refused(context: RequestContext, operation: AclOperation, resource: Resource): void {
     const { principal, host, clientId } = context
     const key = JSON.stringify([principal, host, clientId, operation, resource.type, resource.name])
     const atMs = this.#clock.monotonic()
-    this.#refusals.delete(key)
-    this.#refusals.set(key, { principal, host, clientId: clientId ?? '', operation, resource, atMs })
-    dropFirst(this.#refusals, maxRefusals)
+    this.#denials.delete(key)
+    this.#denials.set(key, { principal, host, clientId: clientId ?? '', operation, resource, atMs })
+    evictOldest(this.#denials, maxDenials)
   }
 
-  /** What is known of a group and its clients, and of these others. */
+  /** Returns the activity of a group's clients, and of the clients in `others`. */
   describe(groupId: string, others: readonly Client[]): KnownActivity {
     const group = this.#groups.get(groupId)
     const members = group?.members ?? []
@@ -111,27 +111,27 @@ export class GroupActivity {
     return {
       members,
       ended,
-      fetches: [...this.#fetches.values()].filter((each) => clients.has(keyOf(each))),
-      refusals: [...this.#refusals.values()].filter(
-        (each) =>
-          each.atMs > after &&
-          (clients.has(keyOf(each)) ||
-            (each.resource.type === 'group' && each.resource.name === groupId) ||
-            // Java's clients are called so by default.
-            each.clientId.startsWith(`consumer-${groupId}-`)),
+      fetches: [...this.#fetches.values()].filter((fetcher) => clients.has(keyOf(fetcher))),
+      refusals: [...this.#denials.values()].filter(
+        (denial) =>
+          denial.atMs > after &&
+          (clients.has(keyOf(denial)) ||
+            (denial.resource.type === 'group' && denial.resource.name === groupId) ||
+            // This is the default client id of Java consumers.
+            denial.clientId.startsWith(`consumer-${groupId}-`)),
       ),
     }
   }
 
-  /** Whole numbers take less memory. */
+  /** Returns the time as an integer, which takes less memory than a double. */
   #now(): Millis {
     return Math.round(this.#clock.monotonic())
   }
 
-  #fetched({ topics }: RequestOf<typeof fetch>, { signal, clientId, host }: RequestContext): void {
-    const known = this.#fetches.get(signal)
+  #recordFetch({ topics }: RequestOf<typeof fetch>, { signal, clientId, host }: RequestContext): void {
+    const fetcher = this.#fetches.get(signal)
     const atMs = this.#clock.monotonic()
-    if (known !== undefined) known.atMs = atMs
+    if (fetcher !== undefined) fetcher.atMs = atMs
     else if (!signal.aborted) {
       const isShort = topics.reduce((sum, { partitions }) => sum + partitions.length, 0) <= maxPositions
       this.#fetches.set(signal, { clientId: clientId ?? '', host, atMs, topics: isShort ? topics : [] })
@@ -139,32 +139,32 @@ export class GroupActivity {
     }
   }
 
-  #answered(request: { groupId: string; memberId: string }, code: number, context: RequestContext): void {
+  #recordResponse(request: { groupId: string; memberId: string }, code: number, context: RequestContext): void {
     const error = errorName(code)
-    if (error === 'NONE' || error === 'REBALANCE_IN_PROGRESS') this.#saw(request.groupId, request.memberId, context)
+    if (error === 'NONE' || error === 'REBALANCE_IN_PROGRESS') this.#recordSeen(request.groupId, request.memberId, context)
     else if (error === 'UNKNOWN_MEMBER_ID' || error === 'FENCED_MEMBER_EPOCH')
       this.#end(request.groupId, request.memberId, 'expired', null)
   }
 
-  #saw(groupId: string, memberId: string, { signal, clientId, host }: RequestContext): void {
+  #recordSeen(groupId: string, memberId: string, { signal, clientId, host }: RequestContext): void {
     const group: Group = this.#groups.get(groupId) ?? { members: [], ended: [] }
     const now = this.#now()
-    const at = group.members.findIndex((each) => each.memberId === memberId)
-    const known = group.members[at]
-    if (known?.signal === signal) {
-      known.seenMs = now
+    const index = group.members.findIndex((member) => member.memberId === memberId)
+    const existing = group.members[index]
+    if (existing?.signal === signal) {
+      existing.seenMs = now
       return
     }
-    if (known === undefined) {
-      // The group that was joined last is forgotten last.
+    if (existing === undefined) {
+      // Reinserting the group makes the most recently joined group the last to be evicted.
       this.#groups.delete(groupId)
       this.#groups.set(groupId, group)
-      dropFirst(this.#groups, maxGroups)
+      evictOldest(this.#groups, maxGroups)
     }
-    known?.signal.removeEventListener('abort', known.closed)
+    existing?.signal.removeEventListener('abort', existing.closed)
     const closed = (): void => this.#end(groupId, memberId, 'disconnected', null)
-    const joinedMs = known?.joinedMs ?? now
-    group.members.splice(at < 0 ? group.members.length : at, 1, {
+    const joinedMs = existing?.joinedMs ?? now
+    group.members.splice(index < 0 ? group.members.length : index, 1, {
       memberId,
       clientId: clientId ?? '',
       host,
@@ -179,7 +179,7 @@ export class GroupActivity {
 
   #end(groupId: string, memberId: string, how: MemberEnd, reason: string | null): void {
     const group = this.#groups.get(groupId)
-    const member = group?.members.find((each) => each.memberId === memberId)
+    const member = group?.members.find((candidate) => candidate.memberId === memberId)
     if (group === undefined || member === undefined) return
     group.members.splice(group.members.indexOf(member), 1)
     member.signal.removeEventListener('abort', member.closed)
@@ -193,11 +193,11 @@ function keyOf({ clientId, host }: Client): string {
   return `${clientId} ${host}`
 }
 
-function dropFirst(map: Map<unknown, unknown>, max: number): void {
+function evictOldest(map: Map<unknown, unknown>, max: number): void {
   if (map.size > max) for (const first of map.keys()) return void map.delete(first)
 }
 
-/** The types of a request and its response follow from the schema. */
+/** Creates a watch entry whose request and response types are inferred from the schema. */
 function watch<Api extends ApiSchema>(
   schema: Api,
   seen: (request: RequestOf<Api>, response: ResponseOf<Api>, context: RequestContext) => void,

@@ -1,4 +1,4 @@
-/** Shared by the APIs of groups: the caller, authorization, errors of single groups. */
+/** Functions shared by the group APIs: caller identity, authorization and per-group errors. */
 import type { AclOperation } from '../../common/acls.ts'
 import { ApiError } from '../../common/errors.ts'
 import type { Random } from '../../common/ports.ts'
@@ -7,12 +7,12 @@ import type { RequestContext } from './handler.ts'
 import { authorize } from './authorization.ts'
 import { messageOf } from './messages.ts'
 
-/** The caller for the coordinator, with a random id for a new member. */
+/** Describes the caller to the coordinator, including a random id in case it becomes a new member. */
 export function callerOf(context: RequestContext, random: Random): Caller {
   const { clientId, host, authorizer } = context
   return {
     clientId: clientId ?? '',
-    // Kafka shows addresses with a slash before them.
+    // Kafka formats client addresses with a leading slash.
     clientHost: `/${host}`,
     randomId: random.uuid(),
     ...(authorizer === undefined
@@ -21,18 +21,18 @@ export function callerOf(context: RequestContext, random: Random): Caller {
   }
 }
 
-/** Raises GROUP_AUTHORIZATION_FAILED. */
+/** Throws GROUP_AUTHORIZATION_FAILED unless the operation is allowed. */
 export function authorizeGroup(context: RequestContext, operation: AclOperation, groupId: string): void {
   if (!authorize(context, operation, { type: 'group', name: groupId }))
     throw new ApiError('GROUP_AUTHORIZATION_FAILED', messageOf('GROUP_AUTHORIZATION_FAILED'))
 }
 
-/** Raises INVALID_GROUP_ID for the empty id, which only groups that just store offsets may have. */
+/** Throws INVALID_GROUP_ID for the empty id, which is valid only for groups that just store offsets. */
 export function requireGroupId(groupId: string): void {
   if (groupId === '') throw new ApiError('INVALID_GROUP_ID', messageOf('INVALID_GROUP_ID'))
 }
 
-/** The result of `work`, or `onError` of its ApiError: an error of one group must not fail the others. */
+/** Runs `work` and maps an ApiError with `onError`, so that an error in one group does not fail the others. */
 export async function catchApiError<T>(work: () => Promise<T>, onError: (error: ApiError) => T): Promise<T> {
   try {
     return await work()
@@ -42,7 +42,7 @@ export async function catchApiError<T>(work: () => Promise<T>, onError: (error: 
   }
 }
 
-/** A copy for data that outlives the request: a view would retain the whole frame. */
+/** Copies data that outlives the request, because a view would keep the whole frame in memory. */
 export function copyOf(bytes: Buffer): Buffer {
   const copy = Buffer.allocUnsafeSlow(bytes.length)
   bytes.copy(copy)

@@ -15,15 +15,15 @@ import type { ThrottledClients } from './throttled-clients.ts'
 
 /** The client behind a request, and its connection. */
 export interface RequestContext {
-  /** `User:ANONYMOUS` without a login or certificate. */
+  /** The authenticated principal, or `User:ANONYMOUS`. */
   readonly principal: string
-  /** IP address of the client, as ACLs name it. */
+  /** The client's IP address, in the form that ACLs use. */
   readonly host: string
-  /** Undefined: everything is allowed. */
+  /** If undefined, everything is allowed. */
   readonly authorizer: Authorizer | undefined
-  /** Undefined: the client has no quotas. */
+  /** Undefined if the client has no quotas. */
   readonly usage?: RequestUsage | undefined
-  /** Name of the listener, as in `listeners`; responses give addresses of the same listener. */
+  /** The name of the listener, as in `listeners`. Responses advertise the addresses of the same listener. */
   readonly listener: string
   readonly clientId: string | null
   readonly apiVersion: number
@@ -47,7 +47,7 @@ export interface Services {
   readonly quorum: Quorum
   readonly broker: Broker
   readonly fetchSessions: FetchSessions
-  /** What this node remembers of a group and these clients. */
+  /** Returns the tracked activity of a group and of the given clients. */
   readonly groupActivity: { describe(groupId: string, others: readonly Client[]): KnownActivity }
   readonly throttledClients: Pick<ThrottledClients, 'current'>
   readonly clock: Clock
@@ -56,11 +56,16 @@ export interface Services {
   /** Path of the data directory, as DescribeLogDirs shows it. */
   readonly dataDir: string
   diskSpace(): Promise<DiskSpace>
-  /** Resolves once the metadata reflects recently lost brokers, or after a short timeout; undefined without any. */
+  /**
+   * Resolves once the metadata reflects recently lost brokers, or after a short timeout. Returns undefined if there are
+   * none.
+   */
   lostBrokersSettled?(): Promise<void> | undefined
-  /** Recently fenced brokers that seem to hang; clients should keep them in their metadata for now. */
+  /**
+   * Returns recently fenced brokers that seem to be unresponsive. Clients should keep them in their metadata for now.
+   */
   hungBrokers?(): ReadonlySet<NodeId>
-  /** Undefined unless chaos.enabled. */
+  /** Undefined unless `chaos.enabled` is true. */
   readonly faults?: FaultControl | undefined
 }
 
@@ -69,7 +74,7 @@ export interface FaultControl {
   /** The active faults. */
   readonly faults: readonly Fault[]
   inject(faults: readonly Fault[]): void
-  /** Removes all faults, or those of the links with these nodes. */
+  /** Removes all faults, or only the faults on the links to the given nodes. */
   heal(peers: readonly NodeId[] | 'all'): void
 }
 
@@ -79,7 +84,7 @@ export interface FaultControl {
  */
 export type ApiResponse<Response> = Response | 'none' | 'close'
 
-/** A handler without its types, as the dispatcher holds it. */
+/** A type-erased handler, as the dispatcher stores it. */
 export interface ApiHandler {
   readonly schema: ApiSchema
   /**
@@ -87,10 +92,13 @@ export interface ApiHandler {
    * wait for those before them, so that clients see the effects of their earlier requests, as with Kafka.
    */
   readonly overlaps: boolean
-  /** Whether the response may wait for other clients, as in a long poll: the request's memory may be held for long. */
+  /**
+   * Whether the response may wait for other clients, as in a long poll, and so hold the request's memory for a long
+   * time.
+   */
   readonly waits: boolean
   handle(request: unknown, context: RequestContext): ApiResponse<unknown> | Promise<ApiResponse<unknown>>
-  /** The response that reports `error` for everything the request names. */
+  /** Builds a response that reports `error` for every item in the request. */
   errorResponse(request: unknown, error: ErrorName, message: string, context: RequestContext): unknown
 }
 
@@ -111,7 +119,10 @@ export interface ApiDefinition<Request extends Fields, Response extends Fields> 
   ): Encodable<Response>
 }
 
-/** Drops the types: they are checked where the handler is defined, and requests come from its schema's codec. */
+/**
+ * Erases a handler's types. This is safe because they are checked at the definition, and requests are decoded with its
+ * schema.
+ */
 export function defineApi<Request extends Fields, Response extends Fields>(
   definition: ApiDefinition<Request, Response>,
 ): ApiHandler {

@@ -1,31 +1,31 @@
-/** What a node remembers of a group; group-activity.ts collects it. */
+/** Types for the group activity that group-activity.ts tracks. */
 import type { Resource } from '../authorizer/acl-index.ts'
 import type { AclOperation } from '../../common/acls.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import type { fetch } from '../../protocol/schemas/01-fetch.ts'
 
-/** A client, as members of groups are known. */
+/** Identifies the client behind a group member. */
 export interface Client {
   readonly clientId: string
   readonly host: string
 }
 
-/** A member that was heard of. */
+/** A member from which this node has received requests. */
 export interface SeenMember extends Client {
   readonly memberId: string
   readonly joinedMs: Millis
   seenMs: Millis
   /** Aborted when the connection closes. */
   readonly signal: AbortSignal
-  /** Listens to it. */
+  /** The abort listener that is registered on `signal`. */
   readonly closed: () => void
 }
 
 /** How a member ended: it left, its connection closed, or the coordinator removed it while it was connected. */
 export type MemberEnd = 'left' | 'disconnected' | 'expired'
 
-/** A member that is gone. */
+/** A former member. */
 export interface EndedMember extends Client {
   readonly memberId: string
   readonly joinedMs: Millis
@@ -34,14 +34,14 @@ export interface EndedMember extends Client {
   readonly reason: string | null
 }
 
-/** A connection that fetches. */
+/** A connection that has sent Fetch requests. */
 export interface Fetcher extends Client {
   atMs: Millis
   /** Topics of the session's first request. */
   readonly topics: RequestOf<typeof fetch>['topics']
 }
 
-/** A right that a client lacked. */
+/** An operation that a client was denied. */
 export interface Refusal extends Client {
   readonly principal: string
   readonly operation: AclOperation
@@ -49,7 +49,7 @@ export interface Refusal extends Client {
   atMs: Millis
 }
 
-/** A group's activity, times by the monotonic clock. */
+/** The tracked activity of a group. Times are from the monotonic clock. */
 export interface KnownActivity {
   readonly members: readonly SeenMember[]
   readonly ended: readonly EndedMember[]

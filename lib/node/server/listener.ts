@@ -24,16 +24,16 @@ export interface ListenerOptions {
   /** 0 for any free port. */
   readonly port: number
   readonly limits: ConnectionLimits
-  /** Negative for no limit. */
+  /** The idle timeout; a negative value disables it. */
   readonly maxIdleMs: Millis
   readonly backlog: number
-  /** Undefined: without TLS. */
+  /** Undefined if the listener does not use TLS. */
   readonly tls?: TlsOptions | undefined
-  /** Whether clients have to log in with SASL. */
+  /** Whether clients must authenticate with SASL. */
   readonly hasLogin?: boolean
 }
 
-/** What a listener depends on. */
+/** Dependencies of a listener. */
 export interface ListenerPorts {
   /** Shared by all listeners of a node, as is `quotas`. */
   readonly memory: RequestMemory
@@ -50,8 +50,8 @@ export class Listener {
   #connectionPorts: ConnectionPorts | undefined
   readonly #server: Server
   readonly #tls: TlsAcceptor | undefined
-  #login: LoginOptions | undefined
-  /** Connections that wait for `serve`, or for a place. */
+  #sasl: LoginOptions | undefined
+  /** Sockets that are waiting for `serve` or for a connection slot. */
   readonly #waiting = new Set<Socket>()
   readonly #connections = new Set<Connection>()
   #sweep: Timer | undefined
@@ -62,7 +62,7 @@ export class Listener {
     this.#ports = ports
     // Clients that close their sending side still get their responses.
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
-      this.#contain(socket, () => this.#accept(socket)),
+      this.#runGuarded(socket, () => this.#accept(socket)),
     )
     this.#tls = options.tls && new TlsAcceptor({ ...options.tls, hasLogin: options.hasLogin === true }, ports)
   }
@@ -87,10 +87,10 @@ export class Listener {
     })
   }
 
-  /** Must be called before the quotas admit connections. `login` is needed if clients have to log in. */
-  serve(dispatcher: Dispatcher, login?: LoginOptions): void {
-    assert(this.#options.hasLogin !== true || login !== undefined, 'a listener without its login would let all in')
-    this.#login = login
+  /** Must be called before the quotas admit connections. `sasl` is required if clients must authenticate. */
+  serve(dispatcher: Dispatcher, sasl?: LoginOptions): void {
+    assert(this.#options.hasLogin !== true || sasl !== undefined, 'a SASL listener needs SASL options, or it would admit every client')
+    this.#sasl = sasl
     this.#connectionPorts = {
       ...this.#ports,
       dispatcher,
@@ -109,7 +109,9 @@ export class Listener {
     for (const connection of [...this.#connections]) connection.destroy()
   }
 
-  /** Accepts no more requests, and closes connections once theirs are answered, at the latest after `graceMs`. */
+  /**
+   * Stops accepting requests, and closes each connection once its responses are sent, or after `graceMs` at the latest.
+   */
   async stop(graceMs: Millis): Promise<void> {
     this.#sweep?.cancel()
     this.#server.close()
@@ -130,8 +132,8 @@ export class Listener {
     })
   }
 
-  /** Whatever fails while a connection begins ends that connection only. */
-  #contain(socket: Socket, call: () => void): void {
+  /** Runs a step of the connection setup. If it throws, only that connection is closed. */
+  #runGuarded(socket: Socket, call: () => void): void {
     try {
       call()
     } catch (error) {
@@ -150,32 +152,32 @@ export class Listener {
   }
 
   #secure(socket: Socket, tls: TlsAcceptor): Served {
-    const place = new SecuredPlace(socket, this.#ports.clock.monotonic())
-    socket.once('close', () => this.#ports.quotas.closed(place))
+    const slot = new SecuredPlace(socket, this.#ports.clock.monotonic())
+    socket.once('close', () => this.#ports.quotas.closed(slot))
     tls.accept(socket, (secured, principal) =>
-      this.#contain(socket, () => {
+      this.#runGuarded(socket, () => {
         if (this.#options.hasLogin !== true) this.#ports.pendingLogins.done(socket)
-        place.connection = this.#connect(secured, socket, principal)
+        slot.connection = this.#connect(secured, socket, principal)
       }),
     )
-    return place
+    return slot
   }
 
-  /** `accepted` is the socket below TLS, or the same one. */
+  /** Creates the connection. `accepted` is the TCP socket underneath TLS, or `socket` itself without TLS. */
   #connect(socket: Socket, accepted: Socket, principal: string): Connection {
     const ports = this.#connectionPorts
     assert(ports !== undefined, 'connections are admitted after serve()')
     this.#waiting.delete(accepted)
     const origin = { listener: this.#options.name, principal }
     const connection =
-      this.#login === undefined
+      this.#sasl === undefined
         ? new Connection(socket, origin, ports)
-        : this.#connectWithLogin(socket, accepted, this.#login, ports)
+        : this.#connectWithSasl(socket, accepted, this.#sasl, ports)
     this.#connections.add(connection)
     return connection
   }
 
-  #connectWithLogin(socket: Socket, accepted: Socket, options: LoginOptions, ports: ConnectionPorts): Connection {
+  #connectWithSasl(socket: Socket, accepted: Socket, options: LoginOptions, ports: ConnectionPorts): Connection {
     const { limits } = ports
     const dispatcher = new Login(options, ports.dispatcher, {
       succeeded: () => {
@@ -199,7 +201,7 @@ export class Listener {
     if (this.#connections.size === 0) this.#onEmpty?.()
   }
 
-  /** One timer for all connections, a few times per idle limit. */
+  /** Schedules the idle check. One timer serves all connections, and fires a few times per idle timeout. */
   #scheduleSweep(): void {
     const { maxIdleMs } = this.#options
     this.#sweep = this.#ports.clock.after(Math.min(Math.max(maxIdleMs / 4, 10), 10_000), () => {

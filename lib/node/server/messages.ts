@@ -1,4 +1,4 @@
-/** Messages of errors that need no details. */
+/** Default messages for errors that need no details. */
 import type { ErrorName } from '../../common/errors.ts'
 
 const messages: Readonly<Partial<Record<ErrorName, string>>> = {

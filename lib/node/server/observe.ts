@@ -1,35 +1,35 @@
-/** Counts and logs requests without touching them: whatever fails here is a line in the log, and changes no answer. */
+/** Observes requests for metrics and logging. An error in an observer is logged, and never changes the response. */
 import type { Logger } from '../../common/ports.ts'
 
-/** Learns what a request came to. */
+/** Receives the outcome of a request. */
 export interface Observer<T> {
-  answered(answer: T): void
+  answered(response: T): void
   failed(error: unknown): void
 }
 
-/** Runs `handle` and returns its answer. `observer` learns it before any caller that awaits it. */
+/** Runs `handle` and returns its result. `observer` is notified before any caller that awaits the result. */
 export function observe<A>(handle: () => A, observer: Observer<Awaited<A>>, logger: Logger): A {
-  const tell = (call: () => void): void => {
+  const notify = (call: () => void): void => {
     try {
       call()
     } catch (error) {
       logger.error({ err: error }, 'could not count or log a request')
     }
   }
-  let answer: A
+  let response: A
   try {
-    answer = handle()
+    response = handle()
   } catch (error) {
-    tell(() => observer.failed(error))
+    notify(() => observer.failed(error))
     throw error
   }
-  if (answer instanceof Promise) {
-    void answer.then(
-      (settled: Awaited<A>) => tell(() => observer.answered(settled)),
-      (error: unknown) => tell(() => observer.failed(error)),
+  if (response instanceof Promise) {
+    void response.then(
+      (settled: Awaited<A>) => notify(() => observer.answered(settled)),
+      (error: unknown) => notify(() => observer.failed(error)),
     )
   } else {
-    tell(() => observer.answered(answer as Awaited<A>))
+    notify(() => observer.answered(response as Awaited<A>))
   }
-  return answer
+  return response
 }

@@ -1,6 +1,7 @@
 /**
- * Unauthenticated connections: in their TLS handshake, or before the end of their login. Each has little time. Above
- * the limit, the address with the most of them loses its oldest one, so that a crowd does not keep others out.
+ * Tracks connections that have not completed their TLS handshake or SASL authentication, and closes them after a
+ * timeout. Above the limit, the address with the most such connections loses its oldest one, so that a flood from one
+ * address does not lock out other clients.
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../common/ids.ts'
@@ -8,12 +9,12 @@ import { LogLimit } from '../../common/log-limit.ts'
 import type { Clock, Logger, Timer } from '../../common/ports.ts'
 import { SocketsByAddress } from '../tls/sockets-by-address.ts'
 
-/** Shared by all listeners of a node. */
+/** The unauthenticated connections of all listeners of a node. */
 export class PendingLogins {
   readonly #timeoutMs: Millis
   readonly #clock: Clock
   readonly #logger: Logger
-  /** In the order of arrival, with the time of it. */
+  /** The sockets and their arrival times, in order of arrival. */
   readonly #pending = new Map<Socket, Millis>()
   readonly #byAddress = new SocketsByAddress()
   #sweep: Timer | undefined
@@ -27,27 +28,27 @@ export class PendingLogins {
     this.#logger = logger
   }
 
-  /** The number of such connections. */
+  /** The number of unauthenticated connections. */
   get count(): number {
     return this.#pending.size
   }
 
-  /** Sets how many there may be. */
+  /** Sets the maximum number of unauthenticated connections. */
   set limit(limit: number) {
     this.#maxPending = limit
   }
 
-  /** Adds a connection. */
+  /** Starts tracking a new connection, and evicts another one if the limit is reached. */
   add(socket: Socket): void {
     const oldest = this.#pending.size >= this.#maxPending ? this.#byAddress.oldestOfMost() : undefined
-    if (oldest !== undefined) this.#close(oldest, 'too many connections without a login: closing the oldest')
+    if (oldest !== undefined) this.#close(oldest, 'too many unauthenticated connections: closing the oldest')
     this.#pending.set(socket, this.#clock.monotonic())
     this.#byAddress.add(socket)
     socket.once('close', () => this.#pending.delete(socket))
     this.#schedule()
   }
 
-  /** The connection has proved who it is. */
+  /** Stops tracking a connection, for example because it has authenticated. */
   done(socket: Socket): void {
     this.#pending.delete(socket)
     this.#byAddress.delete(socket)
@@ -61,7 +62,7 @@ export class PendingLogins {
       const latest = this.#clock.monotonic() - this.#timeoutMs
       for (const [socket, since] of this.#pending) {
         if (since > latest) break
-        this.#close(socket, 'closing connections: no login in time')
+        this.#close(socket, 'closing connections: authentication timed out')
       }
       this.#schedule()
     })

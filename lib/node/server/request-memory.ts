@@ -1,7 +1,7 @@
 /**
- * Limits the memory of all requests that a node has received and not answered yet. Connections stop reading at the
- * limit. If no request is being processed, so that none would release memory soon, one connection may exceed the limit
- * to complete its current frame (as KIP-72 lets one request through).
+ * Limits the memory of all requests that a node has received but not yet responded to. Connections stop reading at the
+ * limit. If no request is being processed, no memory would be released soon, so one connection may exceed the limit to
+ * complete its current frame (as in KIP-72).
  */
 
 /** A connection that reads frames. */
@@ -15,7 +15,7 @@ export interface FrameReader {
 export class RequestMemory {
   readonly #limit: number
   #held = 0
-  /** Complete requests without a response, except parked ones. */
+  /** The number of complete requests without a response, excluding parked ones. */
   #processing = 0
   readonly #blocked = new Set<FrameReader>()
   #exempt: FrameReader | undefined
@@ -34,18 +34,22 @@ export class RequestMemory {
     this.#held += bytes
   }
 
-  /** A frame is complete, or no longer parked; it is processed until `finish`. */
+  /**
+   * Marks a request as being processed, until `finish`. Called when its frame is complete or it is no longer parked.
+   */
   begin(): void {
     this.#processing++
   }
 
-  /** A request waits for other clients, until `begin`. Its bytes stay counted, but are not expected to be released. */
+  /**
+   * Parks a request that waits for other clients, until `begin`. Its bytes still count, but will not be released soon.
+   */
   park(): void {
     this.#processing--
     this.#resumeReaders()
   }
 
-  /** A request is answered: releases its bytes. */
+  /** Releases the bytes of a completed request. */
   finish(bytes: number): void {
     this.#processing--
     this.#held -= bytes
@@ -60,7 +64,7 @@ export class RequestMemory {
     return !this.#blocked.has(reader)
   }
 
-  /** A connection is closed: releases the `bytes` of its incomplete frame. */
+  /** Releases the `bytes` of a closed connection's incomplete frame. */
   forget(reader: FrameReader, bytes: number): void {
     this.#held -= bytes
     this.#blocked.delete(reader)

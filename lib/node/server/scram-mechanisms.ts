@@ -1,4 +1,4 @@
-/** SCRAM in the protocol, and the keys that a server stores instead of a password. */
+/** The protocol codes of SCRAM mechanisms, and the keys that a server stores instead of a password. */
 import type { ScramMechanism } from '../metadata/security-records.ts'
 import { scramKeys } from '../../protocol/scram.ts'
 
@@ -8,7 +8,7 @@ export const scramMechanisms: readonly (ScramMechanism | undefined)[] = [undefin
 /** Limits of iterations, as in Kafka. */
 export const scramIterations = { min: 4096, max: 16384 } as const
 
-/** The keys of a salted password as metadata stores them, in base64. */
+/** Derives the keys that the metadata log stores, in base64, from a salted password. */
 export function storedKeys(
   mechanism: ScramMechanism,
   saltedPassword: Uint8Array,

@@ -1,9 +1,9 @@
-/** The place of a TLS connection among those that a node may have: first its handshake, then the connection. */
+/** A TLS connection's slot in `max.connections`. */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../common/ids.ts'
 import type { Served } from './connection-quotas.ts'
 
-/** Counts once, from the handshake on. */
+/** Holds one slot from the start of the handshake until the connection closes. */
 export class SecuredPlace implements Served {
   readonly #socket: Socket
   readonly #startedAt: Millis

@@ -1,48 +1,48 @@
-/** Which clients this node has held back because of a quota, and for how long. */
+/** Tracks which clients this node has throttled, and for how long. */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
 import type { QuotaKey } from '../quotas/rules.ts'
 
-/** Bounds the memory for clients that change their ids: the one whose last pause is the oldest is forgotten. */
+/** Bounds the memory for clients that change their ids. The least recently throttled client is evicted. */
 const maxClients = 1000
-/** A client that needs no pause for this long keeps its quota again. */
-const calmMs: Millis = 10_000
+/** A client that has not been throttled for this long is considered to be within its quota again. */
+const recoveryMs: Millis = 10_000
 
-/** A client and the quota that holds it back. */
+/** A client and the quota that throttles it. */
 export interface ThrottledClient {
   readonly user: string
   readonly clientId: string
   readonly quota: QuotaKey
-  /** How long any of its connections had to pause, to the end of the last pause. */
+  /** Total time for which any of its connections was throttled, up to the end of the latest throttle period. */
   readonly pausedMs: Millis
-  /** Monotonic: when it began to need pauses, and when the last one ends. */
+  /** Monotonic times at which the throttling started and at which the latest throttle period ends. */
   readonly sinceMs: Millis
   readonly untilMs: Millis
 }
 
-/** Only those that had to pause. */
+/** The clients that have been throttled. */
 export class ThrottledClients {
   readonly #clock: Clock
-  /** The last one to pause is the last. */
+  /** Ordered from least to most recently throttled. */
   readonly #clients = new Map<string, ThrottledClient>()
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** All that are remembered, with their pauses up to now. */
+  /** Returns all tracked clients, with their throttle time up to now. */
   all(): readonly ThrottledClient[] {
     const now = this.#clock.monotonic()
-    return Array.from(this.#clients.values(), (each) => ({
-      ...each,
-      pausedMs: each.pausedMs - Math.max(0, each.untilMs - now),
+    return Array.from(this.#clients.values(), (client) => ({
+      ...client,
+      pausedMs: client.pausedMs - Math.max(0, client.untilMs - now),
     }))
   }
 
-  /** Those that are held back now. */
+  /** Returns the clients that are currently being throttled. */
   current(): readonly ThrottledClient[] {
     const now = this.#clock.monotonic()
-    return [...this.#clients.values()].filter(({ untilMs }) => untilMs + calmMs > now)
+    return [...this.#clients.values()].filter(({ untilMs }) => untilMs + recoveryMs > now)
   }
 
   record({ user, clientId }: Pick<ThrottledClient, 'user' | 'clientId'>, quota: QuotaKey, pauseMs: Millis): void {
@@ -55,7 +55,7 @@ export class ThrottledClients {
       this.#clients.delete(oldest)
     }
     const untilMs = Math.max(before?.untilMs ?? 0, now + pauseMs)
-    const isNew = before === undefined || before.untilMs + calmMs <= now
+    const isNew = before === undefined || before.untilMs + recoveryMs <= now
     this.#clients.set(key, {
       user,
       clientId,

@@ -1,9 +1,9 @@
 /**
- * Measures what clients use of their quotas on this node, and for how long a client that uses too much must pause. As
- * with Kafka, the response says so, and the connection is not read meanwhile (KIP-219).
+ * Measures the quota usage of clients on this node, and computes their throttle times. As in Kafka, the response
+ * includes the throttle time, and the connection is not read during that time (KIP-219).
  *
- * One difference: Kafka reads the records of a throttled fetch and returns none of them. Here, a client that has used
- * up its quota gets one batch, and then pauses.
+ * Kafka reads the records of a throttled fetch but returns none of them. In Samsa, a client that has used up its quota
+ * gets one batch and is then throttled.
  */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
@@ -15,16 +15,16 @@ import type { ThrottledClients } from './throttled-clients.ts'
 /** Bounds the memory for clients that change their ids. */
 const maxClients = 1000
 
-/** Counts changes for a client's quota, where those of all nodes come together. */
+/** Records mutations against a client's quota on the active controller, which sees the mutations from all nodes. */
 export type CountChanges = (changes: ChangeCount) => Promise<CountedChanges>
 
-/** A quota and its use. */
+/** A quota and its usage. */
 interface Meter<Usage extends QuotaUsage = QuotaUsage> {
   readonly limit: number
   readonly usage: Usage
 }
 
-/** The quotas of one client; undefined where there is none. */
+/** The meters of one client. A meter is undefined if the client has no such quota. */
 interface ClientMeters {
   readonly user: string
   readonly clientId: string
@@ -43,7 +43,7 @@ export class Throttling {
   readonly #clock: Clock
   readonly #throttled: ThrottledClients
   #quotas: QuotaMap = new Map()
-  /** By user and client id. Clients without a quota have no meters. */
+  /** Keyed by user and client id. The value is undefined for clients without quotas. */
   readonly #clients = new Map<string, ClientMeters | undefined>()
   readonly #meters = new Map<string, Meter>()
   #sweepAt = maxClients
@@ -55,7 +55,7 @@ export class Throttling {
     this.#clock = clock
   }
 
-  /** Sets the quotas; what clients have used still counts. */
+  /** Replaces the quotas, keeping the usage recorded so far. */
   apply(quotas: QuotaMap): void {
     if (quotas === this.#quotas) return
     this.#quotas = quotas
@@ -63,7 +63,7 @@ export class Throttling {
     this.#clients.clear()
   }
 
-  /** Starts to measure a request; undefined if its client has no quotas. */
+  /** Starts measuring a request. Returns undefined if its client has no quotas. */
   begin(principal: string, clientId: string): RequestUsage | undefined {
     const client = JSON.stringify([principal, clientId])
     let meters = this.#clients.get(client)
@@ -77,7 +77,10 @@ export class Throttling {
       : new RequestUsage(meters, this.#countChanges, this.#windows.sizeMs, this.#clock, this.#throttled)
   }
 
-  /** Counts a new connection. Above 0: it must be closed after this time, and does not count. */
+  /**
+   * Records a new connection and returns its throttle time. A throttled connection is not counted, and must be closed
+   * after that time.
+   */
   connectionPauseMs(ip: string): Millis {
     if (!this.isActive) return 0
     const quota = ipQuota(this.#quotas, ip)
@@ -100,16 +103,16 @@ export class Throttling {
       time: meter('request_percentage', windowed),
       changes: clientQuota(this.#quotas, 'controller_mutation_rate', user, clientId),
     }
-    return Object.values(quotas).every((each) => each === undefined) ? undefined : { user, clientId, ...quotas }
+    return Object.values(quotas).every((quota) => quota === undefined) ? undefined : { user, clientId, ...quotas }
   }
 
-  /** All that share a quota get the same usage. */
+  /** Returns the meter of a quota. All clients that share the quota get the same usage. */
   #meter<Usage extends QuotaUsage>(key: QuotaKey, { limit, scope }: AppliedQuota, create: () => Usage): Meter<Usage> {
     const id = `${key} ${scope}`
-    const known = this.#meters.get(id) as Meter<Usage> | undefined
-    if (known?.limit === limit) return known
+    const existing = this.#meters.get(id) as Meter<Usage> | undefined
+    if (existing?.limit === limit) return existing
     if (this.#meters.size >= this.#sweepAt) this.#sweep()
-    const meter = { limit, usage: known?.usage ?? create() }
+    const meter = { limit, usage: existing?.usage ?? create() }
     this.#meters.set(id, meter)
     return meter
   }
@@ -118,23 +121,23 @@ export class Throttling {
     const now = this.#clock.monotonic()
     for (const [id, { limit, usage }] of this.#meters) if (usage.isUnused(now, limit)) this.#meters.delete(id)
     this.#sweepAt = Math.max(maxClients, 2 * this.#meters.size)
-    // They may hold meters that were just forgotten.
+    // Cached clients may refer to meters that were just removed.
     this.#clients.clear()
   }
 }
 
-/** What one request uses. */
+/** The quota usage of one request. */
 export class RequestUsage {
   readonly #meters: ClientMeters
   readonly #countChanges: CountChanges
   readonly #maxTimePauseMs: Millis
   readonly #clock: Clock
   readonly #throttled: ThrottledClients
-  /** When the node began to work on it; undefined while it waits. */
+  /** When the node started or resumed processing the request; undefined while the request waits. */
   #sinceMs: Millis | undefined
   #workMs: Millis = 0
   #pauseMs: Millis = 0
-  /** The one that demands the longest pause. */
+  /** The quota that requires the longest throttle time. */
   #quota: QuotaKey = 'request_percentage'
 
   constructor(
@@ -152,19 +155,19 @@ export class RequestUsage {
     this.#sinceMs = clock.monotonic()
   }
 
-  /** How much a fetch may return. */
+  /** The maximum number of bytes that a fetch may return. */
   get fetchBytes(): number {
     const { fetch } = this.#meters
     return fetch === undefined ? Infinity : Math.floor(fetch.usage.left(this.#clock.monotonic(), fetch.limit))
   }
 
-  /** The request waits for something else than the node's thread. */
+  /** Stops counting processing time while the request waits for something other than the node's thread. */
   wait(): void {
     if (this.#sinceMs !== undefined) this.#workMs += this.#clock.monotonic() - this.#sinceMs
     this.#sinceMs = undefined
   }
 
-  /** The node works on it again. */
+  /** Resumes counting processing time. */
   resume(): void {
     this.#sinceMs ??= this.#clock.monotonic()
   }
@@ -178,41 +181,41 @@ export class RequestUsage {
   }
 
   /**
-   * Counts partitions that the controller creates or deletes, by change. Resolves with which changes the quota allows;
-   * clients that do not know the error for it only have to pause. Throws ApiError.
+   * Records the partitions that each change creates or deletes, and resolves with whether the quota allows each change.
+   * Clients that do not know the quota error are only throttled. Rejects with ApiError.
    */
   async change(partitions: readonly number[], knowsError: boolean): Promise<readonly boolean[]> {
     const { changes } = this.#meters
     if (changes === undefined || partitions.length === 0) return partitions.map(() => true)
     const { accepted, pauseMs } = await this.#countChanges({ ...changes, partitions, refuses: knowsError })
-    this.#demand('controller_mutation_rate', pauseMs)
+    this.#raiseThrottleTime('controller_mutation_rate', pauseMs)
     return accepted
   }
 
-  /** How long the client must pause, in whole milliseconds. */
+  /** Finishes the measurement and returns the throttle time, in whole milliseconds. */
   finish(): Millis {
     this.wait()
     const { time } = this.#meters
-    // In percent of a second.
+    // Dividing by 10 converts milliseconds to a percentage of one second.
     const timeMs = time === undefined ? 0 : record(time, this.#workMs / 10, this.#clock)
-    this.#demand('request_percentage', Math.min(timeMs, this.#maxTimePauseMs))
+    this.#raiseThrottleTime('request_percentage', Math.min(timeMs, this.#maxTimePauseMs))
     const pauseMs = Math.min(Math.round(this.#pauseMs), 0x7fffffff)
     if (pauseMs > 0) this.#throttled.record(this.#meters, this.#quota, pauseMs)
     return pauseMs
   }
 
   #record(quota: QuotaKey, meter: Meter | undefined, amount: number): void {
-    if (meter !== undefined) this.#demand(quota, record(meter, amount, this.#clock))
+    if (meter !== undefined) this.#raiseThrottleTime(quota, record(meter, amount, this.#clock))
   }
 
-  #demand(quota: QuotaKey, pauseMs: Millis): void {
+  #raiseThrottleTime(quota: QuotaKey, pauseMs: Millis): void {
     if (pauseMs <= this.#pauseMs) return
     this.#pauseMs = pauseMs
     this.#quota = quota
   }
 }
 
-/** Returns how long to pause. */
+/** Records usage and returns the resulting throttle time. */
 function record({ limit, usage }: Meter, amount: number, clock: Clock): Millis {
   const now = clock.monotonic()
   usage.record(amount, now, limit)

@@ -18,8 +18,8 @@ export type Resolved<T> =
   { readonly found: T; readonly error: 'NONE' } | { readonly found: undefined; readonly error: ErrorName }
 
 /**
- * Finds a topic and authorizes `operation` on it. `byId`: the request's version has topic ids. Names that the principal
- * may not use get the same error whether the topic exists or not.
+ * Finds a topic and authorizes `operation` on it. `byId` is true if the request identifies topics by id. An
+ * unauthorized name gets the same error whether or not the topic exists.
  */
 export function findTopic(
   image: MetadataImage,
@@ -50,7 +50,7 @@ export function findPartition(topic: Resolved<TopicImage>, index: number): Resol
     : { found: partition, error: 'NONE' }
 }
 
-/** Unfenced brokers, and those in `besides`, that have this listener; by ascending id. */
+/** Returns the brokers that have this listener and are either unfenced or in `besides`, sorted by id. */
 export function liveBrokers(
   image: MetadataImage,
   listener: string,
@@ -77,8 +77,8 @@ export function isOffline(image: MetadataImage, brokerId: number): boolean {
 }
 
 /**
- * The leader to name in Produce and Fetch responses where a new one explains the error (KIP-951). It is added to
- * `leaders`, whose endpoints the response has, too.
+ * Returns the current leader for a Produce or Fetch response if a leader change explains the error (KIP-951). Also adds
+ * it to `leaders`, whose endpoints the response includes.
  */
 export function currentLeader(
   image: MetadataImage,
@@ -87,10 +87,10 @@ export function currentLeader(
   leaders: Set<NodeId>,
 ): { readonly leaderId: NodeId; readonly leaderEpoch: LeaderEpoch } | undefined {
   if (error !== 'NOT_LEADER_OR_FOLLOWER' && error !== 'FENCED_LEADER_EPOCH') return undefined
-  const found = image.topicsById.get(topicId)?.partitions[partition]
-  if (found === undefined) return undefined
-  leaders.add(found.leader)
-  return { leaderId: found.leader, leaderEpoch: found.leaderEpoch }
+  const partitionImage = image.topicsById.get(topicId)?.partitions[partition]
+  if (partitionImage === undefined) return undefined
+  leaders.add(partitionImage.leader)
+  return { leaderId: partitionImage.leader, leaderEpoch: partitionImage.leaderEpoch }
 }
 
 /** Endpoints of new leaders for Produce and Fetch responses (KIP-951), without brokers that lack the listener. */
@@ -99,20 +99,21 @@ export function nodeEndpoints(
   nodeIds: Iterable<number>,
   listener: string,
 ): { readonly nodeId: number; readonly host: string; readonly port: number; readonly rack: string | null }[] {
-  const known = []
+  const endpoints = []
   for (const nodeId of nodeIds) {
     const broker = image.brokers.get(nodeId)
     const endpoint = broker === undefined ? undefined : endpointOf(broker, listener)
     if (endpoint !== undefined)
-      known.push({ nodeId, host: endpoint.host, port: endpoint.port, rack: broker?.rack ?? null })
+      endpoints.push({ nodeId, host: endpoint.host, port: endpoint.port, rack: broker?.rack ?? null })
   }
-  return known
+  return endpoints
 }
 
 /**
- * The controller in responses to clients: this node, since every node forwards requests to the active controller.
- * Clients that knew the active controller would still use it after its death until they refresh their metadata, which
- * librdkafka delays. If this node is fenced, the first unfenced broker, or -1. Kafka returns a random broker.
+ * Returns the controller id that is reported to clients. This is the node itself, because every node forwards requests
+ * to the active controller. If clients knew the real controller, they would keep using it after a crash until their
+ * next metadata refresh, which librdkafka delays. If this node is fenced, the result is the first unfenced broker, or
+ * -1. Kafka returns a random broker.
  */
 export function controllerOf({ quorum: { image }, nodeId }: Pick<Services, 'quorum' | 'nodeId'>): number {
   if (image.brokers.get(nodeId)?.fenced === false) return nodeId

@@ -1,10 +1,10 @@
-/** Shared by the APIs of transactions: authorization, and errors as older clients know them. */
+/** Functions shared by the transaction APIs: authorization, and error conversion for older clients. */
 import { ApiError, type ErrorName } from '../../common/errors.ts'
 import type { TransactionAnswer, TransactionRequest } from '../coordinator/transactions/requests.ts'
 import type { RequestContext, Services } from './handler.ts'
 import { authorize } from './authorization.ts'
 
-/** Whether the principal may write to, or see, a transactional id. */
+/** Whether the principal may write to, or describe, a transactional id. */
 export function mayUseTransaction(
   context: RequestContext,
   operation: 'write' | 'describe',
@@ -13,7 +13,7 @@ export function mayUseTransaction(
   return authorize(context, operation, { type: 'transactionalId', name: transactionalId })
 }
 
-/** Raises TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
+/** Throws TRANSACTIONAL_ID_AUTHORIZATION_FAILED unless the operation is allowed. */
 export function authorizeTransaction(
   context: RequestContext,
   operation: 'write' | 'describe',
@@ -23,7 +23,7 @@ export function authorizeTransaction(
     throw new ApiError('TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
 }
 
-/** The answer of the coordinator, with any failure as its error. The empty id is invalid. */
+/** Sends a request to the coordinator, and returns an ApiError as an error response. The empty id is invalid. */
 export async function askCoordinator(
   { broker }: Pick<Services, 'broker'>,
   request: TransactionRequest,
@@ -37,7 +37,7 @@ export async function askCoordinator(
   }
 }
 
-/** Clients know PRODUCER_FENCED from `firstVersion` of an API on (KIP-588). */
+/** Converts PRODUCER_FENCED to INVALID_PRODUCER_EPOCH for API versions before `firstVersion` (KIP-588). */
 export function fencingError(error: ErrorName, { apiVersion }: RequestContext, firstVersion: number): ErrorName {
   return error === 'PRODUCER_FENCED' && apiVersion < firstVersion ? 'INVALID_PRODUCER_EPOCH' : error
 }

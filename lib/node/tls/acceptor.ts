@@ -1,4 +1,4 @@
-/** The server's side of TLS handshakes, on connections that were accepted elsewhere. */
+/** The server side of TLS handshakes, for sockets that a listener has already accepted. */
 import type { Socket } from 'node:net'
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 import { LogLimit } from '../../common/log-limit.ts'
@@ -6,29 +6,31 @@ import type { Clock, Logger } from '../../common/ports.ts'
 import { writeInSteps } from './write-in-steps.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 
-/** What a listener's TLS needs. */
+/** The TLS settings of a listener. */
 export interface TlsOptions {
-  /** The keys and certificates now; another object when they have changed. */
+  /** Returns the current keys and certificates. It must return a new object after they change. */
   readonly keys: () => SecureContextOptions
   readonly clientCertificate: 'required' | 'requested' | 'none'
-  /** The principal of a certificate's subject; undefined: nobody, and the connection is closed. */
+  /** Maps a certificate's subject to a principal. If it returns undefined, the connection is closed. */
   readonly principalOf: (subject: string) => string | undefined
-  /** Whether clients still have to log in after the handshake; then `loggedIn` must be called. */
+  /**
+   * Whether SASL authentication follows the handshake. If so, the caller must call `authenticated` when it succeeds.
+   */
   readonly hasLogin?: boolean
 }
 
-/** Takes a connection after its handshake, with its user. */
+/** Receives a connection and its principal after the handshake. */
 type Secured = (socket: TLSSocket, principal: string) => void
 
-/** Lines in the log for each reason and minute. */
-const refusalsPerMinute = 10
+/** Maximum number of log lines per minute for each reason. */
+const logLinesPerMinute = 10
 
 /** Accepts TLS connections. */
 export class TlsAcceptor {
   readonly #options: TlsOptions
   readonly #server: Server
   #keys: SecureContextOptions
-  /** By the addresses of the connection, until the end of the handshake. */
+  /** The callbacks of pending handshakes, keyed by the connection's addresses. */
   readonly #handshakes = new Map<string, Secured>()
   readonly #queue: HandshakeQueue
 
@@ -41,7 +43,7 @@ export class TlsAcceptor {
       rejectUnauthorized: options.clientCertificate === 'required',
     })
     this.#queue = new HandshakeQueue(clock, (socket) => this.#server.emit('connection', socket))
-    const limit = new LogLimit(refusalsPerMinute)
+    const limit = new LogLimit(logLinesPerMinute)
     this.#server.on('secureConnection', (socket) => {
       const secured = this.#handshakes.get(addressOf(socket))
       let principal: string | undefined
@@ -52,11 +54,11 @@ export class TlsAcceptor {
       }
       if (secured !== undefined && principal !== undefined) return secured(socket, principal)
       const fields = limit.admit({ remote: socket.remoteAddress }, 'certificate', clock.monotonic())
-      if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate belongs to no user')
+      if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate does not map to a user')
       socket.on('error', () => undefined).destroy()
     })
     this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, { remoteAddress: remote }) => {
-      // Whoever only looks whether the port is open ends so.
+      // Health checks and port scans disconnect like this.
       if (error.code === 'ECONNRESET') return logger.debug({ remote }, 'connection closed before its TLS handshake')
       const reason = error.message
       const fields = limit.admit({ remote, reason }, error.code ?? reason, clock.monotonic())
@@ -71,7 +73,8 @@ export class TlsAcceptor {
     this.#keys = keys
     const address = addressOf(socket)
     socket.once('close', () => this.#handshakes.delete(address))
-    // Who leaves during the handshake is gone; after it, clients that close their sending side still get responses.
+    // A half-close during the handshake ends the connection. After the handshake, such a client still gets its
+    // responses.
     const { allowHalfOpen } = socket
     socket.allowHalfOpen = false
     this.#handshakes.set(address, (tlsSocket, principal) => {
@@ -80,21 +83,21 @@ export class TlsAcceptor {
       writeInSteps(tlsSocket)
       secured(tlsSocket, principal)
     })
-    // Until the handshake begins, an error would have no other listener, and end the process.
+    // Until the handshake starts, the socket has no other error listener, so an error would crash the process.
     socket.on('error', () => undefined)
-    // A client that sends nothing takes no memory for TLS.
+    // TLS state is allocated only once the client has sent data.
     socket.once('readable', () => {
       if (socket.readableLength > 0) this.#queue.add(socket)
       else socket.destroy()
     })
   }
 
-  /** The client of a connection that was accepted has logged in. */
+  /** Reports that the client of an accepted connection has authenticated. */
   loggedIn(socket: Socket): void {
     this.#queue.refund(socket)
   }
 
-  /** A client may do without a certificate that is only requested, but not have a foreign one. */
+  /** Returns the client's principal. If certificates are optional, a client may send none, but not an untrusted one. */
   #principalOf(socket: TLSSocket): string | undefined {
     const subject = socket.getPeerX509Certificate()?.subject
     if (subject === undefined) return 'User:ANONYMOUS'
@@ -102,6 +105,8 @@ export class TlsAcceptor {
   }
 }
 
-/** A client may use the same port for connections to two addresses of this machine. */
+/**
+ * Identifies a connection. It includes the local address, because a client can use one port for two local addresses.
+ */
 const addressOf = ({ remoteAddress, remotePort, localAddress }: Socket): string =>
   `${remoteAddress ?? '?'} ${remotePort ?? 0} ${localAddress ?? '?'}`

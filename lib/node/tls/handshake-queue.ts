@@ -1,27 +1,28 @@
 /**
- * Decides when TLS handshakes begin. Each takes milliseconds of the thread that serves all clients, so they begin one
- * after the other, and each takes a deposit: the time that a whole login takes. Clients that log in give it back, so
- * that any number of them comes in at full speed. Crowds that do not log in get a small share of the node's time.
+ * Schedules TLS handshakes. Each handshake blocks the thread that serves all clients for milliseconds, so they start
+ * one at a time, and each is charged the estimated CPU time of a full authentication as a deposit. The deposit is
+ * refunded when the client authenticates, so legitimate clients connect at full speed, while floods of connections that
+ * never authenticate get only a small share of the node's time.
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
 import { SocketsByAddress } from './sockets-by-address.ts'
 
-/** Part of the time that connections may take which do not log in. */
+/** The share of CPU time that unauthenticated connections may use. */
 const share = 0.2
-/** What they may take at once. */
+/** Burst size of the CPU budget for unauthenticated handshakes. */
 const maxCreditMs: Millis = 100
-/** A whole login, with its passwords, takes about twice as long as the start of the handshake. */
-const loginFactor = 2
+/** A full authentication, including the password check, takes about twice as long as the start of the handshake. */
+const authenticationFactor = 2
 
-/** The connections whose handshake has not begun. */
+/** The connections whose handshake has not started yet. */
 export class HandshakeQueue {
   readonly #clock: Clock
   readonly #begin: (socket: Socket) => void
   /**
-   * Addresses take turns. The newest connection of each goes first: if there are too many, the clients of older ones
-   * have given up.
+   * Addresses are served in round-robin order. The newest connection of each address goes first, because under overload
+   * the clients of older connections have already given up.
    */
   readonly #waiting = new SocketsByAddress()
   #creditMs: Millis = maxCreditMs
@@ -36,13 +37,13 @@ export class HandshakeQueue {
     this.#creditAt = clock.monotonic()
   }
 
-  /** Begins the handshake of this connection in its turn. */
+  /** Queues the handshake of a connection. */
   add(socket: Socket): void {
     this.#waiting.add(socket)
     this.#schedule()
   }
 
-  /** The client of this connection has logged in. */
+  /** Refunds the deposit of a connection whose client has authenticated. */
   refund(socket: Socket): void {
     this.#creditMs += this.#deposits.get(socket) ?? 0
     this.#deposits.delete(socket)
@@ -64,9 +65,9 @@ export class HandshakeQueue {
     if (socket === undefined) return
     const begunAt = this.#clock.monotonic()
     if (!socket.destroyed) this.#begin(socket)
-    // Node.js reads the client's first message in the next tick, which comes before this.
+    // Node.js reads the client's first message in the next tick, which runs before this microtask.
     queueMicrotask(() => {
-      const deposit = loginFactor * (this.#clock.monotonic() - begunAt)
+      const deposit = authenticationFactor * (this.#clock.monotonic() - begunAt)
       this.#deposits.set(socket, deposit)
       this.#creditMs -= deposit
       this.#schedule()

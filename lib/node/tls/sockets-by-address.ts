@@ -1,12 +1,11 @@
-/** Open connections by the address of their clients, so that a crowd from one address does not keep out others. */
+/** Groups open connections by client address, so that a flood from one address does not lock out other clients. */
 import type { Socket } from 'node:net'
 
-/** Forgets those that are closed. */
+/** A set of sockets, grouped by remote address. Closed sockets are removed automatically. */
 export class SocketsByAddress {
   /** The sockets of each address, in the order of arrival. */
   readonly #groups = new Map<string, Set<Socket>>()
 
-  /** Adds a connection. */
   add(socket: Socket): void {
     const address = addressOf(socket)
     const group = this.#groups.get(address)
@@ -15,14 +14,13 @@ export class SocketsByAddress {
     socket.once('close', () => this.delete(socket))
   }
 
-  /** Removes a connection, if it is there. */
   delete(socket: Socket): void {
     const address = addressOf(socket)
     const group = this.#groups.get(address)
     if (group?.delete(socket) === true && group.size === 0) this.#groups.delete(address)
   }
 
-  /** The oldest connection of the address that has most. */
+  /** Returns the oldest connection of the address that has the most connections. */
   oldestOfMost(): Socket | undefined {
     let most: ReadonlySet<Socket> = new Set()
     for (const group of this.#groups.values()) if (group.size > most.size) most = group
@@ -30,7 +28,7 @@ export class SocketsByAddress {
     return oldest
   }
 
-  /** Removes the newest connection of the address whose turn it is. */
+  /** Removes and returns the newest connection of the next address in round-robin order. */
   takeNewest(): Socket | undefined {
     const [next] = this.#groups
     if (next === undefined) return undefined
@@ -43,5 +41,5 @@ export class SocketsByAddress {
   }
 }
 
-/** Node.js remembers it after the connection is closed. */
+/** Node.js caches the address, so it is still available after the socket has closed. */
 const addressOf = (socket: Socket): string => socket.remoteAddress ?? ''

@@ -1,18 +1,18 @@
 /**
- * Large writes over TLS, in steps. Node.js joins everything that waits to be written, encrypts it at once, and sends it
- * in parts: a response of 50 MB would keep the event loop busy for 0.2 s, and take fresh memory of twice its size.
+ * Splits large TLS writes into steps. Node.js otherwise concatenates all pending data and encrypts it in one go, so a
+ * 50 MB response would block the event loop for 0.2 s and allocate twice its size.
  */
 import type { TLSSocket } from 'node:tls'
 
-/** Nine full records of TLS: what Node.js sends by one system call. */
+/** The size of nine full TLS records, which is what Node.js sends in one system call. */
 const stepBytes = 9 * 16_384
 
-/** After that many, other work has its turn: while the other side keeps reading, Node.js would not come to it. */
+/** Yield to the event loop after this many steps. Node.js would not yield as long as the peer keeps reading. */
 const stepsInTurn = 8
 
 type Done = (error?: Error | null) => void
 
-/** From now on, this socket encrypts no more than it can send at once. */
+/** Patches the socket so that it encrypts only as much data at a time as one system call can send. */
 export function writeInSteps(socket: TLSSocket): void {
   const write = socket._write.bind(socket)
   const writeAll = socket._writev?.bind(socket)
@@ -43,13 +43,13 @@ export function writeInSteps(socket: TLSSocket): void {
   }
 }
 
-/** What Node.js passes as the encoding of bytes. */
+/** The encoding that Node.js passes along with a Buffer. */
 const buffer = 'buffer' as BufferEncoding
 
 const bytesOf = (chunk: Buffer | string, encoding: BufferEncoding): Buffer =>
   typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk
 
-/** Small pieces together, large ones in parts. */
+/** Groups the pieces into steps, combining small pieces and splitting large ones. */
 function* stepsOf(pieces: readonly Buffer[]): Generator<Buffer[], void> {
   let step: Buffer[] = []
   let room = stepBytes

@@ -1,7 +1,12 @@
 /**
- * Produce (0), versions 3–13: zstd from 7 (KIP-110), the new leader with NOT_LEADER_OR_FOLLOWER from 10 (KIP-951),
- * topic ids from 13. The broker's append starts before `handle` returns, so that pipelined requests keep their order.
- * With acks=0 there is no response, and an error closes the connection.
+ * Produce (0), versions 3–13.
+ *
+ * The append starts before `handle` returns, so that pipelined requests keep their order. With acks=0 there is no
+ * response, and an error closes the connection.
+ *
+ * v7: batches may use zstd (KIP-110).
+ * v10: NOT_LEADER_OR_FOLLOWER includes the new leader (KIP-951).
+ * v13: topics are identified by id.
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { batchHeaderBytes, codecOf, currentMagic, magic } from '../../../common/record-batch.ts'
@@ -45,7 +50,7 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
         throw new ApiError('TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
       }
       const image = quorum.image
-      const plan = makePlan(request, image, context)
+      const plan = planProduce(request, image, context)
       if (plan.partitions.length === 0) return buildResponse(request, plan, [], image, context)
       const pending = broker.produce({
         acks,
@@ -62,14 +67,14 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
         responses: request.topicData.map(({ name, topicId, partitionData }) => ({
           name,
           topicId,
-          partitionResponses: partitionData.map(({ index }) => refusal(index, error)),
+          partitionResponses: partitionData.map(({ index }) => failure(index, error)),
         })),
       }
     },
   })
 }
 
-function makePlan(request: Request, image: MetadataImage, context: RequestContext): Plan {
+function planProduce(request: Request, image: MetadataImage, context: RequestContext): Plan {
   const plan: Plan = { partitions: [], topics: [] }
   for (const { name, topicId, partitionData } of request.topicData) {
     const topic = findTopic(image, { name, topicId }, context.apiVersion >= 13, context, 'write')
@@ -81,13 +86,13 @@ function makePlan(request: Request, image: MetadataImage, context: RequestContex
       } else if (isInternalTopic(topic.found.name) && context.clientId !== adminClientId) {
         slots.push({ index, error: 'INVALID_TOPIC_EXCEPTION', at: -1 })
       } else if (records === null) {
-        // Kafka never answers such a request.
+        // Kafka never responds to such a request.
         slots.push({ index, error: 'INVALID_RECORD', at: -1 })
       } else if (context.apiVersion < 7 && isZstd(records)) {
         slots.push({ index, error: 'UNSUPPORTED_COMPRESSION_TYPE', at: -1 })
       } else {
         const part: ProducePartition = { topicPartition: { topicId: topic.found.topicId, partition: index }, records }
-        // Of a partition named twice, only the last entry counts, as in Kafka.
+        // If a partition is listed twice, only the last entry is used, as in Kafka.
         const duplicate =
           partitionData.length > 1 ? slots.findIndex((slot) => slot.index === index && slot.at >= 0) : -1
         const slot = slots[duplicate]
@@ -123,7 +128,7 @@ function buildResponse(
     topicId,
     partitionResponses: slots.map((slot) => {
       const result = results[slot.at]
-      return result === undefined ? refusal(slot.index, slot.error) : partitionResponse(result, image, leaders)
+      return result === undefined ? failure(slot.index, slot.error) : partitionResponse(result, image, leaders)
     }),
   }))
   return { responses, nodeEndpoints: nodeEndpoints(image, leaders, context.listener) }
@@ -131,7 +136,7 @@ function buildResponse(
 
 function partitionResponse(result: ProduceResult, image: MetadataImage, leaders: Set<number>): PartitionResponse {
   const { topicPartition, error, message, baseOffset, logAppendTimeMs, logStartOffset, recordErrors } = result
-  const answer: PartitionResponse = {
+  const response: PartitionResponse = {
     index: topicPartition.partition,
     errorCode: errorCode(error),
     baseOffset,
@@ -141,10 +146,10 @@ function partitionResponse(result: ProduceResult, image: MetadataImage, leaders:
     errorMessage: message,
   }
   const leader = currentLeader(image, topicPartition, error, leaders)
-  return leader === undefined ? answer : { ...answer, currentLeader: leader }
+  return leader === undefined ? response : { ...response, currentLeader: leader }
 }
 
-function refusal(index: number, error: ErrorName): PartitionResponse {
+function failure(index: number, error: ErrorName): PartitionResponse {
   return {
     index,
     errorCode: errorCode(error),

@@ -1,8 +1,14 @@
 /**
- * Fetch (1), versions 4–18: sessions from 7 (KIP-227), reads from followers from 11 (KIP-392), topic ids from 13, the
- * new leader with NOT_LEADER_OR_FOLLOWER from 16 (KIP-951). Only for consumers: replicas fetch over the peer listener,
- * and a request with a replica id gets NOT_LEADER_OR_FOLLOWER. Unknown partitions do not end the wait for others, as in
- * Kafka: consumers of a deleted topic would otherwise fetch in a tight loop.
+ * Fetch (1), versions 4–18.
+ *
+ * Serves only consumers. Replicas fetch over the peer listener, so a request with a replica id gets
+ * NOT_LEADER_OR_FOLLOWER. As in Kafka, an unknown partition does not cut short the wait for other partitions, because
+ * consumers of a deleted topic would otherwise fetch in a tight loop.
+ *
+ * v7: fetch sessions (KIP-227).
+ * v11: fetching from followers (KIP-392).
+ * v13: topics are identified by id.
+ * v16: NOT_LEADER_OR_FOLLOWER includes the new leader (KIP-951).
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { FetchPartition, FetchResult } from '../../broker/types.ts'
@@ -18,20 +24,20 @@ type Response = ResponseInput<typeof fetch>
 type TopicResponse = Response['responses'][number]
 type PartitionResponse = TopicResponse['partitions'][number]
 
-/** The field for the new leader is older, but Kafka leaves it empty before. */
+/** The field for the new leader exists in earlier versions, but Kafka leaves it empty in them. */
 const firstVersionWithLeaders = 16
 const firstVersionFromFollowers = 11
 /** Older versions get NOT_LEADER_OR_FOLLOWER, as in Kafka. */
 const firstVersionWithStorageError = 6
 
-/** The request to the broker for a session's partitions, and the errors of those that one metadata image lacks. */
+/** The broker request for a session's partitions, with the errors of partitions that are missing from `image`. */
 interface Plan {
   readonly image: MetadataImage
-  /** Whom the topics were authorized for. */
+  /** The principal and host for which the topics were authorized. */
   readonly principal: string
   readonly host: string
   readonly partitions: readonly FetchPartition[]
-  /** By index in the session; 'NONE' for partitions in the request to the broker. */
+  /** The error of each partition, in session order. It is 'NONE' for partitions that are passed to the broker. */
   readonly errors: readonly ErrorName[]
 }
 
@@ -41,10 +47,10 @@ export function fetchApi(services: Services): ApiHandler {
   const plans = new WeakMap<readonly RequestedPartition[], Plan>()
 
   const planOf = (requested: readonly RequestedPartition[], context: RequestContext): Plan => {
-    const known = plans.get(requested)
-    if (known?.image === quorum.image && known.principal === context.principal && known.host === context.host)
-      return known
-    const plan = makePlan(requested, quorum.image, context)
+    const cachedPlan = plans.get(requested)
+    if (cachedPlan?.image === quorum.image && cachedPlan.principal === context.principal && cachedPlan.host === context.host)
+      return cachedPlan
+    const plan = planFetch(requested, quorum.image, context)
     plans.set(requested, plan)
     return plan
   }
@@ -54,7 +60,7 @@ export function fetchApi(services: Services): ApiHandler {
     waits: true,
     async handle(request, context) {
       const { isolationLevel } = request
-      if (isolationLevel !== 0 && isolationLevel !== 1) return refuse(request, 'UNKNOWN_SERVER_ERROR')
+      if (isolationLevel !== 0 && isolationLevel !== 1) return errorResponse(request, 'UNKNOWN_SERVER_ERROR')
       const scope = fetchSessions.begin(
         {
           sessionId: request.sessionId,
@@ -70,8 +76,8 @@ export function fetchApi(services: Services): ApiHandler {
       const isReplica = Math.max(request.replicaId, request.replicaState.replicaId) >= 0
       if (isReplica || request.maxBytes < 0) {
         const error = isReplica ? 'NOT_LEADER_OR_FOLLOWER' : 'UNKNOWN_SERVER_ERROR'
-        const answers = scope.partitions.map((want) => failure(want, error, null))
-        return buildResponse(scope, answers, new Set<number>(), quorum.image, context)
+        const partitionResponses = scope.partitions.map((requestedPartition) => failure(requestedPartition, error, null))
+        return buildResponse(scope, partitionResponses, new Set<number>(), quorum.image, context)
       }
       const plan = planOf(scope.partitions, context)
       const results =
@@ -91,11 +97,11 @@ export function fetchApi(services: Services): ApiHandler {
             )
       return merge(scope, plan, results, quorum.image, context)
     },
-    errorResponse: refuse,
+    errorResponse: errorResponse,
   })
 }
 
-function refuse(request: Request, error: ErrorName): Response {
+function errorResponse(request: Request, error: ErrorName): Response {
   const responses = request.topics.map(({ topic, topicId, partitions }) => ({
     topic,
     topicId,
@@ -128,26 +134,26 @@ function forgottenPartitions(request: Request): readonly ForgottenPartition[] {
   )
 }
 
-function makePlan(requested: readonly RequestedPartition[], image: MetadataImage, context: RequestContext): Plan {
+function planFetch(requested: readonly RequestedPartition[], image: MetadataImage, context: RequestContext): Plan {
   const partitions: FetchPartition[] = []
   const errors: ErrorName[] = []
-  for (const want of requested) {
+  for (const requestedPartition of requested) {
     const topic = findTopic(
       image,
-      { name: want.topic, topicId: want.topicId },
+      { name: requestedPartition.topic, topicId: requestedPartition.topicId },
       context.apiVersion >= 13,
       context,
       'read',
     )
-    const { error } = findPartition(topic, want.partition)
+    const { error } = findPartition(topic, requestedPartition.partition)
     errors.push(error)
     if (topic.found === undefined || error !== 'NONE') continue
     partitions.push({
-      topicPartition: { topicId: topic.found.topicId, partition: want.partition },
-      currentLeaderEpoch: want.currentLeaderEpoch,
-      fetchOffset: want.fetchOffset,
-      lastFetchedEpoch: want.lastFetchedEpoch,
-      maxBytes: want.maxBytes,
+      topicPartition: { topicId: topic.found.topicId, partition: requestedPartition.partition },
+      currentLeaderEpoch: requestedPartition.currentLeaderEpoch,
+      fetchOffset: requestedPartition.fetchOffset,
+      lastFetchedEpoch: requestedPartition.lastFetchedEpoch,
+      maxBytes: requestedPartition.maxBytes,
     })
   }
   const { principal, host } = context
@@ -162,19 +168,19 @@ function merge(
   context: RequestContext,
 ): Response {
   const leaders = new Set<number>()
-  let at = 0
-  const answers = scope.partitions.map((want, i) => {
+  let resultIndex = 0
+  const partitionResponses = scope.partitions.map((requestedPartition, i) => {
     const error = plan.errors[i] ?? 'UNKNOWN_SERVER_ERROR'
-    const result = error === 'NONE' ? results[at++] : undefined
-    return result === undefined ? failure(want, error, []) : partitionResponse(result, image, leaders, context)
+    const result = error === 'NONE' ? results[resultIndex++] : undefined
+    return result === undefined ? failure(requestedPartition, error, []) : partitionResponse(result, image, leaders, context)
   })
-  return buildResponse(scope, answers, leaders, image, context)
+  return buildResponse(scope, partitionResponses, leaders, image, context)
 }
 
-/** Groups the partitions by topic, in their order. Incremental responses have only changed ones. */
+/** Groups the partitions by topic, keeping their order. An incremental response includes only changed partitions. */
 function buildResponse(
   scope: Exclude<FetchContext, { kind: 'error' }>,
-  answers: readonly PartitionResponse[],
+  partitionResponses: readonly PartitionResponse[],
   leaders: ReadonlySet<number>,
   image: MetadataImage,
   context: RequestContext,
@@ -182,15 +188,15 @@ function buildResponse(
   const { session, kind, partitions } = scope
   const responses: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = []
   let last: (typeof responses)[number] | undefined
-  for (const [i, want] of partitions.entries()) {
-    const answer = answers[i] as PartitionResponse
-    const isChanged = session?.update(want, updateOf(answer)) ?? true
+  for (const [i, requestedPartition] of partitions.entries()) {
+    const response = partitionResponses[i] as PartitionResponse
+    const isChanged = session?.update(requestedPartition, toPartitionUpdate(response)) ?? true
     if (kind === 'incremental' && !isChanged) continue
-    if (last === undefined || last.topic !== want.topic || last.topicId !== want.topicId) {
-      last = { topic: want.topic, topicId: want.topicId, partitions: [] }
+    if (last === undefined || last.topic !== requestedPartition.topic || last.topicId !== requestedPartition.topicId) {
+      last = { topic: requestedPartition.topic, topicId: requestedPartition.topicId, partitions: [] }
       responses.push(last)
     }
-    last.partitions.push(answer)
+    last.partitions.push(response)
   }
   return {
     throttleTimeMs: 0,
@@ -201,15 +207,15 @@ function buildResponse(
   }
 }
 
-function updateOf(answer: PartitionResponse) {
-  const { records } = answer
+function toPartitionUpdate(response: PartitionResponse) {
+  const { records } = response
   return {
-    failed: answer.errorCode !== 0,
+    failed: response.errorCode !== 0,
     hasRecords: records !== null && records.length > 0,
-    diverges: answer.divergingEpoch !== undefined,
-    preferredReadReplica: answer.preferredReadReplica ?? -1,
-    highWatermark: answer.highWatermark,
-    logStartOffset: answer.logStartOffset ?? -1,
+    diverges: response.divergingEpoch !== undefined,
+    preferredReadReplica: response.preferredReadReplica ?? -1,
+    highWatermark: response.highWatermark,
+    logStartOffset: response.logStartOffset ?? -1,
   }
 }
 
@@ -222,7 +228,7 @@ function partitionResponse(
   const { topicPartition, abortedTransactions, divergingEpoch } = result
   const isTooNew = result.error === 'KAFKA_STORAGE_ERROR' && context.apiVersion < firstVersionWithStorageError
   const error = isTooNew ? 'NOT_LEADER_OR_FOLLOWER' : result.error
-  const answer: PartitionResponse = {
+  const response: PartitionResponse = {
     partitionIndex: topicPartition.partition,
     errorCode: errorCode(error),
     highWatermark: result.highWatermark,
@@ -233,9 +239,9 @@ function partitionResponse(
     preferredReadReplica: result.preferredReadReplica,
     records: result.records,
   }
-  if (context.apiVersion < firstVersionWithLeaders) return answer
+  if (context.apiVersion < firstVersionWithLeaders) return response
   const leader = currentLeader(image, topicPartition, error, leaders)
-  return leader === undefined ? answer : { ...answer, currentLeader: leader }
+  return leader === undefined ? response : { ...response, currentLeader: leader }
 }
 
 function failure(

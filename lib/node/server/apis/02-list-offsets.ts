@@ -1,10 +1,15 @@
 /**
  * ListOffsets (2), versions 1–11.
- * Special timestamps: -1 latest, -2 earliest, -3 maximum timestamp (7+, KIP-734), -4 earliest local (8+), -5 latest
- * tiered (9+), -6 earliest pending upload (11+). Others, or older versions, get UNSUPPORTED_VERSION.
- * Returns OFFSET_NOT_AVAILABLE (LEADER_NOT_AVAILABLE before version 5) until a new leader knows its high watermark
- * (KIP-207). Only the leader answers, except for debugging clients (replica id -2). A partition named twice gets one
- * INVALID_REQUEST.
+ *
+ * Timestamp -1 finds the latest offset, and -2 the earliest. Negative timestamps that the request's version does not
+ * define get UNSUPPORTED_VERSION. Until a new leader knows its high watermark, it returns OFFSET_NOT_AVAILABLE
+ * (KIP-207), or LEADER_NOT_AVAILABLE before v5. Only the leader serves the request, except for debugging clients
+ * (replica id -2). A partition that is listed twice gets a single INVALID_REQUEST.
+ *
+ * v7: timestamp -3 finds the record with the highest timestamp (KIP-734).
+ * v8: timestamp -4 finds the earliest local offset.
+ * v9: timestamp -5 finds the latest tiered offset.
+ * v11: timestamp -6 finds the earliest offset that is pending upload.
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { repeatedIn } from '../../../common/lists.ts'
@@ -13,7 +18,7 @@ import { listOffsets } from '../../../protocol/schemas/02-list-offsets.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from '../topics.ts'
 
-/** First version with a special timestamp, by the negated timestamp. */
+/** The first version that supports each special timestamp, indexed by the negated timestamp. */
 const sinceVersion: readonly number[] = [0, 1, 1, 7, 8, 9, 11]
 
 /** Isolation levels by their code in the protocol. */
@@ -36,17 +41,17 @@ export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
         const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'describe')
         const repeated = repeatedIn(partitions.map(({ partitionIndex }) => partitionIndex))
         const others = partitions.filter(({ partitionIndex }) => !repeated.has(partitionIndex))
-        const answers = others.map(async ({ partitionIndex, currentLeaderEpoch, timestamp }) => {
+        const responses = others.map(async ({ partitionIndex, currentLeaderEpoch, timestamp }) => {
           const { error } = findPartition(topic, partitionIndex)
           if (topic.found === undefined || error !== 'NONE') return failure(partitionIndex, error)
           if (timestamp < 0 && !(context.apiVersion >= (sinceVersion[-timestamp] ?? Infinity)))
             return failure(partitionIndex, 'UNSUPPORTED_VERSION')
           const topicPartition = { topicId: topic.found.topicId, partition: partitionIndex }
           const result = await broker.listOffset(topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower)
-          return answer(partitionIndex, result, context.apiVersion)
+          return partitionResponse(partitionIndex, result, context.apiVersion)
         })
         const refused = Array.from(repeated, (partitionIndex) => failure(partitionIndex, 'INVALID_REQUEST'))
-        return { name, partitions: [...refused, ...(await Promise.all(answers))] }
+        return { name, partitions: [...refused, ...(await Promise.all(responses))] }
       })
       return { topics: await Promise.all(topics) }
     },
@@ -61,7 +66,7 @@ export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
   })
 }
 
-function answer(partitionIndex: number, { error, timestamp, offset, leaderEpoch }: OffsetResult, apiVersion: number) {
+function partitionResponse(partitionIndex: number, { error, timestamp, offset, leaderEpoch }: OffsetResult, apiVersion: number) {
   const isTooNew = error === 'OFFSET_NOT_AVAILABLE' && apiVersion < firstVersionWithOffsetNotAvailable
   return {
     partitionIndex,

@@ -1,14 +1,17 @@
 /**
- * Metadata (3), versions 0–13: topics by id from 12; 10 and 11 have the field, but get INVALID_REQUEST, as with Kafka.
- * Topics null (in version 0 an empty list) means all; no topic is created then.
+ * Metadata (3), versions 0–13.
  *
- * Missing topics are created if the request and `auto.create.topics.enable` allow it. As with Kafka, the response is
- * still UNKNOWN_TOPIC_OR_PARTITION, and clients retry; test suites of librdkafka and others rely on that. Versions up
- * to 6 wait for the new topic instead: kafkajs, which has no newer version, fails on the error.
+ * A null topic list (an empty list in v0) requests all topics and never creates one.
  *
- * After the loss of a broker, the response waits for new leaders: clients that get the dead leader refresh their
- * metadata much later. Brokers fenced because they hang stay in the list for a short time, without leading anything:
- * see lib/node/start/suspect-brokers.ts.
+ * Missing topics are created if the request and `auto.create.topics.enable` allow it. As in Kafka, the response is
+ * still UNKNOWN_TOPIC_OR_PARTITION, and clients retry; the test suites of librdkafka and others rely on that. Versions
+ * up to 6 wait for the new topic instead, because kafkajs, which supports no newer version, fails on the error.
+ *
+ * After a broker is lost, the response waits for new leaders, because clients that receive the dead leader would not
+ * refresh their metadata for a long time. Brokers that were fenced for being unresponsive stay in the broker list for a
+ * short time, without leading any partition (see `Services.hungBrokers`).
+ *
+ * v12: topics can be requested by id. v10 and v11 have the field, but get INVALID_REQUEST, as in Kafka.
  */
 import { topicNameProblem } from '../../../common/topic-names.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -38,9 +41,9 @@ export function metadataApi(services: Services): ApiHandler {
       const { topics } = request
       const byIdTooEarly =
         context.apiVersion < 12 && (topics ?? []).some(({ topicId, name }) => topicId !== zeroUuid || name === null)
-      if (byIdTooEarly) return failed(services, request, 'INVALID_REQUEST', context)
+      if (byIdTooEarly) return errorResponse(services, request, 'INVALID_REQUEST', context)
       if ((topics ?? []).some(({ topicId, name }) => topicId === zeroUuid && name === null))
-        return failed(services, request, 'UNKNOWN_SERVER_ERROR', context)
+        return errorResponse(services, request, 'UNKNOWN_SERVER_ERROR', context)
       const isForAll = topics === null || (context.apiVersion === 0 && topics.length === 0)
       if (isForAll || topics.length > 0) await services.lostBrokersSettled?.()
       if (isForAll) {
@@ -48,17 +51,17 @@ export function metadataApi(services: Services): ApiHandler {
         const all = [...image.topicsByName.values()].filter(({ name }) =>
           authorize(context, 'describe', { type: 'topic', name }),
         )
-        return answer(
+        return buildResponse(
           services,
           request,
           all.map((topic) => describe(image, topic, request, context)),
           context,
         )
       }
-      const { missing, denied } = missingOf(services, request, context)
+      const { missing, denied } = findMissingTopics(services, request, context)
       // Newer versions do not wait for the creation. If it fails, the client's retry starts another.
       const creation = missing.length === 0 ? undefined : creations.create(missing)
-      const refused = context.apiVersion <= lastVersionWithCreatedTopics ? await creation : undefined
+      const creationErrors = context.apiVersion <= lastVersionWithCreatedTopics ? await creation : undefined
       const { image } = quorum
       const seen = new Set<string>()
       const described: TopicResponse[] = []
@@ -68,31 +71,31 @@ export function metadataApi(services: Services): ApiHandler {
         seen.add(key)
         const topic = topicId === zeroUuid ? image.topicsByName.get(name ?? '') : image.topicsById.get(topicId)
         if (topic === undefined && topicId !== zeroUuid) {
-          described.push(absent(null, topicId, 'UNKNOWN_TOPIC_ID'))
+          described.push(topicFailure(null, topicId, 'UNKNOWN_TOPIC_ID'))
         } else if (!authorize(context, 'describe', { type: 'topic', name: topic?.name ?? name ?? '' })) {
-          // Neither a name nor an id tells whether the other belongs to it.
-          described.push(absent(topicId === zeroUuid ? name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'))
+          // The response must not reveal the id that belongs to a name, or the name that belongs to an id.
+          described.push(topicFailure(topicId === zeroUuid ? name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'))
         } else if (topic !== undefined) {
           described.push(describe(image, topic, request, context))
         } else {
           const problem = topicNameProblem(name ?? '') === undefined ? undefined : 'INVALID_TOPIC_EXCEPTION'
           described.push(
-            absent(
+            topicFailure(
               name ?? '',
               zeroUuid,
-              problem ?? denied.get(name ?? '') ?? refused?.get(name ?? '') ?? 'UNKNOWN_TOPIC_OR_PARTITION',
+              problem ?? denied.get(name ?? '') ?? creationErrors?.get(name ?? '') ?? 'UNKNOWN_TOPIC_OR_PARTITION',
             ),
           )
         }
       }
-      return answer(services, request, described, context)
+      return buildResponse(services, request, described, context)
     },
-    errorResponse: (request, error, _message, context) => failed(services, request, error, context),
+    errorResponse: (request, error, _message, context) => errorResponse(services, request, error, context),
   })
 }
 
-/** The missing topics to create, and those that the principal may not create. */
-function missingOf({ config, quorum }: Services, request: Request, context: RequestContext) {
+/** Returns the missing topics to create, and the ones that the principal is not allowed to create. */
+function findMissingTopics({ config, quorum }: Services, request: Request, context: RequestContext) {
   const missing = new Set<string>()
   const denied = new Map<string, ErrorName>()
   if (!config['auto.create.topics.enable'] || !request.allowAutoTopicCreation) return { missing: [], denied }
@@ -138,7 +141,7 @@ function describePartition(image: MetadataImage, partition: PartitionImage, cont
   }
   if (context.apiVersion > 0)
     return { ...described, errorCode: errorCode(error), replicaNodes: replicas, isrNodes: isr }
-  // Version 0 has no list of offline replicas, and omits them everywhere.
+  // Version 0 has no list of offline replicas, so they are omitted from the other lists.
   const replicaNodes = replicas.filter((replica) => !offlineReplicas.includes(replica))
   const isrNodes = isr.filter((replica) => !offlineReplicas.includes(replica))
   const allOnline = replicaNodes.length === replicas.length && isrNodes.length === isr.length
@@ -157,7 +160,7 @@ function leaderError(image: MetadataImage, leader: number, context: RequestConte
   return context.apiVersion >= 6 ? 'LISTENER_NOT_FOUND' : 'LEADER_NOT_AVAILABLE'
 }
 
-function absent(name: string | null, topicId: string, error: ErrorName): TopicResponse {
+function topicFailure(name: string | null, topicId: string, error: ErrorName): TopicResponse {
   return {
     errorCode: errorCode(error),
     name,
@@ -168,7 +171,7 @@ function absent(name: string | null, topicId: string, error: ErrorName): TopicRe
   }
 }
 
-function answer(
+function buildResponse(
   services: Services,
   request: Request,
   topics: readonly TopicResponse[],
@@ -195,13 +198,13 @@ function answer(
   }
 }
 
-/** The error for every topic of the request; before version 12, a null name becomes the empty string. */
-function failed(services: Services, request: Request, error: ErrorName, context: RequestContext): Response {
+/** Returns `error` for every topic of the request. Before version 12, a null name becomes the empty string. */
+function errorResponse(services: Services, request: Request, error: ErrorName, context: RequestContext): Response {
   const topics = (request.topics ?? []).map(({ topicId, name }) =>
-    absent(context.apiVersion < 12 ? (name ?? '') : name, topicId, error),
+    topicFailure(context.apiVersion < 12 ? (name ?? '') : name, topicId, error),
   )
   return {
-    ...answer(services, request, topics, context),
+    ...buildResponse(services, request, topics, context),
     brokers: [],
     clusterId: null,
     controllerId: -1,

@@ -1,9 +1,15 @@
 /**
- * OffsetFetch (9), versions 1–10: all topics (null) and a top-level error from 2, requireStable from 7, several groups
- * from 8, member id and epoch from 9, topic ids from 10. Topics by name may be deleted already; unknown ids get
- * UNKNOWN_TOPIC_ID. An error of the group has no topics, except in version 1, which reports it for each partition.
- * COORDINATOR_NOT_AVAILABLE becomes NOT_COORDINATOR, as in Kafka: Java consumers before 3.9 end on the former, and
- * retry the latter.
+ * OffsetFetch (9), versions 1–10.
+ *
+ * Topics that are requested by name may have been deleted. A group error comes without topics, except in v1, which
+ * repeats it for each partition. As in Kafka, COORDINATOR_NOT_AVAILABLE becomes NOT_COORDINATOR, because Java consumers
+ * before 3.9 fail on the former and retry the latter.
+ *
+ * v2: a null topic list requests all topics, and the response has a top-level error.
+ * v7: `requireStable` is supported.
+ * v8: a request can include several groups.
+ * v9: the member id and epoch are validated.
+ * v10: topics are identified by id, and unknown ids get UNKNOWN_TOPIC_ID.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { OffsetFetchResponse } from '../../coordinator/groups/requests.ts'
@@ -30,20 +36,20 @@ export function offsetFetchApi(services: Services): ApiHandler {
     schema: offsetFetch,
     async handle(request, context) {
       const groups = await Promise.all(
-        groupRequestsOf(request, context).map((group) => fetchOffsets(services, group, request.requireStable, context)),
+        toGroupRequests(request, context).map((group) => fetchOffsets(services, group, request.requireStable, context)),
       )
-      return responseOf(groups, context)
+      return buildResponse(groups, context)
     },
     errorResponse: (request, error, _message, context) =>
-      responseOf(
-        groupRequestsOf(request, context).map((group) => refusal(group, error, context)),
+      buildResponse(
+        toGroupRequests(request, context).map((group) => failure(group, error, context)),
         context,
       ),
   })
 }
 
-/** One request per group, also for the single group of older versions. */
-function groupRequestsOf(
+/** Returns one request per group, converting the single group of older versions to the same form. */
+function toGroupRequests(
   { groupId, topics, groups }: Request,
   { apiVersion }: RequestContext,
 ): readonly GroupRequest[] {
@@ -53,7 +59,7 @@ function groupRequestsOf(
   ]
 }
 
-function responseOf(groups: readonly GroupResponse[], { apiVersion }: RequestContext): Response {
+function buildResponse(groups: readonly GroupResponse[], { apiVersion }: RequestContext): Response {
   if (apiVersion >= firstVersionWithGroups) return { groups }
   const [only] = groups
   const topics = only?.topics?.map(({ name, partitions }) => ({ name: name ?? '', partitions: partitions ?? [] }))
@@ -70,28 +76,31 @@ async function fetchOffsets(
   return catchApiError(
     async () => {
       authorizeGroup(context, 'describe', groupId)
-      const { known, unknown } = topicsOf(group, quorum.image, context)
-      const topics = known?.map(({ name, partitionIndexes }) => ({ topic: name, partitions: partitionIndexes }))
+      const { known: resolved, unknown } = resolveTopics(group, quorum.image, context)
+      const topics = resolved?.map(({ name, partitionIndexes }) => ({ topic: name, partitions: partitionIndexes }))
       const fetch = { kind: 'offsetFetch', groupId, memberId, memberEpoch, topics, requireStable } as const
       const fetched = await broker.groups.handle('offsetFetch', fetch, callerOf(context, random), context.signal)
-      if (fetched.error !== 'NONE') return refusal(group, fetched.error, context)
+      if (fetched.error !== 'NONE') return failure(group, fetched.error, context)
       return { groupId, topics: [...topicResponses(fetched, quorum.image, context), ...unknown], errorCode: 0 }
     },
-    ({ error }) => refusal(group, error, context),
+    ({ error }) => failure(group, error, context),
   )
 }
 
-/** The topics by name (undefined for all), and errors for unknown ids and those that the principal may not describe. */
-function topicsOf({ topics }: GroupRequest, image: MetadataImage, context: RequestContext) {
+/**
+ * Resolves the requested topics to names (undefined means all topics). Unknown ids and topics that the principal may
+ * not describe get errors.
+ */
+function resolveTopics({ topics }: GroupRequest, image: MetadataImage, context: RequestContext) {
   if (topics === null) return { known: undefined, unknown: [] }
-  const known: { readonly name: string; readonly partitionIndexes: readonly number[] }[] = []
+  const resolved: { readonly name: string; readonly partitionIndexes: readonly number[] }[] = []
   const unknown: TopicResponse[] = []
   for (const { name, topicId, partitionIndexes } of topics) {
     const byId = context.apiVersion >= firstVersionWithTopicIds
     const topic = findTopic(image, { name, topicId }, byId, context, 'describe')
-    // Topics by name may be deleted.
+    // A topic that is requested by name may have been deleted and still have offsets.
     if (topic.found !== undefined || (!byId && topic.error === 'UNKNOWN_TOPIC_OR_PARTITION'))
-      known.push({ name: topic.found?.name ?? name, partitionIndexes })
+      resolved.push({ name: topic.found?.name ?? name, partitionIndexes })
     else
       unknown.push({
         name,
@@ -99,10 +108,10 @@ function topicsOf({ topics }: GroupRequest, image: MetadataImage, context: Reque
         partitions: partitionIndexes.map((partitionIndex) => partitionError(partitionIndex, topic.error)),
       })
   }
-  return { known, unknown }
+  return { known: resolved, unknown }
 }
 
-/** Versions with topic ids cannot return offsets of deleted topics. */
+/** Converts the fetched offsets. Versions with topic ids cannot return the offsets of deleted topics. */
 function topicResponses(
   { topics }: OffsetFetchResponse,
   image: MetadataImage,
@@ -112,20 +121,20 @@ function topicResponses(
   return topics.flatMap(({ topic, partitions }) => {
     const topicId = image.topicsByName.get(topic)?.topicId
     if (apiVersion >= firstVersionWithTopicIds && topicId === undefined) return []
-    // The request may be for all topics.
+    // A request for all topics has not been authorized per topic yet.
     if (!authorize(context, 'describe', { type: 'topic', name: topic })) return []
-    const answers = partitions.map(({ partition, offset, leaderEpoch, metadata, error }) => ({
+    const responses = partitions.map(({ partition, offset, leaderEpoch, metadata, error }) => ({
       partitionIndex: partition,
       committedOffset: offset,
       committedLeaderEpoch: leaderEpoch,
       metadata,
       errorCode: errorCode(error),
     }))
-    return [{ name: topic, ...(topicId === undefined ? {} : { topicId }), partitions: answers }]
+    return [{ name: topic, ...(topicId === undefined ? {} : { topicId }), partitions: responses }]
   })
 }
 
-function refusal({ groupId, topics }: GroupRequest, cause: ErrorName, { apiVersion }: RequestContext): GroupResponse {
+function failure({ groupId, topics }: GroupRequest, cause: ErrorName, { apiVersion }: RequestContext): GroupResponse {
   const error = cause === 'COORDINATOR_NOT_AVAILABLE' ? 'NOT_COORDINATOR' : cause
   if (apiVersion >= firstVersionWithGroupError) return { groupId, topics: [], errorCode: errorCode(error) }
   const failed = topics?.map(({ name, partitionIndexes }) => ({

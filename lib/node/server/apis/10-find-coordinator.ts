@@ -1,7 +1,11 @@
 /**
- * FindCoordinator (10), versions 0–6: several keys from 4. Finds the coordinators of groups and of transactional ids.
- * The first request of each kind creates the topic that stores them. After the loss of a broker, the response waits for
- * new leaders: clients that get the dead one retry much later.
+ * FindCoordinator (10), versions 0–6.
+ *
+ * Finds the coordinator of a group or transactional id. The first request of each kind creates the internal topic.
+ * After a broker is lost, the response waits for new leaders, because clients that receive the dead coordinator would
+ * not retry for a long time.
+ *
+ * v4: a request can include several keys.
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { offsetsTopic } from '../../broker/groups/group-coordinator.ts'
@@ -55,10 +59,10 @@ export function findCoordinatorApi(services: Services): ApiHandler {
           ({ error, message }) => notFound(key, error, message),
         ),
       )
-      return responseOf(await Promise.all(coordinators), context)
+      return buildResponse(await Promise.all(coordinators), context)
     },
     errorResponse: (request, error, message, context) =>
-      responseOf(
+      buildResponse(
         keysOf(request, context).map((key) => notFound(key, error, message)),
         context,
       ),
@@ -66,15 +70,15 @@ export function findCoordinatorApi(services: Services): ApiHandler {
 
   function findGroup(key: string, context: RequestContext): Coordinator {
     authorizeGroup(context, 'describe', key)
-    return found(key, broker.groups.coordinatorOf(key), context)
+    return coordinatorResponse(key, broker.groups.coordinatorOf(key), context)
   }
 
   function findTransaction(key: string, context: RequestContext): Coordinator {
     authorizeTransaction(context, 'describe', key)
-    return found(key, broker.transactions.coordinatorOf(key), context)
+    return coordinatorResponse(key, broker.transactions.coordinatorOf(key), context)
   }
 
-  function found(
+  function coordinatorResponse(
     key: string,
     { error, nodeId }: ReturnType<typeof broker.groups.coordinatorOf>,
     context: RequestContext,
@@ -85,7 +89,7 @@ export function findCoordinatorApi(services: Services): ApiHandler {
     if (error !== 'NONE' || endpoint === undefined) {
       return notFound(key, error === 'NONE' ? 'COORDINATOR_NOT_AVAILABLE' : error, 'The coordinator is not available.')
     }
-    // Like Kafka: the error's name in versions with one key, nothing in others.
+    // As in Kafka, the message is the error name in single-key versions, and empty otherwise.
     const errorMessage = context.apiVersion < firstVersionWithSeveralKeys ? 'NONE' : ''
     return { key, nodeId, host: endpoint.host, port: endpoint.port, errorCode: 0, errorMessage }
   }
@@ -98,7 +102,7 @@ async function createTopic(
   { broker, quorum }: Services,
 ): Promise<void> {
   if (quorum.image.topicsByName.has(name)) return
-  // All nodes of a cluster that began with this feature know transactions. Others may still run an older release.
+  // If the feature is enabled, all nodes support transactions. Otherwise, some may still run an older release.
   const hasFeature = (quorum.image.features.get('transaction.version') ?? 0) > 0
   if (name === offsetsTopic || hasFeature || (await broker.transactions.isKnownEverywhere()))
     await creation.create([name])
@@ -108,7 +112,7 @@ function keysOf({ key, coordinatorKeys }: Request, { apiVersion }: RequestContex
   return apiVersion < firstVersionWithSeveralKeys ? [key] : coordinatorKeys
 }
 
-function responseOf(coordinators: readonly Coordinator[], { apiVersion }: RequestContext): Response {
+function buildResponse(coordinators: readonly Coordinator[], { apiVersion }: RequestContext): Response {
   if (apiVersion >= firstVersionWithSeveralKeys) return { coordinators }
   return { ...coordinators[0] }
 }

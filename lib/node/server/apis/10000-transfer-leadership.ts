@@ -1,6 +1,6 @@
 /**
- * TransferLeadership (10000), version 0, Samsa's own: transfers the leadership of the metadata quorum to a voter.
- * Responds once there is a new leader.
+ * TransferLeadership (10000), version 0, a Samsa extension. Transfers the leadership of the metadata quorum to a voter,
+ * and responds once there is a new leader.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { transferLeadership } from '../../../protocol/schemas/10000-transfer-leadership.ts'

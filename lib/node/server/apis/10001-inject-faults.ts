@@ -1,7 +1,6 @@
 /**
- * InjectFaults (10001), version 0, Samsa's own: injects faults into this node or heals them, for tests of whole
- * clusters, if chaos.enabled is true. Faults last until they are healed or the process ends. The response lists the
- * active ones.
+ * InjectFaults (10001), version 0, a Samsa extension. Injects faults into this node or heals them, if `chaos.enabled`
+ * is true. A fault lasts until it is healed or the process exits. The response lists the active faults.
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { type Fault, maxFaults } from '../../../common/faults.ts'
@@ -13,17 +12,17 @@ import { requireCluster } from '../authorization.ts'
 export function injectFaultsApi({ nodeId, faults: control, logger }: Services): ApiHandler {
   return defineApi({
     schema: injectFaults,
-    handle({ heal, healPeers, faults: wanted }, context) {
+    handle({ heal, healPeers, faults: requestedFaults }, context) {
       requireCluster(context, 'alter')
       if (control === undefined)
         throw new ApiError(
           'CLUSTER_AUTHORIZATION_FAILED',
           `node ${nodeId} does not allow faults: its chaos.enabled is false.`,
         )
-      if (wanted.length > maxFaults)
+      if (requestedFaults.length > maxFaults)
         throw new ApiError('INVALID_REQUEST', `a request may have at most ${maxFaults} faults.`)
       const faults: Fault[] = []
-      for (const fields of wanted) {
+      for (const fields of requestedFaults) {
         const fault = faultOf(fields)
         if (typeof fault === 'string') throw new ApiError('INVALID_REQUEST', `invalid fault: ${fault}.`)
         faults.push(fault)

@@ -1,7 +1,7 @@
 /**
- * DescribePartitionHistory (10002), version 0, Samsa's own: the events in the metadata log that led to the current
- * state of a topic's partitions. Any node can answer. Requests read the log one after another, until the client
- * disconnects.
+ * DescribePartitionHistory (10002), version 0, a Samsa extension. Returns the events in the metadata log that led to
+ * the current state of a topic's partitions. Any node can serve it. Requests scan the log one at a time, and a scan
+ * stops when its client disconnects.
  */
 import { unreachable } from '../../../common/assert.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
@@ -26,9 +26,9 @@ import { messageOf } from '../messages.ts'
 type Request = RequestOf<typeof describePartitionHistory>
 type Response = ResponseInput<typeof describePartitionHistory>
 
-/** Events in one response. */
+/** Maximum number of events in one response. */
 const maxEvents = 2000
-/** Pending requests, including the one that reads the log. */
+/** Maximum number of pending requests, including the one that is reading the log. */
 const maxPending = 16
 
 export function describePartitionHistoryApi(services: Services): ApiHandler {
@@ -46,9 +46,9 @@ export function describePartitionHistoryApi(services: Services): ApiHandler {
           `too many requests for the history of partitions: ${maxPending} are pending`,
         )
       pending++
-      const answer = reading.then(() => historyOf(services, request, context.signal))
-      reading = answer.catch(() => undefined)
-      return answer.finally(() => pending--)
+      const response = reading.then(() => describeHistory(services, request, context.signal))
+      reading = response.catch(() => undefined)
+      return response.finally(() => pending--)
     },
     errorResponse: (_request, error, errorMessage) => ({
       errorCode: errorCode(error),
@@ -60,29 +60,29 @@ export function describePartitionHistoryApi(services: Services): ApiHandler {
   })
 }
 
-async function historyOf(services: Services, request: Request, signal: AbortSignal): Promise<Response> {
+async function describeHistory(services: Services, request: Request, signal: AbortSignal): Promise<Response> {
   const { quorum } = services
   const { image } = quorum
   const { topic, partition } = request
-  const found = await read(quorum, image, request, signal)
-  const known = image.topicsByName.get(topic)
-  if (known === undefined && found.events.length === 0)
+  const history = await read(quorum, image, request, signal)
+  const topicImage = image.topicsByName.get(topic)
+  if (topicImage === undefined && history.events.length === 0)
     throw new ApiError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `Topic "${topic}" does not exist, and the metadata log has no events of it.`,
+      `Topic "${topic}" does not exist, and the metadata log has no events for it.`,
     )
-  if (known !== undefined && partition >= known.partitions.length) {
+  if (topicImage !== undefined && partition >= topicImage.partitions.length) {
     throw new ApiError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `Topic "${topic}" has no partition ${partition}, only 0 to ${known.partitions.length - 1}.`,
+      `Topic "${topic}" has no partition ${partition}, only 0 to ${topicImage.partitions.length - 1}.`,
     )
   }
   return {
     errorCode: 0,
-    events: found.events.map(eventFields),
-    isCutOff: found.isCutOff,
-    logStart: found.logStart ?? null,
-    ...(known === undefined ? { partitions: [], brokers: [] } : currentState(services, image, known, request, found)),
+    events: history.events.map(eventFields),
+    isCutOff: history.isCutOff,
+    logStart: history.logStart ?? null,
+    ...(topicImage === undefined ? { partitions: [], brokers: [] } : currentState(services, image, topicImage, request, history)),
   }
 }
 
@@ -92,14 +92,14 @@ async function read(
   request: Request,
   signal: AbortSignal,
 ): Promise<HistoryResult> {
-  const { topic, partition, sinceMs, beforeOffset, maxEvents: wanted } = request
+  const { topic, partition, sinceMs, beforeOffset, maxEvents: requestedEvents } = request
   const history = new PartitionHistory(
     {
       topic,
       partition: partition < 0 ? undefined : partition,
       since: sinceMs,
       before: beforeOffset < 0 ? undefined : beforeOffset,
-      maxEvents: Math.max(1, Math.min(wanted, maxEvents)),
+      maxEvents: Math.max(1, Math.min(requestedEvents, maxEvents)),
     },
     image,
   )
@@ -117,19 +117,19 @@ function currentState(
   services: Services,
   image: MetadataImage,
   topic: TopicImage,
-  { partition: wanted }: Request,
-  found: HistoryResult,
+  { partition: requestedPartition }: Request,
+  history: HistoryResult,
 ): CurrentState {
-  const partitions = topic.partitions.filter(({ partition }) => wanted < 0 || partition === wanted)
+  const partitions = topic.partitions.filter(({ partition }) => requestedPartition < 0 || partition === requestedPartition)
   const nodes = [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b)
   return {
-    partitions: partitions.map((each) => ({
-      partition: each.partition,
-      state: stateFields(each),
-      leaderEpoch: each.leaderEpoch,
-      partitionEpoch: each.partitionEpoch,
-      leaderSince: found.leaderSince.get(each.partition) ?? unknownPosition,
-      isrSince: found.isrSince.get(each.partition) ?? unknownPosition,
+    partitions: partitions.map((partitionImage) => ({
+      partition: partitionImage.partition,
+      state: stateFields(partitionImage),
+      leaderEpoch: partitionImage.leaderEpoch,
+      partitionEpoch: partitionImage.partitionEpoch,
+      leaderSince: history.leaderSince.get(partitionImage.partition) ?? unknownPosition,
+      isrSince: history.isrSince.get(partitionImage.partition) ?? unknownPosition,
     })),
     minInsyncReplicas: topicConfig(image.configs.get(configKey('topic', topic.name)), layersOf(services))[
       'min.insync.replicas'
@@ -137,8 +137,8 @@ function currentState(
     brokers: nodes.map((brokerId) => {
       const broker = image.brokers.get(brokerId)
       const state = broker === undefined ? 'unregistered' : broker.fenced ? 'fenced' : 'alive'
-      const news = found.brokers.get(brokerId)
-      const since = news?.state === state ? news : undefined
+      const lastChange = history.brokers.get(brokerId)
+      const since = lastChange?.state === state ? lastChange : undefined
       return {
         brokerId,
         state,
@@ -167,10 +167,10 @@ function stateFields({ leader, replicas, isr, elr, lastKnownElr, addingReplicas,
 
 function eventFields(event: PartitionEvent): Response['events'][number] {
   const { offset, timestamp, kind, topicId } = event
-  const place = { offset, timestamp, kind, topicId }
+  const position = { offset, timestamp, kind, topicId }
   switch (kind) {
     case 'created':
-      return { ...place, partition: event.partition, leaderEpoch: event.leaderEpoch, after: stateFields(event.after) }
+      return { ...position, partition: event.partition, leaderEpoch: event.leaderEpoch, after: stateFields(event.after) }
     case 'changed': {
       const {
         partition,
@@ -184,7 +184,7 @@ function eventFields(event: PartitionEvent): Response['events'][number] {
         election = null,
       } = event
       return {
-        ...place,
+        ...position,
         partition,
         leaderEpoch,
         partitionEpoch,
@@ -197,10 +197,10 @@ function eventFields(event: PartitionEvent): Response['events'][number] {
       }
     }
     case 'deleted':
-      return place
+      return position
     case 'configured':
       return {
-        ...place,
+        ...position,
         topicId: zeroUuid,
         configScope: event.scope,
         configName: event.name,

@@ -1,4 +1,4 @@
-/** DumpLog (10003), version 0, Samsa's own: stored batches of this node's replica of a partition. */
+/** DumpLog (10003), version 0, a Samsa extension. Returns the stored batches of this node's replica of a partition. */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { dumpLog } from '../../../protocol/schemas/10003-dump-log.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
@@ -13,18 +13,18 @@ export function dumpLogApi({ broker, quorum }: Services): ApiHandler {
     schema: dumpLog,
     async handle({ topic: name, partition, fromOffset, maxBytes }, context) {
       const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'read')
-      const found = findPartition(topic, partition)
-      if (topic.found === undefined || found.found === undefined) return refusal(found.error, null)
+      const lookup = findPartition(topic, partition)
+      if (topic.found === undefined || lookup.found === undefined) return failure(lookup.error, null)
       const bytes = Math.min(Math.max(1, maxBytes), maxResponseBytes)
       const read = await broker.inspection.read({ topicId: topic.found.topicId, partition }, fromOffset, bytes)
-      if ('error' in read) return refusal(read.error, read.message)
-      const { batches, segments, ...known } = read
-      return { errorCode: 0, nodeId: broker.nodeId, ...known, segments: [...segments], batches }
+      if ('error' in read) return failure(read.error, read.message)
+      const { batches, segments, ...logState } = read
+      return { errorCode: 0, nodeId: broker.nodeId, ...logState, segments: [...segments], batches }
     },
-    errorResponse: (_request, error, message) => refusal(error, message),
+    errorResponse: (_request, error, message) => failure(error, message),
   })
 }
 
-function refusal(error: ErrorName, errorMessage: string | null): ResponseInput<typeof dumpLog> {
+function failure(error: ErrorName, errorMessage: string | null): ResponseInput<typeof dumpLog> {
   return { errorCode: errorCode(error), errorMessage, segments: [], batches: Buffer.alloc(0) }
 }

@@ -1,4 +1,6 @@
-/** DescribeGroupActivity (10005), version 0, Samsa's own: what this node remembers of a group. */
+/**
+ * DescribeGroupActivity (10005), version 0, a Samsa extension. Returns the activity that this node tracked for a group.
+ */
 import { errorCode } from '../../../common/errors.ts'
 import { describeGroupActivity } from '../../../protocol/schemas/10005-describe-group-activity.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -15,40 +17,40 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
         clients.map(({ clientId, clientHost }) => ({ clientId, host: clientHost.replace('/', '') })),
       )
       const now = clock.monotonic()
-      const client = (each: { readonly clientId: string; readonly host: string }, atMs: number) => ({
-        clientId: each.clientId,
-        clientHost: `/${each.host}`,
+      const client = (source: { readonly clientId: string; readonly host: string }, atMs: number) => ({
+        clientId: source.clientId,
+        clientHost: `/${source.host}`,
         agoMs: Math.round(now - atMs),
       })
       return {
         errorCode: 0,
-        members: members.map((each) => ({
-          memberId: each.memberId,
-          ...client(each, each.seenMs),
-          isConnected: !each.signal.aborted,
+        members: members.map((member) => ({
+          memberId: member.memberId,
+          ...client(member, member.seenMs),
+          isConnected: !member.signal.aborted,
         })),
-        ended: ended.map((each) => ({
-          memberId: each.memberId,
-          ...client(each, each.endedMs),
-          livedMs: Math.round(each.endedMs - each.joinedMs),
-          how: each.how,
-          reason: each.reason,
+        ended: ended.map((member) => ({
+          memberId: member.memberId,
+          ...client(member, member.endedMs),
+          livedMs: Math.round(member.endedMs - member.joinedMs),
+          how: member.how,
+          reason: member.reason,
         })),
-        fetches: fetches.map((each) => ({
-          ...client(each, each.atMs),
-          positions: each.topics.flatMap(({ topic, topicId, partitions }) => {
+        fetches: fetches.map((fetcher) => ({
+          ...client(fetcher, fetcher.atMs),
+          positions: fetcher.topics.flatMap(({ topic, topicId, partitions }) => {
             const name = topic === '' ? quorum.image.topicsById.get(topicId)?.name : topic
             if (name === undefined || !authorize(context, 'describe', { type: 'topic', name })) return []
             return partitions.map(({ partition, fetchOffset }) => ({ topic: name, partition, offset: fetchOffset }))
           }),
         })),
         refusals: authorize(context, 'describe', clusterResource)
-          ? refusals.map((each) => ({
-              principal: each.principal,
-              ...client(each, each.atMs),
-              operation: each.operation,
-              resourceType: each.resource.type,
-              resourceName: each.resource.name,
+          ? refusals.map((denial) => ({
+              principal: denial.principal,
+              ...client(denial, denial.atMs),
+              operation: denial.operation,
+              resourceType: denial.resource.type,
+              resourceName: denial.resource.name,
             }))
           : [],
       }

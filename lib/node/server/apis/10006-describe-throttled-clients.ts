@@ -1,4 +1,4 @@
-/** DescribeThrottledClients (10006), version 0, Samsa's own: clients that this node holds back because of a quota. */
+/** DescribeThrottledClients (10006), version 0, a Samsa extension. Lists the clients that this node is throttling. */
 import { errorCode } from '../../../common/errors.ts'
 import { describeThrottledClients } from '../../../protocol/schemas/10006-describe-throttled-clients.ts'
 import { requireCluster } from '../authorization.ts'

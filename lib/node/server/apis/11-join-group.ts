@@ -1,7 +1,12 @@
 /**
- * JoinGroup (11), versions 0–9: rebalance timeout from 1, MEMBER_ID_REQUIRED for new members from 4 (KIP-394), protocol
- * name may be null from 7, skipAssignment for the leader from 9 (KIP-814). Waits for the other members, up to the
- * rebalance timeout.
+ * JoinGroup (11), versions 0–9.
+ *
+ * The response waits for the other members, for at most the rebalance timeout.
+ *
+ * v1: the request has a rebalance timeout.
+ * v4: new members get MEMBER_ID_REQUIRED (KIP-394).
+ * v7: the protocol name may be null.
+ * v9: the leader can be told to skip the assignment (KIP-814).
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { joinGroup } from '../../../protocol/schemas/11-join-group.ts'
@@ -43,13 +48,13 @@ export function joinGroupApi({ broker, random }: Services): ApiHandler {
       )
       return { ...joined, errorCode: errorCode(error), protocolName: protocolName ?? noProtocol(apiVersion) }
     },
-    errorResponse: ({ memberId }, error, _message, { apiVersion }) => refusal(memberId, error, apiVersion),
+    errorResponse: ({ memberId }, error, _message, { apiVersion }) => failure(memberId, error, apiVersion),
   })
 }
 
-function refusal(memberId: string, error: ErrorName, apiVersion: number) {
-  const nothing = { generationId: -1, protocolType: null, leader: '', skipAssignment: false, members: [] }
-  return { ...nothing, errorCode: errorCode(error), protocolName: noProtocol(apiVersion), memberId }
+function failure(memberId: string, error: ErrorName, apiVersion: number) {
+  const emptyFields = { generationId: -1, protocolType: null, leader: '', skipAssignment: false, members: [] }
+  return { ...emptyFields, errorCode: errorCode(error), protocolName: noProtocol(apiVersion), memberId }
 }
 
 function noProtocol(apiVersion: number): string | null {

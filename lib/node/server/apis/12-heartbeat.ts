@@ -1,6 +1,6 @@
 /**
- * Heartbeat (12), versions 0–4, of members of classic groups. REBALANCE_IN_PROGRESS asks them to rejoin. While a
- * coordinator loads its groups, it accepts all heartbeats, as in Kafka: sarama ends its session on
+ * Heartbeat (12), versions 0–4, for members of classic groups. REBALANCE_IN_PROGRESS tells a member to rejoin. As in
+ * Kafka, a coordinator accepts all heartbeats while it is loading, because sarama ends its session on
  * COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -22,10 +22,10 @@ export function heartbeatApi({ broker, random }: Services): ApiHandler {
       )
       return { errorCode: errorCode(error) }
     },
-    errorResponse: (_request, error) => ({ errorCode: errorCode(knownError(error)) }),
+    errorResponse: (_request, error) => ({ errorCode: errorCode(toHeartbeatError(error)) }),
   })
 }
 
-function knownError(error: ErrorName): ErrorName {
+function toHeartbeatError(error: ErrorName): ErrorName {
   return error === 'COORDINATOR_LOAD_IN_PROGRESS' ? 'NONE' : error
 }

@@ -1,4 +1,7 @@
-/** LeaveGroup (13), versions 0–5: several members from 3, static ones by their instance ids (KIP-345). */
+/**
+ * LeaveGroup (13), versions 0–5. From v3, a request can remove several members, including static members by instance id
+ * (KIP-345).
+ */
 import { errorCode } from '../../../common/errors.ts'
 import { leaveGroup } from '../../../protocol/schemas/13-leave-group.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -22,7 +25,7 @@ export function leaveGroupApi({ broker, random }: Services): ApiHandler {
         context.signal,
       )
       const responses = left.members.map(({ error, ...member }) => ({ ...member, errorCode: errorCode(error) }))
-      // Older versions report the member's error at the top.
+      // Older versions report the member's error as the top-level error.
       const error = left.error === 'NONE' && hasOneMember ? (left.members[0]?.error ?? 'NONE') : left.error
       return { errorCode: errorCode(error), members: responses }
     },

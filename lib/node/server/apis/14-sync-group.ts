@@ -1,7 +1,10 @@
 /**
- * SyncGroup (14), versions 0–5: protocol type and name required from 5 (KIP-559). The leader brings the assignment; the
- * other members wait for it. While a coordinator loads its groups, members are sent back to JoinGroup, as Kafka did
- * before 4.0: Java consumers end on COORDINATOR_LOAD_IN_PROGRESS here.
+ * SyncGroup (14), versions 0–5.
+ *
+ * The group leader sends the assignment, and the other members wait for it. While the coordinator is loading, members
+ * are told to rejoin, as in Kafka before 4.0, because Java consumers fail on COORDINATOR_LOAD_IN_PROGRESS here.
+ *
+ * v5: the protocol type and name are required (KIP-559).
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { syncGroup } from '../../../protocol/schemas/14-sync-group.ts'

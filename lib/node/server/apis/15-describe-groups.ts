@@ -1,6 +1,6 @@
 /**
- * DescribeGroups (15), versions 0–6: classic groups with their members. Other groups have the state 'Dead', and from
- * version 6 the error GROUP_ID_NOT_FOUND.
+ * DescribeGroups (15), versions 0–6. Describes classic groups and their members. Any other group is reported with the
+ * state 'Dead' and, from v6, with the error GROUP_ID_NOT_FOUND.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
@@ -22,7 +22,7 @@ export function describeGroupsApi(services: Services): ApiHandler {
       )
       return { groups: await Promise.all(groups) }
     },
-    errorResponse: (request, error) => ({ groups: request.groups.map((groupId) => refusal(groupId, error)) }),
+    errorResponse: (request, error) => ({ groups: request.groups.map((groupId) => failure(groupId, error)) }),
   })
 }
 
@@ -54,17 +54,17 @@ async function describe(
             : operationsOmitted,
       }
     },
-    ({ error }) => refusal(groupId, error),
+    ({ error }) => failure(groupId, error),
   )
 }
 
-function refusal(groupId: string, error: ErrorName): GroupResponse {
-  const nothing = {
+function failure(groupId: string, error: ErrorName): GroupResponse {
+  const emptyFields = {
     groupState: '',
     protocolType: '',
     protocolData: '',
     members: [],
     authorizedOperations: operationsOmitted,
   }
-  return { groupId, errorCode: errorCode(error), errorMessage: null, ...nothing }
+  return { groupId, errorCode: errorCode(error), errorMessage: null, ...emptyFields }
 }

@@ -1,6 +1,6 @@
 /**
- * ListGroups (16), versions 0–5: the groups that this node coordinates, filtered by state from 4 (KIP-518) and by type
- * from 5 (KIP-848), ignoring case.
+ * ListGroups (16), versions 0–5. Lists the groups that this node coordinates. They can be filtered by state from v4
+ * (KIP-518) and by type from v5 (KIP-848). Filters are case-insensitive.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { listGroups } from '../../../protocol/schemas/16-list-groups.ts'
@@ -36,8 +36,8 @@ export function listGroupsApi({ broker }: Services): ApiHandler {
   })
 }
 
-function filter(wanted: readonly string[]): (word: string) => boolean {
-  if (wanted.length === 0) return () => true
-  const words = new Set(wanted.map((word) => word.toLowerCase()))
+function filter(accepted: readonly string[]): (word: string) => boolean {
+  if (accepted.length === 0) return () => true
+  const words = new Set(accepted.map((word) => word.toLowerCase()))
   return (word) => words.has(word.toLowerCase())
 }

@@ -1,4 +1,4 @@
-/** SaslHandshake (17), versions 0–1, where there is no login; login/login.ts answers connections that have one. */
+/** SaslHandshake (17), versions 0–1, on listeners without SASL. On SASL listeners, `SaslAuthenticator` handles it. */
 import { errorCode } from '../../../common/errors.ts'
 import { saslHandshake } from '../../../protocol/schemas/17-sasl-handshake.ts'
 import { type ApiHandler, defineApi } from '../handler.ts'

@@ -1,6 +1,8 @@
 /**
- * ApiVersions (18), versions 0–4: client software name and version from 3 (INVALID_REQUEST unless they match Kafka's
- * pattern), features with a minimum level of 0 from 4. The dispatcher answers unsupported versions.
+ * ApiVersions (18), versions 0–4. The dispatcher responds to unsupported versions.
+ *
+ * v3: the client's software name and version must match Kafka's pattern, or the response is INVALID_REQUEST.
+ * v4: features with a minimum level of 0 are included.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { supportedFeatures } from '../../controller/features.ts'

@@ -1,6 +1,8 @@
 /**
- * CreateTopics (19), versions 2–7: partitions, replication factor and configs of the topic in the response from 5
- * (KIP-525), topic ids from 7. A topic named twice gets one INVALID_REQUEST.
+ * CreateTopics (19), versions 2–7. A topic that is listed twice gets a single INVALID_REQUEST.
+ *
+ * v5: the response includes the partition count, replication factor and configs (KIP-525).
+ * v7: the response includes the topic id.
  */
 import { effectiveTopicConfigs } from '../../../config/effective.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -24,32 +26,32 @@ export function createTopicsApi(services: Services): ApiHandler {
     schema: createTopics,
     async handle(request, context) {
       const { validateOnly, timeoutMs } = request
-      const answers: TopicResponse[] = []
+      const responses: TopicResponse[] = []
       const allowed: RequestedTopic[] = []
       const repeated = repeatedIn(request.topics.map(({ name }) => name))
-      for (const name of repeated) answers.push(failure(name, 'INVALID_REQUEST', 'Duplicate topic name.'))
+      for (const name of repeated) responses.push(failure(name, 'INVALID_REQUEST', 'Duplicate topic name.'))
       for (const topic of request.topics) {
         if (repeated.has(topic.name)) continue
-        const refused = errorOf(topic.name, context)
-        if (refused === undefined) allowed.push(topic)
-        else answers.push(refused)
+        const rejection = checkCreation(topic.name, context)
+        if (rejection === undefined) allowed.push(topic)
+        else responses.push(rejection)
       }
       const isAccepted = validateOnly ? undefined : await withinQuota(allowed, services, context)
-      const wanted: TopicToCreate[] = []
-      for (const [at, topic] of allowed.entries()) {
-        if (isAccepted?.[at] === false)
-          answers.push(failure(topic.name, 'THROTTLING_QUOTA_EXCEEDED', messageOf('THROTTLING_QUOTA_EXCEEDED')))
-        else wanted.push(toCreate(topic, services.random.uuid()))
+      const topicsToCreate: TopicToCreate[] = []
+      for (const [index, topic] of allowed.entries()) {
+        if (isAccepted?.[index] === false)
+          responses.push(failure(topic.name, 'THROTTLING_QUOTA_EXCEEDED', messageOf('THROTTLING_QUOTA_EXCEEDED')))
+        else topicsToCreate.push(toCreate(topic, services.random.uuid()))
       }
-      if (wanted.length > 0) {
+      if (topicsToCreate.length > 0) {
         const { topics } = await services.quorum.request(
-          { kind: 'createTopics', topics: wanted, validateOnly },
+          { kind: 'createTopics', topics: topicsToCreate, validateOnly },
           controllerTimeoutOf(timeoutMs),
         )
-        const byName = new Map(wanted.map((topic) => [topic.name, topic]))
-        for (const created of topics) answers.push(answer(services, created, byName.get(created.name), context))
+        const byName = new Map(topicsToCreate.map((topic) => [topic.name, topic]))
+        for (const created of topics) responses.push(topicResponse(services, created, byName.get(created.name), context))
       }
-      return { topics: answers }
+      return { topics: responses }
     },
     errorResponse: (request, error, message) => ({
       topics: request.topics.map(({ name }) => failure(name, error, message)),
@@ -57,7 +59,7 @@ export function createTopicsApi(services: Services): ApiHandler {
   })
 }
 
-function errorOf(name: string, context: RequestContext): TopicResponse | undefined {
+function checkCreation(name: string, context: RequestContext): TopicResponse | undefined {
   if (name === '__cluster_metadata')
     return failure(name, 'INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
   if (authorize(context, 'create', clusterResource) || authorize(context, 'create', { type: 'topic', name }))
@@ -65,7 +67,9 @@ function errorOf(name: string, context: RequestContext): TopicResponse | undefin
   return failure(name, 'TOPIC_AUTHORIZATION_FAILED', 'Authorization failed.')
 }
 
-/** Which of the topics the client may create now (KIP-599); undefined: all. */
+/**
+ * Returns, for each topic, whether the mutation quota allows its creation (KIP-599). Undefined means there is no quota.
+ */
 function withinQuota(
   topics: readonly RequestedTopic[],
   { config }: Services,
@@ -95,10 +99,10 @@ function toCreate(
   }
 }
 
-function answer(
+function topicResponse(
   services: Services,
   created: CreatedTopic,
-  wanted: TopicToCreate | undefined,
+  requested: TopicToCreate | undefined,
   context: RequestContext,
 ): TopicResponse {
   const { name } = created
@@ -107,8 +111,8 @@ function answer(
     const topicConfigErrorCode = errorCode('TOPIC_AUTHORIZATION_FAILED')
     return { name, topicId: created.topicId, errorCode: 0, errorMessage: null, topicConfigErrorCode, configs: [] }
   }
-  const given = new Map(
-    (wanted?.configs ?? []).flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])),
+  const overrides = new Map(
+    (requested?.configs ?? []).flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])),
   )
   return {
     name,
@@ -117,7 +121,7 @@ function answer(
     errorMessage: null,
     numPartitions: created.partitions,
     replicationFactor: created.replicationFactor,
-    configs: effectiveTopicConfigs(given, layersOf(services)).map(({ name: config, value, source, isSensitive }) => ({
+    configs: effectiveTopicConfigs(overrides, layersOf(services)).map(({ name: config, value, source, isSensitive }) => ({
       name: config,
       value: isSensitive ? null : value,
       readOnly: false,

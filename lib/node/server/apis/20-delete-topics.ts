@@ -1,7 +1,11 @@
 /**
- * DeleteTopics (20), versions 1–6: TOPIC_DELETION_DISABLED if `delete.topic.enable` is false from 3 (INVALID_REQUEST
- * before), topic ids from 6. A topic named twice is not deleted. As in Kafka, the right to delete on the cluster, which
- * only ALL gives, is one for every topic.
+ * DeleteTopics (20), versions 1–6.
+ *
+ * A topic that is listed twice is not deleted. As in Kafka, the delete permission on the cluster, which only ALL
+ * grants, applies to every topic.
+ *
+ * v3: the error is TOPIC_DELETION_DISABLED instead of INVALID_REQUEST if `delete.topic.enable` is false.
+ * v6: topics can be identified by id.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { type TopicId, zeroUuid } from '../../../common/ids.ts'
@@ -26,24 +30,25 @@ export function deleteTopicsApi(services: Services): ApiHandler {
         return { responses: referencesOf(request).map(({ name, topicId }) => failure(name, topicId, error)) }
       }
       const timeoutMs = controllerTimeoutOf(request.timeoutMs)
-      // This node may not have a topic just created through another one: the controller's answer brings it up to date.
+      // This node may not know a topic that was just created through another node. An empty controller request brings
+      // its metadata up to date.
       if (!knowsAll(quorum.image, request)) await quorum.request({ kind: 'deleteTopics', topicIds: [] }, timeoutMs)
-      const { selected, refused } = selectTopics(services, request, context)
+      const { selected, refused: rejected } = selectTopics(services, request, context)
       const partitions = [...selected.keys()].map((id) => quorum.image.topicsById.get(id)?.partitions.length ?? 0)
       const isAccepted = await context.usage?.change(partitions, context.apiVersion >= 5)
-      for (const [at, [topicId, { name }]] of [...selected].entries()) {
-        if (isAccepted?.[at] !== false) continue
+      for (const [index, [topicId, { name }]] of [...selected].entries()) {
+        if (isAccepted?.[index] !== false) continue
         selected.delete(topicId)
-        refused.push(failure(name, topicId, 'THROTTLING_QUOTA_EXCEEDED'))
+        rejected.push(failure(name, topicId, 'THROTTLING_QUOTA_EXCEEDED'))
       }
-      if (selected.size === 0) return { responses: refused }
+      if (selected.size === 0) return { responses: rejected }
       const { topics } = await quorum.request({ kind: 'deleteTopics', topicIds: [...selected.keys()] }, timeoutMs)
       const done = topics.map(({ topicId, failed }): TopicResponse => {
         const reference = selected.get(topicId)
         if (failed !== undefined) return failure(reference?.name ?? null, topicId, failed.error, failed.message)
         return { name: reference?.name ?? null, topicId, errorCode: 0, errorMessage: null }
       })
-      return { responses: [...refused, ...done] }
+      return { responses: [...rejected, ...done] }
     },
     errorResponse(request, error, message) {
       return { responses: referencesOf(request).map(({ name, topicId }) => failure(name, topicId, error, message)) }
@@ -66,9 +71,9 @@ function knowsAll({ topicsById, topicsByName }: MetadataImage, request: Request)
   )
 }
 
-/** The topics to delete, by id, and the errors of the others. */
+/** Returns the topics to delete, keyed by id, and the error responses for the other topics. */
 function selectTopics({ quorum }: Services, request: Request, context: RequestContext) {
-  const refused: TopicResponse[] = []
+  const rejected: TopicResponse[] = []
   const selected = new Map<TopicId, { readonly name: string }>()
   const names = new Map<string, number>()
   const ids = new Map<TopicId, number>()
@@ -76,30 +81,30 @@ function selectTopics({ quorum }: Services, request: Request, context: RequestCo
     const isNamed = name !== null
     const hasId = topicId !== zeroUuid
     if (isNamed && hasId)
-      refused.push(failure(name, topicId, 'INVALID_REQUEST', 'You may not specify both topic name and topic id.'))
+      rejected.push(failure(name, topicId, 'INVALID_REQUEST', 'You may not specify both topic name and topic id.'))
     else if (isNamed) names.set(name, (names.get(name) ?? 0) + 1)
     else if (hasId) ids.set(topicId, (ids.get(topicId) ?? 0) + 1)
-    else refused.push(failure(null, zeroUuid, 'INVALID_REQUEST', 'Neither topic name nor id were specified.'))
+    else rejected.push(failure(null, zeroUuid, 'INVALID_REQUEST', 'Neither topic name nor id were specified.'))
   }
   const mayDeleteAll = authorize(context, 'delete', clusterResource)
-  const may = (operation: 'describe' | 'delete', name: string) =>
+  const isAllowed = (operation: 'describe' | 'delete', name: string) =>
     mayDeleteAll || authorize(context, operation, { type: 'topic', name })
   for (const [topicId, times] of ids) {
     const topic = quorum.image.topicsById.get(topicId)
-    if (times > 1) refused.push(failure(null, topicId, 'INVALID_REQUEST', 'Duplicate topic id.'))
-    else if (topic === undefined) refused.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID'))
-    else if (!may('delete', topic.name))
-      refused.push(failure(may('describe', topic.name) ? topic.name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'))
+    if (times > 1) rejected.push(failure(null, topicId, 'INVALID_REQUEST', 'Duplicate topic id.'))
+    else if (topic === undefined) rejected.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID'))
+    else if (!isAllowed('delete', topic.name))
+      rejected.push(failure(isAllowed('describe', topic.name) ? topic.name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'))
     else selected.set(topicId, { name: topic.name })
   }
   for (const [name, times] of names) {
     const topic = quorum.image.topicsByName.get(name)
-    if (times > 1) refused.push(failure(name, zeroUuid, 'INVALID_REQUEST', 'Duplicate topic name.'))
-    else if (!may('describe', name)) refused.push(failure(name, zeroUuid, 'TOPIC_AUTHORIZATION_FAILED'))
-    else if (topic === undefined) refused.push(failure(name, zeroUuid, 'UNKNOWN_TOPIC_OR_PARTITION'))
-    else if (!may('delete', name)) refused.push(failure(name, zeroUuid, 'TOPIC_AUTHORIZATION_FAILED'))
+    if (times > 1) rejected.push(failure(name, zeroUuid, 'INVALID_REQUEST', 'Duplicate topic name.'))
+    else if (!isAllowed('describe', name)) rejected.push(failure(name, zeroUuid, 'TOPIC_AUTHORIZATION_FAILED'))
+    else if (topic === undefined) rejected.push(failure(name, zeroUuid, 'UNKNOWN_TOPIC_OR_PARTITION'))
+    else if (!isAllowed('delete', name)) rejected.push(failure(name, zeroUuid, 'TOPIC_AUTHORIZATION_FAILED'))
     else if (selected.delete(topic.topicId) || ids.has(topic.topicId)) {
-      refused.push(
+      rejected.push(
         failure(
           name,
           topic.topicId,
@@ -109,7 +114,7 @@ function selectTopics({ quorum }: Services, request: Request, context: RequestCo
       )
     } else selected.set(topic.topicId, { name })
   }
-  return { selected, refused }
+  return { selected, refused: rejected }
 }
 
 function failure(

@@ -14,7 +14,7 @@ export function deleteRecordsApi({ broker, quorum }: Services): ApiHandler {
     async handle(request, context) {
       const topics = request.topics.map(async ({ name, partitions }) => {
         const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'delete')
-        const answers = partitions.map(async ({ partitionIndex, offset }) => {
+        const responses = partitions.map(async ({ partitionIndex, offset }) => {
           const { error } = findPartition(topic, partitionIndex)
           if (topic.found === undefined || error !== 'NONE') return failure(partitionIndex, error)
           if (isInternalTopic(name)) return failure(partitionIndex, 'INVALID_TOPIC_EXCEPTION')
@@ -26,7 +26,7 @@ export function deleteRecordsApi({ broker, quorum }: Services): ApiHandler {
           if (deleted.error !== 'NONE') return failure(partitionIndex, deleted.error)
           return { partitionIndex, lowWatermark: deleted.logStartOffset, errorCode: 0 }
         })
-        return { name, partitions: await Promise.all(answers) }
+        return { name, partitions: await Promise.all(responses) }
       })
       return { topics: await Promise.all(topics) }
     },

@@ -1,6 +1,6 @@
 /**
- * InitProducerId (22), versions 0–5: a new producer id with epoch 0, or the next epoch of a transactional id, which
- * fences the producer that had it before.
+ * InitProducerId (22), versions 0–5. Returns a new producer id with epoch 0, or the next epoch of a transactional id,
+ * which fences the previous producer with that id.
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { initProducerId } from '../../../protocol/schemas/22-init-producer-id.ts'
@@ -24,15 +24,15 @@ export function initProducerIdApi(services: Services): ApiHandler {
       authorizeTransaction(context, 'write', transactionalId)
       if (transactionalId !== '' && (timeoutMs <= 0 || timeoutMs > config['transaction.max.timeout.ms']))
         throw new ApiError('INVALID_TRANSACTION_TIMEOUT')
-      const answer = await askCoordinator(services, {
+      const response = await askCoordinator(services, {
         kind: 'initProducer',
         transactionalId,
         timeoutMs,
         producerId,
         producerEpoch,
       })
-      if (answer.error !== 'NONE') throw new ApiError(fencingError(answer.error, context, firstVersionWithFenced))
-      return { errorCode: 0, producerId: answer.producerId, producerEpoch: answer.producerEpoch }
+      if (response.error !== 'NONE') throw new ApiError(fencingError(response.error, context, firstVersionWithFenced))
+      return { errorCode: 0, producerId: response.producerId, producerEpoch: response.producerEpoch }
     },
     errorResponse: (_request, error) => ({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 }),
   })

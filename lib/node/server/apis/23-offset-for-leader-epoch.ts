@@ -1,6 +1,6 @@
 /**
- * OffsetForLeaderEpoch (23), versions 2–4: the end offset of a leader epoch, by which consumers detect truncation
- * (KIP-320).
+ * OffsetForLeaderEpoch (23), versions 2–4. Returns the end offset of a leader epoch, which consumers use to detect log
+ * truncation (KIP-320).
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { offsetForLeaderEpoch } from '../../../protocol/schemas/23-offset-for-leader-epoch.ts'

@@ -1,6 +1,7 @@
 /**
- * AddPartitionsToTxn (24), versions 0–5: one transaction up to 3, several from 4, also just to verify them. If one
- * partition of a transaction is invalid, none is added.
+ * AddPartitionsToTxn (24), versions 0–5. If any partition of a transaction is invalid, none is added.
+ *
+ * v4: a request can include several transactions, and can verify partitions without adding them.
  */
 import type { NamedPartitions } from '../../../common/ids.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -27,21 +28,21 @@ export function addPartitionsToTxnApi(services: Services): ApiHandler {
       // These versions are for brokers.
       if (context.apiVersion >= firstVersionWithSeveral && !authorize(context, 'clusterAction', clusterResource))
         throw new ApiError('CLUSTER_AUTHORIZATION_FAILED')
-      const several = transactionsOf(request, context)
+      const transactions = transactionsOf(request, context)
       const results = await Promise.all(
-        several.map(async (transaction) => ({
+        transactions.map(async (transaction) => ({
           transactionalId: transaction.transactionalId,
           topicResults: resultsOf(transaction.topics, await add(transaction, context)),
         })),
       )
-      return responseOf(results, context)
+      return buildResponse(results, context)
     },
     errorResponse(request, error, _message, context) {
       const results = transactionsOf(request, context).map(({ transactionalId, topics }) => ({
         transactionalId,
         topicResults: resultsOf(topics, () => error),
       }))
-      return responseOf(results, context, error)
+      return buildResponse(results, context, error)
     },
   })
 
@@ -60,7 +61,7 @@ export function addPartitionsToTxnApi(services: Services): ApiHandler {
       verifyOnly ? { kind: 'verifyPartitions', ...producer } : { kind: 'addPartitions', ...producer, version },
     )
     return (topic, partition) =>
-      missing.some((each) => each.topic === topic && each.partitions.includes(partition))
+      missing.some((entry) => entry.topic === topic && entry.partitions.includes(partition))
         ? 'TRANSACTION_ABORTABLE'
         : fencingError(error, context, firstVersionWithFenced)
   }
@@ -101,7 +102,7 @@ function resultsOf(topics: Topics, errorOf: ErrorOf) {
   }))
 }
 
-function responseOf(
+function buildResponse(
   results: readonly { readonly transactionalId: string; readonly topicResults: ReturnType<typeof resultsOf> }[],
   { apiVersion }: RequestContext,
   error: ErrorName = 'NONE',

@@ -15,7 +15,7 @@ export function endTxnApi(services: Services): ApiHandler {
     schema: endTxn,
     async handle({ transactionalId, producerId, producerEpoch, committed }, context) {
       authorizeTransaction(context, 'write', transactionalId)
-      const answer = await askCoordinator(services, {
+      const response = await askCoordinator(services, {
         kind: 'endTransaction',
         transactionalId,
         producerId,
@@ -23,8 +23,8 @@ export function endTxnApi(services: Services): ApiHandler {
         outcome: committed ? 'commit' : 'abort',
         version: context.apiVersion < firstVersionWithNextEpoch ? 0 : 2,
       })
-      if (answer.error !== 'NONE') throw new ApiError(fencingError(answer.error, context, firstVersionWithFenced))
-      return { errorCode: 0, producerId: answer.producerId, producerEpoch: answer.producerEpoch }
+      if (response.error !== 'NONE') throw new ApiError(fencingError(response.error, context, firstVersionWithFenced))
+      return { errorCode: 0, producerId: response.producerId, producerEpoch: response.producerEpoch }
     },
     errorResponse: (_request, error) => ({ errorCode: errorCode(error) }),
   })

@@ -1,6 +1,6 @@
 /**
- * WriteTxnMarkers (27), versions 1–2: ends transactions in partitions that this node leads. Coordinators do so on their
- * own; this is for `kafka-transactions abort`, which ends transactions that hang.
+ * WriteTxnMarkers (27), versions 1–2. Writes transaction markers to partitions that this node leads. Samsa's
+ * coordinators do not use this API. It exists for `kafka-transactions abort`, which aborts hanging transactions.
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
@@ -23,34 +23,34 @@ export function writeTxnMarkersApi({ broker, quorum }: Services): ApiHandler {
     async handle({ markers }, context) {
       if (!authorize(context, 'alter', clusterResource) && !authorize(context, 'clusterAction', clusterResource))
         throw new ApiError('CLUSTER_AUTHORIZATION_FAILED')
-      const answers = markers.map(async (marker) => {
+      const responses = markers.map(async (marker) => {
         const topics = marker.topics.map(async ({ name, partitionIndexes }) => {
           const topic = quorum.image.topicsByName.get(name)
-          if (topic === undefined) return answerOf(name, partitionIndexes, () => 'UNKNOWN_TOPIC_OR_PARTITION')
-          // No producer gets such an id, and a marker cannot hold it exactly.
+          if (topic === undefined) return topicResponse(name, partitionIndexes, () => 'UNKNOWN_TOPIC_OR_PARTITION')
+          // Such an id is never assigned to a producer, and a marker could not store it exactly.
           if (!Number.isSafeInteger(marker.producerId))
-            return answerOf(name, partitionIndexes, () => 'INVALID_PRODUCER_ID_MAPPING')
+            return topicResponse(name, partitionIndexes, () => 'INVALID_PRODUCER_ID_MAPPING')
           const errors = await write(
             marker,
             partitionIndexes.map((partition) => ({ topicId: topic.topicId, partition })),
           )
-          return answerOf(name, partitionIndexes, (i) => errors[i] ?? 'UNKNOWN_SERVER_ERROR')
+          return topicResponse(name, partitionIndexes, (i) => errors[i] ?? 'UNKNOWN_SERVER_ERROR')
         })
         return { producerId: marker.producerId, topics: await Promise.all(topics) }
       })
-      return { markers: await Promise.all(answers) }
+      return { markers: await Promise.all(responses) }
     },
     errorResponse: ({ markers }, error) => ({
       markers: markers.map(({ producerId, topics }) => ({
         producerId,
-        topics: topics.map(({ name, partitionIndexes }) => answerOf(name, partitionIndexes, () => error)),
+        topics: topics.map(({ name, partitionIndexes }) => topicResponse(name, partitionIndexes, () => error)),
       })),
     }),
   })
 }
 
-/** The answer for a topic; `errorOf` returns the error of its i-th partition. */
-function answerOf(name: string, partitionIndexes: readonly number[], errorOf: (i: number) => ErrorName) {
+/** Builds the response for a topic. `errorOf` returns the error of its i-th partition. */
+function topicResponse(name: string, partitionIndexes: readonly number[], errorOf: (i: number) => ErrorName) {
   const partitions = partitionIndexes.map((partitionIndex, i) => ({ partitionIndex, errorCode: errorCode(errorOf(i)) }))
   return { name, partitions }
 }

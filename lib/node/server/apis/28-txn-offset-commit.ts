@@ -1,6 +1,8 @@
 /**
- * TxnOffsetCommit (28), versions 0–5: commits offsets in a producer's transaction (KIP-447). From 3 on it names the
- * member that consumed; from 5 on it adds the group to the transaction, which AddOffsetsToTxn does for older clients.
+ * TxnOffsetCommit (28), versions 0–5. Commits offsets as part of a producer's transaction.
+ *
+ * v3: the request identifies the group member that consumed the records (KIP-447).
+ * v5: the request also adds the group to the transaction, which older clients do with AddOffsetsToTxn.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { zeroUuid } from '../../../common/ids.ts'

@@ -1,4 +1,4 @@
-/** CreateAcls (30), versions 1–3: creates ACLs, each separately. Those that exist already are left as they are. */
+/** CreateAcls (30), versions 1–3. Each ACL is validated separately, and creating an existing ACL has no effect. */
 import type { Acl } from '../../../common/acls.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { createAcls } from '../../../protocol/schemas/30-create-acls.ts'

@@ -18,7 +18,7 @@ export function deleteAclsApi({ quorum }: Services): ApiHandler {
         try {
           return { at: filters.push(filterOf(fields)) - 1 }
         } catch (error) {
-          if (error instanceof ApiError) return refusal(error.error, error.message)
+          if (error instanceof ApiError) return failure(error.error, error.message)
           throw error
         }
       })
@@ -34,7 +34,7 @@ export function deleteAclsApi({ quorum }: Services): ApiHandler {
         ),
       }
     },
-    errorResponse: ({ filters }, error, message) => ({ filterResults: filters.map(() => refusal(error, message)) }),
+    errorResponse: ({ filters }, error, message) => ({ filterResults: filters.map(() => failure(error, message)) }),
   })
 }
 
@@ -49,6 +49,6 @@ function deletedAcl(acl: Acl) {
   }
 }
 
-function refusal(error: ErrorName, errorMessage: string) {
+function failure(error: ErrorName, errorMessage: string) {
   return { errorCode: errorCode(error), errorMessage, matchingAcls: [] }
 }

@@ -1,7 +1,10 @@
 /**
- * DescribeConfigs (32), versions 1–4: types and documentation from 3. Configs of topics, groups, this broker and its
- * logger, and the dynamic defaults of all brokers (empty name). Other brokers describe their own configs. No keys, or
- * null, means all.
+ * DescribeConfigs (32), versions 1–4.
+ *
+ * Describes the configs of topics, groups, this broker and its logger. An empty broker name selects the dynamic
+ * defaults of all brokers. Other brokers must be asked directly. A null or empty key list selects all keys.
+ *
+ * v3: the response includes types and documentation.
  */
 import {
   clusterDefaultConfigs,
@@ -36,7 +39,7 @@ export function describeConfigsApi(services: Services): ApiHandler {
       results: request.resources.map((resource) => describe(services, request, resource, context)),
     }),
     errorResponse: (request, error, message) => ({
-      results: request.resources.map((each) => failure(each, { error, message })),
+      results: request.resources.map((resource) => failure(resource, { error, message })),
     }),
   })
 }
@@ -69,10 +72,10 @@ function describeTopic(
   const problem = topicNameProblem(name)
   const { image } = services.quorum
   if (!authorize(context, 'describeConfigs', { type: 'topic', name }))
-    return refused(resource, 'TOPIC_AUTHORIZATION_FAILED')
+    return denied(resource, 'TOPIC_AUTHORIZATION_FAILED')
   if (problem !== undefined) return failure(resource, { error: 'INVALID_TOPIC_EXCEPTION', message: problem })
   if (!image.topicsByName.has(name)) return failure(resource, { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: '' })
-  return answer(
+  return resourceResponse(
     request,
     resource,
     effectiveTopicConfigs(image.configs.get(configKey('topic', name)), layersOf(services), keysOf(resource)),
@@ -86,19 +89,19 @@ function describeBroker(
   context: RequestContext,
 ): ResourceResponse {
   const name = resource.resourceName
-  if (!authorize(context, 'describeConfigs', clusterResource)) return refused(resource, 'CLUSTER_AUTHORIZATION_FAILED')
+  if (!authorize(context, 'describeConfigs', clusterResource)) return denied(resource, 'CLUSTER_AUTHORIZATION_FAILED')
   const problem = brokerIdProblem(name, services, 'Broker id')
   if (problem !== undefined) return failure(resource, problem)
   const layers = layersOf(services)
   const keys = keysOf(resource)
-  return answer(
+  return resourceResponse(
     request,
     resource,
     name === '' ? clusterDefaultConfigs(layers.clusterDefault, keys) : effectiveBrokerConfigs(layers, keys),
   )
 }
 
-/** Groups may have configs before they exist. */
+/** Describes the configs of a group, which can be set before the group exists. */
 function describeGroup(
   services: Services,
   request: Request,
@@ -107,9 +110,9 @@ function describeGroup(
 ): ResourceResponse {
   const name = resource.resourceName
   if (!authorize(context, 'describeConfigs', { type: 'group', name }))
-    return refused(resource, 'GROUP_AUTHORIZATION_FAILED')
+    return denied(resource, 'GROUP_AUTHORIZATION_FAILED')
   if (name === '') return failure(resource, { error: 'INVALID_REQUEST', message: 'Group name must not be empty' })
-  return answer(
+  return resourceResponse(
     request,
     resource,
     effectiveGroupConfigs(
@@ -120,9 +123,9 @@ function describeGroup(
   )
 }
 
-/** The only logger, with the level from the node's config. */
+/** Describes the only logger, whose level comes from the node's config. */
 function describeLoggers(services: Services, resource: Resource, context: RequestContext): ResourceResponse {
-  if (!authorize(context, 'describeConfigs', clusterResource)) return refused(resource, 'CLUSTER_AUTHORIZATION_FAILED')
+  if (!authorize(context, 'describeConfigs', clusterResource)) return denied(resource, 'CLUSTER_AUTHORIZATION_FAILED')
   const problem =
     resource.resourceName === ''
       ? { error: 'INVALID_REQUEST' as const, message: 'Broker id must not be empty' }
@@ -146,7 +149,7 @@ function keysOf({ configurationKeys }: Resource): readonly string[] | null {
   return configurationKeys === null || configurationKeys.length === 0 ? null : configurationKeys
 }
 
-function answer(request: Request, resource: Resource, configs: readonly DescribedConfig[]): ResourceResponse {
+function resourceResponse(request: Request, resource: Resource, configs: readonly DescribedConfig[]): ResourceResponse {
   return { ...withoutError(resource), configs: configs.map((config) => describedConfig(config, request)) }
 }
 
@@ -154,7 +157,7 @@ function withoutError({ resourceType, resourceName }: Resource) {
   return { resourceType, resourceName, errorCode: 0, errorMessage: '' }
 }
 
-function refused(resource: Resource, error: ItemError['error']): ResourceResponse {
+function denied(resource: Resource, error: ItemError['error']): ResourceResponse {
   return failure(resource, { error, message: messageOf(error) })
 }
 

@@ -1,7 +1,7 @@
 /**
- * AlterConfigs (33), versions 0–2: replaces all configs of a resource; those not in the request return to their
- * defaults. Deprecated in favour of IncrementalAlterConfigs. A resource named twice gets INVALID_REQUEST; Kafka does
- * not respond at all.
+ * AlterConfigs (33), versions 0–2. Replaces all configs of a resource, so configs that the request omits revert to
+ * their defaults. It is deprecated in favour of IncrementalAlterConfigs. A resource that is listed twice gets
+ * INVALID_REQUEST, whereas Kafka does not respond at all.
  */
 import { alterConfigs } from '../../../protocol/schemas/33-alter-configs.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -25,7 +25,7 @@ export function alterConfigsApi(services: Services): ApiHandler {
       return { responses: await alterResources(services, resources, changesOf, { replace: true, validateOnly }) }
     },
     errorResponse: (request, error, message) => ({
-      responses: request.resources.map((each) => resourceFailure(each, error, message)),
+      responses: request.resources.map((resource) => resourceFailure(resource, error, message)),
     }),
   })
 }

@@ -1,6 +1,7 @@
 /**
- * DescribeLogDirs (35), versions 1–5: total and usable bytes of the device from 4 (KIP-827). Nodes have one data
- * directory. Null topics means all.
+ * DescribeLogDirs (35), versions 1–5. A node has one data directory. A null topic list selects all topics.
+ *
+ * v4: the response includes the total and usable bytes of the volume (KIP-827).
  */
 import { errorCode } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
@@ -15,16 +16,16 @@ export function describeLogDirsApi({ broker, quorum, dataDir, diskSpace }: Servi
     schema: describeLogDirs,
     async handle(request, context) {
       requireCluster(context, 'describe')
-      const wanted =
+      const requested =
         request.topics === null
           ? undefined
           : new Map(request.topics.map(({ topic, partitions }) => [topic, new Set(partitions)]))
       const topics = new Map<string, TopicResponse & { partitions: TopicResponse['partitions'][number][] }>()
       for (const { topicPartition, sizeBytes, offsetLag } of broker.replicaSizes()) {
         const name = quorum.image.topicsById.get(topicPartition.topicId)?.name
-        const isWanted =
-          wanted === undefined || (name !== undefined && wanted.get(name)?.has(topicPartition.partition) === true)
-        if (name === undefined || !isWanted) continue
+        const isRequested =
+          requested === undefined || (name !== undefined && requested.get(name)?.has(topicPartition.partition) === true)
+        if (name === undefined || !isRequested) continue
         let topic = topics.get(name)
         if (topic === undefined) topics.set(name, (topic = { name, partitions: [] }))
         topic.partitions.push({

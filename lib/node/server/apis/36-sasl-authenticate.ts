@@ -1,4 +1,6 @@
-/** SaslAuthenticate (36), versions 0–2, where there is no login; login/login.ts answers connections that have one. */
+/**
+ * SaslAuthenticate (36), versions 0–2, outside of a SASL exchange. During an exchange, `SaslAuthenticator` handles it.
+ */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { saslAuthenticate } from '../../../protocol/schemas/36-sasl-authenticate.ts'
 import { type ApiHandler, defineApi } from '../handler.ts'

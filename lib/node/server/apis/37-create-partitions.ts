@@ -1,4 +1,7 @@
-/** CreatePartitions (37), versions 0–3: adds partitions to topics. A topic named twice gets one INVALID_REQUEST. */
+/**
+ * CreatePartitions (37), versions 0–3. Adds partitions to topics. A topic that is listed twice gets a single
+ * INVALID_REQUEST.
+ */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { repeatedIn } from '../../../common/lists.ts'
 import { createPartitions } from '../../../protocol/schemas/37-create-partitions.ts'
@@ -26,15 +29,15 @@ export function createPartitionsApi({ quorum }: Services): ApiHandler {
       const isAccepted = validateOnly
         ? undefined
         : await context.usage?.change(allowed.map(added), context.apiVersion >= 3)
-      const wanted = []
-      for (const [at, { name, count, assignments }] of allowed.entries()) {
-        if (isAccepted?.[at] === false)
+      const changes = []
+      for (const [index, { name, count, assignments }] of allowed.entries()) {
+        if (isAccepted?.[index] === false)
           results.push(failure(name, 'THROTTLING_QUOTA_EXCEEDED', messageOf('THROTTLING_QUOTA_EXCEEDED')))
-        else wanted.push({ name, count, assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null })
+        else changes.push({ name, count, assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null })
       }
-      if (wanted.length > 0) {
+      if (changes.length > 0) {
         const { topics } = await quorum.request(
-          { kind: 'createPartitions', topics: wanted, validateOnly },
+          { kind: 'createPartitions', topics: changes, validateOnly },
           controllerTimeoutOf(timeoutMs),
         )
         for (const { name, failed } of topics) {

@@ -1,7 +1,10 @@
 /**
- * ElectLeaders (43), versions 0–2: election type from 1 (KIP-460). Type 0 elects the preferred leader (KIP-183), type 1
- * any live replica if there is no leader, which may lose records. Null partitions means all; the response then omits
- * those that needed no election.
+ * ElectLeaders (43), versions 0–2.
+ *
+ * Election type 0 elects the preferred leader (KIP-183). A null partition list selects all partitions, and the response
+ * then omits the partitions that needed no election.
+ *
+ * v1: election type 1 elects any live replica if there is no leader, which may lose records (KIP-460).
  */
 import { addTo } from '../../../common/lists.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -26,21 +29,21 @@ export function electLeadersApi({ quorum }: Services): ApiHandler {
       const { electionType, topicPartitions, timeoutMs } = request
       requireCluster(context, 'alter')
       const election = electionTypes[electionType]
-      if (election === undefined) return refusal(request, 'INVALID_REQUEST', `Unknown election type ${electionType}`)
-      const wanted =
+      if (election === undefined) return failure(request, 'INVALID_REQUEST', `Unknown election type ${electionType}`)
+      const requested =
         topicPartitions?.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))) ??
         null
       const { partitions } = await quorum.request(
-        { kind: 'electLeaders', election, partitions: wanted },
+        { kind: 'electLeaders', election, partitions: requested },
         controllerTimeoutOf(timeoutMs),
       )
-      const answers = partitions.map(
+      const responses = partitions.map(
         ({ topic, partition, failed }) =>
           ({ topic, partition, error: failed?.error ?? 'NONE', message: failed?.message ?? null }) as const,
       )
-      return { errorCode: 0, replicaElectionResults: byTopic(answers) }
+      return { errorCode: 0, replicaElectionResults: byTopic(responses) }
     },
-    errorResponse: refusal,
+    errorResponse: failure,
   })
 }
 
@@ -51,15 +54,15 @@ interface PartitionResponse {
   readonly message: string | null
 }
 
-function byTopic(answers: readonly PartitionResponse[]): TopicResponse[] {
+function byTopic(responses: readonly PartitionResponse[]): TopicResponse[] {
   const topics = new Map<string, TopicResponse['partitionResult'][number][]>()
-  for (const { topic, partition, error, message } of answers)
+  for (const { topic, partition, error, message } of responses)
     addTo(topics, topic, { partitionId: partition, errorCode: errorCode(error), errorMessage: message })
   return Array.from(topics, ([topic, partitionResult]) => ({ topic, partitionResult }))
 }
 
-/** The error at the top and for each partition in the request, as in Kafka. */
-function refusal({ topicPartitions }: Request, error: ErrorName, message: string): Response {
+/** Reports the error both at the top level and for each requested partition, as Kafka does. */
+function failure({ topicPartitions }: Request, error: ErrorName, message: string): Response {
   const named = (topicPartitions ?? []).flatMap(({ topic, partitions }) =>
     partitions.map((partition) => ({ topic, partition, error, message })),
   )

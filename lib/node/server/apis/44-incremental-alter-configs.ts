@@ -1,7 +1,7 @@
 /**
- * IncrementalAlterConfigs (44), versions 0–1 (KIP-339): sets, deletes, appends to or subtracts from single configs. The
- * checks are in the order of Kafka's brokers: duplicate keys, null values, unknown operations (UNKNOWN_SERVER_ERROR
- * without a message).
+ * IncrementalAlterConfigs (44), versions 0–1 (KIP-339). Sets, deletes, appends to or subtracts from individual configs.
+ * Validation follows Kafka's order: duplicate keys, null values, then unknown operations (UNKNOWN_SERVER_ERROR without
+ * a message).
  */
 import type { ItemError } from '../../controller/item-error.ts'
 import type { ConfigChange, ConfigOperation } from '../../controller/requests.ts'
@@ -21,17 +21,17 @@ export function incrementalAlterConfigsApi(services: Services): ApiHandler {
     schema: incrementalAlterConfigs,
     async handle({ resources, validateOnly }, context) {
       const problemOf = resourceChecks(resources, context, services)
-      const wantedChanges = (resource: (typeof resources)[number]) => {
+      const parseChanges = (resource: (typeof resources)[number]) => {
         const { resourceType, configs } = resource
         if (new Set(configs.map(({ name }) => name)).size < configs.length)
           return { error: 'INVALID_REQUEST', message: 'Error due to duplicate config keys' } as const
         const problem = nullProblem(configs) ?? loggerProblem(resourceType, configs) ?? problemOf(resource)
         return problem ?? changesOf(configs) ?? ({ error: 'UNKNOWN_SERVER_ERROR', message: null } as const)
       }
-      return { responses: await alterResources(services, resources, wantedChanges, { replace: false, validateOnly }) }
+      return { responses: await alterResources(services, resources, parseChanges, { replace: false, validateOnly }) }
     },
     errorResponse: (request, error, message) => ({
-      responses: request.resources.map((each) => resourceFailure(each, error, message)),
+      responses: request.resources.map((resource) => resourceFailure(resource, error, message)),
     }),
   })
 }

@@ -1,6 +1,8 @@
 /**
- * AlterPartitionReassignments (45), versions 0–1 (KIP-455): allowReplicationFactorChange from 1 (KIP-860). Starts
- * reassignments, or cancels them (null replicas). The response does not wait for their completion.
+ * AlterPartitionReassignments (45), versions 0–1 (KIP-455). Starts reassignments, or cancels them if the replica list
+ * is null. The response does not wait for them to complete.
+ *
+ * v1: `allowReplicationFactorChange` is supported (KIP-860).
  */
 import { errorCode } from '../../../common/errors.ts'
 import type { ItemError } from '../../controller/item-error.ts'
@@ -19,21 +21,21 @@ export function alterPartitionReassignmentsApi({ quorum }: Services): ApiHandler
     async handle(request, context) {
       const { topics, timeoutMs, allowReplicationFactorChange } = request
       requireCluster(context, 'alter')
-      const wanted = topics.flatMap(({ name: topic, partitions }) =>
+      const requested = topics.flatMap(({ name: topic, partitions }) =>
         partitions.map(({ partitionIndex: partition, replicas }) => ({ topic, partition, replicas })),
       )
       // Kafka's message for an empty request is empty, not null.
-      if (wanted.length === 0) return { allowReplicationFactorChange, errorCode: 0, errorMessage: '', responses: [] }
+      if (requested.length === 0) return { allowReplicationFactorChange, errorCode: 0, errorMessage: '', responses: [] }
       const reassignment = {
         kind: 'alterPartitionReassignments',
-        partitions: wanted,
+        partitions: requested,
         allowReplicationFactorChange,
       } as const
       const { partitions } = await quorum.request(reassignment, controllerTimeoutOf(timeoutMs))
       const responses = new Map<string, PartitionResponse[]>(topics.map(({ name }) => [name, []]))
       for (const { topic, partition, failed } of partitions)
         responses.get(topic)?.push(partitionResponse(partition, failed))
-      const topicResponses = Array.from(responses, ([name, answers]) => ({ name, partitions: answers }))
+      const topicResponses = Array.from(responses, ([name, responses]) => ({ name, partitions: responses }))
       return { allowReplicationFactorChange, errorCode: 0, errorMessage: null, responses: topicResponses }
     },
     errorResponse: ({ allowReplicationFactorChange }, error, errorMessage) => ({

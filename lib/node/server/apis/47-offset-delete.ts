@@ -1,6 +1,6 @@
 /**
- * OffsetDelete (47), version 0 (KIP-496): deletes committed offsets of topics that the group is not subscribed to.
- * Unknown partitions get errors of their own; an error of the group has no topics.
+ * OffsetDelete (47), version 0 (KIP-496). Deletes committed offsets of topics that the group is not subscribed to.
+ * Unknown partitions get individual errors, and a group error comes without topics.
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
@@ -19,7 +19,7 @@ export function offsetDeleteApi({ broker, quorum, random }: Services): ApiHandle
       const { groupId } = request
       authorizeGroup(context, 'delete', groupId)
       requireGroupId(groupId)
-      const { partitions, topics } = makePlan(request, quorum.image, context)
+      const { partitions, topics } = planDeletion(request, quorum.image, context)
       const deleted =
         partitions.length === 0
           ? { error: 'NONE' as const, errors: [] }
@@ -45,8 +45,11 @@ export function offsetDeleteApi({ broker, quorum, random }: Services): ApiHandle
   })
 }
 
-/** The partitions for the coordinator, and for each partition of the request an error or its index among them. */
-function makePlan(request: Request, image: MetadataImage, context: RequestContext) {
+/**
+ * Returns the partitions to pass to the coordinator and, for each requested partition, its error or its index in that
+ * list.
+ */
+function planDeletion(request: Request, image: MetadataImage, context: RequestContext) {
   const partitions: { readonly topic: string; readonly partition: number }[] = []
   const topics = request.topics.map(({ name, partitions: named }) => {
     const topic = findTopic(image, { name, topicId: '' }, false, context, 'read')

@@ -1,6 +1,6 @@
 /**
- * DescribeClientQuotas (48), versions 0–1 (KIP-546): the quotas of entities that match all components of the filter; if
- * it is strict, of those that have no other component.
+ * DescribeClientQuotas (48), versions 0–1 (KIP-546). Returns the quotas of the entities that match all components of
+ * the filter. A strict filter also excludes entities that have additional components.
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import type { QuotaEntity, QuotaEntityType } from '../../metadata/security-records.ts'
@@ -12,7 +12,7 @@ import { entityFields, quotaEntityType } from '../client-quotas.ts'
 
 type Component = RequestOf<typeof describeClientQuotas>['components'][number]
 
-/** Kafka's match types: the entity's own name, the default, or any of the two. */
+/** Kafka's match types: an exact name, the default entity, or either of them. */
 const matchTypes = { exact: 0, default: 1, any: 2 } as const
 
 export function describeClientQuotasApi({ quorum }: Services): ApiHandler {
@@ -20,7 +20,7 @@ export function describeClientQuotasApi({ quorum }: Services): ApiHandler {
     schema: describeClientQuotas,
     handle({ components, strict }, context) {
       requireCluster(context, 'describeConfigs')
-      const filter = filterOf(components)
+      const filter = parseFilter(components)
       const isWanted = (entity: QuotaEntity): boolean =>
         [...filter].every(([type, matches]) => matches(entity[type])) &&
         (!strict || Object.keys(entity).length === filter.size)
@@ -36,8 +36,8 @@ export function describeClientQuotasApi({ quorum }: Services): ApiHandler {
   })
 }
 
-/** Throws ApiError for filters that Kafka refuses. */
-function filterOf(components: readonly Component[]) {
+/** Parses the filter. Throws ApiError for filters that Kafka rejects. */
+function parseFilter(components: readonly Component[]) {
   const filter = new Map<QuotaEntityType, (name: string | null | undefined) => boolean>()
   for (const { entityType, matchType, match } of components) {
     if (entityType === '') throw new ApiError('INVALID_REQUEST', 'Invalid empty entity type.')

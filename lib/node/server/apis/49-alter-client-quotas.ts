@@ -17,7 +17,7 @@ export function alterClientQuotasApi({ quorum }: Services): ApiHandler {
     async handle({ entries, validateOnly }, context) {
       requireCluster(context, 'alterConfigs')
       const parsed = entries.map((entry) => ({ entry, ...changesOf(entry) }))
-      const changes = parsed.flatMap((one) => one.changes)
+      const changes = parsed.flatMap((entry) => entry.changes)
       if (changes.length > 0 && !validateOnly)
         await quorum.request({ kind: 'alterQuotas', changes }, controllerTimeoutMs)
       return { entries: parsed.map(({ entry, failed }) => entryResponse(entry, failed)) }
@@ -28,7 +28,7 @@ export function alterClientQuotasApi({ quorum }: Services): ApiHandler {
   })
 }
 
-/** The changes of an entry: all, or none and the error. */
+/** Returns all changes of an entry or, if any is invalid, no changes and the error. */
 function changesOf({ entity: fields, ops }: Entry): {
   readonly changes: readonly QuotaChange[]
   readonly failed: ItemError | undefined

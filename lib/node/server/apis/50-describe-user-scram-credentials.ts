@@ -1,4 +1,7 @@
-/** DescribeUserScramCredentials (50), version 0 (KIP-554): the mechanisms of users, never their keys. */
+/**
+ * DescribeUserScramCredentials (50), version 0 (KIP-554). Returns the mechanisms and iterations of users, but never
+ * their keys.
+ */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { addTo, repeatedIn } from '../../../common/lists.ts'
 import type { ScramCredential } from '../../metadata/security-records.ts'
@@ -12,9 +15,9 @@ export function describeUserScramCredentialsApi({ quorum }: Services): ApiHandle
     schema: describeUserScramCredentials,
     handle({ users }, context) {
       requireCluster(context, 'describe')
-      const known = new Map<string, ScramCredential[]>()
-      for (const credential of quorum.image.security.credentials.values()) addTo(known, credential.user, credential)
-      const named = users === null || users.length === 0 ? [...known.keys()] : users.map(({ name }) => name)
+      const credentialsByUser = new Map<string, ScramCredential[]>()
+      for (const credential of quorum.image.security.credentials.values()) addTo(credentialsByUser, credential.user, credential)
+      const named = users === null || users.length === 0 ? [...credentialsByUser.keys()] : users.map(({ name }) => name)
       const repeated = repeatedIn(named)
       const results = [...new Set(named)].map((user) => {
         if (repeated.has(user))
@@ -23,7 +26,7 @@ export function describeUserScramCredentialsApi({ quorum }: Services): ApiHandle
             'DUPLICATE_RESOURCE',
             `Cannot describe SCRAM credentials for the same user twice in a single request: ${user}`,
           )
-        const credentials = known.get(user)
+        const credentials = credentialsByUser.get(user)
         if (credentials === undefined)
           return failure(
             user,

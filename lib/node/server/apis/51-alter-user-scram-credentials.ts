@@ -1,6 +1,6 @@
 /**
- * AlterUserScramCredentials (51), version 0 (KIP-554): sets and deletes passwords. The client sends them salted and
- * hashed; only the keys of RFC 5802 go to the controller. A user may appear only once.
+ * AlterUserScramCredentials (51), version 0 (KIP-554). Sets and deletes passwords. The client sends salted, hashed
+ * passwords, and only the keys derived from them (RFC 5802) go to the controller. A user may appear only once.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { repeatedIn } from '../../../common/lists.ts'

@@ -1,7 +1,8 @@
 /**
- * DescribeQuorum (55), versions 0–2 (KIP-595): fetch and caught-up timestamps from 1 (KIP-836), directory ids,
- * endpoints of voters and error messages from 2 (KIP-853). The metadata log is partition 0 of the topic
- * __cluster_metadata.
+ * DescribeQuorum (55), versions 0–2 (KIP-595). The metadata log is partition 0 of the topic __cluster_metadata.
+ *
+ * v1: the response includes fetch and caught-up timestamps (KIP-836).
+ * v2: the response includes directory ids, voter endpoints and error messages (KIP-853).
  */
 import { parseAddress } from '../../../common/address.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -79,7 +80,7 @@ function replicaResponse({
   }
 }
 
-/** Omits voters without an address: the only voter of a single node may have none. */
+/** Lists the voters' endpoints. The only voter of a single-node cluster may have no address, and is then omitted. */
 function nodesOf(view: QuorumView, name: string): Response['nodes'] {
   return view.voters.flatMap(({ id, address }) => {
     const parsed = parseAddress(address)

@@ -1,6 +1,9 @@
 /**
- * UpdateFeatures (57), versions 0–2 (KIP-584): upgrade types and validateOnly from 1, no results per feature from 2
- * (KIP-1022). Updates all features or none. Like Kafka 4, every version reports errors only at the top.
+ * UpdateFeatures (57), versions 0–2 (KIP-584). Updates either all features or none. As in Kafka 4, every version
+ * reports errors only at the top level.
+ *
+ * v1: upgrade types and `validateOnly` are supported.
+ * v2: the response has no per-feature results (KIP-1022).
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { FeatureUpgradeType } from '../../controller/requests.ts'
@@ -25,21 +28,21 @@ export function updateFeaturesApi({ quorum, broker }: Services): ApiHandler {
     schema: updateFeatures,
     async handle(request, context) {
       requireCluster(context, 'alter')
-      // Of a feature named twice, only the last update counts.
-      const wanted = new Map(request.featureUpdates.map((update) => [update.feature, update]))
+      // If a feature is listed twice, only the last update is used.
+      const updatesByFeature = new Map(request.featureUpdates.map((update) => [update.feature, update]))
       const updates = []
-      for (const update of wanted.values()) {
+      for (const update of updatesByFeature.values()) {
         const upgradeType = upgradeTypeOf(update, context.apiVersion)
         if (upgradeType === undefined)
           throw failed(update.feature, 'INVALID_UPDATE_VERSION', `unknown upgrade type ${update.upgradeType}`)
         updates.push({ name: update.feature, level: update.maxVersionLevel, upgradeType })
       }
       if (updates.length === 0) return { errorCode: 0, errorMessage: null, results: [] }
-      // Brokers of older releases do not know transactions, and register no supported levels.
-      const raised = wanted.get('transaction.version')?.maxVersionLevel ?? 0
+      // Brokers of older releases do not support transactions, and do not register their supported levels.
+      const raised = updatesByFeature.get('transaction.version')?.maxVersionLevel ?? 0
       const current = quorum.image.features.get('transaction.version') ?? 0
       if (raised > current && !(await broker.transactions.isKnownEverywhere()))
-        throw failed('transaction.version', 'INVALID_UPDATE_VERSION', 'not every registered broker confirms it')
+        throw failed('transaction.version', 'INVALID_UPDATE_VERSION', 'not every registered broker supports it')
       const { features } = await quorum.request(
         { kind: 'updateFeatures', updates, validateOnly: request.validateOnly },
         controllerTimeoutOf(request.timeoutMs),
@@ -59,5 +62,5 @@ function upgradeTypeOf({ allowDowngrade, upgradeType }: Update, version: number)
 }
 
 function failed(feature: string, error: ErrorName, message: string): ApiError {
-  return new ApiError(error, `No feature was updated, because ${feature} cannot be: ${message}`)
+  return new ApiError(error, `No feature was updated, because ${feature} cannot be updated: ${message}`)
 }

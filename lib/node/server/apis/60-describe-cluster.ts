@@ -1,6 +1,8 @@
 /**
- * DescribeCluster (60), versions 0–2: endpoint type from 1 (only brokers are described here: KIP-919), fenced brokers
- * on request from 2.
+ * DescribeCluster (60), versions 0–2.
+ *
+ * v1: the request has an endpoint type (KIP-919). Only brokers can be described.
+ * v2: fenced brokers are included on request.
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { describeCluster } from '../../../protocol/schemas/60-describe-cluster.ts'

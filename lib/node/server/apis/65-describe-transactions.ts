@@ -19,8 +19,8 @@ export function describeTransactionsApi(services: Services): ApiHandler {
   async function describe(transactionalId: string, context: RequestContext) {
     if (!mayUseTransaction(context, 'describe', transactionalId))
       return failure(transactionalId, 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
-    const answer = await askCoordinator(services, { kind: 'describeTransaction', transactionalId })
-    const { error, producerId, producerEpoch, described } = answer
+    const response = await askCoordinator(services, { kind: 'describeTransaction', transactionalId })
+    const { error, producerId, producerEpoch, described } = response
     if (described === undefined) return failure(transactionalId, error)
     const { state, timeoutMs, startMs, partitions } = described
     return {

@@ -1,5 +1,6 @@
 /**
- * ConsumerGroupDescribe (69), versions 0–1 (KIP-848): member type from 1. Assignments omit deleted topics.
+ * ConsumerGroupDescribe (69), versions 0–1 (KIP-848). Assignments omit deleted topics. From v1, the response includes
+ * the member type.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { ConsumerGroupDescribeResponse } from '../../coordinator/groups/requests.ts'
@@ -21,7 +22,7 @@ export function consumerGroupDescribeApi(services: Services): ApiHandler {
       )
       return { groups: await Promise.all(groups) }
     },
-    errorResponse: (request, error) => ({ groups: request.groupIds.map((groupId) => refusal(groupId, error, null)) }),
+    errorResponse: (request, error) => ({ groups: request.groupIds.map((groupId) => failure(groupId, error, null)) }),
   })
 }
 
@@ -42,7 +43,7 @@ async function describe(
         callerOf(context, random),
         context.signal,
       )
-      if (error !== 'NONE') return refusal(groupId, error, group.errorMessage)
+      if (error !== 'NONE') return failure(groupId, error, group.errorMessage)
       const { image } = quorum
       const topicIds = new Set(
         members.flatMap((member) => [...member.assignment, ...member.targetAssignment].map(({ topicId }) => topicId)),
@@ -52,7 +53,7 @@ async function describe(
         return name !== undefined && !authorize(context, 'describe', { type: 'topic', name })
       }
       if ([...topicIds].some(isHidden))
-        return refusal(
+        return failure(
           groupId,
           'TOPIC_AUTHORIZATION_FAILED',
           'The group has described topic(s) that the client is not authorized to describe.',
@@ -72,7 +73,7 @@ async function describe(
           : operationsOmitted,
       }
     },
-    ({ error }) => refusal(groupId, error, null),
+    ({ error }) => failure(groupId, error, null),
   )
 }
 
@@ -86,8 +87,8 @@ function withNames(
   })
 }
 
-function refusal(groupId: string, error: ErrorName, errorMessage: string | null): GroupResponse {
-  const nothing = {
+function failure(groupId: string, error: ErrorName, errorMessage: string | null): GroupResponse {
+  const emptyFields = {
     groupState: '',
     groupEpoch: 0,
     assignmentEpoch: 0,
@@ -95,5 +96,5 @@ function refusal(groupId: string, error: ErrorName, errorMessage: string | null)
     members: [],
     authorizedOperations: operationsOmitted,
   }
-  return { errorCode: errorCode(error), errorMessage, groupId, ...nothing }
+  return { errorCode: errorCode(error), errorMessage, groupId, ...emptyFields }
 }

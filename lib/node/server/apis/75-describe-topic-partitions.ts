@@ -1,7 +1,7 @@
 /**
- * DescribeTopicPartitions (75), version 0 (KIP-966): pages of partitions, in the order of topic names. A page has at
- * least one partition; the cursor is the first partition of the next page. No names means all topics; otherwise the
- * cursor's topic must be among them.
+ * DescribeTopicPartitions (75), version 0 (KIP-966). Returns partitions in pages, ordered by topic name. A page has at
+ * least one partition, and the cursor points to the first partition of the next page. An empty topic list selects all
+ * topics. Otherwise, the list must include the cursor's topic.
  */
 import { topicNameProblem } from '../../../common/topic-names.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'

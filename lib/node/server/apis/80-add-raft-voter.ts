@@ -1,6 +1,6 @@
 /**
- * AddRaftVoter (80), versions 0–1 (KIP-853): makes an observer that has caught up a voter. Responds after the commit,
- * also if a client of version 1 does not require that (ackWhenCommitted).
+ * AddRaftVoter (80), versions 0–1 (KIP-853). Promotes a caught-up observer to a voter. Responds after the change is
+ * committed, even if a v1 client does not require that (`ackWhenCommitted`).
  */
 import { formatAddress, parseAddress } from '../../../common/address.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
@@ -23,7 +23,7 @@ export function addRaftVoterApi({ quorum, config, clusterId }: Services): ApiHan
       if (voterId < 0 || voterDirectoryId === zeroUuid)
         throw new ApiError('INVALID_REQUEST', 'A voter needs its node id and its directory id.')
       const name = peerListenerName(config)
-      const listener = listeners.find((each) => each.name === name)
+      const listener = listeners.find((candidate) => candidate.name === name)
       const address = listener === undefined ? '' : formatAddress(listener)
       if (parseAddress(address) === undefined)
         throw new ApiError('INVALID_REQUEST', `A voter needs the host and port of its listener ${name}.`)

@@ -1,4 +1,4 @@
-/** The handlers of all APIs, one line each, by key. lib/protocol/schemas/index.ts has the schema of each. */
+/** The registry of all API handlers, in order of API key. Their schemas are in lib/protocol/schemas/index.ts. */
 import type { ApiName } from '../../../protocol/apis.ts'
 import type { ApiHandler, Services } from '../handler.ts'
 import { produceApi } from './00-produce.ts'

@@ -1,4 +1,7 @@
-/** The credentials of users. Users that do not exist get made-up ones, which look the same and take as long. */
+/**
+ * Looks up SCRAM credentials. An unknown user gets a fake credential that looks like a real one and takes as long to
+ * check, so that clients cannot tell which users exist.
+ */
 import { createHmac } from 'node:crypto'
 import { credentialKey, type SecurityImage } from '../../metadata/security-image.ts'
 import type { ScramCredential, ScramMechanism } from '../../metadata/security-records.ts'
@@ -6,7 +9,7 @@ import type { ScramCredential, ScramMechanism } from '../../metadata/security-re
 /** A credential to compare with. */
 export interface FoundCredential {
   readonly credential: ScramCredential
-  /** False: made up, so that no password fits. */
+  /** False for a fake credential, which no password matches. */
   readonly exists: boolean
 }
 
@@ -24,24 +27,27 @@ export function credentialsIn(image: () => SecurityImage): FindCredential {
       const credential = credentials.get(credentialKey(user, mechanism))
       if (credential !== undefined) return { credential, exists: true }
     }
-    return { credential: madeUp(user, mechanisms[0], credentials.values()), exists: false }
+    return { credential: fakeCredential(user, mechanisms[0], credentials.values()), exists: false }
   }
 }
 
-/** Like that of the first other user, whose key is the secret: so the salt is the same each time and on every node. */
-function madeUp(user: string, mechanism: ScramMechanism, others: Iterable<ScramCredential>): ScramCredential {
+/**
+ * Creates a fake credential, modelled on the first real one. The real server key is the secret from which the salt is
+ * derived, so the salt is the same for every attempt and on every node.
+ */
+function fakeCredential(user: string, mechanism: ScramMechanism, others: Iterable<ScramCredential>): ScramCredential {
   let model = { salt: 'AAAAAAAAAAAAAAAAAAAAAA==', iterations: 8192, serverKey: '' }
   for (const other of others) {
     if (other.mechanism !== mechanism) continue
     model = other
     break
   }
-  const make = (purpose: string, bytes: number): string =>
+  const derive = (purpose: string, bytes: number): string =>
     createHmac('sha512', model.serverKey)
       .update(`${purpose}/${mechanism}/${user}`)
       .digest()
       .toString('base64', 0, bytes)
-  const key = make('key', mechanism === 'SCRAM-SHA-256' ? 32 : 64)
-  const salt = make('salt', Buffer.from(model.salt, 'base64').length)
+  const key = derive('key', mechanism === 'SCRAM-SHA-256' ? 32 : 64)
+  const salt = derive('salt', Buffer.from(model.salt, 'base64').length)
   return { user, mechanism, salt, storedKey: key, serverKey: key, iterations: model.iterations }
 }

@@ -1,25 +1,29 @@
-/** What SASL mechanisms have in common: an exchange of messages that ends with a user, or with a refusal. */
+/**
+ * Types shared by all SASL mechanisms. An exchange of messages ends with either an authenticated user or a rejection.
+ */
 import type { Timestamp } from '../../../common/ids.ts'
 
-/** The answer to one message of a client. `expiresAt`: when the proof that the client gave ends. */
+/** The result of processing one client message. `expiresAt` is the time at which the client's token expires. */
 export type SaslStep =
   | { readonly kind: 'continue'; readonly message: Buffer }
   | { readonly kind: 'done'; readonly message: Buffer; readonly user: string; readonly expiresAt?: Timestamp }
   | SaslRefusal
 
-/** A login that failed. `why` is for the log; the client must not learn whether the user exists. */
+/** A failed authentication. `why` is only for the log, because the client must not learn whether the user exists. */
 export interface SaslRefusal {
   readonly kind: 'refused'
   readonly user: string | undefined
   readonly why: string
-  /** For the client, instead of the general one. */
+  /** A message for the client that replaces the generic one. */
   readonly message?: string
 }
 
-/** One login; takes the client's messages in their order. `signal` is aborted when the connection closes. */
+/**
+ * One authentication attempt, called with each client message in order. `signal` is aborted when the connection closes.
+ */
 export type SaslExchange = (message: Buffer, signal: AbortSignal) => SaslStep | Promise<SaslStep>
 
-/** A refusal. */
+/** Creates the result of a failed authentication. */
 export function refused(user: string | undefined, why: string, message?: string): SaslRefusal {
   return { kind: 'refused', user, why, ...(message === undefined ? {} : { message }) }
 }

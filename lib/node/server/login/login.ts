@@ -1,7 +1,7 @@
 /**
- * The login of one connection with SASL. Until it succeeds, only ApiVersions, SaslHandshake and SaslAuthenticate are
- * served; then the requests go on to the listener's dispatcher, with the user's name. A client can log in again on the
- * same connection, and must before its login expires (KIP-368).
+ * SASL authentication of one connection. Until it succeeds, only ApiVersions, SaslHandshake and SaslAuthenticate are
+ * served. After that, requests are passed to the listener's dispatcher with the user's principal. A client can
+ * re-authenticate on the same connection, and must do so before its session expires (KIP-368).
  */
 import { errorCode } from '../../../common/errors.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
@@ -15,32 +15,32 @@ import { saslAuthenticate } from '../../../protocol/schemas/36-sasl-authenticate
 import type { ConnectionContext, Reply, RequestDispatcher } from '../dispatch.ts'
 import type { SaslExchange, SaslStep } from './exchange.ts'
 
-/** What all logins of a listener share. */
+/** The SASL settings of a listener. */
 export interface LoginOptions {
   readonly mechanisms: ReadonlyMap<string, () => SaslExchange>
-  /** How long a login lasts; 0 means no limit. */
+  /** The lifetime of a session; 0 means no limit. */
   readonly maxSessionMs: Millis
-  /** Pause before the answer to a refused login. */
+  /** The delay before the response to a failed authentication. */
   readonly refusalDelayMs: Millis
-  /** Largest frame before the login, without its length. */
+  /** Maximum frame size before authentication, excluding the length prefix. */
   readonly maxFrameBytes: number
   readonly clock: Clock
-  /** For the audit log. */
+  /** Reports a failed authentication to the audit log. */
   refused(connection: ConnectionContext, mechanism: string, user: string | undefined, why: string): void
 }
 
-/** What happens to the connection. */
+/** Callbacks through which the connection learns the result of its authentication. */
 export interface LoginOutcome {
   succeeded(): void
-  /** Must close it once the response is sent. */
+  /** Must close the connection once the response is sent. */
   failed(): void
 }
 
-/** The exchange that goes on. */
+/** The SASL exchange in progress. */
 interface Exchange {
   readonly mechanism: string
   readonly next: SaslExchange
-  /** After SaslHandshake 0, tokens have no headers. */
+  /** True after SaslHandshake v0, where SASL tokens are sent without Kafka headers. */
   readonly isRaw: boolean
 }
 
@@ -50,7 +50,7 @@ interface Session {
   readonly expiresAt: Millis
 }
 
-/** Dispatches the requests of one connection. */
+/** Authenticates one connection, and then passes its requests to the dispatcher. */
 export class Login implements RequestDispatcher {
   readonly #options: LoginOptions
   readonly #dispatcher: RequestDispatcher
@@ -78,19 +78,19 @@ export class Login implements RequestDispatcher {
     if (exchange?.isRaw === true) return this.#proceed(exchange, frame, connection, undefined)
     const key = frame.length < 2 ? undefined : frame.readInt16BE(0)
     if (exchange === undefined) {
-      if (key === saslHandshake.key) return this.#parsed(frame, connection)
+      if (key === saslHandshake.key) return this.#handleSaslRequest(frame, connection)
       if (key === apiVersions.key) return this.#dispatcher.dispatch(frame, connection)
       if (session !== undefined && this.#options.clock.monotonic() < session.expiresAt)
         return this.#dispatcher.dispatch(frame, { ...connection, principal: session.principal })
     } else if (key === saslAuthenticate.key) {
-      return this.#parsed(frame, connection)
+      return this.#handleSaslRequest(frame, connection)
     }
-    const why = session === undefined ? `request ${key ?? ''} before the login` : 'the login has expired'
+    const why = session === undefined ? `request ${key ?? ''} before authentication` : 'the session has expired'
     this.#options.refused(connection, exchange?.mechanism ?? '', undefined, why)
     return 'close'
   }
 
-  #parsed(frame: Buffer, connection: ConnectionContext): Reply | Promise<Reply> {
+  #handleSaslRequest(frame: Buffer, connection: ConnectionContext): Reply | Promise<Reply> {
     try {
       const header = readRequestHeader(frame)
       const { apiVersion, body } = header
@@ -100,19 +100,19 @@ export class Login implements RequestDispatcher {
         return this.#proceed(this.#exchange, authBytes, connection, header)
       }
       if (!inRange(saslHandshake.versions, apiVersion)) return 'close'
-      return this.#choose(header, decodeRequest(saslHandshake, apiVersion, body).mechanism, connection)
+      return this.#chooseMechanism(header, decodeRequest(saslHandshake, apiVersion, body).mechanism, connection)
     } catch (error) {
       if (error instanceof DecodeError) return 'close'
       throw error
     }
   }
 
-  #choose({ apiVersion, correlationId }: RequestHeader, mechanism: string, connection: ConnectionContext): Reply {
+  #chooseMechanism({ apiVersion, correlationId }: RequestHeader, mechanism: string, connection: ConnectionContext): Reply {
     const { mechanisms } = this.#options
     const start = mechanisms.get(mechanism)
     const changed = this.#session !== undefined && this.#session.mechanism !== mechanism
     if (start === undefined || changed) {
-      this.#options.refused(connection, mechanism, undefined, changed ? 'another mechanism' : 'mechanism not enabled')
+      this.#options.refused(connection, mechanism, undefined, changed ? 'mechanism changed' : 'mechanism not enabled')
       this.#outcome.failed()
     } else {
       this.#exchange = { mechanism, next: start(), isRaw: apiVersion === 0 }
@@ -131,11 +131,11 @@ export class Login implements RequestDispatcher {
   ): Reply | Promise<Reply> {
     const step = exchange.next(message, connection.signal)
     return step instanceof Promise
-      ? step.then((settled) => this.#answer(exchange, settled, connection, header))
-      : this.#answer(exchange, step, connection, header)
+      ? step.then((settled) => this.#respond(exchange, settled, connection, header))
+      : this.#respond(exchange, step, connection, header)
   }
 
-  #answer(
+  #respond(
     exchange: Exchange,
     step: SaslStep,
     connection: ConnectionContext,
@@ -144,9 +144,9 @@ export class Login implements RequestDispatcher {
     if (step.kind === 'continue') return reply(header, step.message, 0)
     const { mechanism } = exchange
     const principal = step.kind === 'done' ? `User:${step.user}` : undefined
-    if (step.kind === 'refused') return this.#refuse(exchange, connection, header, step.user, step.why, step.message)
+    if (step.kind === 'refused') return this.#reject(exchange, connection, header, step.user, step.why, step.message)
     if (this.#session !== undefined && this.#session.principal !== principal)
-      return this.#refuse(exchange, connection, header, step.user, `was ${this.#session.principal}`, undefined)
+      return this.#reject(exchange, connection, header, step.user, `was ${this.#session.principal}`, undefined)
     const lifetimeMs = this.#lifetimeMs(step.expiresAt)
     this.#exchange = undefined
     this.#session = {
@@ -158,17 +158,17 @@ export class Login implements RequestDispatcher {
     return reply(header, step.message, lifetimeMs)
   }
 
-  /** 0 means no limit. */
+  /** Returns the session lifetime, or 0 if there is no limit. */
   #lifetimeMs(expiresAt: Timestamp | undefined): Millis {
     const { maxSessionMs, clock } = this.#options
-    // Tokens may end at a fraction of a millisecond, which the response cannot say.
+    // A token may expire at a fraction of a millisecond, but the response can only hold an integer.
     const left = expiresAt === undefined ? Infinity : Math.max(Math.floor(expiresAt - clock.now()), 1)
     const lifetimeMs = Math.min(left, maxSessionMs > 0 ? maxSessionMs : Infinity)
     return lifetimeMs === Infinity ? 0 : lifetimeMs
   }
 
-  /** A pause makes guessing slow. */
-  #refuse(
+  /** Fails the authentication. The response is delayed to slow down password guessing. */
+  #reject(
     { mechanism }: Exchange,
     connection: ConnectionContext,
     header: RequestHeader | undefined,
@@ -195,7 +195,7 @@ export class Login implements RequestDispatcher {
   }
 }
 
-/** Without a header, the message follows its length. */
+/** Encodes a SASL message for the client. Without a request header, it is sent with only a length prefix. */
 function reply(header: RequestHeader | undefined, message: Buffer, sessionLifetimeMs: Millis): Reply {
   if (header !== undefined)
     return encodeResponse(saslAuthenticate, header.apiVersion, header.correlationId, {

@@ -1,30 +1,30 @@
-/** OAUTHBEARER (RFC 7628): a token that an identity provider has signed (JWT, RFC 7519) with a private key. */
+/** OAUTHBEARER (RFC 7628): authentication with a JSON Web Token (RFC 7519) that an identity provider has signed. */
 import { constants, type KeyObject, verify, type VerifyKeyObjectInput } from 'node:crypto'
 import type { Timestamp } from '../../../common/ids.ts'
 import { refused, type SaslExchange, type SaslStep } from './exchange.ts'
 
-/** What tokens must say. */
+/** Requirements on the claims of a token. */
 export interface TokenRules {
-  /** Undefined: any. */
+  /** If undefined, any issuer is accepted. */
   readonly issuer: string | undefined
   readonly audiences: readonly string[] | undefined
   readonly userClaim: string
   readonly clockSkewMs: number
 }
 
-/** The key with this id; undefined if the provider has none. */
+/** Finds the provider's key with this id, or resolves with undefined if there is none. */
 export type FindKey = (id: string | undefined) => Promise<KeyObject | undefined>
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Starts a login. */
+/** Starts an OAUTHBEARER exchange. */
 export function oauthExchange(findKey: FindKey, rules: TokenRules, now: () => Timestamp): SaslExchange {
   return async (message) => {
     const token = /^n,(?:a=[^,]*)?,\u0001(?:.*\u0001)?auth=Bearer +([\w.~+/-]+=*)\u0001/is.exec(
       message.toString('utf8'),
     )?.[1]
     const [header = '', payload = '', signature = '', ...rest] = token?.split('.') ?? []
-    const [head, claims] = [fieldsOf(header), fieldsOf(payload)]
+    const [head, claims] = [decodeJsonPart(header), decodeJsonPart(payload)]
     if (head === undefined || claims === undefined || signature === '' || rest.length > 0)
       return refused(undefined, 'invalid token')
     const key = await findKey(typeof head['kid'] === 'string' ? head['kid'] : undefined)
@@ -35,7 +35,7 @@ export function oauthExchange(findKey: FindKey, rules: TokenRules, now: () => Ti
   }
 }
 
-function fieldsOf(part: string): Fields | undefined {
+function decodeJsonPart(part: string): Fields | undefined {
   try {
     const parsed: unknown = JSON.parse(Buffer.from(part, 'base64url').toString('utf8'))
     return typeof parsed === 'object' && parsed !== null ? (parsed as Fields) : undefined
@@ -59,9 +59,12 @@ const onCurve =
   ({ asymmetricKeyDetails }: KeyObject): boolean =>
     asymmetricKeyDetails?.namedCurve === curve
 const pss = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
-const twoNumbers = { dsaEncoding: 'ieee-p1363' } as const
+const rawEcdsaSignature = { dsaEncoding: 'ieee-p1363' } as const
 
-/** Algorithms with a public key (RFC 7518, RFC 8037, RFC 8812). Everyone has the key of HMAC, and "none" has none. */
+/**
+ * The supported public-key algorithms (RFC 7518, RFC 8037, RFC 8812). HMAC is excluded because anyone who can verify a
+ * token could forge one, and "none" because it has no signature.
+ */
 const algorithms = new Map<unknown, Algorithm>([
   ['RS256', { hash: 'sha256', isFor: ofType('rsa'), options: {} }],
   ['RS384', { hash: 'sha384', isFor: ofType('rsa'), options: {} }],
@@ -69,14 +72,14 @@ const algorithms = new Map<unknown, Algorithm>([
   ['PS256', { hash: 'sha256', isFor: ofType('rsa', 'rsa-pss'), options: pss }],
   ['PS384', { hash: 'sha384', isFor: ofType('rsa', 'rsa-pss'), options: pss }],
   ['PS512', { hash: 'sha512', isFor: ofType('rsa', 'rsa-pss'), options: pss }],
-  ['ES256', { hash: 'sha256', isFor: onCurve('prime256v1'), options: twoNumbers }],
-  ['ES384', { hash: 'sha384', isFor: onCurve('secp384r1'), options: twoNumbers }],
-  ['ES512', { hash: 'sha512', isFor: onCurve('secp521r1'), options: twoNumbers }],
-  ['ES256K', { hash: 'sha256', isFor: onCurve('secp256k1'), options: twoNumbers }],
+  ['ES256', { hash: 'sha256', isFor: onCurve('prime256v1'), options: rawEcdsaSignature }],
+  ['ES384', { hash: 'sha384', isFor: onCurve('secp384r1'), options: rawEcdsaSignature }],
+  ['ES512', { hash: 'sha512', isFor: onCurve('secp521r1'), options: rawEcdsaSignature }],
+  ['ES256K', { hash: 'sha256', isFor: onCurve('secp256k1'), options: rawEcdsaSignature }],
   ['EdDSA', { hash: null, isFor: ofType('ed25519', 'ed448'), options: {} }],
 ])
 
-/** The key must be one for the algorithm, so that a token cannot choose a weaker one. */
+/** Verifies the signature. The key must match the algorithm, so that a token cannot choose a weaker one. */
 function isSigned(name: unknown, text: string, signature: Buffer, key: KeyObject): boolean {
   const algorithm = algorithms.get(name)
   if (algorithm?.isFor(key) !== true) return false
@@ -89,9 +92,9 @@ function checkClaims(claims: Fields, rules: TokenRules, now: Timestamp): SaslSte
   if (typeof user !== 'string' || user === '') return refused(undefined, `token without ${rules.userClaim}`)
   if (typeof exp !== 'number' || exp * 1000 + rules.clockSkewMs <= now) return refused(user, 'token has expired')
   if (typeof nbf === 'number' && nbf * 1000 - rules.clockSkewMs > now) return refused(user, 'token is not valid yet')
-  if (rules.issuer !== undefined && iss !== rules.issuer) return refused(user, 'token of another issuer')
+  if (rules.issuer !== undefined && iss !== rules.issuer) return refused(user, 'token from another issuer')
   const audiences: readonly unknown[] = Array.isArray(aud) ? aud : [aud]
-  if (rules.audiences !== undefined && !rules.audiences.some((one) => audiences.includes(one)))
+  if (rules.audiences !== undefined && !rules.audiences.some((audience) => audiences.includes(audience)))
     return refused(user, 'token for another audience')
   return { kind: 'done', message: Buffer.alloc(0), user, expiresAt: exp * 1000 }
 }

@@ -1,4 +1,7 @@
-/** PLAIN (RFC 4616): the password itself, compared with the users of the cluster or those of the listener's config. */
+/**
+ * PLAIN (RFC 4616): the client sends its password, which is checked against the cluster's users or the listener's
+ * config.
+ */
 import { createHash, pbkdf2, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import { scramKeys } from '../../../protocol/scram.ts'
@@ -8,22 +11,22 @@ import { refused, type SaslExchange } from './exchange.ts'
 /** Whether this is the password of the user. Aborting `signal` skips the check. */
 export type CheckPassword = (user: string, password: string, signal?: AbortSignal) => boolean | Promise<boolean>
 
-/** What Kafka answers. */
-const refusal = 'Authentication failed: Invalid username or password'
+/** Kafka's error message for invalid credentials. */
+const invalidCredentials = 'Authentication failed: Invalid username or password'
 
-/** Starts a login. */
+/** Starts a PLAIN exchange. */
 export function plainExchange(check: CheckPassword): SaslExchange {
   return async (message, signal) => {
     const parts = message.toString('utf8').split('\0')
     const [authorizedAs = '', user = '', password = ''] = parts
-    if (parts.length !== 3 || user === '' || password === '') return refused(undefined, 'invalid message', refusal)
+    if (parts.length !== 3 || user === '' || password === '') return refused(undefined, 'invalid message', invalidCredentials)
     if (authorizedAs !== '' && authorizedAs !== user)
       return refused(
         user,
         'asked to act for another user',
         'Authentication failed: Client requested an authorization id that is different from username',
       )
-    if (!(await check(user, password, signal))) return refused(user, 'unknown user or wrong password', refusal)
+    if (!(await check(user, password, signal))) return refused(user, 'unknown user or wrong password', invalidCredentials)
     return { kind: 'done', message: Buffer.alloc(0), user }
   }
 }
@@ -31,9 +34,9 @@ export function plainExchange(check: CheckPassword): SaslExchange {
 const derive = promisify(pbkdf2)
 
 /**
- * Compares with what SCRAM stores of the password. One after the other, since each takes milliseconds on a thread of
- * the pool that also reads and writes files: wrong passwords must not hold those up, and those of clients that have
- * left must not hold up other logins.
+ * Checks passwords against the stored SCRAM credentials. Checks run one at a time, because each takes milliseconds in
+ * the thread pool that also does file I/O, which wrong passwords must not delay. Checks for clients that have
+ * disconnected are skipped, so that they do not delay other clients.
  */
 export function clusterPasswords(find: FindCredential): CheckPassword {
   let last: Promise<unknown> = Promise.resolve()
@@ -52,7 +55,7 @@ async function isPassword(find: FindCredential, user: string, password: string):
   return timingSafeEqual(scramKeys(mechanism, salted).storedKey, Buffer.from(storedKey, 'base64')) && exists
 }
 
-/** Compares with a list of passwords by user. */
+/** Checks passwords against a fixed map of users. */
 export function listedPasswords(users: ReadonlyMap<string, string>): CheckPassword {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
   return (user, password) => {

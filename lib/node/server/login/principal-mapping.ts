@@ -1,13 +1,16 @@
-/** Kafka's `ssl.principal.mapping.rules` (KIP-371): how the subject of a certificate becomes a user's name. */
+/** Implements `ssl.principal.mapping.rules` (KIP-371), which maps the subject of a certificate to a user name. */
 
 interface MappingRule {
-  /** Undefined: the whole subject is the name. */
+  /** Undefined for the DEFAULT rule, which uses the whole subject as the name. */
   readonly pattern: RegExp | undefined
   readonly replacement: string
   readonly letters: 'L' | 'U' | undefined
 }
 
-/** A function from subject to name; undefined if no rule applies. Throws TypeError for invalid rules. */
+/**
+ * Returns a function that maps a subject to a name, or to undefined if no rule matches. Throws TypeError for invalid
+ * rules.
+ */
 export function principalMapping(rules: string): (subject: string) => string | undefined {
   const parsed = parseRules(rules)
   return (subject) => {
@@ -24,11 +27,11 @@ export function principalMapping(rules: string): (subject: string) => string | u
 
 function parseRules(text: string): readonly MappingRule[] {
   const rules: MappingRule[] = []
-  const one = /\s*(?:DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/y
-  while (one.lastIndex < text.length) {
-    const at = one.lastIndex
-    const match = one.exec(text)
-    if (match === null) throw new TypeError(`ssl.principal.mapping.rules: invalid from "${text.slice(at)}" on`)
+  const rulePattern = /\s*(?:DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/y
+  while (rulePattern.lastIndex < text.length) {
+    const position = rulePattern.lastIndex
+    const match = rulePattern.exec(text)
+    if (match === null) throw new TypeError(`ssl.principal.mapping.rules: invalid rule at "${text.slice(position)}"`)
     const [, pattern, replacement = '', letters = ''] = match
     rules.push({
       // Java matches the whole subject.
@@ -40,7 +43,10 @@ function parseRules(text: string): readonly MappingRule[] {
   return rules
 }
 
-/** The subject of Node.js, one part a line, in the form of RFC 2253, as Java writes it: the last part first. */
+/**
+ * Converts a subject from the Node.js format (one component per line) to RFC 2253 as Java writes it (last component
+ * first).
+ */
 export function distinguishedName(subject: string): string {
   return subject.split('\n').reverse().join(',')
 }

@@ -1,17 +1,17 @@
-/** SCRAM-SHA-256 and SCRAM-SHA-512: the server's side of a login. */
+/** The server side of SCRAM-SHA-256 and SCRAM-SHA-512 authentication. */
 import type { ScramMechanism } from '../../metadata/security-records.ts'
 import { type ClientFirst, parseClientFirst, serverFinalMessage, serverFirstMessage } from '../../../protocol/scram.ts'
 import type { FindCredential, FoundCredential } from './credentials.ts'
 import { refused, type SaslExchange } from './exchange.ts'
 
-/** What the client's last message is compared with. */
+/** The state against which the client's final message is verified. */
 interface Challenge extends FoundCredential {
   readonly user: string
   readonly clientFirst: string
   readonly serverFirst: string
 }
 
-/** Starts a login. `serverNonce` must never repeat. */
+/** Starts a SCRAM exchange. `serverNonce` must never repeat. */
 export function scramExchange(mechanism: ScramMechanism, find: FindCredential, serverNonce: string): SaslExchange {
   let challenge: Challenge | undefined
   return (message) => {
@@ -19,16 +19,16 @@ export function scramExchange(mechanism: ScramMechanism, find: FindCredential, s
     if (challenge !== undefined) return finish(mechanism, challenge, text)
     const first = parseClientFirst(text)
     if (first === undefined || !isAcceptable(first)) return refused(first?.user, 'invalid first message')
-    const found = find(first.user, mechanism)
-    const salt = Buffer.from(found.credential.salt, 'base64')
-    const { iterations } = found.credential
+    const lookup = find(first.user, mechanism)
+    const salt = Buffer.from(lookup.credential.salt, 'base64')
+    const { iterations } = lookup.credential
     const serverFirst = serverFirstMessage({ nonce: first.nonce + serverNonce, salt, iterations })
-    challenge = { ...found, user: first.user, clientFirst: text, serverFirst }
+    challenge = { ...lookup, user: first.user, clientFirst: text, serverFirst }
     return { kind: 'continue', message: Buffer.from(serverFirst) }
   }
 }
 
-/** As in Kafka, nobody can act for another user. There are no delegation tokens. */
+/** As in Kafka, a client cannot act on behalf of another user. Delegation tokens are not supported. */
 const isAcceptable = ({ user, authorizationId, extensions }: ClientFirst): boolean =>
   (authorizationId === undefined || authorizationId === user) && !extensions.includes('tokenauth=true')
 
@@ -38,7 +38,7 @@ function finish(mechanism: ScramMechanism, challenge: Challenge, clientFinal: st
     storedKey: Buffer.from(credential.storedKey, 'base64'),
     serverKey: Buffer.from(credential.serverKey, 'base64'),
   }
-  const answer = serverFinalMessage(mechanism, keys, clientFirst, serverFirst, clientFinal)
-  if (answer === undefined || !exists) return refused(user, exists ? 'wrong password' : 'unknown user')
-  return { kind: 'done', message: Buffer.from(answer), user }
+  const serverFinal = serverFinalMessage(mechanism, keys, clientFirst, serverFirst, clientFinal)
+  if (serverFinal === undefined || !exists) return refused(user, exists ? 'wrong password' : 'unknown user')
+  return { kind: 'done', message: Buffer.from(serverFinal), user }
 }
