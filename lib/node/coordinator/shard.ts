@@ -1,11 +1,11 @@
 /**
- * Interface between a coordinator, which does no I/O, and the broker. A shard holds what one partition of
- * `__consumer_offsets` or `__transaction_state` stores. The broker loads it when it becomes the partition's leader,
- * passes it requests, time and metadata changes, appends its records to the log, and drops it when it loses the
- * leadership.
+ * The interface between a coordinator, which does no I/O, and the broker. A shard holds the state that one partition of
+ * `__consumer_offsets` or `__transaction_state` stores. The broker loads the shard when it becomes the partition's
+ * leader, passes it requests, time and metadata changes, appends its records to the log, and discards it when it loses
+ * the leadership.
  *
- * A shard changes its state at once, before its records are appended. Replaying the log gives the same state, except
- * for what only memory holds, such as sessions and pending requests. The broker therefore calls a shard only while the
+ * A shard changes its state immediately, before its records are appended. Replaying the log restores the same state,
+ * except for in-memory state such as sessions and pending requests. The broker therefore calls a shard only while the
  * partition accepts appends, and reloads it if an append fails.
  */
 import type { Millis, Offset, ProducerId, Timestamp } from '../../common/ids.ts'
@@ -18,7 +18,7 @@ export type Token = number
 export type ReplyWhen =
   /** When everything in the log up to the operation's own records is committed, so that it cannot be undone. */
   | 'committed'
-  /** At once: the response depends on nothing that is stored. */
+  /** Immediately, because the response does not depend on stored state. */
   | 'now'
 
 /** Both clocks, read once for each call. */
@@ -29,7 +29,7 @@ export interface Now {
   readonly monotonicMs: Millis
 }
 
-/** The types of one kind of coordinator. */
+/** The type parameters of one kind of coordinator. */
 export interface ShardTypes {
   readonly request: unknown
   readonly answer: unknown
@@ -38,7 +38,7 @@ export interface ShardTypes {
   readonly record: unknown
   /** Time, metadata and configs for one call. */
   readonly context: unknown
-  /** What the broker is to do, or to log, besides sending responses. */
+  /** An action for the broker to perform or log, in addition to sending responses. */
   readonly event: unknown
   /** An entry of a list of all groups or transactions. */
   readonly listed: unknown
@@ -57,36 +57,38 @@ export interface TransactionalProducer {
   readonly producerEpoch: number
 }
 
-/** What one call to a shard produces. */
+/** The result of one call to a shard. */
 export interface ShardResult<T extends ShardTypes> {
   /**
-   * To be appended in this order, atomically if they fit into one batch. Otherwise only the first of them may survive a
-   * failure, which must leave a valid state.
+   * The records to append, in order. They are appended atomically if they fit into one batch. Otherwise, a failure may
+   * keep only a prefix of them, so every prefix must leave a valid state.
    */
   readonly records: readonly T['record'][]
-  /** The records are part of this producer's transaction. */
+  /** Set if the records are part of this producer's transaction. */
   readonly transaction?: TransactionalProducer | undefined
   readonly replies: readonly ShardReply<T>[]
-  /** They happen when everything up to the operation's own records is committed, and never if that fails. */
+  /** Events that fire once the log is committed up to this operation's records. They never fire if that fails. */
   readonly events: readonly T['event'][]
 }
 
 /** The state of one partition. */
 export interface CoordinatorShard<T extends ShardTypes> {
-  /** Applies a record of the log, before `loaded`. `producerId` is that of a transactional batch. */
+  /**
+   * Applies a record from the log, before `loaded`. `producerId` is set if the record is from a transactional batch.
+   */
   replay(record: T['record'], offset: Offset, producerId?: ProducerId): void
-  /** Applies a transaction marker of the log, before and after `loaded`. Not for shards without such records. */
+  /** Applies a transaction marker, before or after `loaded`. Shards without transactional records omit this method. */
   endTransaction?(producerId: ProducerId, outcome: TransactionOutcome): void
-  /** The log was replayed. */
+  /** Called once the log has been replayed. */
   loaded(context: T['context']): ShardResult<T>
   handle(request: T['request'], caller: T['caller'], token: Token, context: T['context']): ShardResult<T>
-  /** Runs expired timers. Bounded; what is left is due at once. */
+  /** Runs a bounded number of expired timers. Any that remain are due immediately. */
   tick(context: T['context']): ShardResult<T>
   /** When to call `tick`, by the monotonic clock. */
   readonly nextDeadlineMs: Millis | undefined
-  /** Topics or configs may have changed; `deletedTopics` no longer exist. */
+  /** Called when topics or configs may have changed. `deletedTopics` no longer exist. */
   metadataChanged(deletedTopics: readonly string[], context: T['context']): ShardResult<T>
   list(): readonly T['listed'][]
-  /** The client has disconnected: the pending request needs no response. */
+  /** Drops a pending request whose client has disconnected. */
   abandon(token: Token): void
 }

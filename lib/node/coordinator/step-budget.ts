@@ -1,21 +1,21 @@
 /**
- * Limits how many records one operation writes: they become one batch, which must fit into `max.message.bytes`, and the
- * event loop is blocked meanwhile.
+ * Limits how many records one operation writes. The records form one batch, which must fit into `max.message.bytes`,
+ * and the operation blocks the event loop while it runs.
  */
 
-/** About 2000 tombstones with names of usual length; a quarter of the default `max.message.bytes`. */
+/** A quarter of the default `max.message.bytes`, which is about 2000 tombstones with names of typical length. */
 const budgetBytes = 256 * 1024
-/** A tombstone without the id of its group or transactions; topic names have at most 249 bytes. */
+/** Estimated size of a tombstone, excluding its group id or transactional id. Topic names have at most 249 bytes. */
 const recordBytes = 130
 const maxUtf8BytesPerCharacter = 3
 
 /**
- * Once an operation has this many records, no more timers run in it: each of them may spend a whole budget, and several
- * together would not fit.
+ * Once an operation has this many records, it runs no more timers, because each timer may spend a whole budget, and
+ * several budgets would not fit into one batch.
  */
 export const maxRecordsOfTimers = 1000
 
-/** What one request or timer may still write. */
+/** The bytes that one request or timer may still write. */
 export class StepBudget {
   #left = budgetBytes
 
@@ -28,7 +28,7 @@ export class StepBudget {
     return this.isSpent ? 0 : Math.ceil(this.#left / costOf(groupId))
   }
 
-  /** For records of a group or of a transactional id. */
+  /** Charges the budget for records of a group or transactional id. */
   spend(id: string, records: number): void {
     this.#left -= records * costOf(id)
   }

@@ -1,7 +1,7 @@
-/** Timers without a clock: the caller passes the time, and runs those that have expired. */
+/** Timers that read no clock. The caller passes in the time and runs the expired timers. */
 import type { Millis } from '../../common/ids.ts'
 
-/** A timer of `Timers.start`. */
+/** A handle that `Timers.start` returns. */
 export interface Timer {
   readonly deadlineMs: Millis
 }
@@ -17,9 +17,9 @@ interface Entry<Context> extends Timer {
   run: (context: Context) => void
 }
 
-const nothing = (): void => undefined
-/** Cancelled timers are removed from the heap once they are more than this and more than half of it. */
-const fewCancelled = 64
+const noop = (): void => undefined
+/** The heap is compacted once cancelled timers exceed both this number and half of its size. */
+const compactionThreshold = 64
 
 /** A heap of timers. Each callback gets the context of the call that runs it. */
 export class Timers<Context> {
@@ -37,7 +37,7 @@ export class Timers<Context> {
     return entry
   }
 
-  /** Does nothing if the timer has run or was cancelled. */
+  /** Cancels a timer. Does nothing if the timer has already run or was cancelled. */
   cancel(timer: Timer | undefined): void {
     const entry = timer && this.#entries.get(timer)
     if (entry) this.#drop(entry)
@@ -47,9 +47,9 @@ export class Timers<Context> {
   #drop(entry: Entry<Context>): void {
     if (entry.isDone) return
     entry.isDone = true
-    entry.run = nothing
+    entry.run = noop
     this.#cancelled++
-    if (this.#cancelled <= fewCancelled || 2 * this.#cancelled <= this.#heap.length) return
+    if (this.#cancelled <= compactionThreshold || 2 * this.#cancelled <= this.#heap.length) return
     const left = this.#heap.filter(({ isDone }) => !isDone)
     left.sort((a, b) => (isBefore(a, b) ? -1 : 1)) // a sorted array is a heap
     this.#heap = left
@@ -62,8 +62,8 @@ export class Timers<Context> {
   }
 
   /**
-   * Sets a new deadline and returns the timer to use from now on. Cheap for a later deadline, which each heartbeat
-   * sets.
+   * Sets a new deadline and returns the timer to use from now on. Moving the deadline later, as every heartbeat does,
+   * is cheap.
    */
   move(timer: Timer | undefined, deadlineMs: Millis, run: (context: Context) => void): Timer {
     const entry = timer && this.#entries.get(timer)
@@ -75,7 +75,7 @@ export class Timers<Context> {
     return this.start(deadlineMs, run)
   }
 
-  /** Moves the deadline back. Does nothing if the timer has run or was cancelled. */
+  /** Moves the deadline later. Does nothing if the timer has already run or was cancelled. */
   postpone(timer: Timer, deadlineMs: Millis): void {
     const entry = this.#entries.get(timer)
     if (entry && deadlineMs > entry.deadlineMs) entry.deadlineMs = deadlineMs
@@ -88,8 +88,8 @@ export class Timers<Context> {
   }
 
   /**
-   * Runs at most `limit` expired timers, the earliest first, until `isFull`. Timers that they start wait for the next
-   * call, so that each part of a long task gets an operation of its own.
+   * Runs at most `limit` expired timers, earliest first, and stops early if `isFull` returns true. Timers that they
+   * start wait for the next call, so that each step of a long task gets a separate operation.
    */
   runDue(nowMs: Millis, limit: number, context: Context, isFull = (): boolean => false): void {
     const began = this.#started
@@ -100,7 +100,7 @@ export class Timers<Context> {
       this.#pop()
       const { run } = first
       first.isDone = true
-      first.run = nothing
+      first.run = noop
       run(context)
       if (isFull()) return
     }
@@ -125,31 +125,31 @@ export class Timers<Context> {
 
   #push(entry: Entry<Context>): void {
     const heap = this.#heap
-    let at = heap.push(entry) - 1
-    while (at > 0) {
-      const above = (at - 1) >> 1
-      const parent = heap[above]
+    let index = heap.push(entry) - 1
+    while (index > 0) {
+      const parentIndex = (index - 1) >> 1
+      const parent = heap[parentIndex]
       if (!parent || !isBefore(entry, parent)) break
-      heap[at] = parent
-      at = above
+      heap[index] = parent
+      index = parentIndex
     }
-    heap[at] = entry
+    heap[index] = entry
   }
 
   #pop(): void {
     const heap = this.#heap
     const last = heap.pop()
     if (!last || heap.length === 0) return
-    let at = 0
+    let index = 0
     for (;;) {
-      const [left, right] = [heap[2 * at + 1], heap[2 * at + 2]]
+      const [left, right] = [heap[2 * index + 1], heap[2 * index + 2]]
       if (!left) break
       const child = right && isBefore(right, left) ? right : left
       if (!isBefore(child, last)) break
-      heap[at] = child
-      at = 2 * at + (child === left ? 1 : 2)
+      heap[index] = child
+      index = 2 * index + (child === left ? 1 : 2)
     }
-    heap[at] = last
+    heap[index] = last
   }
 }
 

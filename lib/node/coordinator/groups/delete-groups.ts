@@ -12,7 +12,7 @@ import type { Operation } from './operation.ts'
 
 const maxGroupsPerStep = 1000
 
-/** DeleteGroups of one group. Fails with NON_EMPTY_GROUP if a member joins before all its offsets are deleted. */
+/** Handles DeleteGroups for one group. Fails with NON_EMPTY_GROUP if a member joins before all offsets are deleted. */
 export function deleteGroupAndOffsets(op: Operation, request: DeleteGroupRequest, token: Token): void {
   const group = op.groups.get(request.groupId)
   if (!group) return op.reply(token, { error: 'GROUP_ID_NOT_FOUND' }, 'committed')
@@ -34,7 +34,7 @@ function deleteGroup(op: Operation, group: Group): void {
   op.groups.delete(group.groupId)
 }
 
-/** Schedules the next deletion of expired offsets and unused groups, which repeats itself. */
+/** Schedules the next periodic deletion of expired offsets and unused groups. */
 export function scheduleCleanup(op: Operation): void {
   // offsets.retention.check.interval.ms exists for brokers only, not for groups.
   const intervalMs = Math.max(1, op.settingsOf('').offsetsRetentionCheckIntervalMs)
@@ -43,16 +43,16 @@ export function scheduleCleanup(op: Operation): void {
 
 function cleanUp(op: Operation, ids: readonly string[], from: number): void {
   const budget = new StepBudget()
-  for (let at = from; at < ids.length; at++) {
-    if (budget.isSpent || at - from >= maxGroupsPerStep) {
-      op.timers.start(op.now.monotonicMs, (later) => cleanUp(later, ids, at))
+  for (let index = from; index < ids.length; index++) {
+    if (budget.isSpent || index - from >= maxGroupsPerStep) {
+      op.timers.start(op.now.monotonicMs, (later) => cleanUp(later, ids, index))
       return
     }
-    const group = op.groups.get(ids[at] ?? '')
+    const group = op.groups.get(ids[index] ?? '')
     if (!group) continue
     budget.spend(group.groupId, expireOffsets(op, group, budget.maxRecords(group.groupId)))
     if (budget.isSpent)
-      at-- // the next step continues with this group, which may have more expired offsets
+      index-- // the next step continues with this group, which may have more expired offsets
     else if (group.isEmpty && op.offsets.isEmpty(group.groupId)) {
       deleteGroup(op, group)
       budget.spend(group.groupId, 1)

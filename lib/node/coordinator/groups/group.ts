@@ -1,4 +1,4 @@
-/** What classic and consumer groups have in common, as offset commits, deletion and ListGroups need it. */
+/** The interface that classic and consumer groups share, for offset commits, deletion and ListGroups. */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Timestamp, TopicId } from '../../../common/ids.ts'
 import type { CoordinatorRecord } from './records.ts'
@@ -13,12 +13,12 @@ export interface CommittedPartition {
 export interface Committer {
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** -1 outside a group. */
+  /** -1 if the sender is not a member of the group. */
   readonly generationIdOrMemberEpoch: number
-  /** Older clients get error codes that they know. */
+  /** The request version, which determines the error codes that the client understands. */
   readonly apiVersion: number
   readonly offsets: readonly CommittedPartition[]
-  /** Whether this is a TxnOffsetCommit, which names no member in older versions. */
+  /** Whether this is a TxnOffsetCommit, which identifies no member in older versions. */
   readonly isTransactional: boolean
 }
 
@@ -26,31 +26,34 @@ export interface Committer {
 export type ExpiryBase =
   /** Offsets do not expire. */
   | { readonly kind: 'never' }
-  /** At the offset's own commit. */
+  /** Retention starts when the offset is committed. */
   | { readonly kind: 'commit' }
-  /** When the group became empty (KIP-211). */
+  /** Retention starts when the group becomes empty (KIP-211). */
   | { readonly kind: 'emptySince'; readonly timestamp: Timestamp }
 
 /** Implemented by each type of group. Checks return NONE or an error, and change nothing. */
 export interface GroupKind {
   readonly groupId: string
-  /** As in ListGroups and DescribeGroups. */
+  /** The state as ListGroups and DescribeGroups report it. */
   readonly stateName: string
   /** Empty for a simple group, which has only offsets. */
   readonly protocolTypeName: string
-  /** Whether it has neither members nor pending members. */
+  /** Whether the group has neither members nor pending members. */
   readonly isEmpty: boolean
-  /** ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS or STALE_MEMBER_EPOCH. */
+  /**
+   * Validates an offset commit. The possible errors are ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
+   * REBALANCE_IN_PROGRESS and STALE_MEMBER_EPOCH.
+   */
   checkCommit(committer: Committer): ErrorName
-  /** For OffsetFetch 9 on with a member: UNKNOWN_MEMBER_ID or STALE_MEMBER_EPOCH. */
+  /** Validates the member of an OffsetFetch (v9+). The possible errors are UNKNOWN_MEMBER_ID and STALE_MEMBER_EPOCH. */
   checkFetch(memberId: string | null, memberEpoch: number): ErrorName
-  /** NON_EMPTY_GROUP if no offset may be deleted. */
+  /** Returns NON_EMPTY_GROUP if none of the group's offsets may be deleted. */
   checkOffsetDelete(): ErrorName
-  /** NON_EMPTY_GROUP if the group may not be deleted. */
+  /** Returns NON_EMPTY_GROUP if the group may not be deleted. */
   checkDelete(): ErrorName
   /** Whether a member consumes the topic, so that its offsets neither expire nor can be deleted. */
   isSubscribedTo(topic: string): boolean
   readonly expiryBase: ExpiryBase
-  /** The tombstones of an empty group, without those of its offsets. */
+  /** Returns the tombstones that delete an empty group. They do not include the tombstones of its offsets. */
   tombstones(): readonly CoordinatorRecord[]
 }

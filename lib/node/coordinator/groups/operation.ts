@@ -26,13 +26,13 @@ export interface ShardState {
  */
 export interface Operation extends ShardState, ShardContext {
   readonly hasRoomFor: (records: readonly CoordinatorRecord[]) => boolean
-  /** By the monotonic clock. An expired timer gets the operation that runs it. */
+  /** Timers on the monotonic clock. A timer's callback receives the operation in which it expires. */
   readonly timers: Timers<Operation>
-  /** Replays a record at once, and adds it to the result for the log. */
+  /** Applies a record to the state immediately, and queues it for the log. */
   apply(record: CoordinatorRecord): void
-  /** The same for an offset in the producer's transaction. All records of the operation must be of this kind. */
+  /** Like `apply`, for an offset in a producer's transaction. An operation cannot mix this with other records. */
   applyPending(record: OffsetCommitRecord, producer: TransactionalProducer): void
-  /** Adds a record whose change is already in the state. */
+  /** Queues a record for the log whose change has already been made to the state. */
   append(record: CoordinatorRecord): void
   readonly events: FinishedRebalance[]
   /** Whether this operation has produced records. */

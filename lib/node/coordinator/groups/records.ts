@@ -113,7 +113,7 @@ export interface CurrentAssignmentRecord {
   readonly value: CurrentAssignment | null
 }
 
-/** What a member owns on its way to the target assignment. */
+/** The partitions that a member owns while it converges on its target assignment. */
 export interface CurrentAssignment {
   readonly memberEpoch: number
   readonly previousMemberEpoch: number
@@ -146,7 +146,7 @@ export type ConsumerGroupRecord =
   | CurrentAssignmentRecord
   | ConsumerRegexRecord
 
-/** All supported records. The loader skips those of share and Streams groups. */
+/** All supported records. The loader skips the records of share groups and streams groups. */
 export type CoordinatorRecord =
   | OffsetCommitRecord
   | GroupMetadataRecord

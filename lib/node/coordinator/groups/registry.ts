@@ -31,10 +31,10 @@ export class GroupRegistry {
     this.#byId.delete(groupId)
   }
 
-  /** The group, or a new simple group for offsets that are committed without a member. */
+  /** Returns the group, or creates a simple group for offsets that are committed without a member. */
   getOrCreateSimple(groupId: string): Group {
-    const known = this.#byId.get(groupId)
-    if (known) return known
+    const existing = this.#byId.get(groupId)
+    if (existing) return existing
     const group = new ClassicGroup(groupId)
     this.#byId.set(groupId, group)
     return group

@@ -20,21 +20,21 @@ import type { TopicPartitions } from './records.ts'
 /** The client connection behind a request. */
 export interface Caller {
   readonly clientId: string
-  /** With a leading slash, as Kafka shows it. */
+  /** The client's address with a leading slash, as Kafka formats it. */
   readonly clientHost: string
-  /** Random; becomes the id, or part of the id, of a new member. */
+  /** A random value that becomes the id, or part of the id, of a new member. */
   readonly randomId: Uuid
-  /** Whether the caller may describe a topic. Undefined: all of them. */
+  /** Whether the caller may describe a topic. If undefined, it may describe all topics. */
   readonly mayDescribe?: ((topic: string) => boolean) | undefined
 }
 
-/** Of the name that a member id begins with. The longest client id would leave no room for the rest. */
-const longestName = 255
+/** Maximum length of a member id's prefix. A client id of maximum length would leave no room for the random suffix. */
+const maxPrefixLength = 255
 
-/** A new id of a classic member. */
+/** Generates the id of a new classic member. */
 export function newMemberId({ clientId, randomId }: Caller, groupInstanceId: string | null): string {
   const name = groupInstanceId ?? clientId
-  return `${name.length > longestName ? Array.from(name).slice(0, longestName).join('') : name}-${randomId}`
+  return `${name.length > maxPrefixLength ? Array.from(name).slice(0, maxPrefixLength).join('') : name}-${randomId}`
 }
 
 /** Response that consists of an error code. */
@@ -42,23 +42,23 @@ export interface ErrorResponse {
   readonly error: ErrorName
 }
 
-/** A message that its reader may not change. */
-type Fixed<T> = T extends Buffer | string | number | boolean | null
+/** A deeply read-only message. */
+type DeepReadonly<T> = T extends Buffer | string | number | boolean | null
   ? T
   : T extends readonly (infer Each)[]
-    ? readonly Fixed<Each>[]
-    : { readonly [Name in keyof T]: Fixed<T[Name]> }
+    ? readonly DeepReadonly<Each>[]
+    : { readonly [Name in keyof T]: DeepReadonly<T[Name]> }
 
-type Request<Api> = Fixed<RequestOf<Api>>
-type Response<Api> = Fixed<ResponseOf<Api>>
+type Request<Api> = DeepReadonly<RequestOf<Api>>
+type Response<Api> = DeepReadonly<ResponseOf<Api>>
 
-/** A message with the name of its error. */
-type Named<Message> = ErrorResponse & Omit<Message, 'errorCode' | 'throttleTimeMs'>
+/** A message with an error name instead of an error code. */
+type WithErrorName<Message> = ErrorResponse & Omit<Message, 'errorCode' | 'throttleTimeMs'>
 
-/** What the coordinator knows of a described group. */
-type Described<Group> = Omit<Named<Group>, 'groupId' | 'authorizedOperations'>
+/** The fields of a group description that the coordinator provides. */
+type Described<Group> = Omit<WithErrorName<Group>, 'groupId' | 'authorizedOperations'>
 
-/** JoinGroup. Before version 1, the session timeout is the rebalance timeout too. */
+/** A JoinGroup request. In version 0, the session timeout is also the rebalance timeout. */
 export interface JoinGroupRequest extends Request<typeof joinGroup> {
   readonly kind: 'joinGroup'
   /** Whether a new dynamic member first gets an id and then joins with it (version 4 on, KIP-394). */
@@ -68,17 +68,17 @@ export interface JoinGroupRequest extends Request<typeof joinGroup> {
 }
 
 /** Response to JoinGroup. Only the leader gets the members. */
-export type JoinGroupResponse = Named<Response<typeof joinGroup>>
+export type JoinGroupResponse = WithErrorName<Response<typeof joinGroup>>
 
-/** SyncGroup; only the leader sends assignments. */
+/** A SyncGroup request. Only the leader sends assignments. */
 export interface SyncGroupRequest extends Request<typeof syncGroup> {
   readonly kind: 'syncGroup'
 }
 
 /** Response to SyncGroup. */
-export type SyncGroupResponse = Named<Response<typeof syncGroup>>
+export type SyncGroupResponse = WithErrorName<Response<typeof syncGroup>>
 
-/** Heartbeat. */
+/** A Heartbeat request of a classic member. */
 export interface HeartbeatRequest extends Request<typeof heartbeat> {
   readonly kind: 'heartbeat'
 }
@@ -90,25 +90,25 @@ export interface LeaveGroupRequest extends Omit<Request<typeof leaveGroup>, 'mem
 
 /** Response to LeaveGroup: one error for the request, and one for each member in its order. */
 export interface LeaveGroupResponse extends ErrorResponse {
-  readonly members: readonly Named<Response<typeof leaveGroup>['members'][number]>[]
+  readonly members: readonly WithErrorName<Response<typeof leaveGroup>['members'][number]>[]
 }
 
 /**
- * ConsumerGroupHeartbeat (KIP-848): null, or a rebalance timeout of -1, means unchanged since the last one. The member
- * epoch 0 joins, -1 leaves, -2 is a static member that leaves temporarily.
+ * A ConsumerGroupHeartbeat request (KIP-848). A null field, or a rebalance timeout of -1, is unchanged since the last
+ * heartbeat. Member epoch 0 joins the group, -1 leaves it, and -2 means that a static member leaves temporarily.
  */
 export interface ConsumerGroupHeartbeatRequest extends Request<typeof consumerGroupHeartbeat> {
   readonly kind: 'consumerGroupHeartbeat'
-  /** Whether the client generates the member id (version 1 on). Otherwise that of a new member is empty. */
+  /** Whether the client generates the member id (v1+). Otherwise, a new member sends an empty id. */
   readonly bringsMemberId: boolean
 }
 
 /** Response to ConsumerGroupHeartbeat. */
 export interface ConsumerGroupHeartbeatResponse extends Omit<
-  Named<Response<typeof consumerGroupHeartbeat>>,
+  WithErrorName<Response<typeof consumerGroupHeartbeat>>,
   'assignment'
 > {
-  /** undefined means unchanged. */
+  /** Undefined if the assignment is unchanged. */
   readonly assignment: readonly TopicPartitions[] | undefined
 }
 
@@ -119,7 +119,7 @@ export interface ConsumerGroupHeartbeatResponse extends Omit<
 export interface OffsetCommitRequest extends Omit<Request<typeof offsetCommit>, 'topics'> {
   readonly kind: 'offsetCommit'
   readonly offsets: readonly OffsetCommitPartition[]
-  /** Older clients get error codes that they know. */
+  /** The request version, which determines the error codes that the client understands. */
   readonly apiVersion: number
 }
 
@@ -128,7 +128,7 @@ export interface TxnOffsetCommitRequest extends Readonly<
   Omit<Request<typeof txnOffsetCommit>, 'generationId' | 'topics'>
 > {
   readonly kind: 'txnOffsetCommit'
-  /** -1, with an empty member id, before version 3 and without a group. */
+  /** -1, with an empty member id, before version 3 or if the producer is not a group member. */
   readonly generationIdOrMemberEpoch: number
   readonly offsets: readonly OffsetCommitPartition[]
   readonly apiVersion: number
@@ -149,7 +149,7 @@ export interface OffsetCommitResponse {
   readonly errors: readonly ErrorName[]
 }
 
-/** OffsetFetch of one group. The member id is null, with epoch -1, if the client names no member. */
+/** An OffsetFetch request for one group. If the client is not a member, the member id is null and the epoch is -1. */
 export interface OffsetFetchRequest extends Omit<Request<typeof offsetFetch>['groups'][number], 'topics'> {
   readonly kind: 'offsetFetch'
   /** undefined means all topics. */
@@ -172,13 +172,13 @@ export interface OffsetFetchResponse extends ErrorResponse {
   }[]
 }
 
-/** A request that consists of the name of a group. */
+/** A request that contains only a group id. */
 interface NamedGroup<Kind extends string> {
   readonly kind: Kind
   readonly groupId: string
 }
 
-/** OffsetDelete. */
+/** An OffsetDelete request. */
 export interface OffsetDeleteRequest extends NamedGroup<'offsetDelete'> {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
 }

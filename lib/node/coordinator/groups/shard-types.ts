@@ -1,27 +1,27 @@
-/** What the coordinator of groups needs and produces; see ../shard.ts. */
+/** The inputs and outputs of the group coordinator; see ../shard.ts. */
 import type { Millis, NamedPartitions, TopicId } from '../../../common/ids.ts'
 import type { CoordinatorShard, Now, ShardReply, ShardResult } from '../shard.ts'
 import type { CoordinatorRecord } from './records.ts'
 import type { Caller, GroupResponse, GroupRequest, ListedGroup } from './requests.ts'
 
-/** The types of shards of groups. */
+/** The type parameters of a group shard. */
 export interface GroupShardTypes {
   readonly request: GroupRequest
   readonly answer: GroupResponse
   readonly caller: Caller
   readonly record: CoordinatorRecord
   readonly context: ShardContext
-  /** For the broker's log. */
+  /** An event for the broker to log. */
   readonly event: FinishedRebalance
   readonly listed: ListedGroup
 }
 
 /**
- * The groups of one partition of `__consumer_offsets`. After a load all sessions start anew, since the previous
- * coordinator's heartbeats are unknown. Made by `createShard` in shard.ts.
+ * The groups of one partition of `__consumer_offsets`, created by `createShard`. All sessions restart after a load,
+ * because the heartbeats that the previous coordinator received are unknown.
  */
 export type Shard = CoordinatorShard<GroupShardTypes>
-/** What one call to a shard produces. */
+/** The result of one call to a shard. */
 export type CoordinatorResult = ShardResult<GroupShardTypes>
 /** The response to this or an earlier request. */
 export type Reply = ShardReply<GroupShardTypes>
@@ -53,7 +53,8 @@ export interface ShardContext {
   /** The broker's configs, overridden by those of the group. */
   readonly settingsOf: (groupId: string) => GroupSettings
   /**
-   * Whether the records fit into one batch of the log. May cost as much as appending them. Without it, everything fits.
+   * Whether the records fit into one batch of the log. This may cost as much as appending them. If undefined, any
+   * records fit.
    */
   readonly hasRoomFor?: ((records: readonly CoordinatorRecord[]) => boolean) | undefined
 }
@@ -104,7 +105,7 @@ export interface Subscription {
 export type MatchTopics = (pattern: string, names: Iterable<string>, from?: number) => MatchedTopics
 
 /**
- * The matching names from index `from` on. `next` is set if time ran out: call again with it in a later operation.
- * `error` says why the pattern is invalid, to be put after a colon.
+ * The matching names, starting at index `from`. If the time ran out, `next` is the index from which to continue in a
+ * later operation. `error` is the reason why the pattern is invalid, phrased to follow a colon.
  */
 export type MatchedTopics = { readonly topics: readonly string[]; readonly next?: number } | { readonly error: string }

@@ -1,4 +1,4 @@
-/** Implements `Shard`: passes requests and records on to classic/, consumer/ and offsets/. */
+/** Implements `Shard` by routing requests and records to classic/, consumer/ and offsets/. */
 import { maxRecordsOfTimers } from '../step-budget.ts'
 import { unreachable } from '../../../common/assert.ts'
 import type { Millis, ProducerId } from '../../../common/ids.ts'
@@ -37,7 +37,7 @@ import type { ShardPorts, ShardState, Operation } from './operation.ts'
 
 const maxTimersPerTick = 200
 
-/** An empty shard, into which the log is replayed. */
+/** Creates an empty shard, into which the log is then replayed. */
 export function createShard(ports: ShardPorts): Shard {
   const state: ShardState = { ports, groups: new GroupRegistry(), offsets: new OffsetStore() }
   const timers = new Timers<Operation>()
@@ -154,7 +154,10 @@ class RunningOperation implements Operation, CoordinatorResult {
   }
 }
 
-/** The only way to change durable state, except for transaction markers, for the log and for operations. */
+/**
+ * Applies a record, both during loading and in operations. Apart from transaction markers, nothing else changes durable
+ * state.
+ */
 function replay(state: ShardState, record: CoordinatorRecord, producerId?: ProducerId): void {
   switch (record.kind) {
     case 'offsetCommit':
@@ -205,7 +208,7 @@ function handle(op: Operation, request: GroupRequest, caller: Caller, token: Tok
   }
 }
 
-/** Requests of the classic protocol, which members of consumer groups may use too during a migration. */
+/** Handles a classic-protocol request. During a migration, members of consumer groups may also send these. */
 function handleClassicRequest(
   op: Operation,
   request: JoinGroupRequest | SyncGroupRequest | HeartbeatRequest | LeaveGroupRequest,

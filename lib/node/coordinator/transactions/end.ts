@@ -1,6 +1,6 @@
 /**
- * EndTxn, and aborts by the coordinator. The answer says that the decision is replicated; the markers are written
- * after that. A repeated request succeeds if the transaction has ended in the same way.
+ * Handles EndTxn, and aborts that the coordinator initiates. A successful response means that the decision is
+ * replicated, and the markers are written after that. A retry succeeds if the transaction ended with the same outcome.
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Token } from '../shard.ts'
@@ -17,7 +17,7 @@ import {
   type Transaction,
 } from './transaction.ts'
 
-/** Version 2 answers with the producer's next id and epoch. */
+/** Commits or aborts a transaction. With transaction version 2, the response has the producer's next id and epoch. */
 export function endTransaction(op: Operation, request: EndTransactionRequest, token: Token): void {
   const { transactionalId, outcome, version, newProducerId = -1 } = request
   const current = op.transactions.get(transactionalId)
@@ -35,12 +35,14 @@ export function endTransaction(op: Operation, request: EndTransactionRequest, to
   op.reply(token, version >= 2 ? nextIdentity(decided) : {})
 }
 
-/** The producer gets its next id with the answer, although the transaction still has the old one. */
+/**
+ * Returns the id and epoch for the response. A new producer id is returned while the transaction still has the old one.
+ */
 function nextIdentity({ producerId, producerEpoch, nextProducerId }: Transaction) {
   return nextProducerId === -1 ? { producerId, producerEpoch } : { producerId: nextProducerId, producerEpoch: 0 }
 }
 
-/** 'end', or the answer for a request that changes nothing. */
+/** Returns 'end' if the transaction must be ended, or else the error code for a request that changes nothing. */
 function judgeVersion0(
   current: Transaction,
   { producerId, producerEpoch, outcome }: EndTransactionRequest,
@@ -52,8 +54,8 @@ function judgeVersion0(
 }
 
 /**
- * The epoch tells a repeated request from the next one. An abort is also accepted without a transaction: the client
- * cannot know whether one of its batches has started one.
+ * Like `judgeVersion0`, for version 2, where the epoch distinguishes a retry from the next request. An abort is
+ * accepted even without an open transaction, because the client cannot know whether one of its batches has started one.
  */
 function judgeVersion2(
   current: Transaction,
@@ -65,10 +67,11 @@ function judgeVersion2(
   if (producerId !== current.producerId && !gotNewId) return 'INVALID_PRODUCER_ID_MAPPING'
   const isRepeated = current.producerEpoch === producerEpoch + 1 || gotNewId
   if (isRepeated && outcomeOf(current) !== undefined) {
-    // Only the coordinator can have aborted what its producer commits: it was too slow, or is replaced (KAFKA-20785).
+    // The producer wants to commit, so the coordinator must have aborted, because the producer timed out or was
+    // replaced (KAFKA-20785).
     if (outcome === 'commit' && outcomeOf(current) === 'abort') return 'PRODUCER_FENCED'
     const verdict = judgeRepeated(current, outcome)
-    // The coordinator has aborted the transaction under the last epoch: the producer needs a new id to go on.
+    // If the coordinator's abort used up the last epoch, the producer needs a new id to continue.
     return verdict === 'NONE' && current.producerEpoch === maxEpoch ? 'end' : verdict
   }
   if (producerEpoch !== current.producerEpoch) return 'PRODUCER_FENCED'
@@ -79,12 +82,14 @@ function judgeRepeated(current: Transaction, outcome: EndTransactionRequest['out
   return outcomeOf(current) === outcome ? 'NONE' : 'INVALID_TXN_STATE'
 }
 
-/** Aborts the transaction of a producer that is replaced or too slow. */
+/** Aborts the transaction of a producer that was replaced or has timed out. */
 export function abortAndFence(op: Operation, transactionalId: string, current: Transaction): void {
   op.apply(transactionalId, fenced(current, op.settings.version >= 2 ? 2 : 0, op.now.wallMs))
 }
 
-/** Completes a transaction. Ignored if it is another one by now: markers may have been written twice. */
+/**
+ * Completes a transaction. Markers may be written twice, so the request is ignored if another transaction has started.
+ */
 export function markersWritten(op: Operation, request: MarkersWrittenRequest, token: Token): void {
   const { transactionalId, producerId, producerEpoch, decidedMs } = request
   const current = op.transactions.get(transactionalId)

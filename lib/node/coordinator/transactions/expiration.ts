@@ -1,5 +1,5 @@
 /**
- * Aborts transactions that take longer than their timeout, and removes ids that are not used any more. Long work is
+ * Aborts transactions that exceed their timeout, and removes transactional ids that are no longer used. Long work is
  * split into several operations.
  */
 import { StepBudget } from '../step-budget.ts'
@@ -7,12 +7,12 @@ import { abortAndFence } from './end.ts'
 import type { Operation } from './operation.ts'
 import { isPrepared } from './transaction.ts'
 
-/** Looks for slow transactions from now on, until none is open. */
+/** Starts the periodic check for timed-out transactions, which runs while any transaction is open. */
 export function scheduleTimeoutCheck({ state, now, settings }: Operation): void {
-  state.timeoutCheck ??= state.timers.start(now.monotonicMs + settings.timeoutCheckMs, abortSlow)
+  state.timeoutCheck ??= state.timers.start(now.monotonicMs + settings.timeoutCheckMs, abortTimedOut)
 }
 
-function abortSlow(op: Operation): void {
+function abortTimedOut(op: Operation): void {
   op.state.timeoutCheck = undefined
   const budget = new StepBudget()
   let isAnyOpen = false
@@ -24,17 +24,17 @@ function abortSlow(op: Operation): void {
       continue
     }
     if (budget.isSpent) {
-      op.state.timeoutCheck = op.state.timers.start(op.now.monotonicMs, abortSlow)
+      op.state.timeoutCheck = op.state.timers.start(op.now.monotonicMs, abortTimedOut)
       return
     }
     abortAndFence(op, transactionalId, transaction)
     op.events.push({ kind: 'timedOut', transactionalId, producerId, timeoutMs })
-    budget.spend(transactionalId, 1 + partitions.flatMap((each) => each.partitions).length)
+    budget.spend(transactionalId, 1 + partitions.flatMap((topic) => topic.partitions).length)
   }
   if (isAnyOpen) scheduleTimeoutCheck(op)
 }
 
-/** Looks for unused ids from now on, until there are none. */
+/** Starts the periodic check for expired transactional ids, which runs while any id exists. */
 export function scheduleExpirationCheck({ state, now, settings }: Operation): void {
   state.expirationCheck ??= state.timers.start(now.monotonicMs + settings.expirationCheckMs, removeUnused)
 }

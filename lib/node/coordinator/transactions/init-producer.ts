@@ -1,6 +1,6 @@
 /**
- * InitProducerId with a transactional id: the producer gets the next epoch, and the one before is fenced. An open
- * transaction is aborted first.
+ * Handles InitProducerId with a transactional id. The producer gets the next epoch, which fences the previous producer.
+ * An open transaction is aborted first.
  */
 import type { Token } from '../shard.ts'
 import { abortAndFence } from './end.ts'
@@ -9,7 +9,7 @@ import type { Operation } from './operation.ts'
 import type { InitProducerRequest } from './requests.ts'
 import { isExhausted, isPrepared, maxEpoch, type Transaction } from './transaction.ts'
 
-/** Answers with the producer's id and epoch. */
+/** Responds with the producer's id and epoch. */
 export function initProducer(op: Operation, request: InitProducerRequest, token: Token): void {
   const { transactionalId, newProducerId } = request
   const current = op.transactions.get(transactionalId)
@@ -46,9 +46,9 @@ export function initProducer(op: Operation, request: InitProducerRequest, token:
 }
 
 /**
- * Whether the request is from the producer that has the id now, or does not name one. Its epoch may also be the one
- * before: then its last request succeeded, but the answer was lost. Stricter than Kafka, where a fenced producer could
- * abort the transaction of its successor.
+ * Whether the request is from the current producer, or has no producer id. The previous epoch is also accepted, because
+ * the producer's last request may have succeeded while its response was lost. This is stricter than Kafka, where a
+ * fenced producer can abort the transaction of its successor.
  */
 function isCurrentProducer(current: Transaction, { producerId, producerEpoch }: InitProducerRequest): boolean {
   if (producerId === -1) return true
@@ -59,7 +59,7 @@ function isCurrentProducer(current: Transaction, { producerId, producerEpoch }: 
 
 type Identity = Pick<Transaction, 'producerId' | 'producerEpoch' | 'lastProducerEpoch' | 'previousProducerId'>
 
-/** undefined if the epochs of the producer id are used up. */
+/** Returns the producer's next identity, or undefined if the epochs of its producer id are exhausted. */
 function nextEpoch(current: Transaction, request: InitProducerRequest): Identity | undefined {
   const { producerId, producerEpoch, previousProducerId } = current
   const isNamed = request.producerId !== -1

@@ -1,4 +1,4 @@
-/** One call to a shard of transactions: a request, or an expired timer. */
+/** One call to a transaction shard, for a request or an expired timer. */
 import type { Millis } from '../../../common/ids.ts'
 import type { Now, ShardReply, Token } from '../shard.ts'
 import type { Timer, Timers } from '../timers.ts'
@@ -13,14 +13,14 @@ import type {
 import { isPrepared, outcomeOf, type Transaction, type TransactionRecord } from './transaction.ts'
 
 /**
- * How long a request may wait for the markers of the transaction before. Then the client gets CONCURRENT_TRANSACTIONS,
- * as it does at once from Kafka, and asks again.
+ * How long a request may wait for the markers of the previous transaction. After that, the client gets
+ * CONCURRENT_TRANSACTIONS, which Kafka returns immediately, and retries.
  */
 const maxWaitMs: Millis = 1000
 
 /** A request that waits until a decided transaction is complete. */
 interface Waiting {
-  readonly again: (op: Operation) => void
+  readonly retry: (op: Operation) => void
   readonly timeout: Timer
 }
 
@@ -28,14 +28,17 @@ interface Waiting {
 export interface ShardState {
   readonly transactions: Map<string, Transaction>
   readonly timers: Timers<Operation>
-  /** By transactional id, in the order of arrival. */
+  /** Waiting requests by transactional id, in order of arrival. */
   readonly waiting: Map<string, Waiting[]>
-  /** The next searches for transactions that take too long, and for unused ids; undefined while there are none. */
+  /**
+   * The timers of the next checks for timed-out transactions and for expired ids; undefined if there is nothing to
+   * check.
+   */
   timeoutCheck: Timer | undefined
   expirationCheck: Timer | undefined
 }
 
-/** Collects its own result. */
+/** An operation on a shard, which collects its own result. */
 export class Operation implements TransactionResult {
   readonly state: ShardState
   readonly now: Now
@@ -54,7 +57,7 @@ export class Operation implements TransactionResult {
     return this.state.transactions
   }
 
-  /** Changes the state at once, and adds the record to the result for the log. */
+  /** Applies a change to the state immediately, and queues its record for the log. */
   apply(transactionalId: string, value: Transaction | null): void {
     const record = { transactionalId, value }
     replay(this.state.transactions, record)
@@ -62,7 +65,7 @@ export class Operation implements TransactionResult {
     if (value !== null) this.requestMarkers(transactionalId, value)
   }
 
-  /** Has the markers of a transaction written if it is decided. */
+  /** Asks the broker to write the markers of a transaction, if its outcome is decided. */
   requestMarkers(transactionalId: string, transaction: Transaction): void {
     const outcome = outcomeOf(transaction)
     if (!isPrepared(transaction) || outcome === undefined) return
@@ -79,32 +82,32 @@ export class Operation implements TransactionResult {
     })
   }
 
-  /** Calls `again` once the markers of the transaction are written. */
-  waitForMarkers(transactionalId: string, token: Token, again: (op: Operation) => void): void {
+  /** Calls `retry` once the markers of the transaction are written. */
+  waitForMarkers(transactionalId: string, token: Token, retry: (op: Operation) => void): void {
     const { timers, waiting } = this.state
-    const all = waiting.get(transactionalId) ?? []
-    waiting.set(transactionalId, all)
+    const waiters = waiting.get(transactionalId) ?? []
+    waiting.set(transactionalId, waiters)
     const timeout = timers.start(this.now.monotonicMs + maxWaitMs, (op) => {
-      all.splice(all.indexOf(one), 1)
-      if (all.length === 0) waiting.delete(transactionalId)
+      waiters.splice(waiters.indexOf(waiter), 1)
+      if (waiters.length === 0) waiting.delete(transactionalId)
       op.reply(token, { error: 'CONCURRENT_TRANSACTIONS' })
     })
-    const one: Waiting = { again, timeout }
-    all.push(one)
+    const waiter: Waiting = { retry, timeout }
+    waiters.push(waiter)
   }
 
-  /** The markers of the transaction are written. */
+  /** Resumes the requests that were waiting for the markers of a transaction. */
   endWaits(transactionalId: string): void {
     const { timers, waiting } = this.state
-    const all = waiting.get(transactionalId) ?? []
+    const waiters = waiting.get(transactionalId) ?? []
     waiting.delete(transactionalId)
-    for (const { again, timeout } of all) {
+    for (const { retry, timeout } of waiters) {
       timers.cancel(timeout)
-      again(this)
+      retry(this)
     }
   }
 
-  /** All answers depend on the log: a new coordinator must know what a producer was told. */
+  /** Responds once the log is committed, because a new coordinator must know everything that a producer was told. */
   reply(token: Token, answer: Partial<TransactionAnswer>): void {
     this.replies.push({
       token,
@@ -114,7 +117,7 @@ export class Operation implements TransactionResult {
   }
 }
 
-/** The only way to change the state, for the log and for operations. */
+/** Applies a record, both during loading and in operations. Nothing else changes the state. */
 export function replay(transactions: Map<string, Transaction>, { transactionalId, value }: TransactionRecord): void {
   if (value === null) transactions.delete(transactionalId)
   else transactions.set(transactionalId, value)

@@ -1,4 +1,6 @@
-/** AddPartitionsToTxn and AddOffsetsToTxn: partitions become part of a transaction, or are looked up in it. */
+/**
+ * Handles AddPartitionsToTxn and AddOffsetsToTxn, which add partitions to a transaction or verify that they are in it.
+ */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Token } from '../shard.ts'
 import { scheduleTimeoutCheck } from './expiration.ts'
@@ -6,13 +8,13 @@ import type { Operation } from './operation.ts'
 import type { AddPartitionsRequest, VerifyPartitionsRequest } from './requests.ts'
 import { hasPartitions, isPrepared, type Transaction, withPartitions } from './transaction.ts'
 
-/** The first partitions start a transaction. */
+/** Adds partitions to the transaction, and starts one if none is open. */
 export function addPartitions(op: Operation, request: AddPartitionsRequest, token: Token): void {
   const { transactionalId, partitions, version } = request
   const current = op.transactions.get(transactionalId)
   if (isPrepared(current))
     return op.waitForMarkers(transactionalId, token, (later) => addPartitions(later, request, token))
-  const error = problem(current, request)
+  const error = checkProducer(current, request)
   if (current === undefined || error !== 'NONE') return op.reply(token, { error })
   if (current.state !== 'Ongoing' || !hasPartitions(current, partitions)) {
     op.apply(transactionalId, withPartitions(current, partitions, version, op.now.wallMs))
@@ -21,10 +23,10 @@ export function addPartitions(op: Operation, request: AddPartitionsRequest, toke
   op.reply(token, {})
 }
 
-/** Names the partitions that are not part of the transaction. */
+/** Responds with the partitions that are not part of the transaction. */
 export function verifyPartitions(op: Operation, request: VerifyPartitionsRequest, token: Token): void {
   const current = op.transactions.get(request.transactionalId)
-  const error = problem(current, request)
+  const error = checkProducer(current, request)
   if (current === undefined || error !== 'NONE') return op.reply(token, { error })
   if (isPrepared(current)) return op.reply(token, { error: 'CONCURRENT_TRANSACTIONS' })
   const missing = request.partitions
@@ -36,7 +38,7 @@ export function verifyPartitions(op: Operation, request: VerifyPartitionsRequest
   op.reply(token, { missing })
 }
 
-function problem(
+function checkProducer(
   current: Transaction | undefined,
   { producerId, producerEpoch }: AddPartitionsRequest | VerifyPartitionsRequest,
 ): ErrorName {

@@ -1,18 +1,18 @@
-/** Requests to the transaction coordinator, and its answers. */
+/** Requests to the transaction coordinator, and its responses. */
 import type { TransactionOutcome } from '../../../common/transaction-marker.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, NamedPartitions, ProducerId, Timestamp } from '../../../common/ids.ts'
 import type { TransactionState } from './transaction.ts'
 
-/** Gives a transactional id to a producer, and fences the one that had it. */
+/** Assigns a transactional id to a producer, and fences the previous producer with that id. */
 export interface InitProducerRequest {
   readonly kind: 'initProducer'
   readonly transactionalId: string
   readonly timeoutMs: Millis
-  /** The producer's current id and epoch, if it continues after an error (KIP-360); else -1. */
+  /** The producer's current id and epoch if it is recovering from an error (KIP-360); otherwise -1. */
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** An unused id, if an earlier answer said `needsProducerId`. */
+  /** An unused producer id, supplied if the previous response set `needsProducerId`. */
   readonly newProducerId?: ProducerId | undefined
 }
 
@@ -32,7 +32,7 @@ export interface VerifyPartitionsRequest extends Omit<AddPartitionsRequest, 'kin
   readonly kind: 'verifyPartitions'
 }
 
-/** Commits or aborts. */
+/** Commits or aborts a transaction. */
 export interface EndTransactionRequest {
   readonly kind: 'endTransaction'
   readonly transactionalId: string
@@ -41,11 +41,11 @@ export interface EndTransactionRequest {
   readonly outcome: TransactionOutcome
   /** The transaction version of the client. */
   readonly version: number
-  /** An unused id, if an earlier answer said `needsProducerId`. */
+  /** An unused producer id, supplied if the previous response set `needsProducerId`. */
   readonly newProducerId?: ProducerId | undefined
 }
 
-/** From the broker: all markers of the transaction are written. */
+/** Sent by the broker when all markers of a transaction are written. */
 export interface MarkersWrittenRequest {
   readonly kind: 'markersWritten'
   readonly transactionalId: string
@@ -69,20 +69,20 @@ export type TransactionRequest =
   | MarkersWrittenRequest
   | DescribeTransactionRequest
 
-/** The answer to any request. */
+/** The response to any transaction request. */
 export interface TransactionAnswer {
   readonly error: ErrorName
   /** The producer id and epoch to use from now on; -1 after an error. */
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** Nothing has changed: the request must be repeated with a new producer id. */
+  /** Set if nothing has changed and the request must be retried with a new producer id. */
   readonly needsProducerId?: true
   /** For `verifyPartitions`: partitions that are not part of the transaction. */
   readonly missing?: readonly NamedPartitions[]
   readonly described?: DescribedTransaction
 }
 
-/** For DescribeTransactions. */
+/** A transaction as DescribeTransactions reports it. */
 export interface DescribedTransaction {
   readonly state: TransactionState
   readonly timeoutMs: Millis
@@ -90,7 +90,7 @@ export interface DescribedTransaction {
   readonly partitions: readonly NamedPartitions[]
 }
 
-/** For ListTransactions. */
+/** A transaction as ListTransactions reports it. */
 export interface ListedTransaction {
   readonly transactionalId: string
   readonly state: TransactionState

@@ -1,11 +1,11 @@
-/** What the coordinator of transactions needs and produces; see ../shard.ts. */
+/** The inputs and outputs of the transaction coordinator; see ../shard.ts. */
 import type { TransactionOutcome } from '../../../common/transaction-marker.ts'
 import type { Millis, NamedPartitions, ProducerId, Timestamp } from '../../../common/ids.ts'
 import type { CoordinatorShard, Now, ShardResult } from '../shard.ts'
 import type { ListedTransaction, TransactionAnswer, TransactionRequest } from './requests.ts'
 import type { TransactionRecord } from './transaction.ts'
 
-/** The types of shards of transactions. */
+/** The type parameters of a transaction shard. */
 export interface TransactionShardTypes {
   readonly request: TransactionRequest
   readonly answer: TransactionAnswer
@@ -16,9 +16,9 @@ export interface TransactionShardTypes {
   readonly listed: ListedTransaction
 }
 
-/** The transactional ids of one partition of `__transaction_state`. Made by `createTransactionShard` in shard.ts. */
+/** The transactional ids of one partition of `__transaction_state`, created by `createTransactionShard`. */
 export type TransactionShard = CoordinatorShard<TransactionShardTypes>
-/** What one call to a shard produces. */
+/** The result of one call to a shard. */
 export type TransactionResult = ShardResult<TransactionShardTypes>
 
 /** Time and configs for one call. */
@@ -39,23 +39,23 @@ export interface TransactionSettings {
   readonly expirationCheckMs: Millis
 }
 
-/** What the broker does once the decision is replicated, and so cannot be undone. */
+/** An action that the broker performs once the decision is replicated and can no longer be undone. */
 export type TransactionEvent = WriteMarkersEvent | TimedOutEvent
 
-/** A transaction is decided: its markers must be written, and then `markersWritten` be sent. */
+/** Tells the broker to write the markers of a decided transaction, and then to send `markersWritten`. */
 export interface WriteMarkersEvent {
   readonly kind: 'writeMarkers'
   readonly transactionalId: string
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** With the epoch, tells the transactions of a producer apart: those of older clients have the same epoch. */
+  /** The time of the decision. It distinguishes the transactions of older clients, which all have the same epoch. */
   readonly decidedMs: Timestamp
   readonly outcome: TransactionOutcome
   readonly version: number
   readonly partitions: readonly NamedPartitions[]
 }
 
-/** For the broker's log: a producer was too slow, and its transaction is aborted. */
+/** Tells the broker to log that a transaction timed out and was aborted. */
 export interface TimedOutEvent {
   readonly kind: 'timedOut'
   readonly transactionalId: string

@@ -1,4 +1,4 @@
-/** Implements the shard of transactions: passes on requests, and restores the state from the log. */
+/** Implements the transaction shard, which routes requests and restores its state from the log. */
 import { maxRecordsOfTimers } from '../step-budget.ts'
 import { unreachable } from '../../../common/assert.ts'
 import type { Token } from '../shard.ts'
@@ -13,7 +13,7 @@ import type { TransactionContext, TransactionResult, TransactionShard } from './
 
 const maxTimersPerTick = 200
 
-/** An empty shard, into which the log is replayed. */
+/** Creates an empty shard, into which the log is then replayed. */
 export function createTransactionShard(): TransactionShard {
   const state: ShardState = {
     transactions: new Map(),
@@ -38,19 +38,19 @@ export function createTransactionShard(): TransactionShard {
     get nextDeadlineMs() {
       return state.timers.nextMs
     },
-    // Partitions of deleted topics end with the transaction: the broker writes no markers to them.
+    // Deleted topics need no handling, because the broker skips their partitions when it writes markers.
     metadataChanged: (_deletedTopics, context) => run(context, () => undefined),
     list: () =>
       Array.from(state.transactions, ([transactionalId, transaction]): ListedTransaction => {
         const { state, producerId, startMs } = transaction
         return { transactionalId, state, producerId, startMs }
       }),
-    // Requests wait for a second at most.
+    // Requests wait for at most a second, so abandoned ones need no cleanup.
     abandon: () => undefined,
   }
 }
 
-/** The previous coordinator may have died before it had written all markers of a decided transaction. */
+/** Resumes work after a load. The previous coordinator may have failed before it wrote all markers of a transaction. */
 function loaded(op: Operation): void {
   for (const [transactionalId, transaction] of op.transactions) op.requestMarkers(transactionalId, transaction)
   if (op.transactions.size === 0) return

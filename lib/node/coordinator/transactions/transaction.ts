@@ -3,8 +3,8 @@ import type { TransactionOutcome } from '../../../common/transaction-marker.ts'
 import type { Millis, NamedPartitions, ProducerId, Timestamp } from '../../../common/ids.ts'
 
 /**
- * Kafka's names, as tools show them, by their number in records. In the Prepare states the outcome is decided, and
- * markers are being written.
+ * Kafka's state names, indexed by their code in records. In the Prepare states, the outcome is decided and markers are
+ * being written.
  */
 export const transactionStates = [
   'Empty',
@@ -24,13 +24,13 @@ export interface Transaction {
   readonly producerId: ProducerId
   readonly producerEpoch: number
   /**
-   * The epoch before the last change, if the same producer may still use it to repeat its request; else -1. Not stored:
+   * The previous epoch, if the same producer may still use it to retry a request; otherwise -1. It is not stored, so
    * after a load it is known only for transactions of version 2.
    */
   readonly lastProducerEpoch: number
   /** The producer id before the current one; -1 if there was none. */
   readonly previousProducerId: ProducerId
-  /** The producer id after this transaction, because the epochs of the current one are used up; else -1. */
+  /** The producer id to use after this transaction, if the epochs of the current one are exhausted; otherwise -1. */
   readonly nextProducerId: ProducerId
   readonly timeoutMs: Millis
   readonly partitions: readonly NamedPartitions[]
@@ -70,19 +70,19 @@ export function outcomeOf({ state }: Transaction): TransactionOutcome | undefine
 }
 
 /** Whether a transaction has all these partitions. */
-export function hasPartitions({ partitions }: Transaction, wanted: readonly NamedPartitions[]): boolean {
-  return wanted.every(({ topic, partitions: indexes }) => {
-    const known = partitions.find((each) => each.topic === topic)
-    return known !== undefined && indexes.every((index) => known.partitions.includes(index))
+export function hasPartitions({ partitions }: Transaction, required: readonly NamedPartitions[]): boolean {
+  return required.every(({ topic, partitions: indexes }) => {
+    const included = partitions.find((entry) => entry.topic === topic)
+    return included !== undefined && indexes.every((index) => included.partitions.includes(index))
   })
 }
 
-/** Always later than before, even if the clock is not: the time of the decision tells transactions apart. */
+/** Returns a strictly increasing time, even if the clock stalls, because the decision time identifies a transaction. */
 function updateTime({ lastUpdateMs }: Transaction, nowMs: Timestamp): Timestamp {
   return Math.max(nowMs, lastUpdateMs + 1)
 }
 
-/** Adds partitions; in a transaction that has ended, they start the next one. */
+/** Adds partitions. If the previous transaction has ended, they start a new one. */
 export function withPartitions(
   transaction: Transaction,
   added: readonly NamedPartitions[],
@@ -90,23 +90,25 @@ export function withPartitions(
   nowMs: Timestamp,
 ): Transaction {
   const isOngoing = transaction.state === 'Ongoing'
-  const all = new Map((isOngoing ? transaction.partitions : []).map((each) => [each.topic, each.partitions]))
+  const byTopic = new Map((isOngoing ? transaction.partitions : []).map((entry) => [entry.topic, entry.partitions]))
   for (const { topic, partitions } of added)
-    all.set(
+    byTopic.set(
       topic,
-      [...new Set([...(all.get(topic) ?? []), ...partitions])].sort((a, b) => a - b),
+      [...new Set([...(byTopic.get(topic) ?? []), ...partitions])].sort((a, b) => a - b),
     )
   return {
     ...transaction,
     state: 'Ongoing',
-    partitions: Array.from(all, ([topic, partitions]) => ({ topic, partitions })),
+    partitions: Array.from(byTopic, ([topic, partitions]) => ({ topic, partitions })),
     startMs: isOngoing ? transaction.startMs : nowMs,
     lastUpdateMs: updateTime(transaction, nowMs),
     version,
   }
 }
 
-/** The decision of the producer. In version 2 it raises the epoch, which the markers have. */
+/**
+ * Returns the state after the producer's decision. Version 2 also bumps the epoch, and the markers carry the new one.
+ */
 export function prepared(
   transaction: Transaction,
   outcome: TransactionOutcome,
@@ -127,8 +129,8 @@ export function prepared(
 }
 
 /**
- * An abort by the coordinator, which fences the producer by a higher epoch. In version 2 the producer may continue with
- * it, in earlier versions it may not.
+ * Returns the state after an abort by the coordinator, which fences the producer with a higher epoch. With version 2,
+ * the producer may continue with that epoch, but with earlier versions it may not.
  */
 export function fenced(transaction: Transaction, version: number, nowMs: Timestamp): Transaction {
   return {
@@ -149,7 +151,7 @@ function raisedEpoch({
   return { producerEpoch, lastProducerEpoch: producerEpoch - 1 }
 }
 
-/** All markers are written. */
+/** Returns the state after all markers are written. */
 export function completed(transaction: Transaction, nowMs: Timestamp): Transaction {
   const { state, producerId, nextProducerId } = transaction
   return {

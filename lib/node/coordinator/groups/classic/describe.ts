@@ -1,10 +1,12 @@
-/** DescribeGroups of one group. */
+/** Handles DescribeGroups for one group. */
 import { noBytes } from './protocols.ts'
 import type { DescribeGroupRequest, DescribeGroupResponse } from '../requests.ts'
 import type { Operation } from '../operation.ts'
 import { metadataOf } from './group-record.ts'
 
-/** An unknown group, or one of another type, is Dead, with GROUP_ID_NOT_FOUND from version 6 on. */
+/**
+ * Describes a classic group. An unknown group, or a group of another type, is reported as Dead with GROUP_ID_NOT_FOUND.
+ */
 export function describeClassicGroup(op: Operation, request: DescribeGroupRequest): DescribeGroupResponse {
   const group = op.groups.get(request.groupId)
   if (group?.kind !== 'classic') {

@@ -45,7 +45,7 @@ export function replayGroupMetadata(state: ShardState, record: GroupMetadataReco
   state.groups.put(group)
 }
 
-/** The record of the group's current state. */
+/** Builds the record that stores the group's current state. */
 export function groupMetadataRecord(group: ClassicGroup): GroupMetadataRecord {
   const { protocolName } = group
   return {
@@ -73,7 +73,7 @@ export function groupMetadataRecord(group: ClassicGroup): GroupMetadataRecord {
 
 /** A member's metadata for a protocol. */
 export function metadataOf(member: ClassicMember, protocolName: string | undefined): Buffer {
-  return member.protocols.find((one) => one.name === protocolName)?.metadata ?? noBytes
+  return member.protocols.find((protocol) => protocol.name === protocolName)?.metadata ?? noBytes
 }
 
 /** Topics that the group is subscribed to; undefined if they are unknown. */

@@ -1,5 +1,5 @@
 /**
- * The state of a classic group. rebalance.ts has its transitions:
+ * The state of a classic group. The transitions are implemented in rebalance.ts:
  *
  *   Empty ──join──► PreparingRebalance ──all joined, or timeout──► CompletingRebalance ──leader syncs──► Stable
  *     ▲                   │  ▲                                              │                              │
@@ -30,16 +30,20 @@ export interface ClassicMember {
   readonly clientHost: string
   rebalanceTimeoutMs: Millis
   sessionTimeoutMs: Millis
-  /** In order of preference. After loading, only the selected protocol is known. Changed by `ClassicGroup.update`. */
+  /**
+   * The supported protocols in order of preference. After a load, only the selected one is known. Change it with
+   * `ClassicGroup.update`.
+   */
   protocols: readonly MemberProtocol[]
   assignment: Buffer
   /**
-   * Its pending JoinGroup, once it has joined the next generation. Changed by `startAwaitingJoin`, `stopAwaitingJoin`.
+   * The pending JoinGroup of a member that has joined the next generation. Change it with `startAwaitingJoin` and
+   * `stopAwaitingJoin`.
    */
   awaitingJoin: Token | undefined
-  /** Its pending SyncGroup, which waits for the leader's assignment. */
+  /** The member's pending SyncGroup, which waits for the leader's assignment. */
   awaitingSync: Token | undefined
-  /** Whether it has not completed a rebalance yet, and so sends no heartbeats. */
+  /** True until the member completes its first rebalance. A new member sends no heartbeats. */
   isNew: boolean
   session: Timer | undefined
 }
@@ -51,7 +55,7 @@ export const consumerProtocolType = 'consumer'
 export class ClassicGroup implements GroupKind {
   readonly kind = 'classic'
   readonly groupId: string
-  /** In the order they joined. */
+  /** The members, in the order in which they joined. */
   readonly members = new Map<string, ClassicMember>()
   /** Member ids that were handed out (KIP-394) but not used yet. */
   readonly pendingMembers = new Map<string, Timer>()
@@ -64,7 +68,7 @@ export class ClassicGroup implements GroupKind {
   /** The protocol selected for this generation. */
   protocolName: string | undefined = undefined
   leader: string | undefined = undefined
-  /** undefined if unknown. */
+  /** Undefined if the subscriptions are unknown. */
   subscribedTopics: ReadonlySet<string> | undefined = undefined
   /** Whether a member has joined since the initial rebalance delay was last extended. */
   hasNewMember = false
@@ -92,7 +96,7 @@ export class ClassicGroup implements GroupKind {
     return this.#previousState
   }
 
-  /** Start of the state by the wall clock; undefined if unknown. */
+  /** The wall-clock time of the last state change, or undefined if it is unknown. */
   get stateTimestamp(): Timestamp | undefined {
     return this.#stateTimestamp
   }
@@ -134,7 +138,7 @@ export class ClassicGroup implements GroupKind {
 
   #count(member: ClassicMember, change: 1 | -1): void {
     if (member.awaitingJoin !== undefined) this.#awaitingJoinCount += change
-    for (const name of new Set(member.protocols.map((one) => one.name))) {
+    for (const name of new Set(member.protocols.map((protocol) => protocol.name))) {
       const count = (this.#supporters.get(name) ?? 0) + change
       if (count === 0) this.#supporters.delete(name)
       else this.#supporters.set(name, count)
@@ -148,13 +152,13 @@ export class ClassicGroup implements GroupKind {
     this.#count(member, 1)
   }
 
-  /** A member has joined the next generation and waits for the others. */
+  /** Records that a member has joined the next generation and is waiting for the other members. */
   startAwaitingJoin(member: ClassicMember, token: Token): void {
     if (member.awaitingJoin === undefined) this.#awaitingJoinCount++
     member.awaitingJoin = token
   }
 
-  /** Returns the pending JoinGroup, if there is one. */
+  /** Clears and returns the member's pending JoinGroup, if there is one. */
   stopAwaitingJoin(member: ClassicMember): Token | undefined {
     const token = member.awaitingJoin
     if (token !== undefined) this.#awaitingJoinCount--
@@ -210,7 +214,7 @@ export class ClassicGroup implements GroupKind {
     return this.pendingMembers.size === 0 && this.#awaitingJoinCount === this.members.size
   }
 
-  /** NONE, UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
+  /** Validates a member's identity. Returns NONE, UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
   checkMember(memberId: string, groupInstanceId: string | null): ErrorName {
     if (groupInstanceId !== null) {
       const current = this.#instances.get(groupInstanceId)

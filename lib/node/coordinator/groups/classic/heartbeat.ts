@@ -1,4 +1,4 @@
-/** Heartbeat of a classic group. */
+/** Handles heartbeats of a classic group. */
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { HeartbeatRequest, OffsetCommitRequest } from '../requests.ts'
 import type { Group } from '../registry.ts'
@@ -13,10 +13,10 @@ export function heartbeatClassicGroup(
   request: HeartbeatRequest,
   token: Token,
 ): void {
-  op.reply(token, { error: beat(op, group, request) }, 'now')
+  op.reply(token, { error: processHeartbeat(op, group, request) }, 'now')
 }
 
-function beat(op: Operation, group: Group | undefined, request: HeartbeatRequest): ErrorName {
+function processHeartbeat(op: Operation, group: Group | undefined, request: HeartbeatRequest): ErrorName {
   if (request.groupId === '') return 'INVALID_GROUP_ID'
   if (group?.kind !== 'classic') return 'UNKNOWN_MEMBER_ID'
   const error = group.checkMember(request.memberId, request.groupInstanceId)

@@ -1,6 +1,6 @@
 /**
- * JoinGroup of a classic group: by a new member, by one that got its id first (KIP-394), by a member that rejoins, and
- * by a static member that has restarted (KIP-345).
+ * Handles JoinGroup for a classic group. The request comes from a new member, a pending member that has just received
+ * its id (KIP-394), a member that rejoins, or a static member that has restarted (KIP-345).
  */
 import { type Caller, type JoinGroupRequest, type JoinGroupResponse, newMemberId } from '../requests.ts'
 import type { Group } from '../registry.ts'
@@ -23,10 +23,10 @@ import {
 } from './rebalance.ts'
 import { groupMetadataRecord, subscribedTopicsOf } from './group-record.ts'
 
-/** The group may be new, or an empty consumer group, which then becomes a classic one. */
+/** Joins a member to a classic group. The group is created if necessary, and an empty consumer group is converted. */
 export function joinClassicGroup(
   op: Operation,
-  known: Group | undefined,
+  existing: Group | undefined,
   request: JoinGroupRequest,
   caller: Caller,
   token: Token,
@@ -37,8 +37,8 @@ export function joinClassicGroup(
   const settings = op.settingsOf(groupId)
   if (sessionTimeoutMs < settings.minSessionTimeoutMs || sessionTimeoutMs > settings.maxSessionTimeoutMs)
     return fail('INVALID_SESSION_TIMEOUT', '')
-  if (known?.kind !== 'classic' && memberId !== '') return fail('UNKNOWN_MEMBER_ID', memberId)
-  const group = known?.kind === 'classic' ? known : new ClassicGroup(groupId)
+  if (existing?.kind !== 'classic' && memberId !== '') return fail('UNKNOWN_MEMBER_ID', memberId)
+  const group = existing?.kind === 'classic' ? existing : new ClassicGroup(groupId)
   if (!acceptsMember(group, memberId, settings.maxSize)) {
     rejectMember(op, group, memberId)
     return fail('GROUP_MAX_SIZE_REACHED', '')
@@ -50,9 +50,9 @@ export function joinClassicGroup(
 }
 
 function register(op: Operation, group: ClassicGroup): void {
-  const known = op.groups.get(group.groupId)
-  if (known === group) return
-  for (const record of known?.tombstones() ?? []) op.apply(record)
+  const existing = op.groups.get(group.groupId)
+  if (existing === group) return
+  for (const record of existing?.tombstones() ?? []) op.apply(record)
   op.groups.put(group)
 }
 
@@ -100,21 +100,21 @@ function joinNewMember(
 
 function rejoin(op: Operation, group: ClassicGroup, request: JoinGroupRequest, caller: Caller, token: Token): void {
   const { memberId, groupInstanceId } = request
-  const answer = (joinedGroup: JoinGroupResponse): void => op.reply(token, joinedGroup, 'now')
+  const respond = (joinedGroup: JoinGroupResponse): void => op.reply(token, joinedGroup, 'now')
   if (group.pendingMembers.has(memberId)) {
     // Static members are never pending.
-    if (groupInstanceId !== null) return answer(joinError('UNKNOWN_SERVER_ERROR', memberId))
+    if (groupInstanceId !== null) return respond(joinError('UNKNOWN_SERVER_ERROR', memberId))
     return addMember(op, group, memberId, request, caller, token)
   }
   const error = group.checkMember(memberId, groupInstanceId)
   const member = group.members.get(memberId)
-  if (error !== 'NONE' || !member) return answer(joinError(error, memberId))
+  if (error !== 'NONE' || !member) return respond(joinError(error, memberId))
   const isChanged = !isSameProtocols(member.protocols, request.protocols)
   // The member has not changed and has joined this generation: its response was lost.
-  if (group.state === 'CompletingRebalance' && !isChanged) return answer(joinResponse(group, memberId))
-  // A leader that rejoins starts a rebalance: topics may have changed, which no member's metadata shows.
-  if (group.state === 'Stable' && !isChanged && group.leader !== memberId) return answer(joinResponse(group, memberId))
-  if (group.state === 'Empty') return answer(joinError('UNKNOWN_MEMBER_ID', memberId))
+  if (group.state === 'CompletingRebalance' && !isChanged) return respond(joinResponse(group, memberId))
+  // A rejoining leader always starts a rebalance, because topics may have changed, which member metadata does not show.
+  if (group.state === 'Stable' && !isChanged && group.leader !== memberId) return respond(joinResponse(group, memberId))
+  if (group.state === 'Empty') return respond(joinError('UNKNOWN_MEMBER_ID', memberId))
   updateMember(op, group, member, request, token)
   triggerRebalance(op, group)
 }
@@ -158,7 +158,7 @@ function updateMember(
   group.update(member, request.protocols)
   member.rebalanceTimeoutMs = request.rebalanceTimeoutMs
   member.sessionTimeoutMs = request.sessionTimeoutMs
-  // An earlier JoinGroup of the same member is still pending. Its sender gets nothing from this generation.
+  // An earlier JoinGroup of the same member is still pending. It is superseded, so it fails.
   if (member.awaitingJoin !== undefined)
     op.reply(member.awaitingJoin, joinError('REBALANCE_IN_PROGRESS', member.memberId), 'now')
   group.startAwaitingJoin(member, token)
@@ -193,8 +193,8 @@ function replaceStaticMember(
 }
 
 /**
- * The response to a static member that keeps its assignment. If it leads, it gets the members and skips its assignor
- * (KIP-814). An older client would run the assignor, so it is not told that it is the leader.
+ * Builds the response for a static member that keeps its assignment. A leader receives the member list and is told to
+ * skip its assignor (KIP-814). An older client would run the assignor anyway, so it is not told that it is the leader.
  */
 function staticMemberResponse(
   group: ClassicGroup,
@@ -202,8 +202,8 @@ function staticMemberResponse(
   oldLeader: string,
   supportsSkipping: boolean,
 ): JoinGroupResponse {
-  const answer = joinResponse(group, memberId)
+  const response = joinResponse(group, memberId)
   return supportsSkipping
-    ? { ...answer, skipAssignment: group.leader === memberId }
-    : { ...answer, leader: oldLeader, members: [] }
+    ? { ...response, skipAssignment: group.leader === memberId }
+    : { ...response, leader: oldLeader, members: [] }
 }

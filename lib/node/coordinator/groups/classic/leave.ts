@@ -1,4 +1,4 @@
-/** LeaveGroup of a classic group, by members themselves or by an administrator (KIP-345). */
+/** Handles LeaveGroup for a classic group, sent by the members themselves or by an administrator (KIP-345). */
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { LeaveGroupRequest } from '../requests.ts'
 import type { Group } from '../registry.ts'
@@ -7,15 +7,15 @@ import type { Operation } from '../operation.ts'
 import type { ClassicGroup } from './group.ts'
 import { maybeCompleteJoin, deleteIfUnused, triggerRebalance, removeMember, removePendingMember } from './rebalance.ts'
 
-/** Removes each member that the request names, with an error for each. */
+/** Removes each member that the request lists, and returns an error code for each. */
 export function leaveClassicGroup(
   op: Operation,
-  known: Group | undefined,
+  existing: Group | undefined,
   request: LeaveGroupRequest,
   token: Token,
 ): void {
   if (request.groupId === '') return op.reply(token, { error: 'INVALID_GROUP_ID', members: [] }, 'now')
-  const group = known?.kind === 'classic' ? known : undefined
+  const group = existing?.kind === 'classic' ? existing : undefined
   const before = group?.members.size ?? 0
   const members = request.members.map(({ memberId, groupInstanceId }) => ({
     memberId,
@@ -35,7 +35,7 @@ function leave(op: Operation, group: ClassicGroup, memberId: string, groupInstan
     removePendingMember(op, group, memberId)
     return 'NONE'
   }
-  // Administrators name static members by their instance id only.
+  // Administrators identify static members by instance id only.
   const leaving = memberId === '' && groupInstanceId !== null ? (group.staticMemberId(groupInstanceId) ?? '') : memberId
   const error = group.checkMember(leaving, groupInstanceId)
   const member = group.members.get(leaving)

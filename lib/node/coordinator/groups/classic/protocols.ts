@@ -1,10 +1,10 @@
 /** Selection of the protocol that all members of a classic group support. */
 import type { ClassicGroup, MemberProtocol } from './group.ts'
 
-/** No metadata, and no assignment. */
+/** An empty buffer, used for missing metadata or a missing assignment. */
 export const noBytes = Buffer.alloc(0)
 
-/** Whether a member with these protocols may join: the type is the group's, and all members share one of them. */
+/** Whether a member may join: it must have the group's protocol type, and a protocol that all members support. */
 export function supportsProtocols(
   group: ClassicGroup,
   protocolType: string,
@@ -16,8 +16,8 @@ export function supportsProtocols(
 }
 
 /**
- * Each member votes for the first of its protocols that all members support. In a tie, the protocol wins that got its
- * first vote earlier. undefined without members.
+ * Selects the protocol by vote. Each member votes for the first of its protocols that all members support, and a tie
+ * goes to the protocol that was voted for first. Returns undefined if the group has no members.
  */
 export function selectProtocol(group: ClassicGroup): string | undefined {
   const votes = new Map<string, number>()
@@ -34,6 +34,6 @@ export function selectProtocol(group: ClassicGroup): string | undefined {
 export function isSameProtocols(before: readonly MemberProtocol[], now: readonly MemberProtocol[]): boolean {
   return (
     before.length === now.length &&
-    before.every((one, i) => one.name === now[i]?.name && one.metadata.equals(now[i].metadata))
+    before.every((protocol, i) => protocol.name === now[i]?.name && protocol.metadata.equals(now[i].metadata))
   )
 }

@@ -1,7 +1,7 @@
 /**
- * Rebalances of a classic group, and the sessions of its members. A rebalance starts with `prepareRebalance`; members
- * join until all have, or until the rebalance timeout (`completeJoin`); then the leader's assignment makes the group
- * Stable (sync.ts).
+ * Rebalances and member sessions of a classic group. A rebalance starts with `prepareRebalance`. The join phase ends
+ * with `completeJoin`, when all members have joined or the rebalance timeout expires. The leader's assignment then
+ * makes the group Stable (sync.ts).
  */
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
@@ -54,13 +54,18 @@ export function syncError(error: ErrorName): SyncGroupResponse {
   return { error, protocolType: null, protocolName: null, assignment: noBytes }
 }
 
-/** Starts a rebalance, or completes the current one if all members have joined. Members hear of it by heartbeat. */
+/**
+ * Starts a rebalance, or completes the current one if all members have joined. Members learn of it from a heartbeat.
+ */
 export function triggerRebalance(op: Operation, group: ClassicGroup): void {
   if (group.state === 'PreparingRebalance') maybeCompleteJoin(op, group)
   else prepareRebalance(op, group)
 }
 
-/** An empty group waits for more members to join; any other for its own members to rejoin. */
+/**
+ * Starts the join phase. An empty group waits for the initial delay, and any other group waits for its members to
+ * rejoin.
+ */
 function prepareRebalance(op: Operation, group: ClassicGroup): void {
   if (group.state === 'CompletingRebalance') resetAssignments(op, group, 'REBALANCE_IN_PROGRESS')
   op.timers.cancel(group.syncTimer)
@@ -78,7 +83,9 @@ function prepareRebalance(op: Operation, group: ClassicGroup): void {
   }
 }
 
-/** group.initial.rebalance.delay.ms, extended while new members join, but not beyond the rebalance timeout. */
+/**
+ * Waits for group.initial.rebalance.delay.ms, and extends the wait while new members join, up to the rebalance timeout.
+ */
 function extendInitialDelay(op: Operation, group: ClassicGroup, delayMs: Millis, remainingMs: Millis): void {
   op.timers.cancel(group.joinTimer)
   group.joinTimer = op.timers.start(op.now.monotonicMs + delayMs, (later) => {
@@ -97,7 +104,10 @@ function completeJoinAfter(op: Operation, group: ClassicGroup, delayMs: Millis):
   })
 }
 
-/** Completes the join phase if all members have joined. The first one of an empty group always takes its full delay. */
+/**
+ * Completes the join phase if all members have joined. A previously empty group always waits for its full initial
+ * delay.
+ */
 export function maybeCompleteJoin(op: Operation, group: ClassicGroup): void {
   if (group.state === 'PreparingRebalance' && group.previousState !== 'Empty' && group.hasAllJoined)
     completeJoin(op, group)
@@ -142,7 +152,7 @@ export function reportFinishedRebalance(op: Operation, group: ClassicGroup): voi
   op.events.push({ groupId, epoch: generation, members: members.size, ms: op.now.monotonicMs - rebalanceStartedMs })
 }
 
-/** Keeps the leader or chooses another member that has joined. False if none. */
+/** Keeps the leader if it has rejoined, or else chooses a member that has. Returns false if no member has rejoined. */
 function electLeader(group: ClassicGroup): boolean {
   const hasJoined = (memberId: string | undefined): boolean =>
     memberId !== undefined && group.members.get(memberId)?.awaitingJoin !== undefined
@@ -170,13 +180,13 @@ function scheduleSyncTimeout(op: Operation, group: ClassicGroup): void {
   })
 }
 
-/** A member has sent SyncGroup. */
+/** Records that a member has sent SyncGroup. */
 export function removePendingSync(op: Operation, group: ClassicGroup, memberId: string): void {
   group.pendingSync.delete(memberId)
   if (group.pendingSync.size === 0) op.timers.cancel(group.syncTimer)
 }
 
-/** The assignment is too large to be stored: members that wait for it get an error, and another rebalance starts. */
+/** Rejects an assignment that is too large to store. Waiting members get an error, and another rebalance starts. */
 export function rejectAssignment(op: Operation, group: ClassicGroup): void {
   resetAssignments(op, group, 'UNKNOWN_SERVER_ERROR')
   triggerRebalance(op, group)
@@ -200,14 +210,19 @@ export function restartSession(op: Operation, group: ClassicGroup, member: Class
   })
 }
 
-/** A member with a pending request is connected, so its session does not expire, unless it is new. */
+/**
+ * Removes a member whose session has expired. A member with a pending request is still connected, so it is kept unless
+ * it is new.
+ */
 function expireMember(op: Operation, group: ClassicGroup, member: ClassicMember): void {
   if (!member.isNew && (member.awaitingJoin !== undefined || member.awaitingSync !== undefined)) return
   removeMember(op, group, member)
   triggerRebalance(op, group)
 }
 
-/** A pending member has to join within its session timeout. Until then the rebalance does not complete early. */
+/**
+ * Adds a pending member, which must join within its session timeout. Until then, the rebalance does not complete early.
+ */
 export function addPendingMember(op: Operation, group: ClassicGroup, memberId: string, sessionTimeoutMs: Millis): void {
   const timer = op.timers.start(op.now.monotonicMs + sessionTimeoutMs, (later) => {
     if (!isRegistered(later, group) || group.pendingMembers.get(memberId) !== timer) return
@@ -219,8 +234,8 @@ export function addPendingMember(op: Operation, group: ClassicGroup, memberId: s
 }
 
 /**
- * Any client can create pending members in any group, so an unused group is deleted with the last of them. Kafka keeps
- * it until its next cleanup.
+ * Deletes a group that has no members and no stored state. Any client can create pending members in any group, so such
+ * a group is deleted with its last pending member. Kafka keeps it until the next cleanup.
  */
 export function deleteIfUnused(op: Operation, group: ClassicGroup): void {
   const isStored = group.protocolType !== undefined || !op.offsets.isEmpty(group.groupId)

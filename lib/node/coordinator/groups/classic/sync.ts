@@ -1,4 +1,4 @@
-/** SyncGroup of a classic group: the leader sends the assignment, the other members wait for it. */
+/** Handles SyncGroup for a classic group. The leader sends the assignment, and the other members wait for it. */
 import { noBytes } from './protocols.ts'
 import type { SyncGroupRequest, SyncGroupResponse } from '../requests.ts'
 import type { Group } from '../registry.ts'
@@ -9,34 +9,34 @@ import type { ClassicGroup, ClassicMember } from './group.ts'
 import { removePendingSync, reportFinishedRebalance, rejectAssignment, restartSession, syncError } from './rebalance.ts'
 import { groupMetadataRecord } from './group-record.ts'
 
-/** Members get their assignment once it is committed. */
+/** Responds with the member's assignment once that assignment is committed. */
 export function syncClassicGroup(
   op: Operation,
-  known: Group | undefined,
+  group: Group | undefined,
   request: SyncGroupRequest,
   token: Token,
 ): void {
-  const answer = (syncResponse: SyncGroupResponse, when: ReplyWhen): void => op.reply(token, syncResponse, when)
-  if (request.groupId === '') return answer(syncError('INVALID_GROUP_ID'), 'now')
-  if (known?.kind !== 'classic') return answer(syncError('UNKNOWN_MEMBER_ID'), 'now')
-  const error = checkSync(known, request)
-  const member = known.members.get(request.memberId)
-  if (error !== 'NONE' || !member) return answer(syncError(error), 'now')
-  switch (known.state) {
+  const respond = (syncResponse: SyncGroupResponse, when: ReplyWhen): void => op.reply(token, syncResponse, when)
+  if (request.groupId === '') return respond(syncError('INVALID_GROUP_ID'), 'now')
+  if (group?.kind !== 'classic') return respond(syncError('UNKNOWN_MEMBER_ID'), 'now')
+  const error = checkSync(group, request)
+  const member = group.members.get(request.memberId)
+  if (error !== 'NONE' || !member) return respond(syncError(error), 'now')
+  switch (group.state) {
     case 'Empty':
-      return answer(syncError('UNKNOWN_MEMBER_ID'), 'now')
+      return respond(syncError('UNKNOWN_MEMBER_ID'), 'now')
     case 'PreparingRebalance':
-      return answer(syncError('REBALANCE_IN_PROGRESS'), 'now')
+      return respond(syncError('REBALANCE_IN_PROGRESS'), 'now')
     case 'CompletingRebalance':
       if (member.awaitingSync !== undefined) op.reply(member.awaitingSync, syncError('REBALANCE_IN_PROGRESS'), 'now')
       member.awaitingSync = token
-      removePendingSync(op, known, member.memberId)
-      if (known.leader === member.memberId) storeAssignment(op, known, request)
+      removePendingSync(op, group, member.memberId)
+      if (group.leader === member.memberId) storeAssignment(op, group, request)
       return
     case 'Stable':
-      removePendingSync(op, known, member.memberId)
-      restartSession(op, known, member, member.sessionTimeoutMs)
-      return answer(syncResponse(known, member), 'committed')
+      removePendingSync(op, group, member.memberId)
+      restartSession(op, group, member, member.sessionTimeoutMs)
+      return respond(syncResponse(group, member), 'committed')
   }
 }
 
@@ -44,15 +44,15 @@ function checkSync(group: ClassicGroup, request: SyncGroupRequest): ErrorName {
   const error = group.checkMember(request.memberId, request.groupInstanceId)
   if (error !== 'NONE') return error
   if (request.generationId !== group.generation) return 'ILLEGAL_GENERATION'
-  const differs = (said: string | null, here: string | undefined): boolean =>
-    said !== null && here !== undefined && said !== here
+  const differs = (requested: string | null, selected: string | undefined): boolean =>
+    requested !== null && selected !== undefined && requested !== selected
   const isInconsistent =
     differs(request.protocolType, group.protocolType) || differs(request.protocolName, group.protocolName)
   return isInconsistent ? 'INCONSISTENT_GROUP_PROTOCOL' : 'NONE'
 }
 
 /**
- * Stores the leader's assignment; members without a part in it get an empty one. As in Kafka, an assignment that makes
+ * Stores the leader's assignment. Members that it omits get an empty assignment. As in Kafka, an assignment that makes
  * the group's record too large is rejected.
  */
 function storeAssignment(op: Operation, group: ClassicGroup, request: SyncGroupRequest): void {

@@ -40,7 +40,7 @@ import { readPartitions } from './upgrade.ts'
 
 type ClassicConsumerMember = ConsumerMember & { readonly classic: NonNullable<ConsumerMember['classic']> }
 
-/** A request of the classic protocol to a consumer group. */
+/** Handles a classic-protocol request to a consumer group. */
 export function answerClassicMember(
   op: Operation,
   group: ConsumerGroup,
@@ -62,7 +62,7 @@ export function answerClassicMember(
   }
 }
 
-/** The group is not empty: JoinGroup converts an empty one to a classic group. */
+/** Handles JoinGroup for a non-empty consumer group. An empty one is converted to a classic group instead. */
 function joinAsClassic(
   op: Operation,
   group: ConsumerGroup,
@@ -84,8 +84,8 @@ function joinAsClassic(
 }
 
 /**
- * The static member that this one replaces, if that is the last one with the consumer protocol: without it the group is
- * a classic one, or empty.
+ * Returns the static member that this join replaces, if it is the last member that uses the consumer protocol. Without
+ * that member, the group becomes classic or empty.
  */
 function lastConsumerReplacedBy(op: Operation, group: ConsumerGroup, request: JoinGroupRequest): string | undefined {
   const { groupInstanceId, memberId, protocolType } = request
@@ -109,10 +109,10 @@ function join(op: Operation, group: ConsumerGroup, request: JoinGroupRequest, ca
   const memberId = isNew ? newMemberId(caller, groupInstanceId) : request.memberId
   if (holder !== undefined) replaceStaticMember(op, group, holder, memberId)
 
-  const known = group.members.get(memberId)
+  const existing = group.members.get(memberId)
   const hasChanged = storeMember(op, group, memberId, {
-    instanceId: groupInstanceId ?? known?.instanceId ?? null,
-    rackId: subscription.rackId ?? known?.rackId ?? null,
+    instanceId: groupInstanceId ?? existing?.instanceId ?? null,
+    rackId: subscription.rackId ?? existing?.rackId ?? null,
     clientId: caller.clientId,
     clientHost: caller.clientHost,
     subscribedTopicNames: [...new Set(subscription.topics)].sort(),
@@ -130,7 +130,7 @@ function join(op: Operation, group: ConsumerGroup, request: JoinGroupRequest, ca
     generationId: group.currentOf(memberId).memberEpoch,
     protocolType: consumerProtocolType,
     protocolName: protocols[0]?.name ?? null,
-    leader: '', // the coordinator assigns
+    leader: '', // the coordinator computes the assignment, so there is no leader
     skipAssignment: false,
     memberId,
     members: [],
@@ -138,15 +138,15 @@ function join(op: Operation, group: ConsumerGroup, request: JoinGroupRequest, ca
 }
 
 /**
- * The member's subscription. Throws ApiError INCONSISTENT_GROUP_PROTOCOL unless the member is a consumer and shares an
+ * Parses the member's subscription. Throws INCONSISTENT_GROUP_PROTOCOL unless the member is a consumer and shares an
  * assignor with the other classic members.
  */
 function checkProtocols(op: Operation, group: ConsumerGroup, request: JoinGroupRequest): Subscription {
   const [first] = request.protocols
-  let common = new Set(request.protocols.map((one) => one.name))
+  let common = new Set(request.protocols.map((protocol) => protocol.name))
   for (const [memberId, { classic }] of group.members) {
     if (classic && memberId !== request.memberId)
-      common = new Set(classic.supportedProtocols.map((one) => one.name).filter((name) => common.has(name)))
+      common = new Set(classic.supportedProtocols.map((protocol) => protocol.name).filter((name) => common.has(name)))
   }
   const isConsumer = request.protocolType === consumerProtocolType && common.size > 0
   const subscription = first && isConsumer ? op.ports.protocol.readSubscription(first.metadata) : undefined
@@ -189,7 +189,7 @@ function heartbeatAsClassic(op: Operation, group: ConsumerGroup, request: Heartb
   const { memberEpoch, state } = group.currentOf(memberId)
   if (request.generationId !== memberEpoch) return { error: 'ILLEGAL_GENERATION' }
   restartSession(op, group, memberId)
-  // Classic members have no leader here that would notice changed topics.
+  // A consumer group has no leader member that would notice topic changes, so the coordinator checks for them.
   maybeBumpEpoch(op, group, refreshRegexes(op, group))
   const mustRejoin =
     isBehind(op, group, memberId) ||
@@ -200,7 +200,9 @@ function heartbeatAsClassic(op: Operation, group: ConsumerGroup, request: Heartb
   return { error: 'REBALANCE_IN_PROGRESS' }
 }
 
-/** Administrators may remove members of either protocol, static ones also by their instance id only. */
+/**
+ * Handles LeaveGroup. Administrators can remove members of either protocol, and static members by instance id alone.
+ */
 function leaveAsClassic(op: Operation, group: ConsumerGroup, request: LeaveGroupRequest): LeaveGroupResponse {
   const leaving = new Set<string>()
   const members = request.members.map(({ memberId, groupInstanceId }): LeaveGroupResponse['members'][number] => {
@@ -215,7 +217,7 @@ function leaveAsClassic(op: Operation, group: ConsumerGroup, request: LeaveGroup
   return { error: 'NONE', members }
 }
 
-/** The classic member that a request names, or an error. */
+/** Returns the classic member that a request identifies, or an error. */
 function classicMember(
   group: ConsumerGroup,
   memberId: string,
@@ -226,7 +228,7 @@ function classicMember(
   return member.classic ? { ...member, classic: member.classic } : 'UNKNOWN_MEMBER_ID'
 }
 
-/** The member that a request names, or an error. */
+/** Returns the member that a request identifies, or an error. */
 function findMember(
   group: ConsumerGroup,
   memberId: string,

@@ -1,13 +1,13 @@
-/** ConsumerGroupDescribe. */
+/** Handles ConsumerGroupDescribe. */
 import type { ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse } from '../requests.ts'
 import type { Operation } from '../operation.ts'
 import { heldPartitions } from './group.ts'
 import { assignorOf } from './target.ts'
 
-/** Wire values. */
+/** The protocol codes of the member types. */
 const memberTypes = { classic: 0, consumer: 1 } as const
 
-/** A group of another type fails with GROUP_ID_NOT_FOUND, as an unknown one does. */
+/** Describes a consumer group. An unknown group, or a group of another type, gets GROUP_ID_NOT_FOUND. */
 export function describeConsumerGroup(
   op: Operation,
   request: ConsumerGroupDescribeRequest,

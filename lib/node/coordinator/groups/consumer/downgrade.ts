@@ -31,17 +31,17 @@ export function downgrade(op: Operation, group: ConsumerGroup): void {
   const { groupId } = group
   const before = [...group.members]
   const protocol = commonProtocol(before)
-  assert(protocol !== undefined, `group ${groupId} has a protocol that all its members speak`)
+  assert(protocol !== undefined, `all members of group ${groupId} support a common protocol`)
   const record = classicRecord(op, group, before, protocol)
   for (const memberId of [...group.timers.keys()]) cancelTimers(op, group, memberId)
   for (const record of group.tombstones()) op.apply(record)
   op.apply(record)
   const classic = op.groups.get(groupId)
   assert(classic?.kind === 'classic', `group ${groupId} is classic now`)
-  for (const [memberId, { classic: said }] of before) {
-    // The record has the metadata of one protocol only; the next selection needs all of them.
+  for (const [memberId, { classic: classicMetadata }] of before) {
+    // The record stores the metadata of only one protocol, but the next protocol selection needs all of them.
     const member = classic.members.get(memberId)
-    if (member && said) classic.update(member, said.supportedProtocols)
+    if (member && classicMetadata) classic.update(member, classicMetadata.supportedProtocols)
   }
   classicGroupLoaded(op, classic)
 }
@@ -57,14 +57,14 @@ function classicRecord(op: Operation, group: ConsumerGroup, members: Members, pr
       generation: group.epoch,
       protocol,
       currentStateTimestamp: op.now.wallMs,
-      members: members.map(([memberId, member]) => stored(op, group, memberId, member, protocol)),
+      members: members.map(([memberId, member]) => toStoredMember(op, group, memberId, member, protocol)),
       // Without a leader, a coordinator that loads this record starts a rebalance too.
       leader: null,
     },
   }
 }
 
-function stored(
+function toStoredMember(
   op: Operation,
   group: ConsumerGroup,
   memberId: string,
@@ -72,7 +72,7 @@ function stored(
   protocol: string,
 ): StoredClassicMember {
   const { sessionTimeoutMs = 0, supportedProtocols = [] } = member.classic ?? {}
-  const subscription = supportedProtocols.find((one) => one.name === protocol)?.metadata ?? noBytes
+  const subscription = supportedProtocols.find((supported) => supported.name === protocol)?.metadata ?? noBytes
   return {
     memberId,
     groupInstanceId: member.instanceId,
@@ -85,7 +85,7 @@ function stored(
   }
 }
 
-/** The assignment for a classic member, in the version of its subscription, without deleted topics. */
+/** Encodes a classic member's assignment in the version of its subscription, omitting deleted topics. */
 export function writeAssignment(op: Operation, assigned: PartitionSet, subscription: Buffer): Buffer {
   const named: NamedPartitions[] = []
   for (const { topicId, partitions } of assigned) {
@@ -98,7 +98,7 @@ export function writeAssignment(op: Operation, assigned: PartitionSet, subscript
 /** The first protocol of the first member that all members support. */
 function commonProtocol(members: Members): string | undefined {
   const [names = [], ...others] = members.map(
-    ([, member]) => member.classic?.supportedProtocols.map((one) => one.name) ?? [],
+    ([, member]) => member.classic?.supportedProtocols.map((supported) => supported.name) ?? [],
   )
-  return names.find((name) => others.every((other) => other.includes(name)))
+  return names.find((name) => others.every((otherNames) => otherNames.includes(name)))
 }

@@ -1,4 +1,4 @@
-/** The group epoch grows whenever partitions have to be assigned anew. */
+/** Bumps the group epoch whenever partitions have to be reassigned. */
 import type { Operation } from '../operation.ts'
 import type { TopicsView } from '../shard-types.ts'
 import type { ConsumerGroup } from './group.ts'
@@ -29,8 +29,8 @@ export function reportFinishedRebalance(op: Operation, group: ConsumerGroup): vo
 }
 
 /**
- * A signed 64-bit hash over names, ids and partition counts of the topics that exist, in any order; 0 without topics.
- * Compared only with earlier results of this function.
+ * Computes a signed 64-bit hash of the names, ids and partition counts of the existing topics, independent of their
+ * order. It is 0 without topics, and is compared only with earlier results of this function.
  */
 function metadataHash(names: Iterable<string>, topics: TopicsView): bigint {
   const lines: string[] = []
@@ -46,8 +46,8 @@ function metadataHash(names: Iterable<string>, topics: TopicsView): bigint {
 /** Two multiplicative 32-bit hashes with different constants, mixed at the end. */
 function hashText(text: string): bigint {
   let [high, low] = [0x6a09e667, 0xbb67ae85 | 0]
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at)
+  for (let index = 0; index < text.length; index++) {
+    const unit = text.charCodeAt(index)
     high = Math.imul(high ^ unit, 0x9e3779b1)
     low = Math.imul(low ^ unit, 0x85ebca77)
   }

@@ -1,10 +1,11 @@
 /**
- * The state of a consumer group (KIP-848). Durable state changes only by `replay`; timers and progress are lost with
- * the coordinator.
+ * The state of a consumer group (KIP-848). Durable state changes only through `replay`. Timers and work in progress are
+ * lost when the coordinator fails.
  *
- * The *group epoch* grows whenever partitions have to be assigned anew. The *target epoch* is the group epoch that the
- * target assignment was computed for. Each *member epoch* follows it: a member first revokes partitions
- * (`unrevokedPartitions`), then waits for those that others still own (`unreleasedPartitions`).
+ * The *group epoch* increases whenever partitions have to be reassigned. The *target epoch* is the group epoch for
+ * which the target assignment was computed. Each *member epoch* follows the target epoch: a member first revokes
+ * partitions (`unrevokedPartitions`), and then waits for partitions that other members still own
+ * (`unreleasedPartitions`).
  */
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis, Timestamp, TopicId } from '../../../../common/ids.ts'
@@ -24,19 +25,19 @@ export const awayEpoch = -2
 /** First version of OffsetCommit with STALE_MEMBER_EPOCH. */
 const firstVersionOfEpochs = 9
 
-/** Timers of one member; each removes it. */
+/** The timers of one member. The member is removed when any of them expires. */
 export interface MemberTimers {
   session?: Timer
   /** Limits the revocation of partitions. */
   revocation?: Timer
-  /** Limit how long a classic member takes to rejoin, and to send SyncGroup. */
+  /** `join` and `sync` limit how long a classic member may take to rejoin and to send SyncGroup. */
   join?: Timer
   sync?: Timer
 }
 
-/** How far a regular expression is resolved. */
+/** The progress of matching a regular expression against all topics. */
 export interface RegexProgress {
-  /** `TopicsView.version` */
+  /** The `TopicsView.version` that is being matched. */
   readonly version: number
   /** Matches so far. */
   readonly topics: readonly string[]
@@ -55,13 +56,13 @@ const beforeAnyEpoch: CurrentAssignment = {
   pendingRevocation: noPartitions,
 }
 
-/** See above. */
+/** A group that uses the consumer protocol, in which the coordinator assigns the partitions. */
 export class ConsumerGroup implements GroupKind {
   readonly kind = 'consumer'
   readonly protocolTypeName = 'consumer'
   readonly expiryBase: ExpiryBase = { kind: 'commit' }
   readonly groupId: string
-  /** 0 before the first record. */
+  /** The group epoch, which is 0 before the first record. */
   epoch = 0
   /** Hash of the subscribed topics when the group epoch was last bumped. */
   metadataHash = 0n
@@ -75,9 +76,9 @@ export class ConsumerGroup implements GroupKind {
   resolvedVersion: number | undefined = undefined
   resolvedAtMs: Millis | undefined = undefined
   readonly resolving = new Map<string, RegexProgress>()
-  /** Which topics regular expressions may match: those that the member with the last heartbeat may describe. */
+  /** Restricts regular expressions to the topics that the sender of the latest heartbeat may describe. */
   mayDescribe: ((topic: string) => boolean) | undefined = undefined
-  /** Continues `resolving`. */
+  /** The timer that continues the work in `resolving`. */
   resolveTimer: Timer | undefined = undefined
   readonly #members = new Map<string, ConsumerMember>()
   readonly #current = new Map<string, CurrentAssignment>()
@@ -86,7 +87,7 @@ export class ConsumerGroup implements GroupKind {
   readonly #targets = new Map<string, PartitionSet>()
   readonly #regexes = new Map<string, ResolvedRegex>()
   readonly #instances = new Map<string, string>()
-  /** Partitions have an owner also while it revokes them. */
+  /** The owner of each partition. A member still owns a partition while it is revoking it. */
   readonly #owners = new PartitionOwners()
   readonly #lists = new SharedLists()
   #subscribed: ReadonlySet<string> | undefined = undefined
@@ -124,11 +125,11 @@ export class ConsumerGroup implements GroupKind {
   }
 
   #replayMember(memberId: string, member: ConsumerMember | null): void {
-    const known = this.#members.get(memberId)
-    if (known && known.instanceId !== null && this.#instances.get(known.instanceId) === memberId)
-      this.#instances.delete(known.instanceId)
+    const previous = this.#members.get(memberId)
+    if (previous && previous.instanceId !== null && this.#instances.get(previous.instanceId) === memberId)
+      this.#instances.delete(previous.instanceId)
     this.#subscribed = undefined
-    if (known) this.#lists.giveBack(known.subscribedTopicNames)
+    if (previous) this.#lists.giveBack(previous.subscribedTopicNames)
     if (!member) {
       this.#members.delete(memberId)
       return
@@ -142,10 +143,10 @@ export class ConsumerGroup implements GroupKind {
   }
 
   #replayCurrent(memberId: string, next: CurrentAssignment | null): void {
-    const known = this.#current.get(memberId)
-    if (known) this.#countReconciled(known, -1)
+    const previous = this.#current.get(memberId)
+    if (previous) this.#countReconciled(previous, -1)
     if (next) this.#countReconciled(next, 1)
-    const held = known ? heldPartitions(known) : noPartitions
+    const held = previous ? heldPartitions(previous) : noPartitions
     if (!next) {
       this.#current.delete(memberId)
       this.#owners.update(memberId, held, noPartitions, 0)
@@ -165,7 +166,7 @@ export class ConsumerGroup implements GroupKind {
     return this.#members
   }
 
-  /** A member without a record has epoch 0 and no partitions. */
+  /** Returns a member's current assignment. A member without a record has epoch 0 and no partitions. */
   currentOf(memberId: string): CurrentAssignment {
     return this.#current.get(memberId) ?? beforeAnyEpoch
   }
@@ -213,7 +214,7 @@ export class ConsumerGroup implements GroupKind {
     return topics
   }
 
-  /** The assignor that most members prefer, by name in a tie; undefined without preferences. */
+  /** The assignor that most members prefer, with ties broken by name. Undefined if no member has a preference. */
   get preferredAssignor(): string | undefined {
     const votes = new Map<string, number>()
     for (const { serverAssignor } of this.#members.values())

@@ -1,4 +1,4 @@
-/** ConsumerGroupHeartbeat: a member joins, sends a heartbeat, or leaves (leave.ts). */
+/** Handles ConsumerGroupHeartbeat from members that join or stay in a group. Leaving is handled in leave.ts. */
 import { isSameProtocols } from '../classic/protocols.ts'
 import { isSameList } from '../../../../common/lists.ts'
 import { assert } from '../../../../common/assert.ts'
@@ -18,7 +18,7 @@ import { supportedAssignors } from './target.ts'
 import { endClassicGroup, mayUpgrade, upgrade } from './upgrade.ts'
 import { validateHeartbeat } from './validate-heartbeat.ts'
 
-/** The group may not exist yet, or be a classic one that this member converts. */
+/** Handles a heartbeat. A joining member creates the group if necessary, or converts a classic group. */
 export function heartbeatConsumerGroup(
   op: Operation,
   request: ConsumerGroupHeartbeatRequest,
@@ -39,7 +39,8 @@ function heartbeatError({ error, message }: ApiError): ConsumerGroupHeartbeatRes
 }
 
 /**
- * Throws ApiError GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
+ * Processes the heartbeat of a member that is not leaving.
+ * @throws {ApiError} GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
  * FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID or INVALID_REGULAR_EXPRESSION.
  */
 function heartbeat(
@@ -48,14 +49,14 @@ function heartbeat(
   caller: Caller,
 ): ConsumerGroupHeartbeatResponse {
   const { groupId } = request
-  const found = findGroup(op, request)
+  const existingGroup = findGroup(op, request)
   const memberId = request.memberId === '' ? caller.randomId : request.memberId
   const owned = request.topicPartitions === null ? undefined : partitionSet(request.topicPartitions)
   // All errors are thrown here, before anything changes.
-  checkRegex(op, found, request)
-  checkSize(op, found, memberId)
-  const replaced = checkMember(found, request, memberId, owned)
-  const group = toConsumerGroup(op, found, groupId)
+  checkRegex(op, existingGroup, request)
+  checkSize(op, existingGroup, memberId)
+  const replaced = checkMember(existingGroup, request, memberId, owned)
+  const group = toConsumerGroup(op, existingGroup, groupId)
   group.mayDescribe = caller.mayDescribe
   if (replaced !== undefined) replaceStaticMember(op, group, replaced, memberId)
 
@@ -79,7 +80,7 @@ function heartbeat(
   }
 }
 
-/** The group, or a classic one that can be converted; undefined if a new group is needed. */
+/** Returns the consumer group, or a classic group that can be converted, or undefined if a new group is needed. */
 function findGroup(op: Operation, request: ConsumerGroupHeartbeatRequest): Group | undefined {
   const { groupId } = request
   const group = op.groups.get(groupId)
@@ -93,13 +94,13 @@ function findGroup(op: Operation, request: ConsumerGroupHeartbeatRequest): Group
   throw new ApiError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
 }
 
-function toConsumerGroup(op: Operation, found: Group | undefined, groupId: string): ConsumerGroup {
-  if (found?.kind === 'consumer') return found
-  if (found && found.state !== 'Empty') upgrade(op, found)
+function toConsumerGroup(op: Operation, existingGroup: Group | undefined, groupId: string): ConsumerGroup {
+  if (existingGroup?.kind === 'consumer') return existingGroup
+  if (existingGroup && existingGroup.state !== 'Empty') upgrade(op, existingGroup)
   else {
-    if (found) {
-      endClassicGroup(op, found)
-      for (const record of found.tombstones()) op.apply(record)
+    if (existingGroup) {
+      endClassicGroup(op, existingGroup)
+      for (const record of existingGroup.tombstones()) op.apply(record)
     }
     op.groups.put(new ConsumerGroup(groupId))
   }
@@ -131,18 +132,18 @@ function checkSize(op: Operation, group: Group | undefined, memberId: string): v
 
 /** Checks the member's id and epoch. Returns the static member that it replaces, if there is one. */
 function checkMember(
-  found: Group | undefined,
+  existingGroup: Group | undefined,
   request: ConsumerGroupHeartbeatRequest,
   memberId: string,
   owned: PartitionSet | undefined,
 ): string | undefined {
   const { memberEpoch, instanceId } = request
   const isJoin = memberEpoch === 0
-  const holder = instanceId === null ? undefined : found?.staticMemberId(instanceId)
+  const holder = instanceId === null ? undefined : existingGroup?.staticMemberId(instanceId)
   if (isJoin && instanceId !== null) {
-    if (holder === undefined || found === undefined) return undefined
+    if (holder === undefined || existingGroup === undefined) return undefined
     const isReleased =
-      found.kind === 'classic' || found.members.get(holder)?.classic !== null || found.currentOf(holder).memberEpoch < 0
+      existingGroup.kind === 'classic' || existingGroup.members.get(holder)?.classic !== null || existingGroup.currentOf(holder).memberEpoch < 0
     if (isReleased) return holder
     if (holder === memberId) return undefined // a retry: the response to its first attempt was lost
     throw new ApiError(
@@ -150,9 +151,9 @@ function checkMember(
       `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${holder} member.`,
     )
   }
-  if (isJoin || found?.kind !== 'consumer') return undefined
-  requireMember(found, memberId, instanceId)
-  checkEpoch(found, memberId, memberEpoch, owned)
+  if (isJoin || existingGroup?.kind !== 'consumer') return undefined
+  requireMember(existingGroup, memberId, instanceId)
+  checkEpoch(existingGroup, memberId, memberEpoch, owned)
   return undefined
 }
 
@@ -176,19 +177,19 @@ function updateMember(
   request: ConsumerGroupHeartbeatRequest,
   caller: Caller,
 ): boolean {
-  const known = group.members.get(memberId)
+  const previous = group.members.get(memberId)
   const names = request.subscribedTopicNames
   const regex = request.subscribedTopicRegex
   const next: ConsumerMember = {
-    instanceId: request.instanceId ?? known?.instanceId ?? null,
-    rackId: request.rackId ?? known?.rackId ?? null,
+    instanceId: request.instanceId ?? previous?.instanceId ?? null,
+    rackId: request.rackId ?? previous?.rackId ?? null,
     clientId: caller.clientId,
     clientHost: caller.clientHost,
-    subscribedTopicNames: names === null ? (known?.subscribedTopicNames ?? []) : [...new Set(names)].sort(),
-    subscribedTopicRegex: regex === null ? (known?.subscribedTopicRegex ?? null) : regex === '' ? null : regex,
+    subscribedTopicNames: names === null ? (previous?.subscribedTopicNames ?? []) : [...new Set(names)].sort(),
+    subscribedTopicRegex: regex === null ? (previous?.subscribedTopicRegex ?? null) : regex === '' ? null : regex,
     rebalanceTimeoutMs:
-      request.rebalanceTimeoutMs === -1 ? (known?.rebalanceTimeoutMs ?? -1) : request.rebalanceTimeoutMs,
-    serverAssignor: request.serverAssignor ?? known?.serverAssignor ?? null,
+      request.rebalanceTimeoutMs === -1 ? (previous?.rebalanceTimeoutMs ?? -1) : request.rebalanceTimeoutMs,
+    serverAssignor: request.serverAssignor ?? previous?.serverAssignor ?? null,
     classic: null,
   }
   return storeMember(op, group, memberId, next)
@@ -196,13 +197,13 @@ function updateMember(
 
 /** Stores a member if it has changed. Returns whether its subscription has changed. */
 export function storeMember(op: Operation, group: ConsumerGroup, memberId: string, next: ConsumerMember): boolean {
-  const known = group.members.get(memberId)
-  if (known && isSameMember(known, next)) return false
+  const previous = group.members.get(memberId)
+  if (previous && isSameMember(previous, next)) return false
   op.apply({ kind: 'consumerMember', groupId: group.groupId, memberId, value: next })
   return (
-    !known ||
-    known.subscribedTopicRegex !== next.subscribedTopicRegex ||
-    !isSameList(known.subscribedTopicNames, next.subscribedTopicNames)
+    !previous ||
+    previous.subscribedTopicRegex !== next.subscribedTopicRegex ||
+    !isSameList(previous.subscribedTopicNames, next.subscribedTopicNames)
   )
 }
 

@@ -1,4 +1,4 @@
-/** ConsumerGroupHeartbeat of a member that leaves. */
+/** Handles the ConsumerGroupHeartbeat of a member that leaves. */
 import { ApiError } from '../../../../common/errors.ts'
 import type { ConsumerGroupHeartbeatResponse, ConsumerGroupHeartbeatRequest } from '../requests.ts'
 import type { Operation } from '../operation.ts'
@@ -23,7 +23,7 @@ export function leave(op: Operation, request: ConsumerGroupHeartbeatRequest): Co
   }
   requireMember(group, memberId, instanceId)
   if (memberEpoch === awayEpoch) {
-    // It keeps its partitions until it returns or its session expires, but has revoked those it had to.
+    // The member keeps its assignment until it returns or its session expires. Its pending revocations are complete.
     const current = group.currentOf(memberId)
     cancelTimer(op, group, memberId, 'revocation')
     op.apply({

@@ -9,19 +9,19 @@ import { restartSession, startRevocationTimeout } from './remove-members.ts'
  * the tombstone of ConsumerGroupMetadata removes it.
  */
 export function replayConsumerRecord(state: ShardState, record: ConsumerGroupRecord): void {
-  const known = state.groups.get(record.groupId)
+  const existing = state.groups.get(record.groupId)
   if (record.value === null) {
-    if (known?.kind !== 'consumer') return
-    known.replay(record)
+    if (existing?.kind !== 'consumer') return
+    existing.replay(record)
     if (record.kind === 'consumerGroup') state.groups.delete(record.groupId)
     return
   }
-  const group = known?.kind === 'consumer' ? known : new ConsumerGroup(record.groupId)
-  if (group !== known) state.groups.put(group)
+  const group = existing?.kind === 'consumer' ? existing : new ConsumerGroup(record.groupId)
+  if (group !== existing) state.groups.put(group)
   group.replay(record)
 }
 
-/** The log was replayed: starts the members' timers. */
+/** Starts the members' timers after the log has been replayed. */
 export function consumerGroupLoaded(op: Operation, group: ConsumerGroup): void {
   for (const memberId of group.members.keys()) {
     restartSession(op, group, memberId)

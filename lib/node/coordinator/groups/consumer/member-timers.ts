@@ -23,7 +23,10 @@ export function startTimer(
   })
 }
 
-/** Postpones a timer, which is cheap. False if none, or if it would have ended later. */
+/**
+ * Postpones a timer, which is cheaper than restarting it. Returns false if there is no timer, or if its deadline is
+ * later.
+ */
 export function postponeTimer(
   op: Operation,
   group: ConsumerGroup,

@@ -3,17 +3,17 @@ import type { TopicId } from '../../../../common/ids.ts'
 import type { CommittedPartition } from '../group.ts'
 import { difference, type PartitionSet } from './partition-set.ts'
 
-/** One object for all partitions that a member was given at once. */
+/** The owner of partitions. All partitions that a member received together share one object. */
 interface Owner {
   readonly memberId: string
   /**
-   * The member epoch that the partition was assigned with. Commits with earlier epochs may come from a previous owner
-   * (KIP-1251). Not stored: a compacted log yields a later one, which only rejects more.
+   * The member epoch at which the partition was assigned. Commits with earlier epochs may come from a previous owner
+   * (KIP-1251). It is not stored, so a compacted log may yield a later epoch, which only rejects more commits.
    */
   readonly sinceEpoch: number
 }
 
-/** See above. */
+/** An index from each partition to the member that owns it. */
 export class PartitionOwners {
   readonly #owners = new Map<TopicId, Map<number, Owner>>()
 
@@ -29,7 +29,7 @@ export class PartitionOwners {
     return owner?.memberId === memberId && owner.sinceEpoch <= epoch
   }
 
-  /** A member holds `after` instead of `before`, with a new member epoch. */
+  /** Records that a member now holds `after` instead of `before`. New partitions are owned since `memberEpoch`. */
   update(memberId: string, before: PartitionSet, after: PartitionSet, memberEpoch: number): void {
     const owner: Owner = { memberId, sinceEpoch: memberEpoch }
     for (const { topicId, partitions } of after) {

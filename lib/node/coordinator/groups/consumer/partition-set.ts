@@ -3,25 +3,25 @@ import type { TopicId } from '../../../../common/ids.ts'
 import { isSameList } from '../../../../common/lists.ts'
 import type { TopicPartitions } from '../records.ts'
 
-/** Topics and partitions ascend without duplicates, and no topic is empty. */
+/** A normalized set of partitions: topics and partitions are sorted and unique, and no topic is empty. */
 export type PartitionSet = readonly TopicPartitions[]
 
 /** The empty set. */
 export const noPartitions: PartitionSet = []
 
-/** The set of partitions that may be unsorted, duplicate or empty. */
+/** Normalizes partition lists, which may be unsorted, empty or contain duplicates. */
 export function partitionSet(parts: Iterable<TopicPartitions>): PartitionSet {
   const byTopic = new Map<TopicId, number[]>()
   for (const { topicId, partitions } of parts) {
-    const known = byTopic.get(topicId)
-    if (known)
-      for (const partition of partitions) known.push(partition) // not spread: a request may hold too many for that
+    const existing = byTopic.get(topicId)
+    if (existing)
+      for (const partition of partitions) existing.push(partition) // a request may hold too many partitions to spread as arguments
     else byTopic.set(topicId, [...partitions])
   }
   return partitionSetOf(byTopic)
 }
 
-/** The set of partition lists by topic, which are sorted in place. */
+/** Builds a set from partition lists by topic. The lists are sorted in place. */
 export function partitionSetOf(byTopic: ReadonlyMap<TopicId, number[]>): PartitionSet {
   const topics = [...byTopic].filter(([, partitions]) => partitions.length > 0).sort(([a], [b]) => (a < b ? -1 : 1))
   return topics.map(([topicId, partitions]) => ({ topicId, partitions: ascending(partitions) }))
@@ -29,7 +29,7 @@ export function partitionSetOf(byTopic: ReadonlyMap<TopicId, number[]>): Partiti
 
 function ascending(partitions: number[]): readonly number[] {
   partitions.sort((a, b) => a - b)
-  return partitions.filter((partition, at) => at === 0 || partition !== partitions[at - 1])
+  return partitions.filter((partition, index) => index === 0 || partition !== partitions[index - 1])
 }
 
 /** Whether two sets are equal. */
@@ -37,7 +37,7 @@ export function isSameSet(a: PartitionSet, b: PartitionSet): boolean {
   return (
     a === b ||
     (a.length === b.length &&
-      a.every((topic, at) => topic.topicId === b[at]?.topicId && isSameList(topic.partitions, b[at].partitions)))
+      a.every((topic, index) => topic.topicId === b[index]?.topicId && isSameList(topic.partitions, b[index].partitions)))
   )
 }
 
@@ -46,25 +46,25 @@ export function sizeOf(partitions: PartitionSet): number {
   return partitions.reduce((sum, topic) => sum + topic.partitions.length, 0)
 }
 
-/** a ∩ b */
+/** Returns the partitions that are in both sets. */
 export function intersection(a: PartitionSet, b: PartitionSet): PartitionSet {
   const inB = lookup(b)
   return filterPartitions(a, inB)
 }
 
-/** a − b */
+/** Returns the partitions of `a` that are not in `b`. */
 export function difference(a: PartitionSet, b: PartitionSet): PartitionSet {
   const inB = lookup(b)
   return filterPartitions(a, (topicId, partition) => !inB(topicId, partition))
 }
 
-/** a ∪ b */
+/** Returns the partitions that are in either set. */
 export function union(a: PartitionSet, b: PartitionSet): PartitionSet {
   if (a.length === 0) return b
   return b.length === 0 ? a : partitionSet([...a, ...b])
 }
 
-/** The partitions that fulfil a condition. */
+/** Returns the partitions that match a predicate. */
 export function filterPartitions(
   partitions: PartitionSet,
   matches: (topicId: TopicId, partition: number) => boolean,

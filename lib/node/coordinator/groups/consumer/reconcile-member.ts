@@ -1,4 +1,4 @@
-/** Reconciliation of a group with one of its members, at each heartbeat. */
+/** Reconciles a member with its group on each heartbeat. */
 import type { CurrentAssignment } from '../records.ts'
 import type { Operation } from '../operation.ts'
 import { maybeBumpEpoch, reportFinishedRebalance } from './group-epoch.ts'
@@ -11,8 +11,8 @@ import { startRevocationTimeout } from './remove-members.ts'
 import { maybeUpdateTarget } from './target.ts'
 
 /**
- * Bumps the group epoch and updates the target assignment if needed, then moves the member towards its target.
- * `hasNewSubscription` also holds for new members; `owned` is what the member reports to own.
+ * Bumps the group epoch and updates the target assignment if needed, and then moves the member towards its target.
+ * `hasNewSubscription` is also true for new members. `owned` is the set of partitions that the member reports owning.
  */
 export function reconcileMember(
   op: Operation,
@@ -40,7 +40,7 @@ export function reconcileMember(
   reportFinishedRebalance(op, group)
 }
 
-/** The target assignment may be older than the member's subscription. */
+/** Returns the member's target without unsubscribed topics, because the target may be older than the subscription. */
 function subscribedTarget({ topics }: Operation, group: ConsumerGroup, memberId: string): PartitionSet {
   const target = group.targetOf(memberId)
   const member = group.members.get(memberId)

@@ -21,21 +21,21 @@ import {
   union,
 } from './partition-set.ts'
 
-/** The member's assignments, and what others own. */
+/** The input for reconciling one member. */
 export interface ReconcileInput {
   readonly current: CurrentAssignment
-  /** Without topics that the member has unsubscribed from since. */
+  /** The target assignment, without topics from which the member has since unsubscribed. */
   readonly target: PartitionSet
   readonly targetEpoch: number
-  /** Then dropped topics are revoked at once, not only with the next target assignment. */
+  /** If true, unsubscribed topics are revoked immediately, without waiting for the next target assignment. */
   readonly hasNewSubscription: boolean
-  /** What the member reports to own; undefined if it reports nothing, and may still own everything. */
+  /** The partitions that the member reports owning. If undefined, it must be assumed to still own all of them. */
   readonly owned: PartitionSet | undefined
   /** Whether no other member owns a partition. */
   readonly isFree: (topicId: TopicId, partition: number) => boolean
 }
 
-/** The member's next assignment; `current` itself if nothing changes. */
+/** Computes the member's next assignment. Returns `current` itself if nothing changes. */
 export function reconcile(input: ReconcileInput): CurrentAssignment {
   const { current, targetEpoch, hasNewSubscription } = input
   switch (current.state) {

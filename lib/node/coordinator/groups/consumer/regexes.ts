@@ -7,7 +7,7 @@ import type { ConsumerGroup } from './group.ts'
 /** After topics have changed, a group's expressions are resolved again at most this often. */
 const refreshIntervalMs: Millis = 1000
 
-/** Each expression may take some milliseconds. */
+/** Bounds one step, because each expression may take several milliseconds. */
 const maxRegexesPerStep = 4
 
 /**
@@ -29,14 +29,14 @@ export function refreshRegexes(op: Operation, group: ConsumerGroup): boolean {
   let hasChanged = false
   let resolved = 0
   for (const regex of used) {
-    const known = group.regexes.get(regex)
-    if (known && (!isDue || isResolved(group, regex, version))) continue
+    const previous = group.regexes.get(regex)
+    if (previous && (!isDue || isResolved(group, regex, version))) continue
     const topics = resolved++ < maxRegexesPerStep ? resolve(op, group, regex) : undefined
     if (!topics) {
       continueLater(op, group)
       return hasChanged
     }
-    if (known && topics.length === known.topics.length && topics.every((name, at) => name === known.topics[at]))
+    if (previous && topics.length === previous.topics.length && topics.every((name, index) => name === previous.topics[index]))
       continue
     op.apply({ kind: 'consumerRegex', groupId, regex, value: { topics, version, timestamp: op.now.wallMs } })
     hasChanged = true
@@ -53,7 +53,7 @@ function isResolved(group: ConsumerGroup, regex: string, version: number): boole
   return progress?.version === version && progress.next === undefined
 }
 
-/** The matching topics, sorted; undefined until all topic names are checked. */
+/** Matches more topic names. Returns the sorted matches once all names are checked, and undefined until then. */
 function resolve(op: Operation, group: ConsumerGroup, regex: string): readonly string[] | undefined {
   const { version } = op.topics
   const progress = group.resolving.get(regex)

@@ -7,8 +7,8 @@ import { cancelTimers, postponeTimer, startTimer } from './member-timers.ts'
 import { refreshRegexes } from './regexes.ts'
 
 /**
- * Removes members and frees their partitions at once: a member that has timed out must consider itself fenced. If only
- * classic members are left, and the migration policy allows it, the group becomes a classic one.
+ * Removes members and frees their partitions immediately, because a member that has timed out must consider itself
+ * fenced. If only classic members are left and the migration policy allows it, the group becomes a classic group.
  */
 export function removeMembers(op: Operation, group: ConsumerGroup, memberIds: readonly string[]): void {
   for (const memberId of memberIds) {

@@ -9,14 +9,14 @@ interface Shared {
   users: number
 }
 
-/** The interned lists. */
+/** A pool of interned, reference-counted lists. */
 export class SharedLists {
   readonly #byText = new Map<string, Shared>()
   readonly #byList = new Map<readonly string[], Shared>()
 
   /** Returns the shared list with these names, and counts a reference. */
   take(list: readonly string[]): readonly string[] {
-    const text = JSON.stringify(list) // clients choose the names, so that any separator could occur in them
+    const text = JSON.stringify(list) // clients choose the names, so they could contain any separator
     let shared = this.#byText.get(text)
     if (!shared) {
       shared = { list, text, users: 0 }
@@ -27,7 +27,7 @@ export class SharedLists {
     return shared.list
   }
 
-  /** Releases one reference of `take`. */
+  /** Releases a reference that `take` returned. */
   giveBack(list: readonly string[]): void {
     const shared = this.#byList.get(list)
     if (!shared || --shared.users > 0) return
@@ -35,7 +35,7 @@ export class SharedLists {
     this.#byList.delete(list)
   }
 
-  /** Each list once. */
+  /** Returns each distinct list once. */
   values(): Iterable<readonly string[]> {
     return this.#byList.keys()
   }

@@ -6,7 +6,7 @@ import { noPartitions } from './partition-set.ts'
 import { type ConsumerGroup, memberTombstones } from './group.ts'
 import { cancelTimers } from './member-timers.ts'
 
-/** The member that a request names. Throws ApiError UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID if it was replaced. */
+/** Returns the member that a request identifies. Throws UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID if it was replaced. */
 export function requireMember(group: ConsumerGroup, memberId: string, instanceId: string | null): ConsumerMember {
   if (instanceId !== null) {
     const holder = group.staticMemberId(instanceId)

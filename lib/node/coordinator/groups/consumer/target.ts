@@ -50,13 +50,13 @@ export function maybeUpdateTarget(op: Operation, group: ConsumerGroup): void {
 
 function membersForAssignor(op: Operation, group: ConsumerGroup): readonly AssignorMember[] {
   // Members with the same subscription share one set of topic ids.
-  const known = new Map<string | null, Map<readonly string[], ReadonlySet<TopicId>>>()
+  const cache = new Map<string | null, Map<readonly string[], ReadonlySet<TopicId>>>()
   const topicIds = (member: ConsumerMember): ReadonlySet<TopicId> => {
     const { subscribedTopicRegex: regex, subscribedTopicNames: names } = member
-    const ofRegex = known.get(regex) ?? new Map<readonly string[], ReadonlySet<TopicId>>()
-    known.set(regex, ofRegex)
-    const found = ofRegex.get(names)
-    if (found) return found
+    const ofRegex = cache.get(regex) ?? new Map<readonly string[], ReadonlySet<TopicId>>()
+    cache.set(regex, ofRegex)
+    const cached = ofRegex.get(names)
+    if (cached) return cached
     const ids = new Set<TopicId>()
     for (const name of group.topicsOf(member)) {
       const topicId = op.topics.topicId(name)

@@ -26,8 +26,8 @@ export function mayUpgrade(op: Operation, group: ClassicGroup): boolean {
 }
 
 /**
- * Converts a group that `mayUpgrade`. The generation becomes the epoch, and members keep their last assignments. They
- * hear of the change when they have to rejoin.
+ * Converts a group for which `mayUpgrade` is true. The generation becomes the epoch, and members keep their last
+ * assignments. They notice the change only when they next have to rejoin.
  */
 export function upgrade(op: Operation, group: ClassicGroup): void {
   const { groupId, generation } = group
@@ -52,7 +52,7 @@ export function endClassicGroup(op: Operation, group: ClassicGroup): void {
   }
 }
 
-/** undefined if the member's metadata is invalid. */
+/** Converts a classic member to consumer group records. Returns undefined if its metadata is invalid. */
 function recordsOfMember(
   op: Operation,
   group: ClassicGroup,
@@ -101,15 +101,15 @@ function recordsOfMember(
   ]
 }
 
-/** The partitions by topic id, without unknown topics. */
+/** Converts partitions from topic names to topic ids, omitting unknown topics. */
 export function readPartitions(op: Operation, named: readonly NamedPartitions[]): PartitionSet
 export function readPartitions(op: Operation, named: readonly NamedPartitions[] | undefined): PartitionSet | undefined
 export function readPartitions(op: Operation, named: readonly NamedPartitions[] | undefined): PartitionSet | undefined {
   if (!named) return undefined
-  const found: { topicId: TopicId; partitions: readonly number[] }[] = []
+  const byTopicId: { topicId: TopicId; partitions: readonly number[] }[] = []
   for (const { topic, partitions } of named) {
     const topicId = op.topics.topicId(topic)
-    if (topicId !== undefined) found.push({ topicId, partitions })
+    if (topicId !== undefined) byTopicId.push({ topicId, partitions })
   }
-  return partitionSet(found)
+  return partitionSet(byTopicId)
 }

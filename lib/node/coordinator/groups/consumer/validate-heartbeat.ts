@@ -7,7 +7,7 @@ import { awayEpoch, leavingEpoch } from './group.ts'
 const longestId = 10_000
 const longestSubscription = 300_000
 
-/** Throws ApiError INVALID_REQUEST or UNSUPPORTED_ASSIGNOR. */
+/** Validates the fields of a heartbeat. Throws INVALID_REQUEST or UNSUPPORTED_ASSIGNOR. */
 export function validateHeartbeat(request: ConsumerGroupHeartbeatRequest, assignors: readonly string[]): void {
   const { groupId, memberId, memberEpoch, instanceId, rackId, serverAssignor, bringsMemberId } = request
   if (groupId === '') throw invalid("GroupId can't be empty.")
@@ -42,7 +42,7 @@ function checkLengths({ groupId, memberId, subscribedTopicNames }: ConsumerGroup
   for (const name of subscribedTopicNames ?? []) length += name.length
   if (length > longestSubscription)
     throw invalid(
-      `SubscribedTopicNames can't be longer than ${longestSubscription} together: a regular expression is shorter.`,
+      `SubscribedTopicNames can't be longer than ${longestSubscription} characters in total. Use a regular expression instead.`,
     )
 }
 

@@ -13,16 +13,16 @@ import type { Operation } from '../operation.ts'
 /** First version of OffsetCommit with GROUP_ID_NOT_FOUND (KIP-848). */
 const firstVersionOfMissingGroups = 9
 
-/** Offsets with an expiry use an older format, for strings of at most 32,767 bytes: 3 for each character. */
-const longestBesideExpiry = 10_922
+/** Offsets with an expiry time use an older format, which limits strings to 32,767 bytes (up to 3 per character). */
+const maxMetadataLengthWithExpiry = 10_922
 
 /** OffsetCommit: stores each valid offset. */
 export function commitOffsets(op: Operation, request: OffsetCommitRequest): OffsetCommitResponse {
   const error = check(op, request)
   if (error !== 'NONE') return { errors: request.offsets.map(() => error) }
   const expireTimestamp = expiryOf(request.retentionTimeMs, op.now.wallMs)
-  const most = expireTimestamp === -1 ? Infinity : longestBesideExpiry
-  return commitEach(op, request, most, (offset) => op.apply(recordOf(op, request.groupId, offset, expireTimestamp)))
+  const formatLimit = expireTimestamp === -1 ? Infinity : maxMetadataLengthWithExpiry
+  return commitEach(op, request, formatLimit, (offset) => op.apply(toOffsetRecord(op, request.groupId, offset, expireTimestamp)))
 }
 
 /** TxnOffsetCommit: the offsets are pending until the producer's transaction ends. */
@@ -30,7 +30,7 @@ export function commitPendingOffsets(op: Operation, request: TxnOffsetCommitRequ
   const error = checkTransactional(op, request)
   if (error !== 'NONE') return { errors: request.offsets.map(() => error) }
   return commitEach(op, request, Infinity, (offset) =>
-    op.applyPending(recordOf(op, request.groupId, offset, -1), request),
+    op.applyPending(toOffsetRecord(op, request.groupId, offset, -1), request),
   )
 }
 
@@ -45,7 +45,7 @@ function checkTransactional(op: Operation, request: TxnOffsetCommitRequest): Err
   const group = op.groups.get(request.groupId)
   if (!group) return request.generationIdOrMemberEpoch < 0 ? 'NONE' : 'ILLEGAL_GENERATION'
   const error = group.checkCommit({ ...request, isTransactional: true })
-  return error === 'STALE_MEMBER_EPOCH' ? 'ILLEGAL_GENERATION' : error // no version of this API has the former
+  return error === 'STALE_MEMBER_EPOCH' ? 'ILLEGAL_GENERATION' : error // TxnOffsetCommit has no STALE_MEMBER_EPOCH
 }
 
 function expiryOf(retentionMs: Millis, now: Timestamp): Timestamp {
@@ -56,34 +56,35 @@ function expiryOf(retentionMs: Millis, now: Timestamp): Timestamp {
 function commitEach(
   op: Operation,
   { groupId, offsets }: OffsetCommitRequest | TxnOffsetCommitRequest,
-  most: number,
+  formatLimit: number,
   commit: (offset: OffsetCommitPartition) => void,
 ): OffsetCommitResponse {
-  const longest = Math.min(op.settingsOf(groupId).offsetMetadataMaxBytes, most)
+  const maxLength = Math.min(op.settingsOf(groupId).offsetMetadataMaxBytes, formatLimit)
   const errors = offsets.map((offset): ErrorName => {
-    if ((offset.metadata ?? '').length > longest) return 'OFFSET_METADATA_TOO_LARGE'
+    if ((offset.metadata ?? '').length > maxLength) return 'OFFSET_METADATA_TOO_LARGE'
     commit(offset)
     return 'NONE'
   })
   return { errors }
 }
 
-function recordOf(
+function toOffsetRecord(
   op: Operation,
   groupId: string,
-  given: OffsetCommitPartition,
+  committed: OffsetCommitPartition,
   expireTimestamp: Timestamp,
 ): OffsetCommitRecord {
-  const { topic, partition, offset, leaderEpoch } = given
-  const metadata = given.metadata ?? ''
+  const { topic, partition, offset, leaderEpoch } = committed
+  const metadata = committed.metadata ?? ''
   const commitTimestamp = op.now.wallMs
-  // The format with an expiry has neither epoch nor topic id. Memory must equal what the next coordinator loads.
+  // The format with an expiry time stores neither epoch nor topic id, and memory must match what the next coordinator
+  // loads.
   const rest =
-    expireTimestamp === -1 ? { leaderEpoch, topicId: idOf(op, given) } : { leaderEpoch: -1, topicId: zeroUuid }
+    expireTimestamp === -1 ? { leaderEpoch, topicId: resolveTopicId(op, committed) } : { leaderEpoch: -1, topicId: zeroUuid }
   const value = { offset, metadata, commitTimestamp, expireTimestamp, ...rest }
   return { kind: 'offsetCommit', groupId, topic, partition, value }
 }
 
-function idOf(op: Operation, { topicId, topic }: OffsetCommitPartition): TopicId {
+function resolveTopicId(op: Operation, { topicId, topic }: OffsetCommitPartition): TopicId {
   return topicId === zeroUuid ? (op.topics.topicId(topic) ?? zeroUuid) : topicId
 }

@@ -1,5 +1,5 @@
 /**
- * Deletion of offsets: by OffsetDelete, with their group, with their topic, and by expiration (KIP-211). Long work is
+ * Deletes offsets on OffsetDelete, when their group or topic is deleted, and when they expire (KIP-211). Long work is
  * split into several operations.
  */
 import { unreachable } from '../../../../common/assert.ts'
@@ -18,7 +18,7 @@ import type { PendingByProducer } from './pending.ts'
 /** Groups that one operation checks after topics were deleted. */
 const maxGroupsPerStep = 2000
 
-/** OffsetDelete. */
+/** Handles OffsetDelete. */
 export function deleteOffsets(op: Operation, request: OffsetDeleteRequest): OffsetDeleteResponse {
   const { groupId, partitions } = request
   const group = op.groups.get(groupId)
@@ -32,7 +32,7 @@ export function deleteOffsets(op: Operation, request: OffsetDeleteRequest): Offs
   return { error: 'NONE', errors }
 }
 
-/** Deletes at most `limit` offsets of a group, also pending ones. Returns how many; fewer if none is left. */
+/** Deletes at most `limit` offsets of a group, including pending ones, and returns how many it deleted. */
 export function deleteAllOffsets(op: Operation, groupId: string, limit: number): number {
   const all = (): boolean => true
   const committed = op.offsets.of(groupId)
@@ -41,7 +41,7 @@ export function deleteAllOffsets(op: Operation, groupId: string, limit: number):
   return deleted + deleteWhere(op, groupId, pending, pending.keys(), limit - deleted, all)
 }
 
-/** Deletes at most `limit` expired offsets of a group. Returns how many; `limit` if there may be more. */
+/** Deletes at most `limit` expired offsets of a group, and returns how many. If that is `limit`, there may be more. */
 export function expireOffsets(op: Operation, group: Group, limit: number): number {
   const { groupId, expiryBase } = group
   if (expiryBase.kind === 'never' || op.offsets.isEmpty(groupId)) return 0
@@ -49,14 +49,15 @@ export function expireOffsets(op: Operation, group: Group, limit: number): numbe
   const { wallMs } = op.now
   const offsets = op.offsets.of(groupId)
   const topics = Array.from(offsets.keys()).filter((topic) => !group.isSubscribedTo(topic))
-  const mayGo = (offset: CommittedOffset, topic: string, partition: number): boolean =>
+  const isExpired = (offset: CommittedOffset, topic: string, partition: number): boolean =>
     hasExpired(offset, expiryBase, retentionMs, wallMs) && !op.offsets.pending.has(groupId, topic, partition)
-  return deleteWhere(op, groupId, offsets, topics, limit, mayGo)
+  return deleteWhere(op, groupId, offsets, topics, limit, isExpired)
 }
 
 /**
- * An offset of an empty group expires after the retention since the group became empty, or since its own commit if that
- * is later: an offset that an administrator sets for a stopped group must not expire at once.
+ * Whether an offset has expired. In an empty group, retention starts when the group became empty or when the offset was
+ * committed, whichever is later, so that an offset that an administrator sets for a stopped group does not expire
+ * immediately.
  */
 function hasExpired(offset: CommittedOffset, base: ExpiryBase, retentionMs: Millis, now: Timestamp): boolean {
   if (offset.expireTimestamp !== -1) return now >= offset.expireTimestamp
@@ -80,19 +81,19 @@ export function deleteOffsetsOfTopics(op: Operation, topics: readonly string[]):
 function deleteFrom(op: Operation, topics: readonly string[], groupIds: readonly string[], from: number): void {
   const end = Math.min(groupIds.length, from + maxGroupsPerStep)
   const budget = new StepBudget()
-  for (let at = from; at < end; at++) {
-    const groupId = groupIds[at]
+  for (let index = from; index < end; index++) {
+    const groupId = groupIds[index]
     if (groupId === undefined) return
     budget.spend(groupId, deleteDeletedTopics(op, groupId, topics, budget.maxRecords(groupId)))
     if (!budget.isSpent) continue
-    op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, at)) // the group may have more
+    op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, index)) // the group may have more
     return
   }
   if (end < groupIds.length) op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, end))
 }
 
 function deleteDeletedTopics(op: Operation, groupId: string, topics: readonly string[], limit: number): number {
-  // The name may belong to a new topic by now, whose offsets stay.
+  // The name may now belong to a new topic, whose offsets must be kept.
   const isDeleted = (offset: CommittedOffset | undefined, topic: string): boolean =>
     offset !== undefined && (op.topics.topicId(topic) === undefined || !isOfTopic(offset, topic, op.topics))
   const deleted = deleteWhere(op, groupId, op.offsets.of(groupId), topics, limit, isDeleted)

@@ -1,4 +1,4 @@
-/** OffsetFetch of one group. An unknown group has no offsets, which is no error. */
+/** Handles OffsetFetch for one group. An unknown group has no offsets, which is not an error. */
 import { zeroUuid } from '../../../../common/ids.ts'
 import type { CommittedOffset } from '../records.ts'
 import type { OffsetFetchResponse, OffsetFetchRequest } from '../requests.ts'
@@ -12,12 +12,12 @@ export function fetchOffsets(op: Operation, request: OffsetFetchRequest): Offset
   const { groupId, memberId, memberEpoch } = request
   const error = op.groups.get(groupId)?.checkFetch(memberId, memberEpoch) ?? 'NONE'
   if (error !== 'NONE') return { error, topics: [] }
-  const topics = request.topics ? someOf(op, groupId, request.topics) : allOf(op, groupId)
+  const topics = request.topics ? fetchRequested(op, groupId, request.topics) : fetchAll(op, groupId)
   if (!request.requireStable || !op.offsets.pending.hasGroup(groupId)) return { error: 'NONE', topics }
   const stable = topics.map(({ topic, partitions }) => ({
     topic,
-    partitions: partitions.map((each) =>
-      op.offsets.pending.has(groupId, topic, each.partition) ? unstable(each) : each,
+    partitions: partitions.map((result) =>
+      op.offsets.pending.has(groupId, topic, result.partition) ? unstable(result) : result,
     ),
   }))
   return { error: 'NONE', topics: stable }
@@ -27,7 +27,7 @@ function unstable({ partition }: FetchedPartition): FetchedPartition {
   return { ...fetched(partition, undefined), error: 'UNSTABLE_OFFSET_COMMIT' }
 }
 
-function someOf(
+function fetchRequested(
   op: Operation,
   groupId: string,
   topics: NonNullable<OffsetFetchRequest['topics']>,
@@ -38,32 +38,32 @@ function someOf(
     return {
       topic,
       partitions: partitions.map((partition) => {
-        const found = ofTopic?.get(partition)
-        return fetched(partition, found && isOfTopic(found, topic, op.topics) ? found : undefined)
+        const committed = ofTopic?.get(partition)
+        return fetched(partition, committed && isOfTopic(committed, topic, op.topics) ? committed : undefined)
       }),
     }
   })
 }
 
-function allOf(op: Operation, groupId: string): OffsetFetchResponse['topics'] {
+function fetchAll(op: Operation, groupId: string): OffsetFetchResponse['topics'] {
   const topics: { topic: string; partitions: FetchedPartition[] }[] = []
   for (const [topic, ofTopic] of op.offsets.of(groupId)) {
     const partitions: FetchedPartition[] = []
-    for (const [partition, found] of ofTopic)
-      if (isOfTopic(found, topic, op.topics)) partitions.push(fetched(partition, found))
+    for (const [partition, committed] of ofTopic)
+      if (isOfTopic(committed, topic, op.topics)) partitions.push(fetched(partition, committed))
     if (partitions.length > 0) topics.push({ topic, partitions })
   }
   return topics
 }
 
-function fetched(partition: number, found: CommittedOffset | undefined): FetchedPartition {
-  if (!found) return { partition, offset: -1, leaderEpoch: -1, metadata: '', error: 'NONE' }
-  return { partition, offset: found.offset, leaderEpoch: found.leaderEpoch, metadata: found.metadata, error: 'NONE' }
+function fetched(partition: number, committed: CommittedOffset | undefined): FetchedPartition {
+  if (!committed) return { partition, offset: -1, leaderEpoch: -1, metadata: '', error: 'NONE' }
+  return { partition, offset: committed.offset, leaderEpoch: committed.leaderEpoch, metadata: committed.metadata, error: 'NONE' }
 }
 
 /** Whether an offset belongs to the current topic of that name, not to a deleted one. */
-export function isOfTopic(found: CommittedOffset, topic: string, topics: TopicsView): boolean {
-  if (found.topicId === zeroUuid) return true
+export function isOfTopic(committed: CommittedOffset, topic: string, topics: TopicsView): boolean {
+  if (committed.topicId === zeroUuid) return true
   const now = topics.topicId(topic)
-  return now === undefined || now === found.topicId
+  return now === undefined || now === committed.topicId
 }

@@ -5,7 +5,7 @@ export type OfGroup<V> = ReadonlyMap<string, ReadonlyMap<number, V>>
 
 const none: OfGroup<never> = new Map()
 
-/** Groups and topics without values are removed. */
+/** A map keyed by group, topic and partition. Groups and topics are removed when their last value is deleted. */
 export class PartitionMap<V> {
   readonly #byGroup = new Map<string, Map<string, Map<number, V>>>()
 

@@ -7,7 +7,7 @@ import type { TransactionOutcome } from '../../../../common/transaction-marker.t
 import type { CommittedOffset, OffsetCommitRecord } from '../records.ts'
 import { type OfGroup, PartitionMap } from './partition-map.ts'
 
-/** undefined if a later record has replaced it. */
+/** A pending offset, or undefined if a later record has replaced it. */
 type Pending = CommittedOffset | undefined
 
 /** Pending offsets of a partition by producer, in the order of the log. */
@@ -15,50 +15,50 @@ export type PendingByProducer = ReadonlyMap<ProducerId, Pending>
 
 type ByProducer = Map<ProducerId, Pending>
 
-type Place = Pick<OffsetCommitRecord, 'groupId' | 'topic' | 'partition'>
+type OffsetKey = Pick<OffsetCommitRecord, 'groupId' | 'topic' | 'partition'>
 
 /** The pending offsets of a shard. */
 export class PendingOffsets {
   readonly #byPartition = new PartitionMap<ByProducer>()
-  /** Where a producer may have pending offsets. */
-  readonly #places = new Map<ProducerId, Place[]>()
+  /** The partitions in which each producer may have pending offsets. */
+  readonly #keysByProducer = new Map<ProducerId, OffsetKey[]>()
 
-  add(producerId: ProducerId, place: Place, value: CommittedOffset): void {
-    const { groupId, topic, partition } = place
+  add(producerId: ProducerId, key: OffsetKey, value: CommittedOffset): void {
+    const { groupId, topic, partition } = key
     let byProducer = this.#byPartition.get(groupId, topic, partition)
     if (!byProducer) this.#byPartition.set(groupId, topic, partition, (byProducer = new Map<ProducerId, Pending>()))
-    if (!byProducer.delete(producerId)) this.#placesOf(producerId).push({ groupId, topic, partition })
+    if (!byProducer.delete(producerId)) this.#keysOf(producerId).push({ groupId, topic, partition })
     byProducer.set(producerId, value)
   }
 
-  #placesOf(producerId: ProducerId): Place[] {
-    let places = this.#places.get(producerId)
-    if (!places) this.#places.set(producerId, (places = []))
-    return places
+  #keysOf(producerId: ProducerId): OffsetKey[] {
+    let keys = this.#keysByProducer.get(producerId)
+    if (!keys) this.#keysByProducer.set(producerId, (keys = []))
+    return keys
   }
 
-  /** A committed offset replaces all pending ones that are older. */
-  replace({ groupId, topic, partition }: Place): void {
+  /** Invalidates the pending offsets of a partition, because a newer offset was committed. */
+  replace({ groupId, topic, partition }: OffsetKey): void {
     const byProducer = this.#byPartition.get(groupId, topic, partition)
     for (const producerId of byProducer?.keys() ?? []) byProducer?.set(producerId, undefined)
   }
 
   /** Deletes the pending offsets of a partition. */
-  delete({ groupId, topic, partition }: Place): void {
+  delete({ groupId, topic, partition }: OffsetKey): void {
     this.#byPartition.delete(groupId, topic, partition)
   }
 
-  /** Ends a transaction. Returns the offsets that are valid if it was committed. */
-  end(producerId: ProducerId, outcome: TransactionOutcome): readonly (Place & { readonly value: CommittedOffset })[] {
-    const places = this.#places.get(producerId) ?? []
-    this.#places.delete(producerId)
-    return places.flatMap((place) => {
-      const { groupId, topic, partition } = place
+  /** Ends a producer's transaction. If it committed, returns the offsets that now take effect. */
+  end(producerId: ProducerId, outcome: TransactionOutcome): readonly (OffsetKey & { readonly value: CommittedOffset })[] {
+    const keys = this.#keysByProducer.get(producerId) ?? []
+    this.#keysByProducer.delete(producerId)
+    return keys.flatMap((key) => {
+      const { groupId, topic, partition } = key
       const byProducer = this.#byPartition.get(groupId, topic, partition)
       const value = byProducer?.get(producerId)
       if (byProducer && value && outcome === 'commit') replaceOlder(byProducer, producerId)
-      if (byProducer?.delete(producerId) === true && byProducer.size === 0) this.delete(place)
-      return value && outcome === 'commit' ? [{ ...place, value }] : []
+      if (byProducer?.delete(producerId) === true && byProducer.size === 0) this.delete(key)
+      return value && outcome === 'commit' ? [{ ...key, value }] : []
     })
   }
 
@@ -81,8 +81,8 @@ export class PendingOffsets {
 }
 
 function replaceOlder(byProducer: ByProducer, producerId: ProducerId): void {
-  for (const each of byProducer.keys()) {
-    if (each === producerId) return
-    byProducer.set(each, undefined)
+  for (const olderProducerId of byProducer.keys()) {
+    if (olderProducerId === producerId) return
+    byProducer.set(olderProducerId, undefined)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Committed offsets by group, topic and partition. They belong to a group id, not to a group object, which may be
- * replaced. Those of open transactions are in pending.ts.
+ * Committed offsets by group, topic and partition. They belong to a group id rather than to a group object, because
+ * that object may be replaced. Offsets of open transactions are kept in pending.ts.
  */
 import type { ProducerId } from '../../../../common/ids.ts'
 import type { TransactionOutcome } from '../../../../common/transaction-marker.ts'
@@ -13,7 +13,10 @@ export class OffsetStore {
   readonly pending = new PendingOffsets()
   readonly #committed = new PartitionMap<CommittedOffset>()
 
-  /** Applies a record; `producerId` is that of a transactional batch. A tombstone deletes pending offsets too. */
+  /**
+   * Applies a record. `producerId` is set if it is from a transactional batch. A tombstone also deletes pending
+   * offsets.
+   */
   replay(record: OffsetCommitRecord, producerId: ProducerId | undefined): void {
     const { groupId, topic, partition, value } = record
     if (value === null) {

@@ -1,4 +1,4 @@
-/** Server-side assignors (KIP-848), and what they share. */
+/** Types and functions shared by the server-side assignors (KIP-848). */
 import { byCodeUnits } from '../../../../../common/lists.ts'
 import type { TopicId } from '../../../../../common/ids.ts'
 import type { PartitionSet } from '../partition-set.ts'
@@ -9,14 +9,14 @@ export interface AssignorMember {
   readonly instanceId: string | null
   /** Subscribed topics that exist. */
   readonly topics: ReadonlySet<TopicId>
-  /** Its previous target assignment, perhaps with deleted topics and partitions. */
+  /** The member's previous target assignment, which may include deleted topics and partitions. */
   readonly target: PartitionSet
 }
 
-/** What an assignor gets. */
+/** The input of an assignor. */
 export interface AssignorInput {
   readonly members: readonly AssignorMember[]
-  /** Only for existing topics. */
+  /** Returns the partition count of an existing topic. */
   partitionCount(topicId: TopicId): number
 }
 
@@ -27,7 +27,8 @@ export interface AssignorInput {
 export type Assignor = (input: AssignorInput) => ReadonlyMap<string, PartitionSet>
 
 /**
- * Sorts static members by instance id, so that a restarted one gets its old place, before dynamic members by member id.
+ * Sorts static members by instance id, so that a restarted member keeps its position, followed by dynamic members by
+ * member id.
  */
 export function sortMembers(members: readonly AssignorMember[]): readonly AssignorMember[] {
   return [...members].sort((a, b) => {
@@ -37,7 +38,7 @@ export function sortMembers(members: readonly AssignorMember[]): readonly Assign
   })
 }
 
-/** All subscribed topics, ascending. */
+/** Returns all subscribed topics in ascending order. */
 export function topicsOf(members: readonly AssignorMember[]): readonly TopicId[] {
   const topics = new Set<TopicId>()
   // Most members share one set.
@@ -56,10 +57,10 @@ export function isHomogeneous(members: readonly AssignorMember[]): boolean {
   )
 }
 
-/** The partitions of one member while they are assigned. */
+/** The partitions that a member has been given so far, while an assignment is being computed. */
 export interface MemberShare {
   readonly member: AssignorMember
-  /** Partitions of all topics together. */
+  /** The total number of partitions across all topics. */
   size: number
   readonly byTopic: Map<TopicId, number[]>
 }

@@ -1,23 +1,25 @@
 /**
- * Balances members with different subscriptions. If a member has at least two partitions more than another, and a chain
- * of members can each pass one partition on to the next, the first gets one less and the last one more. Without such a
- * chain no assignment is more balanced.
+ * Balances an assignment whose members have different subscriptions. It looks for a chain of members in which each can
+ * pass one partition to the next, and in which the first has at least two more partitions than the last. When no such
+ * chain exists, the assignment is as balanced as possible.
  */
 import type { TopicId } from '../../../../../common/ids.ts'
 import { addTo } from '../../../../../common/lists.ts'
 import type { MemberShare } from './assignor.ts'
 
 /**
- * Bounds the work: many large groups with unusual subscriptions may stay less balanced, but do not block the broker.
+ * Bounds the work, so that a large group with unusual subscriptions ends up less balanced instead of blocking the
+ * broker.
  */
 const maxVisits = 2_000_000
 
-/** Passes partitions along chains until none is left. */
+/** Passes partitions along chains until no chain is left. */
 export function balance(shares: readonly MemberShare[]): void {
   const subscribers = new Map<TopicId, MemberShare[]>()
   for (const share of shares) for (const topicId of share.member.topics) addTo(subscribers, topicId, share)
-  // Largest members first. If the largest has no chain, all members that it reaches have at most one partition less,
-  // and can pass partitions only among themselves: no chain of a smaller member ends there, so they are settled.
+  // Start with the member that has the most partitions. If it has no chain, every member that it can reach has at most
+  // one partition fewer, and these members can pass partitions only among themselves. No chain from a smaller member
+  // can end there, so they are all settled.
   const settled = new Set<MemberShare>()
   for (let visits = 0; visits < maxVisits;) {
     const from = largest(shares, settled)
@@ -30,9 +32,9 @@ export function balance(shares: readonly MemberShare[]): void {
 }
 
 function largest(shares: readonly MemberShare[], settled: ReadonlySet<MemberShare>): MemberShare | undefined {
-  let found: MemberShare | undefined
-  for (const share of shares) if (!settled.has(share) && (!found || share.size > found.size)) found = share
-  return found
+  let best: MemberShare | undefined
+  for (const share of shares) if (!settled.has(share) && (!best || share.size > best.size)) best = share
+  return best
 }
 
 interface Link {
@@ -42,14 +44,14 @@ interface Link {
 }
 
 interface Search {
-  /** From its end to its start. */
+  /** The links of the chain, from its end to its start. */
   readonly chain: readonly Link[] | undefined
   /** All members that can be reached from the start. */
   readonly reached: Iterable<MemberShare>
   readonly visited: number
 }
 
-/** The shortest chain to a member with at least two partitions less, without settled members. */
+/** Finds the shortest chain to a member with at least two fewer partitions, skipping settled members. */
 function findChain(
   from: MemberShare,
   subscribers: ReadonlyMap<TopicId, readonly MemberShare[]>,
@@ -59,7 +61,7 @@ function findChain(
   const seenTopics = new Set<TopicId>()
   let visited = 1
   for (const giver of reachedBy.keys()) {
-    // The map grows during the iteration: a breadth-first search.
+    // The map grows during the iteration, which makes this a breadth-first search.
     for (const [topicId, partitions] of giver.byTopic) {
       if (partitions.length === 0 || seenTopics.has(topicId)) continue
       seenTopics.add(topicId)

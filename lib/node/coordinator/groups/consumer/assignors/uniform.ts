@@ -16,7 +16,7 @@ import {
 } from './assignor.ts'
 import { balance } from './balance.ts'
 
-/** See above. */
+/** Spreads partitions evenly over the members, moving as few as possible. */
 export const assignUniformly: Assignor = (input: AssignorInput) => {
   const members = sortMembers(input.members)
   const topics = topicsOf(members)
@@ -32,7 +32,7 @@ export const assignUniformly: Assignor = (input: AssignorInput) => {
   )
 }
 
-/** For each topic: 1 at the index of each assigned partition. */
+/** For each topic, an array with a 1 at the index of each assigned partition. */
 type Taken = Map<TopicId, Uint8Array>
 
 /** Keeps all previous partitions that are still valid. If two members claim one, the first keeps it. */
@@ -57,7 +57,9 @@ function keepTargets(input: AssignorInput, shares: readonly MemberShare[]): Take
   return taken
 }
 
-/** Equal subscriptions: each member gets its quota. Members that have more already keep the remainder. */
+/**
+ * Assigns partitions when all subscriptions are equal. The remainder goes to the members that already have the most.
+ */
 function assignQuotas(
   input: AssignorInput,
   topics: readonly TopicId[],
@@ -71,30 +73,30 @@ function assignQuotas(
   const quotas = new Map<AssignorMember, number>()
   const byNeed = [...shares].sort((a, b) => b.size - a.size) // stable: in a tie, the first members keep one more
   for (const share of byNeed) {
-    const own = quota + (extra > 0 ? 1 : 0)
+    const memberQuota = quota + (extra > 0 ? 1 : 0)
     if (extra > 0) extra--
-    quotas.set(share.member, own)
-    giveUp(share, share.size - own, taken)
+    quotas.set(share.member, memberQuota)
+    releasePartitions(share, share.size - memberQuota, taken)
   }
-  const lacking = shares.filter((share) => share.size < (quotas.get(share.member) ?? 0))
+  const belowQuota = shares.filter((share) => share.size < (quotas.get(share.member) ?? 0))
   let next = 0
   for (const topicId of topics) {
-    for (const partition of missing(input, topicId, taken)) {
-      const at = next % lacking.length
-      const share = lacking[at]
+    for (const partition of unassignedPartitions(input, topicId, taken)) {
+      const index = next % belowQuota.length
+      const share = belowQuota[index]
       if (!share) return
       add(share, topicId, partition)
-      if (share.size < (quotas.get(share.member) ?? 0)) next = at + 1
+      if (share.size < (quotas.get(share.member) ?? 0)) next = index + 1
       else {
-        lacking.splice(at, 1)
-        next = at
+        belowQuota.splice(index, 1)
+        next = index
       }
     }
   }
 }
 
 /** Takes `count` partitions from a member, from its largest topics first, so that it keeps some of each. */
-function giveUp(share: MemberShare, count: number, taken: Taken): void {
+function releasePartitions(share: MemberShare, count: number, taken: Taken): void {
   let left = Math.max(0, count)
   let longest = 0
   for (const partitions of share.byTopic.values()) longest = Math.max(longest, partitions.length)
@@ -113,8 +115,8 @@ function giveUp(share: MemberShare, count: number, taken: Taken): void {
 }
 
 /**
- * Different subscriptions: assigns each free partition to the subscriber with the fewest partitions. Topics with few
- * subscribers come first, because they have the least choice.
+ * Assigns each free partition to the subscriber with the fewest partitions, for groups with differing subscriptions.
+ * Topics with few subscribers come first, because they have the fewest options.
  */
 function assignToSubscribers(
   input: AssignorInput,
@@ -128,7 +130,7 @@ function assignToSubscribers(
   const ordered = [...topics].sort((a, b) => (subscribers.get(a)?.length ?? 0) - (subscribers.get(b)?.length ?? 0))
   for (const topicId of ordered) {
     const takers = subscribers.get(topicId) ?? []
-    for (const partition of missing(input, topicId, taken)) {
+    for (const partition of unassignedPartitions(input, topicId, taken)) {
       let least = takers[0]
       for (const share of takers) if (least && share.size < least.size) least = share
       if (least) add(least, topicId, partition)
@@ -136,12 +138,12 @@ function assignToSubscribers(
   }
 }
 
-function missing(input: AssignorInput, topicId: TopicId, taken: Taken): readonly number[] {
+function unassignedPartitions(input: AssignorInput, topicId: TopicId, taken: Taken): readonly number[] {
   const ofTopic = taken.get(topicId)
   const count = input.partitionCount(topicId)
-  const found: number[] = []
-  for (let partition = 0; partition < count; partition++) if (ofTopic?.[partition] !== 1) found.push(partition)
-  return found
+  const unassigned: number[] = []
+  for (let partition = 0; partition < count; partition++) if (ofTopic?.[partition] !== 1) unassigned.push(partition)
+  return unassigned
 }
 
 function add(share: MemberShare, topicId: TopicId, partition: number): void {
