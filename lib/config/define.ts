@@ -162,7 +162,9 @@ function parseInteger(definition: ConfigDefinition, type: 'short' | 'int' | 'lon
 
 function parseDouble(definition: ConfigDefinition, text: string): Parsed {
   const value = Number(text)
-  return text === '' || !Number.isFinite(value) ? { problem: 'Not a number of type DOUBLE' } : checkRange(definition, value)
+  return text === '' || !Number.isFinite(value)
+    ? { problem: 'Not a number of type DOUBLE' }
+    : checkRange(definition, value)
 }
 
 function checkRange(definition: ConfigDefinition, value: number): Parsed {

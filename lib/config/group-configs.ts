@@ -66,8 +66,16 @@ export const groupConfigs = {
     min: 1,
     importance: 'high',
   }),
-  'group.min.session.timeout.ms': define('int', '6000', 'Minimum session timeout that a member of a classic group can request.'),
-  'group.max.session.timeout.ms': define('int', '1800000', 'Maximum session timeout that a member of a classic group can request.'),
+  'group.min.session.timeout.ms': define(
+    'int',
+    '6000',
+    'Minimum session timeout that a member of a classic group can request.',
+  ),
+  'group.max.session.timeout.ms': define(
+    'int',
+    '1800000',
+    'Maximum session timeout that a member of a classic group can request.',
+  ),
   'group.initial.rebalance.delay.ms': define('int', '3000', 'How long a new classic group waits for more members.'),
   'group.max.size': define('int', maxIntText, 'Maximum number of members of a classic group.', { min: 1 }),
   'group.consumer.session.timeout.ms': define(
@@ -76,30 +84,60 @@ export const groupConfigs = {
     'Time without a heartbeat after which a member of a consumer group is removed.',
     { min: 1 },
   ),
-  'group.consumer.min.session.timeout.ms': define('int', '45000', 'Minimum consumer.session.timeout.ms that a group can set.', { min: 1 }),
-  'group.consumer.max.session.timeout.ms': define('int', '60000', 'Maximum consumer.session.timeout.ms that a group can set.', { min: 1 }),
+  'group.consumer.min.session.timeout.ms': define(
+    'int',
+    '45000',
+    'Minimum consumer.session.timeout.ms that a group can set.',
+    { min: 1 },
+  ),
+  'group.consumer.max.session.timeout.ms': define(
+    'int',
+    '60000',
+    'Maximum consumer.session.timeout.ms that a group can set.',
+    { min: 1 },
+  ),
   'group.consumer.heartbeat.interval.ms': define(
     'int',
     '5000',
     'Heartbeat interval of the members of a consumer group.',
     { min: 1 },
   ),
-  'group.consumer.min.heartbeat.interval.ms': define('int', '5000', 'Minimum consumer.heartbeat.interval.ms that a group can set.', { min: 1 }),
-  'group.consumer.max.heartbeat.interval.ms': define('int', '15000', 'Maximum consumer.heartbeat.interval.ms that a group can set.', { min: 1 }),
+  'group.consumer.min.heartbeat.interval.ms': define(
+    'int',
+    '5000',
+    'Minimum consumer.heartbeat.interval.ms that a group can set.',
+    { min: 1 },
+  ),
+  'group.consumer.max.heartbeat.interval.ms': define(
+    'int',
+    '15000',
+    'Maximum consumer.heartbeat.interval.ms that a group can set.',
+    { min: 1 },
+  ),
   'group.consumer.assignment.interval.ms': define(
     'int',
     '1000',
     'Minimum time between two assignments of a consumer group.',
     { min: 0, scope: 'cluster-wide' },
   ),
-  'group.consumer.min.assignment.interval.ms': define('int', '0', 'Minimum consumer.assignment.interval.ms that a group can set.', {
-    min: 0,
-    scope: 'cluster-wide',
-  }),
-  'group.consumer.max.assignment.interval.ms': define('int', '15000', 'Maximum consumer.assignment.interval.ms that a group can set.', {
-    min: 0,
-    scope: 'cluster-wide',
-  }),
+  'group.consumer.min.assignment.interval.ms': define(
+    'int',
+    '0',
+    'Minimum consumer.assignment.interval.ms that a group can set.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+    },
+  ),
+  'group.consumer.max.assignment.interval.ms': define(
+    'int',
+    '15000',
+    'Maximum consumer.assignment.interval.ms that a group can set.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+    },
+  ),
   'group.consumer.max.size': define('int', maxIntText, 'Maximum number of members of a consumer group.', { min: 1 }),
   'group.share.session.timeout.ms': define(
     'int',
@@ -107,42 +145,72 @@ export const groupConfigs = {
     'Time without a heartbeat after which a member of a share group is removed.',
     { min: 1, effect: 'planned' },
   ),
-  'group.share.min.session.timeout.ms': define('int', '45000', 'Minimum share.session.timeout.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
-  'group.share.max.session.timeout.ms': define('int', '60000', 'Maximum share.session.timeout.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
+  'group.share.min.session.timeout.ms': define(
+    'int',
+    '45000',
+    'Minimum share.session.timeout.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
+  'group.share.max.session.timeout.ms': define(
+    'int',
+    '60000',
+    'Maximum share.session.timeout.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
   'group.share.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval of the members of a share group.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.share.min.heartbeat.interval.ms': define('int', '5000', 'Minimum share.heartbeat.interval.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
-  'group.share.max.heartbeat.interval.ms': define('int', '15000', 'Maximum share.heartbeat.interval.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
+  'group.share.min.heartbeat.interval.ms': define(
+    'int',
+    '5000',
+    'Minimum share.heartbeat.interval.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
+  'group.share.max.heartbeat.interval.ms': define(
+    'int',
+    '15000',
+    'Maximum share.heartbeat.interval.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
   'group.share.assignment.interval.ms': define(
     'int',
     '1000',
     'Minimum time between two assignments of a share group.',
     { min: 0, scope: 'cluster-wide', effect: 'planned' },
   ),
-  'group.share.min.assignment.interval.ms': define('int', '0', 'Minimum share.assignment.interval.ms that a group can set.', {
-    min: 0,
-    scope: 'cluster-wide',
-    effect: 'planned',
-  }),
-  'group.share.max.assignment.interval.ms': define('int', '15000', 'Maximum share.assignment.interval.ms that a group can set.', {
-    min: 0,
-    scope: 'cluster-wide',
-    effect: 'planned',
-  }),
+  'group.share.min.assignment.interval.ms': define(
+    'int',
+    '0',
+    'Minimum share.assignment.interval.ms that a group can set.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      effect: 'planned',
+    },
+  ),
+  'group.share.max.assignment.interval.ms': define(
+    'int',
+    '15000',
+    'Maximum share.assignment.interval.ms that a group can set.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      effect: 'planned',
+    },
+  ),
   'group.share.max.size': define('int', '200', 'Maximum number of members of a share group.', {
     min: 1,
     max: 1000,
@@ -155,49 +223,83 @@ export const groupConfigs = {
     'Time without a heartbeat after which a member of a streams group is removed.',
     { min: 1, effect: 'planned' },
   ),
-  'group.streams.min.session.timeout.ms': define('int', '45000', 'Minimum streams.session.timeout.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
-  'group.streams.max.session.timeout.ms': define('int', '60000', 'Maximum streams.session.timeout.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
+  'group.streams.min.session.timeout.ms': define(
+    'int',
+    '45000',
+    'Minimum streams.session.timeout.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
+  'group.streams.max.session.timeout.ms': define(
+    'int',
+    '60000',
+    'Maximum streams.session.timeout.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
   'group.streams.heartbeat.interval.ms': define(
     'int',
     '5000',
     'Heartbeat interval of the members of a streams group.',
     { min: 1, effect: 'planned' },
   ),
-  'group.streams.min.heartbeat.interval.ms': define('int', '5000', 'Minimum streams.heartbeat.interval.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
-  'group.streams.max.heartbeat.interval.ms': define('int', '15000', 'Maximum streams.heartbeat.interval.ms that a group can set.', {
-    min: 1,
-    effect: 'planned',
-  }),
+  'group.streams.min.heartbeat.interval.ms': define(
+    'int',
+    '5000',
+    'Minimum streams.heartbeat.interval.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
+  'group.streams.max.heartbeat.interval.ms': define(
+    'int',
+    '15000',
+    'Maximum streams.heartbeat.interval.ms that a group can set.',
+    {
+      min: 1,
+      effect: 'planned',
+    },
+  ),
   'group.streams.assignment.interval.ms': define(
     'int',
     '1000',
     'Minimum time between two assignments of a streams group.',
     { min: 0, scope: 'cluster-wide', effect: 'planned' },
   ),
-  'group.streams.min.assignment.interval.ms': define('int', '0', 'Minimum streams.assignment.interval.ms that a group can set.', {
-    min: 0,
-    scope: 'cluster-wide',
-    effect: 'planned',
-  }),
-  'group.streams.max.assignment.interval.ms': define('int', '15000', 'Maximum streams.assignment.interval.ms that a group can set.', {
-    min: 0,
-    scope: 'cluster-wide',
-    effect: 'planned',
-  }),
+  'group.streams.min.assignment.interval.ms': define(
+    'int',
+    '0',
+    'Minimum streams.assignment.interval.ms that a group can set.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      effect: 'planned',
+    },
+  ),
+  'group.streams.max.assignment.interval.ms': define(
+    'int',
+    '15000',
+    'Maximum streams.assignment.interval.ms that a group can set.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      effect: 'planned',
+    },
+  ),
   'group.streams.max.size': define('int', maxIntText, 'Maximum number of members of a streams group.', {
     min: 1,
     effect: 'planned',
   }),
-  'group.consumer.assignors': define('list', 'uniform,range', 'Server-side assignors for consumer groups. The first one is the default.'),
+  'group.consumer.assignors': define(
+    'list',
+    'uniform,range',
+    'Server-side assignors for consumer groups. The first one is the default.',
+  ),
   'group.consumer.migration.policy': define(
     'string',
     'bidirectional',
@@ -210,54 +312,84 @@ export const groupConfigs = {
     max: 10,
     effect: 'planned',
   }),
-  'group.share.min.delivery.count.limit': define('int', '2', 'Minimum share.delivery.count.limit that a group can set.', {
-    min: 2,
-    max: 5,
-    wasLax: true,
-    effect: 'planned',
-  }),
-  'group.share.max.delivery.count.limit': define('int', '10', 'Maximum share.delivery.count.limit that a group can set.', {
-    min: 5,
-    max: 25,
-    wasLax: true,
-    effect: 'planned',
-  }),
+  'group.share.min.delivery.count.limit': define(
+    'int',
+    '2',
+    'Minimum share.delivery.count.limit that a group can set.',
+    {
+      min: 2,
+      max: 5,
+      wasLax: true,
+      effect: 'planned',
+    },
+  ),
+  'group.share.max.delivery.count.limit': define(
+    'int',
+    '10',
+    'Maximum share.delivery.count.limit that a group can set.',
+    {
+      min: 5,
+      max: 25,
+      wasLax: true,
+      effect: 'planned',
+    },
+  ),
   'group.share.record.lock.duration.ms': define(
     'int',
     '30000',
     'How long a delivered record stays locked for its consumer.',
     { min: 1000, max: 3600000, wasLax: true, effect: 'planned' },
   ),
-  'group.share.min.record.lock.duration.ms': define('int', '15000', 'Minimum share.record.lock.duration.ms that a group can set.', {
-    min: 1000,
-    max: 30000,
-    wasLax: true,
-    effect: 'planned',
-  }),
-  'group.share.max.record.lock.duration.ms': define('int', '60000', 'Maximum share.record.lock.duration.ms that a group can set.', {
-    min: 30000,
-    max: 3600000,
-    wasLax: true,
-    effect: 'planned',
-  }),
+  'group.share.min.record.lock.duration.ms': define(
+    'int',
+    '15000',
+    'Minimum share.record.lock.duration.ms that a group can set.',
+    {
+      min: 1000,
+      max: 30000,
+      wasLax: true,
+      effect: 'planned',
+    },
+  ),
+  'group.share.max.record.lock.duration.ms': define(
+    'int',
+    '60000',
+    'Maximum share.record.lock.duration.ms that a group can set.',
+    {
+      min: 30000,
+      max: 3600000,
+      wasLax: true,
+      effect: 'planned',
+    },
+  ),
   'group.share.partition.max.record.locks': define(
     'int',
     '2000',
     'Maximum number of delivered but unacknowledged records per partition.',
     { min: 100, max: 10000, wasLax: true, effect: 'planned' },
   ),
-  'group.share.min.partition.max.record.locks': define('int', '100', 'Minimum share.partition.max.record.locks that a group can set.', {
-    min: 100,
-    max: 2000,
-    wasLax: true,
-    effect: 'planned',
-  }),
-  'group.share.max.partition.max.record.locks': define('int', '4000', 'Maximum share.partition.max.record.locks that a group can set.', {
-    min: 2000,
-    max: 10000,
-    wasLax: true,
-    effect: 'planned',
-  }),
+  'group.share.min.partition.max.record.locks': define(
+    'int',
+    '100',
+    'Minimum share.partition.max.record.locks that a group can set.',
+    {
+      min: 100,
+      max: 2000,
+      wasLax: true,
+      effect: 'planned',
+    },
+  ),
+  'group.share.max.partition.max.record.locks': define(
+    'int',
+    '4000',
+    'Maximum share.partition.max.record.locks that a group can set.',
+    {
+      min: 2000,
+      max: 10000,
+      wasLax: true,
+      effect: 'planned',
+    },
+  ),
   'group.share.max.share.sessions': define('int', '2000', 'Maximum number of share sessions of a node.', {
     min: 1,
     effect: 'planned',
@@ -266,10 +398,15 @@ export const groupConfigs = {
     min: 0,
     effect: 'planned',
   }),
-  'group.streams.max.standby.replicas': define('int', '2', 'Maximum streams.num.standby.replicas that a group can set.', {
-    min: 0,
-    effect: 'planned',
-  }),
+  'group.streams.max.standby.replicas': define(
+    'int',
+    '2',
+    'Maximum streams.num.standby.replicas that a group can set.',
+    {
+      min: 0,
+      effect: 'planned',
+    },
+  ),
   'group.streams.initial.rebalance.delay.ms': define(
     'int',
     '3000',

@@ -41,7 +41,9 @@ function duplicateName(listeners: readonly ListenerAddress[]): string | undefine
 /** Returns an error if two listeners would bind the same address. Advertised addresses do not have to be unique. */
 export function duplicateAddress(listeners: readonly ListenerAddress[]): string | undefined {
   for (const [i, listener] of listeners.entries()) {
-    const other = listeners.slice(0, i).find(({ host, port }) => port !== 0 && port === listener.port && host === listener.host)
+    const other = listeners
+      .slice(0, i)
+      .find(({ host, port }) => port !== 0 && port === listener.port && host === listener.host)
     if (other !== undefined) return `${other.name} and ${listener.name} have the same address`
   }
   return undefined

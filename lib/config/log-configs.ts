@@ -36,59 +36,79 @@ export const logConfigs = {
     oneOf: ['compact', 'delete'],
     scope: 'cluster-wide',
   }),
-  'compression.type': define('string', 'producer', "Default for the topic config compression.type.", {
+  'compression.type': define('string', 'producer', 'Default for the topic config compression.type.', {
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'compression.gzip.level': define('int', '-1', "Default for the topic config compression.gzip.level.", {
+  'compression.gzip.level': define('int', '-1', 'Default for the topic config compression.gzip.level.', {
     oneOf: gzipLevels,
     wasLax: true,
     scope: 'cluster-wide',
   }),
-  'compression.lz4.level': define('int', '9', "Default for the topic config compression.lz4.level.", {
+  'compression.lz4.level': define('int', '9', 'Default for the topic config compression.lz4.level.', {
     min: 1,
     max: 17,
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'compression.zstd.level': define('int', '3', "Default for the topic config compression.zstd.level.", {
+  'compression.zstd.level': define('int', '3', 'Default for the topic config compression.zstd.level.', {
     min: -131072,
     max: 22,
     scope: 'cluster-wide',
   }),
-  'message.max.bytes': define('int', '1048588', 'Default for the topic config max.message.bytes: the largest record batch.', {
-    min: 0,
-    scope: 'cluster-wide',
-    importance: 'high',
-  }),
+  'message.max.bytes': define(
+    'int',
+    '1048588',
+    'Default for the topic config max.message.bytes: the largest record batch.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      importance: 'high',
+    },
+  ),
   'max.decompressed.message.bytes': define(
     'int',
     maxRecordBytesText,
-    "Default for the topic config max.decompressed.message.bytes.",
+    'Default for the topic config max.decompressed.message.bytes.',
     { min: 1, max: Number(maxRecordBytesText), scope: 'cluster-wide' },
   ),
-  'min.insync.replicas': define('int', '1', "Default for the topic config min.insync.replicas.", {
+  'min.insync.replicas': define('int', '1', 'Default for the topic config min.insync.replicas.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'unclean.leader.election.enable': define('boolean', 'false', "Default for the topic config unclean.leader.election.enable.", {
-    scope: 'cluster-wide',
-    importance: 'high',
-  }),
+  'unclean.leader.election.enable': define(
+    'boolean',
+    'false',
+    'Default for the topic config unclean.leader.election.enable.',
+    {
+      scope: 'cluster-wide',
+      importance: 'high',
+    },
+  ),
   'log.message.timestamp.type': define('string', 'CreateTime', 'Default for the topic config message.timestamp.type.', {
     oneOf: ['CreateTime', 'LogAppendTime'],
     scope: 'cluster-wide',
   }),
-  'log.message.timestamp.before.max.ms': define('long', maxLongText, 'Default for the topic config message.timestamp.before.max.ms.', {
-    min: 0,
-    scope: 'cluster-wide',
-  }),
-  'log.message.timestamp.after.max.ms': define('long', '3600000', 'Default for the topic config message.timestamp.after.max.ms.', {
-    min: 0,
-    scope: 'cluster-wide',
-  }),
+  'log.message.timestamp.before.max.ms': define(
+    'long',
+    maxLongText,
+    'Default for the topic config message.timestamp.before.max.ms.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+    },
+  ),
+  'log.message.timestamp.after.max.ms': define(
+    'long',
+    '3600000',
+    'Default for the topic config message.timestamp.after.max.ms.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+    },
+  ),
   'log.retention.ms': define(
     'long',
     null,
@@ -129,12 +149,17 @@ export const logConfigs = {
     importance: 'high',
   }),
   'log.roll.hours': define('int', '168', 'Like log.roll.ms, in hours.', { min: 1, importance: 'high' }),
-  'log.roll.jitter.ms': define('long', null, 'Default for the topic config segment.jitter.ms; overrides log.roll.jitter.hours.', {
-    min: 0,
-    scope: 'cluster-wide',
-    importance: 'high',
-    effect: 'planned',
-  }),
+  'log.roll.jitter.ms': define(
+    'long',
+    null,
+    'Default for the topic config segment.jitter.ms; overrides log.roll.jitter.hours.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      importance: 'high',
+      effect: 'planned',
+    },
+  ),
   'log.roll.jitter.hours': define('int', '0', 'Like log.roll.jitter.ms, in hours.', {
     min: 0,
     importance: 'high',
@@ -150,17 +175,25 @@ export const logConfigs = {
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.preallocate': define('boolean', 'false', 'Default for the topic config preallocate.', { scope: 'cluster-wide', effect: 'none' }),
+  'log.preallocate': define('boolean', 'false', 'Default for the topic config preallocate.', {
+    scope: 'cluster-wide',
+    effect: 'none',
+  }),
   'log.flush.interval.messages': define('long', maxLongText, 'Default for the topic config flush.messages.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'log.flush.interval.ms': define('long', null, 'Default for the topic config flush.ms; overrides log.flush.scheduler.interval.ms.', {
-    min: 0,
-    scope: 'cluster-wide',
-    importance: 'high',
-  }),
+  'log.flush.interval.ms': define(
+    'long',
+    null,
+    'Default for the topic config flush.ms; overrides log.flush.scheduler.interval.ms.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+      importance: 'high',
+    },
+  ),
   'log.flush.scheduler.interval.ms': define(
     'long',
     maxLongText,
@@ -223,7 +256,11 @@ export const logConfigs = {
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.cleaner.enable': define('boolean', 'true', 'Enable compaction for topics whose cleanup.policy includes compact.'),
+  'log.cleaner.enable': define(
+    'boolean',
+    'true',
+    'Enable compaction for topics whose cleanup.policy includes compact.',
+  ),
   'log.cleaner.threads': define('int', '1', 'Kafka: number of compaction threads.', {
     min: 0,
     scope: 'cluster-wide',
@@ -237,19 +274,29 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'log.cleaner.min.cleanable.ratio': define('double', '0.5', 'Default for the topic config min.cleanable.dirty.ratio.', {
-    min: 0,
-    max: 1,
-    scope: 'cluster-wide',
-  }),
+  'log.cleaner.min.cleanable.ratio': define(
+    'double',
+    '0.5',
+    'Default for the topic config min.cleanable.dirty.ratio.',
+    {
+      min: 0,
+      max: 1,
+      scope: 'cluster-wide',
+    },
+  ),
   'log.cleaner.min.compaction.lag.ms': define('long', '0', 'Default for the topic config min.compaction.lag.ms.', {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'log.cleaner.max.compaction.lag.ms': define('long', maxLongText, 'Default for the topic config max.compaction.lag.ms.', {
-    min: 1,
-    scope: 'cluster-wide',
-  }),
+  'log.cleaner.max.compaction.lag.ms': define(
+    'long',
+    maxLongText,
+    'Default for the topic config max.compaction.lag.ms.',
+    {
+      min: 1,
+      scope: 'cluster-wide',
+    },
+  ),
   'log.cleaner.io.max.bytes.per.second': define(
     'double',
     '1.7976931348623157E308',
@@ -264,10 +311,8 @@ export const logConfigs = {
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.cleaner.io.buffer.load.factor': define(
-    'double',
-    '0.9',
-    'Kafka: load factor of the deduplication buffer.',
-    { scope: 'cluster-wide', effect: 'none' },
-  ),
+  'log.cleaner.io.buffer.load.factor': define('double', '0.9', 'Kafka: load factor of the deduplication buffer.', {
+    scope: 'cluster-wide',
+    effect: 'none',
+  }),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

@@ -41,9 +41,14 @@ export const networkConfigs = {
     'Voters as id@host:port. They bootstrap a new cluster once all of them are running with empty directories. After that, the list is only used to discover the quorum; use `samsa quorum` to change the voters.',
     { importance: 'high' },
   ),
-  'controller.quorum.bootstrap.servers': define('list', '', 'Peer listeners, as host:port, through which this node discovers the quorum.', {
-    importance: 'high',
-  }),
+  'controller.quorum.bootstrap.servers': define(
+    'list',
+    '',
+    'Peer listeners, as host:port, through which this node discovers the quorum.',
+    {
+      importance: 'high',
+    },
+  ),
   'controller.quorum.auto.join.enable': define(
     'boolean',
     'false',
@@ -205,7 +210,9 @@ export const networkConfigs = {
     'Maximum size of a request. A connection that announces a larger request is closed.',
     { min: 1, importance: 'high' },
   ),
-  'socket.listen.backlog.size': define('int', '50', 'Maximum number of connections that can wait to be accepted.', { min: 1 }),
+  'socket.listen.backlog.size': define('int', '50', 'Maximum number of connections that can wait to be accepted.', {
+    min: 1,
+  }),
   'max.connections': define(
     'int',
     maxIntText,
@@ -245,12 +252,11 @@ export const networkConfigs = {
     'Delay before a connection that failed to authenticate is closed.',
     { min: 0, importance: 'low' },
   ),
-  'queued.max.requests': define(
-    'int',
-    '500',
-    'Kafka: size of the request queue. See samsa.connection.max.requests.',
-    { min: 1, importance: 'high', effect: 'none' },
-  ),
+  'queued.max.requests': define('int', '500', 'Kafka: size of the request queue. See samsa.connection.max.requests.', {
+    min: 1,
+    importance: 'high',
+    effect: 'none',
+  }),
   'queued.max.request.bytes': define(
     'long',
     '-1',

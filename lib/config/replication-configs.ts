@@ -80,12 +80,22 @@ export const replicationConfigs = {
   'fetch.purgatory.purge.interval.requests': define('int', '1000', 'Kafka: purge interval of the fetch purgatory.', {
     effect: 'none',
   }),
-  'producer.purgatory.purge.interval.requests': define('int', '1000', 'Kafka: purge interval of the produce purgatory.', {
-    effect: 'none',
-  }),
-  'delete.records.purgatory.purge.interval.requests': define('int', '1', 'Kafka: purge interval of the delete records purgatory.', {
-    effect: 'none',
-  }),
+  'producer.purgatory.purge.interval.requests': define(
+    'int',
+    '1000',
+    'Kafka: purge interval of the produce purgatory.',
+    {
+      effect: 'none',
+    },
+  ),
+  'delete.records.purgatory.purge.interval.requests': define(
+    'int',
+    '1',
+    'Kafka: purge interval of the delete records purgatory.',
+    {
+      effect: 'none',
+    },
+  ),
   'auto.leader.rebalance.enable': define(
     'boolean',
     'true',
@@ -104,7 +114,9 @@ export const replicationConfigs = {
     "Percentage of a broker's preferred partitions that other brokers can lead before leadership is moved back.",
     { importance: 'high' },
   ),
-  'controller.socket.timeout.ms': define('int', '30000', 'Kafka: socket timeout for connections to the controller.', { effect: 'none' }),
+  'controller.socket.timeout.ms': define('int', '30000', 'Kafka: socket timeout for connections to the controller.', {
+    effect: 'none',
+  }),
   'leader.replication.throttled.rate': define(
     'long',
     maxLongText,
@@ -143,10 +155,15 @@ export const replicationConfigs = {
     'Burst size of a replication throttle, in seconds of its rate.',
     { min: 1, importance: 'low' },
   ),
-  'controller.quota.window.num': define('int', '11', 'Number of samples over which the controller mutation quota is measured.', {
-    min: 1,
-    importance: 'low',
-  }),
+  'controller.quota.window.num': define(
+    'int',
+    '11',
+    'Number of samples over which the controller mutation quota is measured.',
+    {
+      min: 1,
+      importance: 'low',
+    },
+  ),
   'controller.quota.window.size.seconds': define('int', '1', 'Duration of each controller mutation quota sample.', {
     min: 1,
     importance: 'low',

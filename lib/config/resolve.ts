@@ -72,7 +72,8 @@ export function resolveConfig(...sources: readonly ReadonlyMap<string, ConfigEnt
     if (definition !== undefined) {
       const { problem } = parseValue(definition, value)
       if (problem === undefined) texts.set(name, value.trim())
-      else problems.push(`${where}: ${invalidValue(name, definition.type === 'password' ? '[hidden]' : value, problem)}`)
+      else
+        problems.push(`${where}: ${invalidValue(name, definition.type === 'password' ? '[hidden]' : value, problem)}`)
       continue
     }
     if (!isBrokerConfig(name)) {
@@ -170,7 +171,9 @@ function quorumProblems(config: BrokerConfig): string[] {
   const { peer } = listenersOf(config)
   const names = config['controller.listener.names'].join(', ')
   if (peer.length > 1)
-    problems.push(`listeners: there are several peer listeners (controller.listener.names=${names}); only one is allowed`)
+    problems.push(
+      `listeners: there are several peer listeners (controller.listener.names=${names}); only one is allowed`,
+    )
   if (peer.length === 0 && config['process.roles'].includes('controller')) {
     if (!config['process.roles'].includes('broker'))
       problems.push(`listeners: a controller needs a listener that is in controller.listener.names (${names})`)

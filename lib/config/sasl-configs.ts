@@ -41,10 +41,15 @@ export const saslConfigs = {
     importance: 'low',
   }),
   'sasl.oauthbearer.expected.issuer': define('string', null, 'Tokens must be from this issuer.', { importance: 'low' }),
-  'sasl.oauthbearer.clock.skew.seconds': define('int', '30', 'Allowed clock skew between this node and the token issuer.', {
-    min: 0,
-    importance: 'low',
-  }),
+  'sasl.oauthbearer.clock.skew.seconds': define(
+    'int',
+    '30',
+    'Allowed clock skew between this node and the token issuer.',
+    {
+      min: 0,
+      importance: 'low',
+    },
+  ),
   'sasl.oauthbearer.sub.claim.name': define('string', 'sub', 'The token claim that contains the user name.', {
     importance: 'low',
   }),

@@ -5,7 +5,8 @@ import { isTopicConfig, topicConfigs, topicSynonyms } from './topic-configs.ts'
 
 /** Completes a message about an unknown topic config: `; did you mean "retention.ms"?` */
 export function suggestTopicConfig(name: string): string {
-  const [same] = Object.entries(topicSynonyms).find(([, synonyms]) => synonyms.some((synonym) => synonym.name === name)) ?? []
+  const [same] =
+    Object.entries(topicSynonyms).find(([, synonyms]) => synonyms.some((synonym) => synonym.name === name)) ?? []
   if (same === undefined && isBrokerConfig(name)) return '; it is a broker config'
   return question(same ?? nearest(name, Object.keys(topicConfigs)))
 }

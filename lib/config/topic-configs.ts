@@ -90,18 +90,14 @@ export const topicConfigs = {
     'Leader replicas that are throttled during a reassignment, as partition:broker or *.',
     { isMember: isThrottledReplica, wasLax: true },
   ),
-  'local.retention.bytes': define(
-    'long',
-    '-2',
-    'Tiered storage: bytes to retain locally; -2 means retention.bytes.',
-    { min: -2, effect: 'none' },
-  ),
-  'local.retention.ms': define(
-    'long',
-    '-2',
-    'Tiered storage: time to retain data locally; -2 means retention.ms.',
-    { min: -2, effect: 'none' },
-  ),
+  'local.retention.bytes': define('long', '-2', 'Tiered storage: bytes to retain locally; -2 means retention.bytes.', {
+    min: -2,
+    effect: 'none',
+  }),
+  'local.retention.ms': define('long', '-2', 'Tiered storage: time to retain data locally; -2 means retention.ms.', {
+    min: -2,
+    effect: 'none',
+  }),
   'max.compaction.lag.ms': define('long', maxLongText, 'Maximum time before a record is compacted.', { min: 1 }),
   'max.decompressed.message.bytes': define(
     'int',
@@ -146,16 +142,18 @@ export const topicConfigs = {
     'Minimum number of in-sync replicas for a write with acks=all. The write is rejected if there are fewer.',
     { min: 1, importance: 'high' },
   ),
-  preallocate: define(
-    'boolean',
-    'false',
-    'Kafka: preallocate segment files. Samsa has no segment files.',
-    { effect: 'none' },
-  ),
-  'remote.copy.lag.bytes': define('long', '-1', 'Tiered storage: amount of newer data after which a segment is copied.', {
-    min: -1,
+  preallocate: define('boolean', 'false', 'Kafka: preallocate segment files. Samsa has no segment files.', {
     effect: 'none',
   }),
+  'remote.copy.lag.bytes': define(
+    'long',
+    '-1',
+    'Tiered storage: amount of newer data after which a segment is copied.',
+    {
+      min: -1,
+      effect: 'none',
+    },
+  ),
   'remote.copy.lag.ms': define('long', '0', 'Tiered storage: age at which a segment is copied.', {
     min: -1,
     effect: 'none',

@@ -61,12 +61,11 @@ export const transactionConfigs = {
     min: 1,
     importance: 'high',
   }),
-  'transaction.state.log.load.buffer.size': define(
-    'int',
-    '5242880',
-    'Kafka: read size for loading a coordinator.',
-    { min: 1, importance: 'high', effect: 'none' },
-  ),
+  'transaction.state.log.load.buffer.size': define('int', '5242880', 'Kafka: read size for loading a coordinator.', {
+    min: 1,
+    importance: 'high',
+    effect: 'none',
+  }),
   'add.partitions.to.txn.retry.backoff.ms': define(
     'int',
     '20',

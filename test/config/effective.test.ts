@@ -39,7 +39,7 @@ t.test('internal topics can be created with any valid config', (t) => {
   t.end()
 })
 
-t.test('priority: topic, broker, all brokers, file, default', (t) => {
+t.test('configs take precedence in the order topic, broker, all brokers, file, default', (t) => {
   const own = map({ 'max.message.bytes': '1' })
   const broker = { 'message.max.bytes': '2' }
   const all = { 'message.max.bytes': '3' }
@@ -67,7 +67,7 @@ t.test('priority: topic, broker, all brokers, file, default', (t) => {
   t.end()
 })
 
-t.test('units: hours and minutes are converted, the smallest unit has priority, and unlimited stays unlimited', (t) => {
+t.test('hours and minutes are converted, the smallest unit takes precedence, and unlimited stays unlimited', (t) => {
   const retention = (file: Record<string, string>): unknown => topicConfig(undefined, layers({ file }))['retention.ms']
   t.equal(retention({}), 604_800_000)
   t.equal(retention({ 'log.retention.hours': '24' }), 86_400_000)
@@ -91,7 +91,7 @@ t.test('units: hours and minutes are converted, the smallest unit has priority, 
   t.end()
 })
 
-t.test('layers from the configs of a metadata image', (t) => {
+t.test('the config layers of a broker are read from the metadata image', (t) => {
   const configs = new Map([
     [configKey('broker', '3'), map({ a: '1' })],
     [configKey('broker', ''), map({ b: '2' })],
@@ -103,7 +103,7 @@ t.test('layers from the configs of a metadata image', (t) => {
   t.end()
 })
 
-t.test('brokers: dynamic values apply, and are described with their source', (t) => {
+t.test('dynamic broker configs apply, and are described with their source', (t) => {
   const of = layers({
     broker: { 'message.max.bytes': '7' },
     all: { 'message.max.bytes': '8', 'compression.type': 'lz4' },
@@ -199,7 +199,7 @@ t.test("rejected changes have Kafka's error messages", (t) => {
   t.equal(
     topicConfigProblem(map({ 'local.retention.ms': '20', 'retention.ms': '10' })),
     undefined,
-    'as Kafka, while tiered storage is off',
+    'as in Kafka with tiered storage disabled',
   )
   assertMatch(t, topicConfigProblem(map({ 'compression.gzip.level': '0' })), /Value must be one of: -1, 1, 2/)
   const throttled = 'leader.replication.throttled.replicas'
@@ -213,7 +213,7 @@ t.test("rejected changes have Kafka's error messages", (t) => {
   assertMatch(t, brokerConfigProblem('', map({ 'cordoned.log.dirs': '/a' })), /default cluster level/)
   assertMatch(t, brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /cannot keep new partitions off/)
   t.strictSame(readOnlyBrokerConfigs(['listeners', 'max.connections']), ['listeners'])
-  t.equal(brokerConfigProblem('1', map({ nonsense: '1' })), undefined, "for plugins of Kafka's brokers")
+  t.equal(brokerConfigProblem('1', map({ nonsense: '1' })), undefined, 'unknown names may belong to Kafka plugins')
   assertMatch(t, brokerConfigProblem('1', map({ 'delegation.token.secret.key': 'a' })), /Samsa does not have it/)
   const stored = map({ 'max.connections.per.ip.overrides': 'invalid' })
   const noConnections = map({ 'max.connections.per.ip.overrides': 'invalid', 'max.connections.per.ip': '0' })
@@ -225,7 +225,7 @@ t.test("rejected changes have Kafka's error messages", (t) => {
   t.end()
 })
 
-t.test('limits of the number types', (t) => {
+t.test('numbers outside the range of their type are rejected', (t) => {
   const outcome = (type: 'int' | 'short' | 'long' | 'double', text: string): unknown => {
     const parsed = parseValue(define(type, '0', 'Test.'), text)
     return parsed.problem ?? parsed.value
@@ -243,7 +243,7 @@ t.test('limits of the number types', (t) => {
   t.end()
 })
 
-t.test('a group has its own value within the limits of the broker, or that of the broker', (t) => {
+t.test("a group's override is clamped to the broker's limits, and the broker's value is the default", (t) => {
   const name = 'consumer.session.timeout.ms'
   const of = layers({ file: { 'group.consumer.session.timeout.ms': '46000' } })
   const described = (own: Map<string, string> | undefined): unknown =>

@@ -31,7 +31,7 @@ function problems(run: () => BrokerConfig): readonly string[] {
 
 const fromProperties = (text: string): BrokerConfig => resolveConfig(parseProperties('server.properties', text).entries)
 
-t.test('durations and sizes as people write them', (t) => {
+t.test('durations and sizes can be written with units', (t) => {
   const config = fromProperties('log.retention.ms=7d\nlog.segment.bytes=256 MiB\noffsets.retention.minutes=14d')
   t.equal(config['log.retention.ms'], 604_800_000)
   t.equal(config['log.segment.bytes'], 268_435_456)
@@ -45,7 +45,7 @@ t.test('durations and sizes as people write them', (t) => {
   t.end()
 })
 
-t.test('properties: comments, separators, continuation, escapes', (t) => {
+t.test('properties files support comments, separators, continuation lines and escapes', (t) => {
   const text = [
     '# comment',
     '! another',
@@ -76,7 +76,7 @@ t.test('properties: comments, separators, continuation, escapes', (t) => {
     odd: 'a\\',
   })
   t.equal(entries.get('listeners')?.where, 'f:7')
-  t.equal(entries.get('a=b')?.where, 'f:9', 'a continued line counts as the lines it is')
+  t.equal(entries.get('a=b')?.where, 'f:9', 'continuation lines count towards line numbers')
   t.strictSame(problems, [])
   assertMatch(
     t,
@@ -87,12 +87,12 @@ t.test('properties: comments, separators, continuation, escapes', (t) => {
   t.strictSame(
     texts(parseProperties('f', '\uFEFFa=1\nb=2\\').entries),
     { a: '1', b: '2' },
-    'a byte order mark, and a continuation into nothing',
+    'a byte order mark and a continuation at the end of the file are ignored',
   )
   t.end()
 })
 
-t.test('YAML: flat and nested keys, lists, and invalid values', (t) => {
+t.test('YAML files support flat keys, nested keys and lists, and invalid values are reported', (t) => {
   const { entries, problems } = parseYaml(
     'f.yaml',
     'node:\n  id: 3\nlisteners:\n  - PLAINTEXT://:9092\n  - CONTROLLER://:9093\nlog.flush.before.ack: yes\nlog:\n  retention.ms: 010\n',
@@ -160,7 +160,7 @@ t.test('all problems are reported together, with their lines', (t) => {
   t.end()
 })
 
-t.test('conflicts between configs', (t) => {
+t.test('conflicting configs are rejected', (t) => {
   const refused: readonly (readonly [string, RegExp])[] = [
     ['node.id=1\nbroker.id=2', /node.id \(1\) and broker.id \(2\) differ/],
     ['log.dirs=/a,/b', /several directories/],
@@ -204,14 +204,14 @@ t.test('conflicts between configs', (t) => {
       text,
     )
   for (const [text, pattern] of refused) {
-    const found = problems(() => fromProperties(text))
-    t.equal(found.length, 1, `${text}: ${found.join('; ')}`)
-    assertMatch(t, found[0], pattern)
+    const errors = problems(() => fromProperties(text))
+    t.equal(errors.length, 1, `${text}: ${errors.join('; ')}`)
+    assertMatch(t, errors[0], pattern)
   }
   t.end()
 })
 
-t.test('files in other encodings and with other line ends', (t) => {
+t.test('config files can use other encodings and line endings', (t) => {
   const clean = '# café\nbroker.rack=b\nlog.dirs=/Müller\n'
   const entries = texts(parseProperties('f', clean).entries)
   const utf16 = Buffer.from(`\uFEFF${clean}`, 'utf16le')
@@ -232,12 +232,12 @@ t.test('files in other encodings and with other line ends', (t) => {
   const latin1 = decodeTextFile(Buffer.from(clean, 'latin1')).text
   const problem = 'f:3: log.dirs has characters that are not UTF-8; save the file as UTF-8'
   for (const { entries } of [parseProperties('f', latin1), parseYaml('f', latin1.replaceAll('=', ': '))])
-    t.strictSame(auditConfig(resolveConfig(entries)).refused, [problem], 'Latin-1 does no harm in comments')
+    t.strictSame(auditConfig(resolveConfig(entries)).refused, [problem], 'Latin-1 characters in comments are accepted')
   assertMatch(t, parseYaml('f', 'node.id=1\nlog.dir=/x').problems, [/expected lines like/])
   t.end()
 })
 
-t.test("Kafka's own files", (t) => {
+t.test('the config files that ship with Kafka are accepted', (t) => {
   const common = `controller.listener.names=CONTROLLER
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
 num.network.threads=3
@@ -293,7 +293,7 @@ advertised.listeners=CONTROLLER://localhost:9093`,
   t.end()
 })
 
-t.test('settings that would not do what they say are refused', (t) => {
+t.test('settings that Samsa cannot honour are rejected', (t) => {
   const listeners = 'listeners=A://10.0.0.1:1,B://10.0.0.2:1,CONTROLLER://10.0.0.1:2\n'
   const map = 'listener.security.protocol.map=A:PLAINTEXT,B:PLAINTEXT\n'
   const refused: readonly (readonly [string, RegExp | undefined])[] = [
@@ -317,10 +317,10 @@ t.test('settings that would not do what they say are refused', (t) => {
     ['group.consumer.session.timeout.ms=10000', /group.consumer.min.session.timeout.ms \(45000\) must not be above/],
   ]
   for (const [text, pattern] of refused) {
-    const { refused: found } = auditConfig(fromProperties(text))
-    if (pattern === undefined) t.strictSame(found, [], text)
-    else assertMatch(t, found, [pattern], text)
-    t.equal(found.length, pattern === undefined ? 0 : 1)
+    const { refused: errors } = auditConfig(fromProperties(text))
+    if (pattern === undefined) t.strictSame(errors, [], text)
+    else assertMatch(t, errors, [pattern], text)
+    t.equal(errors.length, pattern === undefined ? 0 : 1)
   }
   const ignored =
     'unstable.api.versions.enable=true\nmetadata.log.dir=/m\nmetric.reporters=a.B\nmetrics.num.samples=3\nnum.io.threads=8\nnum.network.threads=9'
@@ -333,7 +333,7 @@ t.test('settings that would not do what they say are refused', (t) => {
       'metrics.num.samples',
       'num.network.threads',
     ],
-    'those with their default value are not worth a warning',
+    'ignored configs that have their default value cause no warning',
   )
   t.equal(fromProperties('max.connections=0')['max.connections'], 2147483647, 'the default applies')
   assertMatch(t, auditStoredConfigs('topic', new Map([['leader.replication.throttled.replicas', 'x']])).refused, [
@@ -357,7 +357,7 @@ t.test('settings that would not do what they say are refused', (t) => {
   t.end()
 })
 
-t.test('listeners, identity, data directory', (t) => {
+t.test('listeners, the node id and the data directory are derived from the config', (t) => {
   const config = fromProperties(
     'listeners=plaintext://[::1]:0,IN://0.0.0.0:9094,CONTROLLER://:9093\nlistener.security.protocol.map=IN:PLAINTEXT,PLAINTEXT:PLAINTEXT\n' +
       'advertised.listeners=IN://example.org:19094\nbroker.id=7\nlog.dirs=/data',

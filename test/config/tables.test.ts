@@ -55,7 +55,7 @@ segment.ms long 604800000
 unclean.leader.election.enable boolean false
 `
 
-t.test('topic configs are those of Kafka', (t) => {
+t.test('topic configs have the same names, types and defaults as in Kafka', (t) => {
   const ours = Object.entries<ConfigDefinition>(topicConfigs).filter(([, { hidden }]) => !hidden)
   const lines = ours.map(([name, { type, default: standard }]) => `${name} ${type} ${standard}`.trim()).sort()
   t.strictSame(
@@ -78,7 +78,7 @@ t.test('every default is valid, and every config has a description', (t) => {
   t.end()
 })
 
-t.test('every config works, is known to need no effect, or is refused with a reason', (t) => {
+t.test('every config is implemented, declared to have no effect, or rejected with a reason', (t) => {
   const tables = /(-configs|group-overrides)\.ts$/
   const code = readdirSync('lib', { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && !tables.test(file))
@@ -118,7 +118,7 @@ t.test('synonyms are broker configs of the same type, default and limits', (t) =
       name,
     )
     if (broker?.default !== null) t.equal(broker?.default, topic?.default, name)
-    t.equal(broker?.scope, 'cluster-wide', `${first.name} can be changed while it runs`)
+    t.equal(broker?.scope, 'cluster-wide', `${first.name} can be changed dynamically`)
     // If the first synonym has no default, one in a larger unit has it; both tables must agree.
     const slower = others
       .map((other) => ({ ...other, standard: brokerConfigs[other.name as BrokerConfigName].default }))
@@ -130,7 +130,7 @@ t.test('synonyms are broker configs of the same type, default and limits', (t) =
 })
 
 t.test("important broker configs have Kafka's defaults", (t) => {
-  const wanted: Partial<Record<BrokerConfigName, string | null>> = {
+  const kafkaDefaults: Partial<Record<BrokerConfigName, string | null>> = {
     'num.partitions': '1',
     'default.replication.factor': '1',
     'message.max.bytes': '1048588',
@@ -146,12 +146,12 @@ t.test("important broker configs have Kafka's defaults", (t) => {
     'replica.lag.time.max.ms': '30000',
     'log.flush.before.ack': 'false',
   }
-  for (const [name, standard] of Object.entries(wanted))
+  for (const [name, standard] of Object.entries(kafkaDefaults))
     t.equal(brokerConfigs[name as BrokerConfigName].default, standard, name)
   t.end()
 })
 
-t.test('misspelled names get a suggestion, others none', (t) => {
+t.test('a misspelled name gets a suggestion, and an unrelated name does not', (t) => {
   const names = Object.keys(brokerConfigs)
   for (const [slip, meant] of [
     ['num.partitons', 'num.partitions'],

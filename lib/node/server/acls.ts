@@ -37,7 +37,9 @@ export function filterOf(request: RequestOf<typeof describeAcls>): AclFilter {
   return {
     resourceType: parseFilterCode(resourceTypeCodes, request.resourceTypeFilter, 'patternFilter'),
     patternType:
-      patternTypeFilter === matchPattern ? 'match' : parseFilterCode(patternTypeCodes, patternTypeFilter, 'patternFilter'),
+      patternTypeFilter === matchPattern
+        ? 'match'
+        : parseFilterCode(patternTypeCodes, patternTypeFilter, 'patternFilter'),
     resourceName: request.resourceNameFilter ?? undefined,
     principal: request.principalFilter ?? undefined,
     host: request.hostFilter ?? undefined,
@@ -46,7 +48,11 @@ export function filterOf(request: RequestOf<typeof describeAcls>): AclFilter {
   }
 }
 
-function parseFilterCode<K extends string>(codes: Readonly<Record<K, number>>, code: number, fieldName: string): K | undefined {
+function parseFilterCode<K extends string>(
+  codes: Readonly<Record<K, number>>,
+  code: number,
+  fieldName: string,
+): K | undefined {
   if (code === any) return undefined
   const name = nameOfCode(codes, code)
   if (name === undefined) throw new ApiError('INVALID_REQUEST', `Unknown ${fieldName}.`)

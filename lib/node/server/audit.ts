@@ -94,7 +94,10 @@ export class Audit {
       if (error === undefined || !errors.includes(error)) continue
       this.#groupActivity.refused(context, operation, resource)
       const what = `${operation} ${resource.type} ${resource.name}`.slice(0, maxTextLength)
-      const fields = this.#limited({ ...requesterFields(api, context), result: 'denied', what }, `${context.principal} ${what}`)
+      const fields = this.#limited(
+        { ...requesterFields(api, context), result: 'denied', what },
+        `${context.principal} ${what}`,
+      )
       if (fields !== undefined) this.#logger.warn(fields, 'denied')
     }
   }
@@ -103,7 +106,12 @@ export class Audit {
     if (errors.length > 0 && errors.every((error) => error.endsWith('_AUTHORIZATION_FAILED'))) return
     const failures = [...new Set(errors)].filter((error) => error !== 'NONE')
     const what = changes.join(', ').slice(0, maxTextLength)
-    const all = { ...requesterFields(api, context), result: 'allowed', what, ...(failures.length > 0 ? { errors: failures } : {}) }
+    const all = {
+      ...requesterFields(api, context),
+      result: 'allowed',
+      what,
+      ...(failures.length > 0 ? { errors: failures } : {}),
+    }
     // Manually assigned consumers commit constantly, so their lines are rate-limited.
     const fields = api.schema === offsetCommit ? this.#limited(all, `${context.principal} ${what}`) : all
     // Each change gets a distinct message, so that the node's limit on repeated log messages does not drop any.

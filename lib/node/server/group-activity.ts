@@ -51,7 +51,8 @@ export class GroupActivity {
     watch(syncGroup, (request, { errorCode }, context) => this.#recordResponse(request, errorCode, context)),
     watch(heartbeat, (request, { errorCode }, context) => this.#recordResponse(request, errorCode, context)),
     watch(offsetCommit, ({ groupId, memberId }, { topics }, context) => {
-      if (memberId !== '') this.#recordResponse({ groupId, memberId }, topics[0]?.partitions[0]?.errorCode ?? 0, context)
+      if (memberId !== '')
+        this.#recordResponse({ groupId, memberId }, topics[0]?.partitions[0]?.errorCode ?? 0, context)
     }),
     watch(leaveGroup, ({ groupId, memberId, members }, { errorCode }) => {
       if (errorCode !== 0) return
@@ -141,7 +142,8 @@ export class GroupActivity {
 
   #recordResponse(request: { groupId: string; memberId: string }, code: number, context: RequestContext): void {
     const error = errorName(code)
-    if (error === 'NONE' || error === 'REBALANCE_IN_PROGRESS') this.#recordSeen(request.groupId, request.memberId, context)
+    if (error === 'NONE' || error === 'REBALANCE_IN_PROGRESS')
+      this.#recordSeen(request.groupId, request.memberId, context)
     else if (error === 'UNKNOWN_MEMBER_ID' || error === 'FENCED_MEMBER_EPOCH')
       this.#end(request.groupId, request.memberId, 'expired', null)
   }

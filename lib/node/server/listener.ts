@@ -89,7 +89,10 @@ export class Listener {
 
   /** Must be called before the quotas admit connections. `sasl` is required if clients must authenticate. */
   serve(dispatcher: Dispatcher, sasl?: LoginOptions): void {
-    assert(this.#options.hasLogin !== true || sasl !== undefined, 'a SASL listener needs SASL options, or it would admit every client')
+    assert(
+      this.#options.hasLogin !== true || sasl !== undefined,
+      'a SASL listener needs SASL options, or it would admit every client',
+    )
     this.#sasl = sasl
     this.#connectionPorts = {
       ...this.#ports,

@@ -1,4 +1,4 @@
-/** The authorizer decides as Kafka's StandardAuthorizer, and quickly with many ACLs. */
+/** The authorizer makes the same decisions as Kafka's StandardAuthorizer, and stays fast with many ACLs. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import type { Resource } from '../../../lib/node/authorizer/acl-index.ts'
@@ -21,32 +21,32 @@ const allow: Acl = {
 }
 const orders: Resource = { type: 'topic', name: 'orders' }
 
-t.test('random rule sets: the decisions of Apache Kafka 4.3.1', (t) => {
-  // One bit for each request, from the lowest.
+t.test('decisions on random ACL sets match those recorded from Apache Kafka 4.3.1', (t) => {
+  // The file has one bit per request, starting with the least significant bit.
   const decisions = Buffer.from(readFileSync('test/node/authorizer/kafka-decisions.txt', 'utf8'), 'base64')
-  let at = 0
+  let index = 0
   let allowed = 0
   for (const { settings, acls, requests } of randomCases()) {
-    const known = mapOf(acls)
-    const authorizer = new StandardAuthorizer(settings, () => known)
+    const aclMap = mapOf(acls)
+    const authorizer = new StandardAuthorizer(settings, () => aclMap)
     for (const { requester, operation, resource } of requests) {
       const isAllowed =
         resource.name === ''
           ? authorizer.allowsAny(requester, operation, resource.type)
           : authorizer.allows(requester, operation, resource)
-      const expected = ((decisions[at >> 3] ?? 0) & (1 << (at & 7))) !== 0
+      const expected = ((decisions[index >> 3] ?? 0) & (1 << (index & 7))) !== 0
       if (isAllowed !== expected)
         t.equal(isAllowed, expected, JSON.stringify({ settings, acls, requester, operation, resource }))
       if (isAllowed) allowed++
-      at++
+      index++
     }
   }
-  t.equal(at, ruleSets * requestsEach)
-  t.ok(allowed > at / 10, `${allowed} of ${at} requests were allowed`)
+  t.equal(index, ruleSets * requestsEach)
+  t.ok(allowed > index / 10, `${allowed} of ${index} requests were allowed`)
   t.end()
 })
 
-t.test('ACLs apply from the next decision on', (t) => {
+t.test('an ACL change applies to the next decision', (t) => {
   let acls = mapOf([])
   const authorizer = new StandardAuthorizer({ superUsers: [], allowsWithoutAcls: false }, () => acls)
   const app = { principal: 'User:app', host: '10.0.0.1' }
@@ -59,7 +59,7 @@ t.test('ACLs apply from the next decision on', (t) => {
   t.end()
 })
 
-t.test('an address has one spelling', (t) => {
+t.test('every way of writing an IP address has the same canonical form', (t) => {
   const spellings = {
     '0:0:0:0:0:0:0:1': '::1',
     '2001:DB8::0:1': '2001:db8::1',

@@ -1,6 +1,6 @@
 /**
- * Random rule sets with requests, the same for each seed. kafka-decisions.txt has the decisions of Kafka's
- * StandardAuthorizer about them, so neither the generator nor the seed may change without it.
+ * Generates seeded random ACL sets and requests. kafka-decisions.txt holds the decisions of Kafka's StandardAuthorizer
+ * for them, so it must be recorded again if the generator or the seed changes.
  */
 import type { Requester, Resource } from '../../../lib/node/authorizer/acl-index.ts'
 import type { AuthorizerSettings } from '../../../lib/node/authorizer/authorizer.ts'
@@ -28,10 +28,10 @@ export const requestsEach = 8
 
 const types = ['topic', 'group', 'cluster', 'transactionalId'] as const
 const names = ['*', 'a', 'ab', 'abc', 'abd', 'b', 'b.c', 'Z', '_', '!', 'kafka-cluster'] as const
-/** In Kafka, ACLs for '*' overlook resources whose names only begin with it. That fault is not copied. */
+/** In Kafka, ACLs for '*' miss resources whose names start with '*'. Samsa does not reproduce that bug. */
 const patterns = [...names, '*a'] as const
 const users = ['User:alice', 'User:bob', 'Group:alice', 'User:a:b'] as const
-/** Some ACLs are for all users. Kafka itself fails on a user of that name. */
+/** ACLs may name the wildcard user, but requests may not, because Kafka fails on a user with that name. */
 const principals = [...users, 'User:*'] as const
 const addresses = ['10.0.0.1', '10.0.0.2'] as const
 const operations = [
@@ -47,7 +47,7 @@ const operations = [
   'idempotentWrite',
 ] as const
 
-/** The rule sets, one after another. */
+/** Yields the rule sets in order. */
 export function* randomCases(): Generator<Case> {
   const random = seeded(20)
   for (let i = 0; i < ruleSets; i++) {
@@ -55,7 +55,7 @@ export function* randomCases(): Generator<Case> {
       superUsers: random.below(10) === 0 ? ['User:bob'] : [],
       allowsWithoutAcls: random.below(4) === 0,
     }
-    // Few types in a set, so that its ACLs meet.
+    // Each set uses few resource types, so that its ACLs overlap.
     const type = random.pick(types)
     const typeOf = (): (typeof types)[number] => (random.below(5) === 0 ? random.pick(types) : type)
     const acls = Array.from({ length: random.below(12) }, (): Acl => ({

@@ -164,7 +164,7 @@ export class ScriptShard {
     }
   }
 
-  /** The member id of a client; other names are ids themselves. */
+  /** Returns the member id of a client. Any other name is used as the id itself. */
   #id(name: string): string {
     return this.#ids.get(name) ?? (/^[a-z]$/.test(name) ? '' : name)
   }
@@ -311,7 +311,7 @@ function joinOf(
   }
 }
 
-/** name:text,name:text */
+/** Parses a list in the format `name:text,name:text`. */
 function pairs(text: string | undefined): [string, string][] {
   return (text ?? '')
     .split(',')

@@ -6,7 +6,7 @@ import { ScriptShard } from './classic-script.ts'
 
 testScripts('scripts of the classic protocol', 'test/node/coordinator/scripts', () => new ScriptShard())
 
-t.test('the longest client id still leaves room in a member id', (t) => {
+t.test('a client id of maximum length still yields a valid member id', (t) => {
   const caller = { clientHost: '/127.0.0.1', randomId: 'A'.repeat(22) }
   t.equal(newMemberId({ ...caller, clientId: 'shop' }, null), `shop-${caller.randomId}`)
   t.equal(newMemberId({ ...caller, clientId: 'shop' }, 'till-1'), `till-1-${caller.randomId}`)

@@ -13,7 +13,7 @@ import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 
 const seed = chooseSeed()
 
-/** Partition counts, and members with their topics and targets. */
+/** Builds an assignor input from partition counts and members. */
 function input(counts: Readonly<Record<string, number>>, members: readonly AssignorMember[]): AssignorInput {
   return { members, partitionCount: (topicId) => counts[topicId] ?? 0 }
 }
@@ -96,7 +96,7 @@ t.test('with different subscriptions, uniform passes partitions along chains of 
   t.end()
 })
 
-/** Each partition of a subscribed topic has exactly one owner, which subscribes to it. */
+/** Checks that each partition of a subscribed topic has exactly one owner, and that the owner subscribes to it. */
 function check(
   group: AssignorInput,
   counts: Readonly<Record<string, number>>,
@@ -115,9 +115,9 @@ function check(
       }
     }
   }
-  const wanted = new Set(group.members.flatMap((m) => [...m.topics]))
+  const subscribed = new Set(group.members.flatMap((m) => [...m.topics]))
   let total = 0
-  for (const topicId of wanted) total += counts[topicId] ?? 0
+  for (const topicId of subscribed) total += counts[topicId] ?? 0
   if (owners.size !== total) throw new Error(`${owners.size} of ${total} partitions are assigned`)
 }
 
@@ -142,11 +142,11 @@ type Check = (group: AssignorInput, counts: Readonly<Record<string, number>>, be
 
 /** Members join, leave and change subscriptions, topics grow; partitions are assigned after each change. */
 function history(random: Seeded, assign: Assignor, isHomogeneous: boolean, checkResult: Check): void {
-  const names = Array.from({ length: 1 + random.below(6) }, (_, at) => `t${at}`)
+  const names = Array.from({ length: 1 + random.below(6) }, (_, index) => `t${index}`)
   const counts: Record<string, number> = Object.fromEntries(names.map((name) => [name, random.below(12)]))
   const choose = (): readonly string[] => (isHomogeneous ? names : names.filter(() => random.below(3) > 0))
-  let members = Array.from({ length: 1 + random.below(6) }, (_, at) =>
-    member(`m${at}`, choose(), noPartitions, random.below(4) === 0 ? `i${at}` : null),
+  let members = Array.from({ length: 1 + random.below(6) }, (_, index) =>
+    member(`m${index}`, choose(), noPartitions, random.below(4) === 0 ? `i${index}` : null),
   )
   let before: ReadonlyMap<string, PartitionSet> = new Map()
   for (let step = 0; step < 12; step++) {
@@ -188,7 +188,8 @@ t.test('assignments in random histories are valid and balanced', (t) => {
       const total = [...result.values()].reduce((sum, parts) => sum + sizeOf(parts), 0)
       const sizes = group.members.map((m) => sizeOf(before.get(m.memberId) ?? noPartitions)).sort((a, b) => b - a)
       const possible = sizes.reduce(
-        (sum, size, at) => sum + Math.min(size, Math.floor(total / sizes.length) + (at < total % sizes.length ? 1 : 0)),
+        (sum, size, index) =>
+          sum + Math.min(size, Math.floor(total / sizes.length) + (index < total % sizes.length ? 1 : 0)),
         0,
       )
       had += sizes.reduce((sum, size) => sum + size, 0)
@@ -211,7 +212,7 @@ function grow(counts: Record<string, number>, name: string, by: number): void {
   counts[name] = (counts[name] ?? 0) + by
 }
 
-/** No chain of members leads from one member to another with at least two partitions less. */
+/** Checks that no chain leads from a member to another member with at least two fewer partitions. */
 function checkBalance(group: AssignorInput, result: ReadonlyMap<string, PartitionSet>): void {
   const sizeNow = (id: string): number => sizeOf(result.get(id) ?? noPartitions)
   for (const { memberId } of group.members) {
@@ -230,7 +231,7 @@ function checkBalance(group: AssignorInput, result: ReadonlyMap<string, Partitio
 }
 
 t.test('large groups are assigned in less than a second', (t) => {
-  const names = Array.from({ length: 200 }, (_, at) => `t${at}`)
+  const names = Array.from({ length: 200 }, (_, index) => `t${index}`)
   const counts = Object.fromEntries(names.map((name) => [name, 50]))
   const time = (label: string, members: readonly AssignorMember[], assign: Assignor): number => {
     const cpuTime = startCpuTime()
@@ -241,8 +242,8 @@ t.test('large groups are assigned in less than a second', (t) => {
     return took
   }
   const all = new Set(names)
-  const same = Array.from({ length: 500 }, (_, at): AssignorMember => ({
-    memberId: `m${at}`,
+  const same = Array.from({ length: 500 }, (_, index): AssignorMember => ({
+    memberId: `m${index}`,
     instanceId: null,
     topics: all,
     target: noPartitions,
@@ -254,12 +255,12 @@ t.test('large groups are assigned in less than a second', (t) => {
       names.filter((_, index) => index === at % 200 || random.below(10) === 0),
     ),
   )
-  for (const assign of [assignUniformly, assignByRange]) assign(input(counts, same)) // warm
+  for (const assign of [assignUniformly, assignByRange]) assign(input(counts, same)) // warm up the JIT
   const took = [
     time('uniform, 10,000 partitions, 500 members', same, assignUniformly),
     time('range, 10,000 partitions, 500 members', same, assignByRange),
     time('uniform, 10,000 partitions, 500 members with different subscriptions', odd, assignUniformly),
   ]
-  t.ok(Math.max(...took) < 1000, 'on a slow machine too')
+  t.ok(Math.max(...took) < 1000, 'the limit holds even on a slow machine')
   t.end()
 })

@@ -1,6 +1,4 @@
-/**
- * ConsumerGroupHeartbeat and ConsumerGroupDescribe. Responses are those of Kafka 4.3.1 to the same requests.
- */
+/** ConsumerGroupHeartbeat and ConsumerGroupDescribe. The expected responses were recorded from Kafka 4.3.1. */
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatError, heartbeatResponse, leaveResponse, parts } from './consumer-members.ts'
@@ -80,7 +78,7 @@ coordinator (2). The member must abandon all its partitions and rejoin.',
   t.end()
 })
 
-t.test('invalid heartbeats', (t) => {
+t.test('invalid heartbeats are rejected without writing any record', (t) => {
   const c = new Coordinator({ a: 1 })
   const join = (beat: object, memberId = '') => c.join(memberId, ['a'], { bringsMemberId: false, ...beat })
   const invalid = (message: string) => heartbeatError('INVALID_REQUEST', message)
@@ -109,9 +107,13 @@ t.test('invalid heartbeats', (t) => {
   t.strictSame(join({ instanceId: '' }), invalid("InstanceId can't be empty."))
   t.strictSame(join({ rackId: '' }), invalid("RackId can't be empty."))
   assertMatch(t, join({}, 'x'.repeat(10_001)), { error: 'INVALID_REQUEST' }, 'too long to be stored')
-  assertMatch(t, join({ subscribedTopicNames: Array.from({ length: 2000 }, (_, at) => `${'n'.repeat(200)}${at}`) }), {
-    error: 'INVALID_REQUEST',
-  })
+  assertMatch(
+    t,
+    join({ subscribedTopicNames: Array.from({ length: 2000 }, (_, index) => `${'n'.repeat(200)}${index}`) }),
+    {
+      error: 'INVALID_REQUEST',
+    },
+  )
   t.strictSame(c.beat('own-x', 4), heartbeatError('GROUP_ID_NOT_FOUND', 'Consumer group g not found.'))
   t.strictSame(c.beat('own-x', -1), heartbeatError('GROUP_ID_NOT_FOUND', 'Group g not found.'))
   assertMatch(t, join({ subscribedTopicNames: null, subscribedTopicRegex: 'a[' }, 'own-x'), {
@@ -141,7 +143,7 @@ t.test('a second member gets a partition once the first has revoked it', (t) => 
       ['own-2', 3, [], parts({ a: [1] })],
     ],
   )
-  t.strictSame(c.beat('own-2', 3), heartbeatResponse('own-2', 3), 'not yet')
+  t.strictSame(c.beat('own-2', 3), heartbeatResponse('own-2', 3), 'the partition has not been revoked yet')
   t.strictSame(
     c.beat('own-1', 2),
     heartbeatResponse('own-1', 2),
@@ -190,13 +192,13 @@ t.test('a static member keeps its partitions while it is away', (t) => {
   c.beat('own-3', -2, i1)
   c.reload(true)
   c.pass(44_999)
-  t.equal(c.describe().members.length, 1, 'the session is not over')
+  t.equal(c.describe().members.length, 1, 'the session has not expired yet')
   c.pass(1)
   t.equal(c.describe().members.length, 0, 'the session has expired')
   t.end()
 })
 
-t.test('an administrator removes members by LeaveGroup', (t) => {
+t.test('an administrator can remove members with LeaveGroup', (t) => {
   const c = new Coordinator({ a: 2 })
   c.join('own-1', ['a'])
   c.join('own-2', ['a'], { instanceId: 'i2' })

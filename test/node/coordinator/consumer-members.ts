@@ -33,7 +33,7 @@ const plainSettings: GroupSettings = {
   consumerMaxSize: 100,
 }
 
-/** Fields of a heartbeat; the others are null or unchanged. */
+/** The fields to set in a heartbeat. All other fields are null or unchanged. */
 export type Beat = Partial<Omit<ConsumerGroupHeartbeatRequest, 'kind'>>
 
 /** One shard, its log, and the topics of its cluster. */
@@ -126,7 +126,7 @@ export class Coordinator {
     return token
   }
 
-  /** Sends a request that is answered at once. */
+  /** Sends a request and returns its immediate response. */
   request<K extends RequestKind>(request: GroupRequest<K> & { readonly kind: K }, clientId?: string): GroupResponse<K> {
     const token = this.send(request, clientId)
     const answer = this.answers.get(token)

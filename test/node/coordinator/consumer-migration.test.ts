@@ -63,7 +63,7 @@ t.test('upgrade: a consumer joins a classic group, and the classic member revoke
   t.end()
 })
 
-t.test('upgrade: offsets stay, and pending requests end', (t) => {
+t.test('an upgrade keeps the offsets and completes pending requests', (t) => {
   const { c, id } = classicGroup()
   const commit = (memberId: string, epoch: number) =>
     c.request({
@@ -95,7 +95,7 @@ t.test('upgrade: offsets stay, and pending requests end', (t) => {
   t.end()
 })
 
-t.test("upgrade: depends on the policy, the members' protocol and the group's size, unless the group is empty", (t) => {
+t.test("upgrading a non-empty group depends on the policy, the members' protocol and the group's size", (t) => {
   for (const policy of ['disabled', 'downgrade'] as const) {
     const { c } = classicGroup({ consumerMigrationPolicy: policy })
     assertMatch(t, c.join('new', ['a']), {
@@ -176,7 +176,7 @@ t.test('after a coordinator failure during a migration, the offsets remain as a 
   t.end()
 })
 
-t.test('classic members of a consumer group hear of new partitions without a leader', (t) => {
+t.test('classic members of a consumer group learn of new partitions without a group leader', (t) => {
   const { c, id } = classicGroup({ consumerMigrationPolicy: 'upgrade' })
   c.join('new', ['a'])
   c.classicSync(id, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))?.generationId ?? -1)
@@ -193,26 +193,29 @@ t.test('classic members of a consumer group hear of new partitions without a lea
   t.end()
 })
 
-t.test('downgrade: without consumers the group is classic again, and one of its members leads', (t) => {
-  const { c, id } = classicGroup()
-  c.join('new', ['a'])
-  c.classicSync(id, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))?.generationId ?? -1)
-  c.beat('new', 2)
-  t.equal(kinds(c), 'g consumer Stable')
-  assertMatch(t, c.beat('new', -1), { error: 'NONE', memberEpoch: -1 })
-  t.equal(kinds(c), 'g classic PreparingRebalance')
-  t.notOk(c.log.slice(-1)[0]?.kind !== 'groupMetadata')
-  c.reload(true)
-  t.equal(kinds(c), 'g classic PreparingRebalance', 'a new coordinator also starts with a rebalance')
-  t.equal(c.classicBeat(id, 2), 'REBALANCE_IN_PROGRESS')
-  const token = c.classicJoin(id, ['a'], { owned: topic([0, 1]) })
-  c.pass(0)
-  assertMatch(t, c.joined(token), { error: 'NONE', generationId: 3, leader: id, members: [{ memberId: id }] })
-  t.strictSame(c.synced(c.classicSync(id, 3, { [id]: topic([0, 1, 2, 3]) })), topic([0, 1, 2, 3]))
-  t.end()
-})
+t.test(
+  'a group is downgraded when its last consumer-protocol member leaves, and a classic member becomes leader',
+  (t) => {
+    const { c, id } = classicGroup()
+    c.join('new', ['a'])
+    c.classicSync(id, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))?.generationId ?? -1)
+    c.beat('new', 2)
+    t.equal(kinds(c), 'g consumer Stable')
+    assertMatch(t, c.beat('new', -1), { error: 'NONE', memberEpoch: -1 })
+    t.equal(kinds(c), 'g classic PreparingRebalance')
+    t.notOk(c.log.slice(-1)[0]?.kind !== 'groupMetadata')
+    c.reload(true)
+    t.equal(kinds(c), 'g classic PreparingRebalance', 'a new coordinator also starts with a rebalance')
+    t.equal(c.classicBeat(id, 2), 'REBALANCE_IN_PROGRESS')
+    const token = c.classicJoin(id, ['a'], { owned: topic([0, 1]) })
+    c.pass(0)
+    assertMatch(t, c.joined(token), { error: 'NONE', generationId: 3, leader: id, members: [{ memberId: id }] })
+    t.strictSame(c.synced(c.classicSync(id, 3, { [id]: topic([0, 1, 2, 3]) })), topic([0, 1, 2, 3]))
+    t.end()
+  },
+)
 
-t.test('downgrade: also after a session timeout, but not if the policy forbids it', (t) => {
+t.test('a session timeout also triggers a downgrade, unless the policy forbids it', (t) => {
   const { c, id } = classicGroup()
   c.join('new', ['a'])
   const revoked = c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))
@@ -278,7 +281,7 @@ t.test('a classic member is removed if it does not sync, rejoin or send heartbea
   t.end()
 })
 
-t.test('errors for classic members of a consumer group', (t) => {
+t.test('invalid requests from classic members of a consumer group get the classic error codes', (t) => {
   const { c, id } = classicGroup()
   c.join('new', ['a'])
   const refused = (more: Parameters<Coordinator['classicJoin']>[2], memberId = '') =>
@@ -308,7 +311,7 @@ t.test('errors for classic members of a consumer group', (t) => {
   t.end()
 })
 
-t.test('static members change protocols by instance id, and administrators remove them by it', (t) => {
+t.test('a static member can switch protocols, and an administrator can remove it by instance id', (t) => {
   const { c, id } = classicGroup({}, 'i1')
   assertMatch(
     t,

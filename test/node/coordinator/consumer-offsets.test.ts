@@ -31,9 +31,13 @@ t.test('a commit with a previous epoch is accepted only for partitions that the 
   t.strictSame(commit(1, [0]), ['STALE_MEMBER_EPOCH'])
   t.strictSame(commit(2, [0, 1]), ['STALE_MEMBER_EPOCH', 'STALE_MEMBER_EPOCH'], 'one stale partition rejects all')
   assertMatch(t, c.beat('y', 3), { assignment: parts({ a: [1] }) })
-  t.strictSame(commit(2, [1], 'y'), ['STALE_MEMBER_EPOCH'], 'it was not the owner then')
+  t.strictSame(commit(2, [1], 'y'), ['STALE_MEMBER_EPOCH'], 'the member did not own the partition in that epoch')
   c.reload()
-  t.strictSame([...commit(2, [0]), ...commit(2, [1])], ['NONE', 'STALE_MEMBER_EPOCH'], 'also after a failover')
+  t.strictSame(
+    [...commit(2, [0]), ...commit(2, [1])],
+    ['NONE', 'STALE_MEMBER_EPOCH'],
+    'the same rule applies after a failover',
+  )
   t.end()
 })
 

@@ -11,7 +11,9 @@ const seed = chooseSeed()
 const random = seeded(seed)
 
 const sessionMs = 45_000
-/** The coordinator's limit for revocations. Consumers give up earlier, even if they hear of it a session too late. */
+/**
+ * The coordinator's revocation timeout. Consumers give up earlier, even if they learn of the revocation a session late.
+ */
 const revocationMs = 60_000
 const consumerRevocationMs = 10_000
 const topicNames = ['a', 'b', 'c']
@@ -38,7 +40,7 @@ class Consumer {
     this.topics = topics
   }
 
-  /** Without responses for a session, or after a revocation that takes too long, the consumer must stop. */
+  /** Stops the consumer if it got no response for a whole session, or if a revocation has taken too long. */
   expire(nowMs: number): void {
     if (this.isRevoking) this.revokingSinceMs ??= nowMs
     else this.revokingSinceMs = undefined
@@ -67,8 +69,9 @@ class Consumer {
       return
     }
     for (const partition of surplus) this.owned.delete(partition)
-    // The protocol cannot say "not yet". A consumer that has lost a response and reports no partitions could add those
-    // of its old assignment, beside another owner. This can happen with Kafka too; its commits are rejected then.
+    // The protocol has no way to defer an assignment. A consumer that lost a response and reports no partitions could
+    // take over its old assignment while another member owns it. This can also happen with Kafka, and the consumer's
+    // commits are then rejected.
     if (this.lostResponse) return
     for (const partition of this.assigned) this.owned.add(partition)
   }
@@ -90,7 +93,7 @@ class World {
   readonly coordinator: Coordinator
   readonly consumers: Consumer[] = []
   readonly random: Seeded
-  /** Subscriptions no longer change. */
+  /** True once subscriptions no longer change. */
   isCalm = false
   #named = 0
 
@@ -141,9 +144,9 @@ class World {
       default:
         if (consumer) this.beat(consumer, this.random.below(8) === 0)
     }
-    for (const each of consumers) {
-      each.expire(coordinator.nowMs)
-      if (this.random.below(3) === 0) each.work(this.random.below(2) === 0)
+    for (const consumer of consumers) {
+      consumer.expire(coordinator.nowMs)
+      if (this.random.below(3) === 0) consumer.work(this.random.below(2) === 0)
     }
     this.check()
   }
@@ -189,7 +192,7 @@ class World {
     if (isAway) this.consumers.push(new Consumer(`m${++this.#named}`, consumer.instanceId, consumer.topics))
   }
 
-  /** A new coordinator has the same state, loaded from the whole or the compacted log. */
+  /** Checks that a new coordinator loads the same state from the full or the compacted log. */
   changeCoordinator(): void {
     const before = this.coordinator.describe()
     this.coordinator.reload(this.random.below(2) === 0)
@@ -216,7 +219,7 @@ class World {
     }
   }
 
-  /** Without further changes the group becomes stable, and each partition has an owner. */
+  /** Checks that, without further changes, the group becomes stable and each partition has an owner. */
   settle(): void {
     this.isCalm = true
     for (let round = 0; round < 12; round++) {
@@ -229,9 +232,9 @@ class World {
       }
     }
     const { groupState: state, members } = this.coordinator.describe()
-    const wanted = new Set(members.flatMap((member) => member.subscribedTopicNames))
+    const subscribed = new Set(members.flatMap((member) => member.subscribedTopicNames))
     let total = 0
-    for (const name of wanted) total += this.coordinator.topics.get(name) ?? 0
+    for (const name of subscribed) total += this.coordinator.topics.get(name) ?? 0
     const owned = this.consumers.reduce((sum, consumer) => sum + consumer.owned.size, 0)
     if (this.consumers.length > 0 && (state !== 'Stable' || owned !== total))
       throw new Error(`${state}: ${owned} of ${total} partitions are owned`)

@@ -9,7 +9,7 @@ t.test('regular expressions are resolved when they are new and when topics chang
   const c = new Coordinator({ 'orders-1': 1, 'orders-22': 1, other: 1 }, { consumerAssignmentIntervalMs: 0 })
   const regex = { subscribedTopicNames: null, subscribedTopicRegex: 'orders-\\d+' }
   t.strictSame(c.join('x', [], regex), heartbeatResponse('x', 2, { 'orders-1': [0], 'orders-22': [0] }))
-  t.strictSame(c.join('n', ['other']), heartbeatResponse('n', 3, { other: [0] }), 'beside names')
+  t.strictSame(c.join('n', ['other']), heartbeatResponse('n', 3, { other: [0] }), 'other members can subscribe by name')
   c.pass(1000)
   c.setTopic('orders-3', 2)
   c.setTopic('my-orders-3', 2)
@@ -46,14 +46,14 @@ t.test('slow regular expressions are resolved over several operations', (t) => {
     const matched = all(pattern, part)
     return 'topics' in matched && part.length === 3 ? { ...matched, next: from + 3 } : matched
   }
-  const names = Array.from({ length: 10 }, (_, at) => `a${at}`)
+  const names = Array.from({ length: 10 }, (_, index) => `a${index}`)
   const c = new Coordinator(
     Object.fromEntries(names.map((name) => [name, 1])),
     { consumerAssignmentIntervalMs: 0 },
     few,
   )
   const join = { rebalanceTimeoutMs: 5000, topicPartitions: [], subscribedTopicRegex: 'a.*' }
-  t.strictSame(c.beat('x', 0, join), heartbeatResponse('x', 2, {}), 'nothing yet')
+  t.strictSame(c.beat('x', 0, join), heartbeatResponse('x', 2, {}), 'no topic has matched yet')
   c.pass(0)
   t.equal(calls, 5, 'one call for validation, and four for matches')
   assertMatch(t, c.describe(), { groupEpoch: 3 })

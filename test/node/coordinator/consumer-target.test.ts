@@ -4,7 +4,7 @@ import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatError, heartbeatResponse, parts } from './consumer-members.ts'
 import { ShardWorld } from './shard-world.ts'
 
-t.test('target assignments are computed once an interval; meanwhile the group is Assigning', (t) => {
+t.test('target assignments are computed at most once per interval, and the group is Assigning in between', (t) => {
   const c = new Coordinator({ a: 4 })
   c.join('x', ['a'])
   t.strictSame(c.join('y', ['a']), heartbeatResponse('y', 2, {}), 'the new epoch has no target assignment yet')
@@ -22,7 +22,7 @@ t.test('target assignments are computed once an interval; meanwhile the group is
   t.end()
 })
 
-t.test('dropped topics are revoked at once, before there is a new target assignment', (t) => {
+t.test('unsubscribed topics are revoked immediately, before there is a new target assignment', (t) => {
   const c = new Coordinator({ a: 1, b: 1, c: 1 })
   c.join('x', ['a', 'b', 'c'])
   const all = parts({ a: [0], b: [0], c: [0] })
@@ -33,7 +33,7 @@ t.test('dropped topics are revoked at once, before there is a new target assignm
   t.strictSame(
     c.beat('x', 2, { subscribedTopicNames: ['a'], topicPartitions: all }),
     heartbeatResponse('x', 2, { a: [0] }),
-    'another one, while the first is being revoked',
+    'a second topic is revoked while the first revocation is pending',
   )
   t.strictSame(c.beat('x', 2, { topicPartitions: parts({ a: [0] }) }), heartbeatResponse('x', 2))
   c.pass(1000)
@@ -78,7 +78,7 @@ t.test('changed topics bump the group epoch; a full group rejects new members', 
   t.end()
 })
 
-t.test('a recreated topic is a new topic', (t) => {
+t.test('a recreated topic is treated as a new topic', (t) => {
   const world = new ShardWorld({ consumerAssignmentIntervalMs: 0 })
   const beat = (memberEpoch: number, more = {}) =>
     world.request('consumerGroupHeartbeat', {
@@ -106,7 +106,7 @@ t.test('a recreated topic is a new topic', (t) => {
   t.end()
 })
 
-t.test('the assignor that most members prefer is used, else the first one configured', (t) => {
+t.test('the assignor that most members prefer is used, or else the first configured one', (t) => {
   const c = new Coordinator({ a: 2 }, { consumerAssignmentIntervalMs: 0, consumerAssignors: ['range', 'uniform'] })
   c.join('x', ['a'])
   t.equal(c.describe().assignorName, 'range')

@@ -31,7 +31,7 @@ t.test('no partition has two owners, no commit is lost, groups become stable, an
   for (const [flavour, { stayed, couldStay }] of stickiness)
     t.comment(`${flavour}: ${stayed} of ${couldStay} partitions stayed, of those that could`)
   t.equal(sums.steps, histories * 4 * 120)
-  // A single history has only one or two flavours, and perhaps no lost records.
+  // A single history covers only one or two flavours, and may have no lost records.
   const needed =
     histories === 1
       ? [sums.steps, sums.records]

@@ -5,13 +5,13 @@ import type { Place } from './history-member.ts'
 /** Eager members revoke everything before they rejoin; cooperative ones (KIP-429) only what moves to others. */
 export type Assignor = 'eager' | 'cooperative'
 
-/** The partitions of each member; none for members with invalid metadata. */
+/** Returns the partitions of each member. Members with invalid metadata get none. */
 export function assign(
   assignor: Assignor,
   members: ReadonlyMap<string, Subscription | undefined>,
   partitionsOf: (topic: string) => number,
 ): ReadonlyMap<string, readonly Place[]> {
-  const topics = new Set([...members.values()].flatMap((each) => each?.topics ?? []))
+  const topics = new Set([...members.values()].flatMap((subscription) => subscription?.topics ?? []))
   const places = [...topics]
     .sort()
     .flatMap((topic) =>
@@ -29,7 +29,7 @@ export function assign(
     if (owner === undefined || !isFor(owner, topic)) least(plan, (memberId) => isFor(memberId, topic))?.push(place)
   }
   // With different subscriptions this simple loop might not end.
-  if (new Set(Array.from(members.values(), (each) => each?.topics.join())).size === 1) balance(plan)
+  if (new Set(Array.from(members.values(), (subscription) => subscription?.topics.join())).size === 1) balance(plan)
   if (assignor === 'eager') return plan
   return new Map(
     Array.from(plan, ([memberId, own]) => [
@@ -39,7 +39,7 @@ export function assign(
   )
 }
 
-/** Owners as the members report them; if several claim a partition, the one with the newest generation. */
+/** Returns the owners that the members report. If several claim a partition, the newest generation wins. */
 function ownersOf(members: ReadonlyMap<string, Subscription | undefined>): ReadonlyMap<Place, string> {
   const owners = new Map<Place, string>()
   const generations = new Map<Place, number>()
@@ -58,9 +58,10 @@ function ownersOf(members: ReadonlyMap<string, Subscription | undefined>): Reado
 }
 
 function least(plan: ReadonlyMap<string, Place[]>, isPossible: (memberId: string) => boolean): Place[] | undefined {
-  let found: Place[] | undefined
-  for (const [memberId, own] of plan) if (isPossible(memberId) && own.length < (found?.length ?? Infinity)) found = own
-  return found
+  let candidate: Place[] | undefined
+  for (const [memberId, own] of plan)
+    if (isPossible(memberId) && own.length < (candidate?.length ?? Infinity)) candidate = own
+  return candidate
 }
 
 function balance(plan: ReadonlyMap<string, Place[]>): void {

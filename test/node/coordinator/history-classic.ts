@@ -82,7 +82,7 @@ export class HistoryClassic extends HistoryMember {
     if (this.#assignor === 'eager') this.hold([])
   }
 
-  /** It is no longer a member. */
+  /** Resets the state after the member was removed from the group. */
   #forget(): void {
     this.memberId = ''
     this.#generation = -1

@@ -11,20 +11,20 @@ import type { Fields, ShardWorld } from './shard-world.ts'
 /** A partition as `topic/3`. */
 export type Place = string
 
-/** The topic and partition of a place. */
+/** Splits a `topic/3` string into its topic and partition. */
 export function placeOf(place: Place): { readonly topic: string; readonly partition: number } {
-  const at = place.lastIndexOf('/')
-  return { topic: place.slice(0, at), partition: Number(place.slice(at + 1)) }
+  const separator = place.lastIndexOf('/')
+  return { topic: place.slice(0, separator), partition: Number(place.slice(separator + 1)) }
 }
 
-/** Fixed when the member is created. */
+/** Options that are fixed when the member is created. */
 export interface MemberOptions {
   readonly world: ShardWorld
   readonly random: Seeded
   readonly groupId: string
   readonly name: string
   readonly instanceId: string | null
-  /** A commit was acknowledged. */
+  /** Called when a commit is acknowledged. */
   readonly onCommitted: (groupId: string, place: Place, offset: number) => void
 }
 
@@ -54,7 +54,7 @@ export abstract class HistoryMember {
 
   /** Joins, reconciles, or sends a heartbeat. */
   protected abstract beat(): void
-  /** Whether `beat` comes before anything else. */
+  /** Whether the member must call `beat` before any other action. */
   protected abstract readonly mustBeat: boolean
   /** Whether it is a member with a current assignment. */
   protected abstract readonly isSettled: boolean
@@ -63,7 +63,7 @@ export abstract class HistoryMember {
   /** Leaves the group; the caller drops the member. */
   abstract leave(): void
 
-  /** Whether it is settled, without a pending request. */
+  /** Whether the member is settled and has no pending request. */
   get isQuiet(): boolean {
     return this.#exchange === undefined && this.isSettled && ![...this.held.values()].includes(undefined)
   }
@@ -87,7 +87,7 @@ export abstract class HistoryMember {
     if (this.held.size > 0) this.#commit()
   }
 
-  /** Another process has its instance id. */
+  /** Stops the member, because another process has taken over its instance id. */
   protected end(): void {
     this.isOver = true
     this.hold([])
@@ -95,9 +95,9 @@ export abstract class HistoryMember {
 
   /** Sets the owned partitions. */
   protected hold(places: Iterable<Place>): void {
-    const wanted = new Set(places)
-    for (const place of [...this.held.keys()]) if (!wanted.has(place)) this.held.delete(place)
-    for (const place of wanted) if (!this.held.has(place)) this.held.set(place, undefined)
+    const assigned = new Set(places)
+    for (const place of [...this.held.keys()]) if (!assigned.has(place)) this.held.delete(place)
+    for (const place of assigned) if (!this.held.has(place)) this.held.set(place, undefined)
   }
 
   protected send<K extends RequestKind>(

@@ -13,7 +13,7 @@ import { HistoryConsumer } from './history-consumer.ts'
 import type { HistoryMember, MemberOptions, Place } from './history-member.ts'
 import { compacted, ShardWorld } from './shard-world.ts'
 
-/** The members of a group. */
+/** The kind of members that a group has. */
 export type Flavour = 'eager' | 'cooperative' | 'uniform' | 'range' | 'mixed'
 
 /** All flavours. */
@@ -51,7 +51,7 @@ export interface Stickiness {
 const maxMembers = 5
 const allTopics = ['t0', 't1', 'x0', 'x1']
 
-/** One history. */
+/** One random history. */
 export class History {
   readonly world = new ShardWorld({
     initialRebalanceDelayMs: 1000,
@@ -90,7 +90,7 @@ export class History {
     })
   }
 
-  /** One random event, and all checks. */
+  /** Runs one random event and all checks. */
   step(): void {
     const random = this.#random
     const group = random.pick(this.#groups)
@@ -175,7 +175,7 @@ export class History {
     if (old instanceof HistoryConsumer && this.#random.below(2) === 0) old.goAway()
     const next = this.#create(group, `m${this.#names++}`, old.options.instanceId)
     next.act()
-    if (next.protocol === 'classic' && old.protocol === 'classic' && old.memberId !== '') old.act() // the old process has not heard of it
+    if (next.protocol === 'classic' && old.protocol === 'classic' && old.memberId !== '') old.act() // the old process does not know that it was replaced
     group.members.push(next)
   }
 
@@ -184,8 +184,8 @@ export class History {
    * the old one if the rebalance in between was not completed.
    */
   #restart(group: GroupOfHistory): void {
-    group.members.forEach((member, at) => {
-      if (member.isOver) group.members[at] = this.#create(group, `m${this.#names++}`, member.options.instanceId)
+    group.members.forEach((member, index) => {
+      if (member.isOver) group.members[index] = this.#create(group, `m${this.#names++}`, member.options.instanceId)
     })
   }
 
@@ -222,7 +222,7 @@ export class History {
     world.reload(end)
   }
 
-  /** Without further events, groups must become stable, with an owner for each partition, and balanced. */
+  /** Checks that, without further events, all groups become stable and balanced, and each partition has an owner. */
   settle(): void {
     const { world } = this
     for (let round = 0; ; round++) {
@@ -241,7 +241,7 @@ export class History {
     this.checkReplay()
   }
 
-  /** undefined if the group is stable. */
+  /** Returns why the group is not stable, or undefined if it is. */
   #whyUnstable(group: GroupOfHistory): string | undefined {
     const { groupId, members } = group
     const { state, memberIds } = this.#described(groupId)
@@ -299,7 +299,7 @@ export class History {
   }
 
   #described(groupId: string, shard: Shard = this.world.shard): Described {
-    const listed = shard.list().find((each) => each.groupId === groupId)
+    const listed = shard.list().find((entry) => entry.groupId === groupId)
     if (!listed) return { type: 'classic', state: 'Dead', memberIds: [], all: undefined }
     const kind = listed.type === 'classic' ? 'describeGroup' : 'describeConsumerGroup'
     const all = this.world.peek(kind, { groupId }, shard)
@@ -324,14 +324,15 @@ export class History {
     )
   }
 
-  /** Invariants. */
+  /** Checks the invariants. */
   #check(): void {
     for (const { groupId, members, paused, acknowledged } of this.#groups) {
       const { memberIds, type } = this.#described(groupId)
       const owners = new Map<string, string>()
       for (const member of [...members, ...paused]) {
         if (!memberIds.includes(member.memberId)) continue
-        // A static member may miss a generation of a classic group and continue until it hears of it. Its commits fail.
+        // A static member may miss a generation of a classic group and continue until it learns of it. Its commits
+        // fail.
         const generation =
           type === 'classic' && member instanceof HistoryClassic ? `generation ${member.heldGeneration}: ` : ''
         for (const place of member.held.keys()) {
@@ -351,7 +352,10 @@ export class History {
     }
   }
 
-  /** The log restores the shard, compacted or not, except for rebalances in progress, which are not stored. */
+  /**
+   * Checks that the log, compacted or not, restores the shard. Rebalances in progress are not stored, so they are
+   * excluded.
+   */
   checkReplay(): void {
     const { world } = this
     this.counts.records = Math.max(this.counts.records, world.log.length)
@@ -368,7 +372,7 @@ export class History {
   }
 }
 
-/** The order of members is not stored. */
+/** Normalizes a description for comparison, because the order of members is not stored. */
 function plain(described: { readonly all: unknown }): unknown {
   const { members, ...rest } = (described.all ?? {}) as { readonly members?: readonly { readonly memberId: string }[] }
   return { ...rest, members: [...(members ?? [])].sort((a, b) => (a.memberId < b.memberId ? -1 : 1)) }

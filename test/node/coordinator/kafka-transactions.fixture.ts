@@ -1,5 +1,5 @@
 /**
- * Asks a running cluster the questions of transaction-table.ts, and prints its answers. It needs three new nodes, and
+ * Runs the cases of transaction-table.ts against a cluster, and prints the responses. It needs three new nodes, and
  * commands that kill and later start the third: its partitions make the markers of transactions wait.
  *
  *     node kafka-transactions.fixture.js PORT 'kill command' > test/node/coordinator/kafka-transactions.txt
@@ -70,8 +70,8 @@ async function leaders(name: string): Promise<readonly number[]> {
     includeClusterAuthorizedOperations: false,
     includeTopicAuthorizedOperations: false,
   })
-  const found = answer.topics[0]?.partitions ?? []
-  return found.toSorted((a, b) => a.partitionIndex - b.partitionIndex).map(({ leaderId }) => leaderId)
+  const result = answer.topics[0]?.partitions ?? []
+  return result.toSorted((a, b) => a.partitionIndex - b.partitionIndex).map(({ leaderId }) => leaderId)
 }
 
 class RemoteCoordinator implements Coordinator {
@@ -85,7 +85,7 @@ class RemoteCoordinator implements Coordinator {
     this.#leaders = stateLeaders
   }
 
-  /** Coordinators that have just been elected are asked again. */
+  /** Sends a request, and retries it while a newly elected coordinator is loading. */
   async #ask<A extends ApiSchema>(
     api: A,
     version: number,
@@ -140,12 +140,12 @@ class RemoteCoordinator implements Coordinator {
   }
 
   async #isIn(state: RegExp): Promise<boolean> {
-    let found = ''
+    let result = ''
     await this.#ask(describeTransactions, 0, { transactionalIds: [this.#id] }, ({ transactionStates: [one] }) => {
-      found = one?.transactionState ?? ''
+      result = one?.transactionState ?? ''
       return { error: errorName(one?.errorCode ?? 0) }
     })
-    return state.test(found)
+    return state.test(result)
   }
 
   async completed(): Promise<void> {
@@ -153,7 +153,7 @@ class RemoteCoordinator implements Coordinator {
   }
 }
 
-/** Stores producers that have used up their epochs; the next coordinator of their partitions loads them. */
+/** Stores producers whose epochs are exhausted, for the next coordinator of their partitions to load. */
 async function store(ids: readonly { readonly id: string; readonly producerId: number }[], partitions: number) {
   const timestamp = Date.now()
   for (const { id, producerId } of ids) {
@@ -199,8 +199,8 @@ await main.request(1, createTopics, 5, {
 })
 for (const name of [...Object.values(topics), stateTopic])
   await until(`leaders of ${name}`, async () => {
-    const found = await leaders(name)
-    return found.length > 0 && found.every((leader) => leader > 0)
+    const result = await leaders(name)
+    return result.length > 0 && result.every((leader) => leader > 0)
   })
 const before = await leaders(stateTopic)
 // The third node coordinates the producers that are stored, so that another node loads them when it is killed.
@@ -217,16 +217,16 @@ await store(
 )
 execSync(killThird, { stdio: 'ignore' })
 const after = await until('other leaders', async () => {
-  const found = await leaders(stateTopic)
-  return found.every((leader) => leader === 1 || leader === 2) && found
+  const result = await leaders(stateTopic)
+  return result.every((leader) => leader === 1 || leader === 2) && result
 })
 await until('no leader', async () => (await leaders(topics.stuck))[0] === -1)
 const answers = new Map<Cell, string>(cells.map((cell) => [cell, '']))
 let next = 0
 const work = async (): Promise<void> => {
   const nodes = new Nodes()
-  for (let each = questions[next++]; each !== undefined; each = questions[next++]) {
-    const { cell, id, first } = each
+  for (let question = questions[next++]; question !== undefined; question = questions[next++]) {
+    const { cell, id, first } = question
     const answer = cell.ask(new RemoteCoordinator(id, nodes, after), first)
     answers.set(cell, await answer.catch((error: unknown) => `failed: ${String(error)}`))
   }

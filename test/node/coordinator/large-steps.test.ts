@@ -1,4 +1,4 @@
-/** What a coordinator writes by itself fits into batches, however many groups or transactional ids it is about. */
+/** Background work of a coordinator fits into batches, however many groups or transactional ids it affects. */
 import { test } from 'tap'
 import type { RecordBytes } from '../../../lib/node/broker/coordinator/record-format.ts'
 import { encodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
@@ -38,9 +38,9 @@ for (const [what, transaction, afterMs] of [
     const shard = createTransactionShard()
     for (let number = 0; number < count; number++)
       shard.replay({ transactionalId: `an-application-of-some-name-instance-${number}`, value: transaction }, number)
-    const at = (ms: number) => ({ now: { wallMs: ms, monotonicMs: ms }, settings: plainTransactions })
-    shard.loaded(at(0))
-    const now = at(afterMs + plainTransactions.expirationCheckMs)
+    const contextAt = (ms: number) => ({ now: { wallMs: ms, monotonicMs: ms }, settings: plainTransactions })
+    shard.loaded(contextAt(0))
+    const now = contextAt(afterMs + plainTransactions.expirationCheckMs)
     const done = new Set<string>()
     while ((shard.nextDeadlineMs ?? Infinity) <= now.now.monotonicMs && done.size < count) {
       const { records } = shard.tick(now)

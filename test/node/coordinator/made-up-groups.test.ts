@@ -1,4 +1,4 @@
-/** Memory that requests to groups with random, unused names need: clients can send any number of them. */
+/** The memory used by requests to groups with random, unused ids, of which clients can send any number. */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
@@ -183,8 +183,8 @@ t.test('requests to unknown groups leave nothing behind once pending members tim
     t.strictSame(plain.shard.list(), [], 'pending members are removed after their session timeout, without a cleanup')
     const before = used()
     let answered = 0
-    for (let at = 0; at < names; at++) answered += round(`made-up-${at}`)
-    t.ok(answered >= 50_000 && answered % names === 0, `${answered} requests, all answered at once`)
+    for (let index = 0; index < names; index++) answered += round(`made-up-${index}`)
+    t.ok(answered >= 50_000 && answered % names === 0, `all ${answered} requests got an immediate response`)
     const perName = (used() - before) / names
     t.comment(`${perName.toFixed(0)} bytes for each of ${names} names`)
     t.ok(perName < 4000, 'pending members need little memory, other requests none')
@@ -193,7 +193,7 @@ t.test('requests to unknown groups leave nothing behind once pending members tim
     plain.pass(1)
   }
   cycle()
-  // The engine's own memory grows in some cycles, a leak in all of them.
+  // The JavaScript engine's own memory grows only in some cycles, whereas a leak would grow in all of them.
   const left = [1, 2, 3].map(() => {
     const before = used()
     cycle()
@@ -201,7 +201,7 @@ t.test('requests to unknown groups leave nothing behind once pending members tim
   })
   t.strictSame(plain.shard.list(), [])
   t.equal(plain.records, 0)
-  t.ok(Math.min(...left) < 100, `${left.map((bytes) => bytes.toFixed(0)).join(', ')} bytes are left of each`)
+  t.ok(Math.min(...left) < 100, `${left.map((bytes) => bytes.toFixed(0)).join(', ')} bytes per group id are retained`)
   t.end()
 })
 
@@ -241,6 +241,6 @@ t.test('a group is deleted with its last pending member, unless it is stored', (
   leave('members', memberId)
   giveOut('members')
   world.pass(30_000)
-  t.strictSame(listed(), ['offsets', 'members'], 'so does a stored group, until the next cleanup')
+  t.strictSame(listed(), ['offsets', 'members'], 'a stored group also stays, until the next cleanup')
   t.end()
 })

@@ -51,7 +51,7 @@ function all(world: ShardWorld, groupId: string): readonly string[] {
     requireStable: false,
   })
   return topics
-    .flatMap(({ topic, partitions }) => partitions.map((each) => `${topic}/${each.partition}=${each.offset}`))
+    .flatMap(({ topic, partitions }) => partitions.map((entry) => `${topic}/${entry.partition}=${entry.offset}`))
     .sort()
 }
 
@@ -148,13 +148,13 @@ t.test('a commit without a member creates a simple group', async (t) => {
   t.strictSame(
     commit(world, 'g', [offset('a', 0, 3)], { memberId: 'x' }),
     ['NONE'],
-    'without a generation the member id does not count',
+    'the member id is ignored if there is no generation',
   )
   t.strictSame(commit(world, 'g', [offset('a', 1, -1)]), ['NONE'], '-1 is allowed, as in Kafka')
-  t.strictSame(all(world, 'g'), ['a/0=3', 'a/1=-1', 'a/2=7'], 'offsets may go back')
+  t.strictSame(all(world, 'g'), ['a/0=3', 'a/1=-1', 'a/2=7'], 'an offset can move backwards')
 })
 
-t.test('a commit with a generation for an unknown group fails with the error of its version', async (t) => {
+t.test('a commit with a generation to an unknown group fails with an error that depends on the version', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const asMember = { memberId: 'x', generationIdOrMemberEpoch: 3 }
@@ -182,7 +182,7 @@ t.test('only partitions with too much metadata are rejected', async (t) => {
   t.strictSame(
     commit(world, 'g', [offset('a', 0, 2, { metadata: '\u20ac'.repeat(10_923) })], { retentionTimeMs: 1 }),
     ['OFFSET_METADATA_TOO_LARGE'],
-    'an expiry leaves less room',
+    'the metadata limit is lower for offsets with an expiry time',
   )
   t.strictSame(commit(world, 'g', [offset('a', 0, 2, { metadata: '\u20ac'.repeat(10_922) })], { retentionTimeMs: 1 }), [
     'NONE',
@@ -224,10 +224,14 @@ t.test('commits keep a member alive', async (t) => {
     t.strictSame(commit(world, 'g', [offset('a', 0, i)], member), ['NONE'])
   }
   world.pass(31_000)
-  t.strictSame(commit(world, 'g', [offset('a', 0, 99)], member), ['UNKNOWN_MEMBER_ID'], 'a silent member expires')
+  t.strictSame(
+    commit(world, 'g', [offset('a', 0, 99)], member),
+    ['UNKNOWN_MEMBER_ID'],
+    'an unresponsive member expires',
+  )
 })
 
-t.test('OffsetDelete', async (t) => {
+t.test('OffsetDelete deletes offsets only of topics that the group does not consume', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 2)
   world.topic('b', 1)
@@ -276,26 +280,29 @@ t.test('DeleteGroups deletes the offsets in small steps', async (t) => {
   t.strictSame(world.request('deleteGroup', { groupId: 'g' }), { error: 'GROUP_ID_NOT_FOUND' })
 })
 
-t.test('offsets of a simple group expire by their own age, and the group with the last one', async (t) => {
-  const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
-  world.topic('a', 2)
-  commit(world, 'g', [offset('a', 0, 1)])
-  world.pass(5 * day)
-  commit(world, 'g', [offset('a', 1, 1)])
-  world.pass(2 * day - minute)
-  t.strictSame(all(world, 'g'), ['a/0=1', 'a/1=1'])
-  world.pass(11 * minute)
-  t.strictSame(all(world, 'g'), ['a/1=1'])
-  world.reload()
-  world.pass(5 * day + minute)
-  t.strictSame(all(world, 'g'), [])
-  t.strictSame(world.shard.list(), [])
-  world.compactLog()
-  world.reload()
-  t.strictSame(world.shard.list(), [])
-})
+t.test(
+  'each offset of a simple group expires by its own age, and the group is deleted with the last one',
+  async (t) => {
+    const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
+    world.topic('a', 2)
+    commit(world, 'g', [offset('a', 0, 1)])
+    world.pass(5 * day)
+    commit(world, 'g', [offset('a', 1, 1)])
+    world.pass(2 * day - minute)
+    t.strictSame(all(world, 'g'), ['a/0=1', 'a/1=1'])
+    world.pass(11 * minute)
+    t.strictSame(all(world, 'g'), ['a/1=1'])
+    world.reload()
+    world.pass(5 * day + minute)
+    t.strictSame(all(world, 'g'), [])
+    t.strictSame(world.shard.list(), [])
+    world.compactLog()
+    world.reload()
+    t.strictSame(world.shard.list(), [])
+  },
+)
 
-t.test('old clients choose the retention', async (t) => {
+t.test('old clients can choose the retention time', async (t) => {
   const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
   world.topic('a', 3)
   commit(world, 'g', [offset('a', 0, 1)], { retentionTimeMs: day, apiVersion: 4 })
@@ -366,7 +373,7 @@ t.test("offsets do not expire while the members' subscriptions are unknown", asy
   t.strictSame(all(world, 'g'), [])
 })
 
-t.test('offsets are deleted with their topic, but not those of a new topic with its name', async (t) => {
+t.test('offsets are deleted with their topic, but offsets of a new topic with the same name are kept', async (t) => {
   const world = new ShardWorld()
   const first = world.topic('a', 1)
   world.topic('b', 1)
@@ -378,9 +385,9 @@ t.test('offsets are deleted with their topic, but not those of a new topic with 
   t.strictSame(all(world, 'h'), [])
   commit(world, 'h', [offset('a', 0, 3)])
   world.recreateTopic('a', 1)
-  t.strictSame(all(world, 'h'), [], 'the topic was recreated before the shard heard of it')
+  t.strictSame(all(world, 'h'), [], 'the topic was recreated before the shard learned of the deletion')
   commit(world, 'h', [offset('a', 0, 4, { topicId: first })])
-  t.strictSame(all(world, 'h'), [], 'offsets of the old topic do not count')
+  t.strictSame(all(world, 'h'), [], 'offsets of the old topic are ignored')
   commit(world, 'h', [offset('a', 0, 5)])
   t.strictSame(all(world, 'h'), ['a/0=5'])
   world.reload()
@@ -410,7 +417,7 @@ t.test('many offsets of a deleted topic are removed in small steps', async (t) =
   )
 })
 
-t.test('steps are small for long group ids too', async (t) => {
+t.test('deletion steps stay small even with long group ids', async (t) => {
   const topic = 't'.repeat(249)
   const longest = 30_000
   for (const way of ['expiry', 'deleted topic', 'deleted group']) {
@@ -443,7 +450,7 @@ t.test('steps are small for long group ids too', async (t) => {
   }
 })
 
-t.test('10,000 partitions cost less than 4 MB', async (t) => {
+t.test('the offsets of 10,000 partitions use less than 4 MB', async (t) => {
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as () => void
   const world = new ShardWorld()

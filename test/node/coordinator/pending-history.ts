@@ -1,7 +1,6 @@
 /**
- * A random history of commits inside and outside of transactions, with coordinators that die and lose the end of the
- * log that was not replicated. The log says what must hold: its records are folded by Kafka's rule, in which the offset
- * of each record decides.
+ * A random history of transactional and plain commits, with coordinators that crash and lose the unreplicated end of
+ * the log. The expected offsets are computed from the log with Kafka's rule, in which the later record wins.
  */
 import { deepStrictEqual } from 'node:assert'
 import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
@@ -15,7 +14,7 @@ const groups = ['g', 'h']
 const partitions = [0, 1, 2]
 const producers = [1, 2, 3]
 
-/** Throws if a step leaves other offsets than the log says. */
+/** Runs a history. Throws if the offsets after any step differ from the ones computed from the log. */
 export function runPendingHistory(seed: number, steps = 150): void {
   const random = seeded(seed)
   const world = new ShardWorld({ offsetsRetentionMs: Number.MAX_SAFE_INTEGER })
@@ -90,15 +89,17 @@ function stateOf(world: ShardWorld, shard: Shard): State {
 interface Stored {
   readonly at: number
   readonly offset: number
-  /** Whether it is not of a deleted topic with the same name. */
+  /** False if the offset belongs to a deleted topic with the same name. */
   readonly isOfTopic: boolean
 }
 
-/** Kafka's rule: a commit marker makes a pending offset valid unless the valid one is of a later record. */
+/**
+ * Applies Kafka's rule: a commit marker activates a pending offset, unless the current offset is from a later record.
+ */
 function expected({ log, context: { topics } }: ShardWorld): State {
   const valid = new Map<string, Stored>()
   const pending = new Map<ProducerId, Map<string, Stored>>()
-  log.forEach(({ key, value, producerId, outcome }, at) => {
+  log.forEach(({ key, value, producerId, outcome }, index) => {
     if (producerId !== undefined && outcome !== undefined) {
       for (const [place, stored] of pending.get(producerId) ?? [])
         if (outcome === 'commit' && stored.at > (valid.get(place)?.at ?? -1)) valid.set(place, stored)
@@ -111,16 +112,17 @@ function expected({ log, context: { topics } }: ShardWorld): State {
     const place = `${read.record.groupId}/${read.record.partition}`
     if (read.record.value === null) {
       valid.delete(place)
-      for (const each of pending.values()) each.delete(place)
+      for (const byPartition of pending.values()) byPartition.delete(place)
       return
     }
     const { offset, topicId } = read.record.value
-    const stored = { at, offset, isOfTopic: topicId === topics.topicId('a') }
+    const stored = { at: index, offset, isOfTopic: topicId === topics.topicId('a') }
     if (producerId === undefined) valid.set(place, stored)
     else pending.set(producerId, new Map(pending.get(producerId)).set(place, stored))
   })
   const state: Record<string, number | string> = {}
   for (const [place, { offset, isOfTopic }] of valid) if (isOfTopic) state[place] = state[`${place} stable`] = offset
-  for (const each of pending.values()) for (const place of each.keys()) state[`${place} stable`] = 'unstable'
+  for (const byPartition of pending.values())
+    for (const place of byPartition.keys()) state[`${place} stable`] = 'unstable'
   return state
 }

@@ -1,4 +1,6 @@
-/** Offsets in transactions (KIP-447): scripts, random histories, and planted bugs that these must notice. */
+/**
+ * Offsets in transactions (KIP-447): scripted cases, random histories, and planted bugs that the histories must detect.
+ */
 import t from 'tap'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { TxnOffsetCommitRequest } from '../../../lib/node/coordinator/groups/requests.ts'
@@ -34,8 +36,8 @@ function pend(
 function fetched(world: ShardWorld, requireStable = false): number | string | undefined {
   const topics = [{ topic: 'a', partitions: [0] }]
   const fetch = { groupId: 'g', memberId: null, memberEpoch: -1, topics, requireStable }
-  const [found] = world.request('offsetFetch', fetch).topics[0]?.partitions ?? []
-  return found?.error === 'NONE' ? found.offset : found?.error
+  const [partition] = world.request('offsetFetch', fetch).topics[0]?.partitions ?? []
+  return partition?.error === 'NONE' ? partition.offset : partition?.error
 }
 
 function oneTopic(settings = {}): ShardWorld {
@@ -44,7 +46,7 @@ function oneTopic(settings = {}): ShardWorld {
   return world
 }
 
-t.test('an offset is valid once its transaction is committed', async (t) => {
+t.test('an offset takes effect once its transaction is committed', async (t) => {
   const world = oneTopic()
   t.strictSame(pend(world, 7, 5), ['NONE'])
   t.strictSame([fetched(world), fetched(world, true)], [-1, 'UNSTABLE_OFFSET_COMMIT'])
@@ -52,7 +54,7 @@ t.test('an offset is valid once its transaction is committed', async (t) => {
   t.strictSame(
     [fetched(world), fetched(world, true)],
     [-1, 'UNSTABLE_OFFSET_COMMIT'],
-    'a new coordinator has it pending',
+    'the offset is still pending on a new coordinator',
   )
   world.endTransaction(7, 'commit')
   t.strictSame([fetched(world), fetched(world, true)], [5, 5])
@@ -62,7 +64,7 @@ t.test('an offset is valid once its transaction is committed', async (t) => {
   t.strictSame([fetched(world), fetched(world, true)], [5, 5])
 })
 
-t.test('members, generations and instances are checked if the request names them', async (t) => {
+t.test('the member, generation and instance id are validated if the request includes them', async (t) => {
   const world = oneTopic()
   t.strictSame(
     pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: 3 }),
@@ -83,14 +85,14 @@ t.test('members, generations and instances are checked if the request names them
   world.pass(3000)
   const memberId = world.answer('joinGroup', token)?.memberId ?? ''
   const member = { memberId, generationIdOrMemberEpoch: 1, groupInstanceId: 'i' }
-  t.strictSame(pend(world, 7, 1, member), ['NONE'], 'also while the group completes its rebalance')
-  t.strictSame(pend(world, 7, 1), ['NONE'], 'older clients name no member')
+  t.strictSame(pend(world, 7, 1, member), ['NONE'], 'a commit is accepted while the group completes its rebalance')
+  t.strictSame(pend(world, 7, 1), ['NONE'], 'older clients send no member id')
   t.strictSame(pend(world, 7, 1, { ...member, generationIdOrMemberEpoch: 0 }), ['ILLEGAL_GENERATION'])
   t.strictSame(pend(world, 7, 1, { ...member, memberId: 'other' }), ['FENCED_INSTANCE_ID'])
   t.strictSame(pend(world, 7, 1, { ...member, memberId: 'other', groupInstanceId: null }), ['UNKNOWN_MEMBER_ID'])
 })
 
-t.test('a stale epoch of a consumer group is an illegal generation', async (t) => {
+t.test('a stale member epoch is reported as ILLEGAL_GENERATION', async (t) => {
   const world = oneTopic()
   const beat = {
     groupId: 'g',
@@ -112,7 +114,7 @@ t.test('a stale epoch of a consumer group is an illegal generation', async (t) =
   ])
 })
 
-t.test('offsets with a pending one do not expire, and their group stays', async (t) => {
+t.test('a partition with a pending offset does not expire, and its group is kept', async (t) => {
   const world = oneTopic({ offsetsRetentionMs: 60 * minute })
   pend(world, 7, 1)
   world.endTransaction(7, 'commit')
@@ -125,12 +127,12 @@ t.test('offsets with a pending one do not expire, and their group stays', async 
   t.strictSame(world.shard.list(), [])
   pend(world, 7, 3)
   world.pass(120 * minute)
-  t.equal(world.shard.list().length, 1, 'a group with nothing but a pending offset')
+  t.equal(world.shard.list().length, 1, 'a group that has only a pending offset is kept')
 })
 
 const seed = chooseSeed()
 
-t.test('random histories: offsets are what the log says', (t) => {
+t.test('in random histories, the offsets match those computed from the log', (t) => {
   const count = rounds(60)
   for (let number = 0; number < count; number++) {
     try {
@@ -188,7 +190,7 @@ const bugs: Readonly<Record<string, Edit>> = {
 }
 
 for (const [name, edit] of Object.entries(bugs)) {
-  t.test(`noticed: ${name}`, async (t) => {
+  t.test(`the histories detect the planted bug: ${name}`, async (t) => {
     const mutant = (await loadMutant(name, [edit], 'test/node/coordinator/pending-history.ts')) as {
       readonly runPendingHistory: typeof runPendingHistory
     }

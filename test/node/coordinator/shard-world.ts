@@ -1,6 +1,6 @@
 /**
- * A shard with a simulated clock, topics, configs and log. Checks each result: all records survive encoding, and each
- * request gets one response at most.
+ * A shard with a simulated clock, topics, configs and log. It checks in every result that all records survive encoding
+ * and that each request gets at most one response.
  */
 import { deepStrictEqual } from 'node:assert'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
@@ -45,7 +45,7 @@ export const defaultSettings: GroupSettings = {
   protocols: ['classic', 'consumer'],
 }
 
-/** A record of the log. Those of transactions name their producer; a marker has an outcome, and no key. */
+/** A record in the log. A transactional record has a producer id, and a marker has an outcome but no key. */
 export interface LogRecord extends RecordBytes {
   readonly producerId?: ProducerId | undefined
   readonly outcome?: TransactionOutcome
@@ -54,7 +54,7 @@ export interface LogRecord extends RecordBytes {
 /** A request without its `kind`. */
 export type Fields<K extends RequestKind> = Omit<GroupApis[K][0], 'kind'>
 
-/** The wall clock and the monotonic clock start at different times. */
+/** A shard and its simulated environment. The wall clock and the monotonic clock start at different times. */
 export class ShardWorld {
   settings: GroupSettings = defaultSettings
   /** Encoded records. */
@@ -73,7 +73,7 @@ export class ShardWorld {
   #ends: number[] = []
   /** Responses that wait until the log is committed up to `end`. */
   #held: { readonly end: number; readonly token: Token; readonly answer: GroupResponse }[] = []
-  /** Whether records are committed at once; otherwise only by `commitLog`. */
+  /** Whether records are committed immediately, or only by `commitLog`. */
   isReplicated = true
   #version = 1
   #topicsMade = 0
@@ -136,7 +136,7 @@ export class ShardWorld {
     return this.#answers.get(token)
   }
 
-  /** Whether the request failed with its coordinator. */
+  /** Whether the request was lost because its coordinator failed. */
   isLost(token: Token): boolean {
     return !this.#open.has(token) && !this.#answers.has(token)
   }
@@ -152,7 +152,7 @@ export class ShardWorld {
     return reply.answer
   }
 
-  /** Sends a request that is answered at once. */
+  /** Sends a request and returns its immediate response. */
   request<K extends RequestKind>(kind: K, fields: Fields<K>, caller: Partial<Caller> = {}): GroupApis[K][1] {
     const answer = this.answer(kind, this.send(kind, fields, caller))
     assert(answer !== undefined, `${kind} was not answered at once`)
@@ -199,7 +199,7 @@ export class ShardWorld {
     this.take(this.shard.metadataChanged(names, this.context))
   }
 
-  /** Deletes and recreates a topic before the shard hears of it. */
+  /** Deletes and recreates a topic before the shard learns of the deletion. */
   recreateTopic(name: string, partitions: number): TopicId {
     const id = Buffer.from(`topic ${String(this.#topicsMade++).padStart(10, '0')}`).toString('base64url')
     this.#topics.set(name, { id, partitions })
@@ -220,13 +220,13 @@ export class ShardWorld {
   commitLog(end = this.log.length): void {
     assert(end === this.#committed || this.#ends.includes(end), 'batches are committed as a whole')
     this.#committed = end
-    this.#ends = this.#ends.filter((each) => each > end)
-    const ready = this.#held.filter((each) => each.end <= this.#committed)
-    this.#held = this.#held.filter((each) => each.end > this.#committed)
+    this.#ends = this.#ends.filter((batchEnd) => batchEnd > end)
+    const ready = this.#held.filter((reply) => reply.end <= this.#committed)
+    this.#held = this.#held.filter((reply) => reply.end > this.#committed)
     for (const { token, answer } of ready) this.#give(token, answer)
   }
 
-  /** Where the log may be committed, or truncated when the coordinator fails. */
+  /** The positions up to which the log can be committed, or truncated when the coordinator fails. */
   get ends(): readonly number[] {
     return [this.#committed, ...this.#ends]
   }
@@ -237,7 +237,7 @@ export class ShardWorld {
     this.#open.clear()
     this.#held = []
     this.log.length = end
-    this.#ends = this.#ends.filter((each) => each <= end)
+    this.#ends = this.#ends.filter((batchEnd) => batchEnd <= end)
     this.shard = this.replayed()
     this.take(this.shard.loaded(this.context))
   }
@@ -303,31 +303,31 @@ export class ShardWorld {
 }
 
 /**
- * Compacts the first `end` records, up to the first one of an open transaction: aborted records go, the last other one
- * of each key stays, and so do markers and some tombstones.
+ * Compacts the first `end` records, stopping at the first record of an open transaction. Aborted records are removed.
+ * The last remaining record of each key is kept, as are markers and some tombstones.
  */
 export function compacted(log: readonly LogRecord[], end: number): LogRecord[] {
   const outcomes = outcomesBelow(log, end)
-  const firstOpen = log.findIndex(({ producerId }, at) => producerId !== undefined && outcomes[at] === undefined)
+  const firstOpen = log.findIndex(({ producerId }, index) => producerId !== undefined && outcomes[index] === undefined)
   const stable = firstOpen < 0 ? end : Math.min(end, firstOpen)
   const last = new Map<string, number>()
-  log.slice(0, stable).forEach(({ key }, at) => {
-    if (outcomes[at] !== 'abort') last.set(key.toString('latin1'), at)
+  log.slice(0, stable).forEach(({ key }, index) => {
+    if (outcomes[index] !== 'abort') last.set(key.toString('latin1'), index)
   })
-  const isKept = ({ key, value, outcome }: LogRecord, at: number): boolean =>
-    outcome !== undefined || (last.get(key.toString('latin1')) === at && (value !== null || at % 2 === 0))
-  return log.filter((record, at) => at >= stable || isKept(record, at))
+  const isKept = ({ key, value, outcome }: LogRecord, index: number): boolean =>
+    outcome !== undefined || (last.get(key.toString('latin1')) === index && (value !== null || index % 2 === 0))
+  return log.filter((record, index) => index >= stable || isKept(record, index))
 }
 
 /** How the transaction of each record ended below `end`; undefined if it did not, or for records outside of one. */
 function outcomesBelow(log: readonly LogRecord[], end: number): readonly (TransactionOutcome | undefined)[] {
   const next = new Map<ProducerId, TransactionOutcome>()
   const outcomes: (TransactionOutcome | undefined)[] = []
-  for (let at = end - 1; at >= 0; at--) {
-    const { producerId, outcome } = log[at] as LogRecord
+  for (let index = end - 1; index >= 0; index--) {
+    const { producerId, outcome } = log[index] as LogRecord
     if (producerId === undefined) continue
     if (outcome !== undefined) next.set(producerId, outcome)
-    outcomes[at] = next.get(producerId)
+    outcomes[index] = next.get(producerId)
   }
   return outcomes
 }

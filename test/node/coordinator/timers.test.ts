@@ -81,10 +81,10 @@ void test('timers run at their deadlines, in order, once', (t) => {
   const few = new Timers<undefined>()
   for (const deadlineMs of [30, 10, 20, 10]) few.start(deadlineMs, () => void order.push(deadlineMs))
   few.runDue(30, 2, undefined)
-  t.strictSame(order, [10, 10], 'the limit holds')
-  t.equal(few.nextMs, 20, 'the others are due')
+  t.strictSame(order, [10, 10], 'at most the given number of timers run')
+  t.equal(few.nextMs, 20, 'the remaining timers are still due')
   few.runDue(30, 9, undefined)
-  t.strictSame(order, [10, 10, 20, 30], 'earliest first')
+  t.strictSame(order, [10, 10, 20, 30], 'the earliest timer runs first')
   t.end()
 })
 

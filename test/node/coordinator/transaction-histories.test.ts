@@ -1,9 +1,9 @@
-/** Random histories: in the end no transaction may be torn, and none may end otherwise than its producer was told. */
+/** In random histories, every transaction ends atomically, with the outcome that was reported to its producer. */
 import t from 'tap'
 import { chooseSeed, rounds } from '../../support/seed.ts'
 import { runTransactionHistory } from './transaction-history.ts'
 
-t.test('no transaction is torn, and each ends as its producer was told', async (t) => {
+t.test('every transaction ends atomically, with the outcome that was reported to its producer', async (t) => {
   const seed = chooseSeed()
   const histories = rounds(100)
   let ended = 0

@@ -1,8 +1,7 @@
 /**
- * A random history of a transactional id: producers write and end transactions, are replaced, and repeat requests
- * without an answer; coordinators die and lose what is not committed, or reload; partitions get new leaders; messages
- * with markers are lost, or arrive late. Coordinator, marker sender and the partitions' producer states are the real
- * ones.
+ * A random history of one transactional id. Producers write and end transactions, are replaced, and retry requests that
+ * got no response. Coordinators reload, or crash and lose uncommitted records. Partitions get new leaders, and marker
+ * messages are lost or delayed. The coordinator, the marker sender and the producer states are the production code.
  */
 import { setImmediate } from 'node:timers/promises'
 import { MarkerSender, type PendingMarkers } from '../../../lib/node/broker/transactions/marker-sender.ts'
@@ -28,7 +27,7 @@ interface Message {
   /** Messages of one connection arrive in order. */
   readonly connection: string
   readonly nodeId: number
-  /** Each coordinator is another node. */
+  /** The sending node; each new coordinator runs on a different one. */
   readonly sender: number
   readonly number: number
   readonly markers: readonly Markers[]
@@ -36,7 +35,7 @@ interface Message {
   readonly reject: (error: Error) => void
 }
 
-/** A coordinator is to be told that markers are written. */
+/** A pending report to a coordinator that markers are written. */
 interface Report {
   readonly coordinator: number
   readonly request: TransactionRequest
@@ -48,35 +47,35 @@ interface Producer {
   producerEpoch: number
   transaction: Written
   request: TransactionRequest | undefined
-  /** The shard that has the request; it is sent again to the next one. */
+  /** The shard that received the request. The request is resent to the next shard. */
   asked: number
-  /** Another producer has asked for the id, or a transaction has timed out. */
+  /** True if another producer has requested the id, or a transaction has timed out. */
   mayBeFenced: boolean
   isFenced: boolean
 }
 
-/** One history; its clients know `version` of transactions. */
+/** One history, whose clients use the given transaction version. */
 class TransactionHistory {
   readonly transactions: Written[] = []
   readonly #random: Seeded
   readonly #version: 0 | 2
   #shard = createTransactionShard()
-  /** Counts the shards; a reload makes a new one without a new coordinator. */
+  /** The number of shards so far. A reload creates a new shard without a new coordinator. */
   #shards = 1
   #coordinator = 1
   #now = 0
   #timers: { readonly at: number; readonly run: () => void }[] = []
   #token = 0
-  /** What to do with the answers, which may come much later. */
+  /** Callbacks for responses, which may arrive much later. */
   readonly #asked = new Map<number, (answer: TransactionAnswer) => void>()
   #ids = 100
   readonly #log: TransactionRecord[] = []
   #committed = 0
-  /** What happens when the log is committed up to `end`. */
+  /** Callbacks that run when the log is committed up to `end`. */
   #held: { readonly end: number; readonly run: () => void }[] = []
   readonly #sender: MarkerSender
   #messages: Message[] = []
-  /** What was sent over connections that are lost, and repeated reports: arrives much later, or never. */
+  /** Messages sent over lost connections, and retried reports. They arrive much later, or never. */
   #late: (() => void)[] = []
   #sent = 0
   #reports: Report[] = []
@@ -84,7 +83,7 @@ class TransactionHistory {
   readonly #leaders = Array.from({ length: partitionCount }, (_, leader): Leadership => ({ leader, leaderEpoch: 0 }))
   readonly #partitions = Array.from({ length: partitionCount }, () => new TransactionPartition())
   #producer: Producer
-  /** Was replaced, and may not know. */
+  /** A producer that was replaced and may not know it. */
   #zombie: Producer | undefined
 
   constructor(random: Seeded, version: 0 | 2) {
@@ -97,7 +96,7 @@ class TransactionHistory {
         after: (ms, run) => {
           const timer = { at: this.#now + ms, run }
           this.#timers.push(timer)
-          return { cancel: () => void (this.#timers = this.#timers.filter((each) => each !== timer)) }
+          return { cancel: () => void (this.#timers = this.#timers.filter((active) => active !== timer)) }
         },
       },
       logger: quietLogger,
@@ -121,13 +120,13 @@ class TransactionHistory {
       producerEpoch: -1,
     }
     const transaction = this.#begin()
-    // Requests of others that are under way may be handled after this one.
+    // Other producers' requests that are in flight may be handled after this one.
     const mayBeFenced = this.#all.some((other) => other.request?.kind === 'initProducer')
     return { producerId: -1, producerEpoch: -1, transaction, request, asked: 0, mayBeFenced, isFenced: false }
   }
 
   get #all(): readonly Producer[] {
-    return [this.#producer, this.#zombie].filter((each) => each !== undefined)
+    return [this.#producer, this.#zombie].filter((producer) => producer !== undefined)
   }
 
   #begin(): Written {
@@ -152,7 +151,7 @@ class TransactionHistory {
     await setImmediate()
   }
 
-  /** Everything arrives, and a new producer ends the last transaction. */
+  /** Delivers all messages, and lets a new producer end the last transaction. */
   async settle(): Promise<void> {
     this.#producer = this.#start()
     for (let i = 0; i < 300 && (this.#producer.request !== undefined || this.#messages.length > 0); i++) {
@@ -175,7 +174,7 @@ class TransactionHistory {
       producer.request = { kind: 'addPartitions', ...identity, partitions: [{ topic: 't', partitions: [partition] }] }
     } else if (transaction.ended.size > 0)
       producer.request = { kind: 'endTransaction', ...identity, outcome: this.#random.pick(['commit', 'abort']) }
-    // The client cannot know whether a batch without an answer has started the transaction.
+    // The client cannot know whether a batch without a response has started the transaction.
     else if (this.#version === 2) producer.request = { kind: 'endTransaction', ...identity, outcome: 'abort' }
   }
 
@@ -238,20 +237,20 @@ class TransactionHistory {
 
   #commit(end: number): void {
     this.#committed = end
-    const due = this.#held.filter((each) => each.end <= end)
-    this.#held = this.#held.filter((each) => each.end > end)
+    const due = this.#held.filter((action) => action.end <= end)
+    this.#held = this.#held.filter((action) => action.end > end)
     for (const { run } of due) run()
   }
 
   #sendMarkers({ kind: _, version: transactionVersion, partitions: named, ...event }: WriteMarkersEvent): void {
     const coordinator = this.#coordinator
     const { transactionalId, producerId, producerEpoch, decidedMs } = event
-    const partitions = named.flatMap((each) => each.partitions.map((partition) => ({ topicId, partition })))
+    const partitions = named.flatMap((topic) => topic.partitions.map((partition) => ({ topicId, partition })))
     const pending: PendingMarkers = {
       ...event,
       coordinatorEpoch: coordinator,
       transactionVersion,
-      partitions: new Map(partitions.map((each) => [partitionKey(each), each])),
+      partitions: new Map(partitions.map((topicPartition) => [partitionKey(topicPartition), topicPartition])),
       isCurrent: () => coordinator === this.#coordinator,
       written: () =>
         new Promise((resolve) => {
@@ -262,38 +261,38 @@ class TransactionHistory {
     this.#sender.send(pending)
   }
 
-  /** Repeated after a reload. */
+  /** Sends a report, which is retried after a reload. */
   #report(report: Report): void {
     if (report.coordinator !== this.#coordinator) return report.done()
     this.#reports.push(report)
     if (this.#random.below(4) === 0)
       this.#late.push(() => report.coordinator === this.#coordinator && this.#handle(report.request, () => undefined))
     this.#handle(report.request, () => {
-      this.#reports = this.#reports.filter((each) => each !== report)
+      this.#reports = this.#reports.filter((pending) => pending !== report)
       report.done()
     })
   }
 
-  /** A message arrives; its answer may not. */
+  /** Delivers a message, and perhaps loses its response. */
   #deliver(isAnswered: boolean): void {
     if (this.#messages.length === 0) return
     const { connection } = this.#random.pick(this.#messages)
-    const message = this.#messages.find((each) => each.connection === connection)
+    const message = this.#messages.find((queued) => queued.connection === connection)
     assert(message !== undefined, 'it is there')
-    this.#messages = this.#messages.filter((each) => each !== message)
+    this.#messages = this.#messages.filter((queued) => queued !== message)
     this.#arrive(message, isAnswered)
   }
 
   #arrive({ nodeId, sender, number, markers, resolve, reject }: Message, isAnswered: boolean): void {
     const isNext = this.#order[nodeId]?.accepts({ sender, startedMs: 0, number }) === true
     const errors = isNext
-      ? markers.flatMap((each) => each.partitions.map((partition) => this.#end(each, partition, nodeId)))
+      ? markers.flatMap((marker) => marker.partitions.map((partition) => this.#end(marker, partition, nodeId)))
       : []
     if (isAnswered && isNext) resolve(errors)
     else reject(new Error('no answer'))
   }
 
-  /** As `writeMarkers`, on a node that knows the leaders. */
+  /** Does what `writeMarkers` does on a node that knows the leaders. */
   #end(markers: Markers, { partition, leaderEpoch = -1 }: MarkerPartition, nodeId: number): ErrorName {
     const current = this.#leaders[partition]
     const isMeant = leaderEpoch === -1 || leaderEpoch === current?.leaderEpoch
@@ -301,7 +300,7 @@ class TransactionHistory {
     return this.#partitions[partition]?.end(markers, partition) ?? 'NONE'
   }
 
-  /** A node leads the partitions of a message from now on, with all their records. */
+  /** Makes a node the leader of a message's partitions, with all their records. */
   #elect(leader: number, { markers }: Message): void {
     for (const { partition } of markers.flatMap(({ partitions }) => partitions))
       this.#leaders[partition] = { leader, leaderEpoch: (this.#leaders[partition]?.leaderEpoch ?? 0) + 1 }
@@ -309,17 +308,17 @@ class TransactionHistory {
   }
 
   /**
-   * A connection is lost, but what was sent over it may still arrive. If the node hangs, others lead its partitions
-   * meanwhile.
+   * Drops a connection, although messages already sent over it may still arrive. If the node is unresponsive, other
+   * nodes take over its partitions.
    */
   #cut(): void {
     if (this.#messages.length === 0) return
     const { connection } = this.#random.pick(this.#messages)
-    const lost = this.#messages.filter((each) => each.connection === connection)
-    this.#messages = this.#messages.filter((each) => each.connection !== connection)
+    const lost = this.#messages.filter((queued) => queued.connection === connection)
+    this.#messages = this.#messages.filter((queued) => queued.connection !== connection)
     for (const message of lost) {
       const hangs = this.#random.below(2) === 0
-      // A node that hangs may also keep its connections.
+      // An unresponsive node may also keep its connections open.
       if (!hangs || this.#random.below(2) === 0) message.reject(new Error('connection lost'))
       if (hangs) this.#elect(this.#random.below(nodeCount), message)
       this.#late.push(() => {
@@ -329,7 +328,7 @@ class TransactionHistory {
     }
   }
 
-  /** A new shard has the records below `end`; that of a new coordinator at least the committed ones. */
+  /** Loads a new shard with the records below `end`. A new coordinator has at least the committed records. */
   #load(end: number, isNewCoordinator: boolean): void {
     if (isNewCoordinator) this.#coordinator++
     this.#shards++
@@ -351,7 +350,7 @@ class TransactionHistory {
   }
 }
 
-/** Runs the history of a seed, and returns how many transactions ended. Throws if one is torn. */
+/** Runs the history of a seed, and returns how many transactions ended. Throws if one did not end atomically. */
 export async function runTransactionHistory(seed: number, steps = 600): Promise<number> {
   const history = new TransactionHistory(seeded(seed), seed % 2 === 0 ? 0 : 2)
   for (let step = 0; step < steps; step++) await history.step()

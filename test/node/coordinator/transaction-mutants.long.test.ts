@@ -1,17 +1,19 @@
-/** The random histories of transactions notice planted bugs. Those of offsets are in pending-offsets.test.ts. */
+/**
+ * The random transaction histories detect planted bugs. The planted bugs for offsets are in pending-offsets.test.ts.
+ */
 import t from 'tap'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
 import type { runTransactionHistory } from './transaction-history.ts'
 
-/** The first seeds that notice something; if none does any more, others are tried. */
-const known = [1, 2, 3, 8, 33, 58, 114, 118, 204, 230]
-const seeds = [...known, ...Array.from({ length: 400 }, (_, i) => 100 + i)]
+/** Seeds that are known to detect a bug run first. Other seeds are tried if these no longer do. */
+const detectingSeeds = [1, 2, 3, 8, 33, 58, 114, 118, 204, 230]
+const seeds = [...detectingSeeds, ...Array.from({ length: 400 }, (_, i) => 100 + i)]
 
 const core = 'lib/node/coordinator/transactions'
 const broker = 'lib/node/broker/transactions'
 
 const bugs: Readonly<Record<string, Edit>> = {
-  'producers are answered before the decision is replicated': {
+  'producers get their response before the decision is replicated': {
     file: `${core}/operation.ts`,
     find: "when: 'committed'",
     replace: "when: 'now'",
@@ -41,7 +43,7 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: '...raisedEpoch(transaction),',
     replace: '',
   },
-  'a transaction forgets its first partitions': {
+  'a transaction loses its first partitions': {
     file: `${core}/transaction.ts`,
     find: 'isOngoing ? transaction.partitions : []',
     replace: '[]',
@@ -77,22 +79,22 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'if (known?.isCurrent() === true && known.decidedMs === pending.decidedMs) return',
     replace: '',
   },
-  'markers without an answer are not repeated': {
+  'markers without a response are not retried': {
     file: `${broker}/marker-sender.ts`,
     find: 'default:\n        return this.#repeat(pending, marker)',
     replace: 'default:\n        return',
   },
-  'markers without an answer count as written': {
+  'markers without a response are considered written': {
     file: `${broker}/marker-sender.ts`,
     find: "case 'NONE':",
     replace: "case undefined:\n      case 'NONE':",
   },
-  'a former leader that hangs holds up the transaction': {
+  'an unresponsive former leader blocks the transaction': {
     file: `${broker}/marker-sender.ts`,
     find: 'marker.leaderEpoch !== undefined &&',
     replace: 'false &&',
   },
-  'late answers of former leaders count': {
+  'late responses from former leaders are accepted': {
     file: `${broker}/marker-sender.ts`,
     find: 'if (pending.partitions.get(partitionKey(marker)) !== marker) return',
     replace: '',
@@ -107,7 +109,7 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'number < (this.#newest.get(origin) ?? 0)',
     replace: 'number < 0',
   },
-  'markers do not say for which leader they are': {
+  'markers do not include the leader epoch': {
     file: `${broker}/marker-sender.ts`,
     find: 'const { leader, leaderEpoch } = image',
     replace: 'const { leader, leaderEpoch } = { ...image, leaderEpoch: -1 }',
@@ -117,7 +119,7 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: "marker.coordinatorEpoch < coordinatorEpoch ? 'staleCoordinator' : 'next'",
     replace: "marker.coordinatorEpoch < coordinatorEpoch - 1e9 ? 'staleCoordinator' : 'next'",
   },
-  'a partition forgets the coordinator with the next batch': {
+  'a partition loses the coordinator epoch with the next batch': {
     file: 'storage/log/producer-states.ts',
     find: 'coordinatorEpoch = state?.coordinatorEpoch ?? -1',
     replace: 'coordinatorEpoch = -1',
@@ -132,7 +134,7 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'Math.min(open ?? Infinity, unreplicated ?? Infinity)',
     replace: 'open ?? Infinity',
   },
-  'the index of aborted transactions has committed ones': {
+  'the index of aborted transactions includes committed transactions': {
     file: 'storage/log/transaction-index.ts',
     find: "if (readMarker(marker)?.outcome !== 'abort') return",
     replace: '',
@@ -140,7 +142,7 @@ const bugs: Readonly<Record<string, Edit>> = {
 }
 
 for (const [name, edit] of Object.entries(bugs)) {
-  t.test(`noticed: ${name}`, async (t) => {
+  t.test(`the histories detect the planted bug: ${name}`, async (t) => {
     const mutant = (await loadMutant(name, [edit], 'test/node/coordinator/transaction-history.ts')) as {
       readonly runTransactionHistory: typeof runTransactionHistory
     }
@@ -151,6 +153,6 @@ for (const [name, edit] of Object.entries(bugs)) {
       )
       if (problem !== undefined) return t.pass(`seed ${seed}: ${problem}`)
     }
-    return t.fail(`not noticed by ${seeds.length} histories`)
+    return t.fail(`not detected by ${seeds.length} histories`)
   })
 }

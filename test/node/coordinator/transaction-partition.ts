@@ -1,4 +1,4 @@
-/** Partitions of transactions in histories: the real states of a log, without the log. */
+/** A partition for transaction histories, with the real producer state of a log but without the log itself. */
 import { lastStableOffset } from '../../../lib/node/broker/transactions/last-stable-offset.ts'
 import type { Markers } from '../../../lib/node/broker/transactions/types.ts'
 import { assert } from '../../../lib/common/assert.ts'
@@ -23,19 +23,19 @@ export class TransactionPartition {
   readonly producers = new ProducerStates()
   readonly transactions = new TransactionIndex()
   readonly logStartOffset = 0
-  /** Whose records are in the open transaction of each producer. */
+  /** The open transaction of each producer, and its first offset. */
   readonly #open = new Map<ProducerId, { readonly transaction: Written; readonly firstOffset: Offset }>()
   #endOffset = 0
   #lastStable = 0
 
-  /** The partition has joined the transaction, and the first record comes. */
+  /** Writes the first record of a transaction to which the partition has been added. */
   write(producerId: ProducerId, producerEpoch: number, transaction: Written): void {
     const options = { producerId, producerEpoch, baseSequence: -1, transactional: true }
     const batch = buildBatch([{ key: null, value: null, timestamp: 0 }], options)
     assert(this.producers.check(batch).kind === 'next', 'a producer whose partition has joined can write')
-    const known = this.#open.get(producerId)
-    assert(known === undefined || known.transaction === transaction, 'the transaction before has ended')
-    if (known === undefined) this.#open.set(producerId, { transaction, firstOffset: this.#endOffset })
+    const open = this.#open.get(producerId)
+    assert(open === undefined || open.transaction === transaction, 'the transaction before has ended')
+    if (open === undefined) this.#open.set(producerId, { transaction, firstOffset: this.#endOffset })
     this.#append(batch)
   }
 
@@ -55,7 +55,7 @@ export class TransactionPartition {
     return 'NONE'
   }
 
-  /** The record before this one is replicated now. */
+  /** Appends a batch, and treats the previous record as replicated. */
   #append(batch: Buffer): void {
     const highWatermark = this.#endOffset
     recordBatch.setBaseOffset(batch, highWatermark)
@@ -71,7 +71,7 @@ export class TransactionPartition {
   }
 }
 
-/** Who leads a partition. */
+/** The leader of a partition. */
 export interface Leadership {
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch

@@ -15,7 +15,7 @@ import type {
 import type { TransactionRecord } from '../../../lib/node/coordinator/transactions/transaction.ts'
 import { plainTransactions } from '../broker/fixture.ts'
 
-/** `t:0,1 u:0` */
+/** Formats partitions as `t:0,1 u:0`. */
 function textOf(partitions: readonly NamedPartitions[]): string {
   return partitions.map(({ topic, partitions: indexes }) => `${topic}:${indexes.join(',')}`).join(' ')
 }
@@ -37,11 +37,11 @@ export class TransactionScript {
   #tokens = 0
   #producerIds = 1000
   readonly #asked = new Map<Token, { readonly name: string; readonly request: TransactionRequest }>()
-  /** The id and epoch in each producer's last answer. */
+  /** The id and epoch in each producer's last response. */
   readonly #producers = new Map<string, { readonly producerId: number; readonly producerEpoch: number }>()
   readonly #log: RecordBytes[] = []
   #markers: WriteMarkersEvent[] = []
-  /** Those that the last `written` was about. */
+  /** The markers that the last `written` command completed. */
   #lastWritten: readonly WriteMarkersEvent[] = []
   #output: string[] = []
 
@@ -92,12 +92,12 @@ export class TransactionScript {
       words.filter((word) => word.includes('=')).map((word) => word.split('=') as [string, string]),
     )
     const number = (name: string, other: number): number => Number(options.get(name) ?? other)
-    const known = this.#producers.get(words[0] ?? '')
+    const identity = this.#producers.get(words[0] ?? '')
     const transactionalId = options.get('id') ?? 'x'
     const producer = {
       transactionalId,
-      producerId: number('pid', known?.producerId ?? -1),
-      producerEpoch: number('epoch', known?.producerEpoch ?? -1),
+      producerId: number('pid', identity?.producerId ?? -1),
+      producerEpoch: number('epoch', identity?.producerEpoch ?? -1),
     }
     const version = number('version', this.#settings.version >= 2 ? 2 : 0)
     const partitions = partitionsOf(words)
@@ -163,7 +163,7 @@ export class TransactionScript {
     this.#print([name, request.kind, error, ...more].filter((word) => word !== '').join(' '))
   }
 
-  /** All markers are written. */
+  /** Reports to the shard that all markers are written. */
   #written(markers: readonly WriteMarkersEvent[]): void {
     for (const { transactionalId, producerId, producerEpoch, decidedMs } of markers)
       this.#take(
@@ -185,7 +185,7 @@ export class TransactionScript {
     this.#now = end
   }
 
-  /** As if the producer had had all epochs before. */
+  /** Sets the producer's epoch, as if it had used all earlier ones. */
   #setEpoch(producerEpoch: number): void {
     const last = this.#log.at(-1)
     const read = decodeTransaction(last?.key ?? null, last?.value ?? null)

@@ -1,6 +1,6 @@
 /**
- * The coordinator answers as Kafka's does: kafka-transactions.txt has what three nodes of Apache Kafka 4.4.0 answered.
- * Where Samsa differs, the reason is here.
+ * Compares the coordinator's responses with kafka-transactions.txt, which was recorded from three nodes of Apache Kafka
+ * 4.4.0. Each intended difference is listed here with its reason.
  */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
@@ -24,7 +24,7 @@ class CoreCoordinator implements Coordinator {
   #answer: TransactionAnswer | undefined
   #markers: WriteMarkersEvent | undefined
 
-  /** A producer id that is not new, if `first` has one. */
+  /** Starts from an existing producer id, if one is given. */
   constructor({ producerId, producerEpoch }: Identity) {
     if (producerId === -1) return
     const value = {
@@ -95,7 +95,7 @@ class CoreCoordinator implements Coordinator {
   }
 }
 
-/** Cells by their names, `state: request identity`. Without an answer, they are not compared. */
+/** The intended differences, by cell name (`state: request identity`). Cells without an `answer` are not compared. */
 const differences: readonly { readonly cells: RegExp; readonly answer?: string; readonly why: string }[] = [
   {
     cells: /^ongoing (.: init before|.*: init (next|old))$/,
@@ -125,22 +125,22 @@ const differences: readonly { readonly cells: RegExp; readonly answer?: string; 
   { cells: /^replaced . last: .* next$/, why: 'No producer has this epoch: it only fences the last one.' },
 ]
 
-t.test('each answer is that of Kafka, or differs for a reason', async (t) => {
+t.test('every response matches Kafka, except for the documented differences', async (t) => {
   const kafka = read(readFileSync('test/node/coordinator/kafka-transactions.txt', 'utf8'))
-  const [actual, wanted]: Record<string, string | undefined>[] = [{}, {}]
+  const [actual, expected]: Record<string, string | undefined>[] = [{}, {}]
   const used = new Set<unknown>()
   for (const cell of cells) {
     const [state, request, identity] = cell.name
     const name = `${state}: ${request} ${identity}`
-    const difference = differences.find((each) => each.cells.test(name))
+    const difference = differences.find((candidate) => candidate.cells.test(name))
     if (difference !== undefined && difference.answer === undefined) continue
     const first = { producerId: cell.isLast ? 50 : -1, producerEpoch: lastEpoch }
     const answer = await cell.ask(new CoreCoordinator(first), first)
     if (difference !== undefined && answer !== kafka(cell)) used.add(difference)
     if (answer === (difference?.answer ?? kafka(cell))) continue
     Object.assign(actual ?? {}, { [name]: answer })
-    Object.assign(wanted ?? {}, { [name]: difference?.answer ?? kafka(cell) })
+    Object.assign(expected ?? {}, { [name]: difference?.answer ?? kafka(cell) })
   }
-  t.strictSame(actual, wanted)
+  t.strictSame(actual, expected)
   for (const difference of differences) if (difference.answer !== undefined) t.ok(used.has(difference), difference.why)
 })

@@ -1,6 +1,6 @@
 /**
- * What a coordinator answers: states of a transactional id × requests × producer ids and epochs. The same steps run
- * through the coordinator's core, and through the brokers of a cluster (kafka-transactions.fixture.ts).
+ * A table of coordinator responses for every combination of state, request, and producer id and epoch. The same steps
+ * run against the coordinator's core and against a real cluster (kafka-transactions.fixture.ts).
  */
 import type { ErrorName } from '../../../lib/common/errors.ts'
 import { maxEpoch } from '../../../lib/node/coordinator/transactions/transaction.ts'
@@ -11,7 +11,7 @@ export interface Identity {
   readonly producerEpoch: number
 }
 
-/** An answer; only some have an identity. */
+/** A response. Only some responses include an identity. */
 export interface Answer extends Partial<Identity> {
   readonly error: ErrorName
 }
@@ -23,7 +23,7 @@ type Outcome = 'commit' | 'abort'
 /** A coordinator with one transactional id. */
 export interface Coordinator {
   init(producer: Identity): Promise<Answer>
-  /** `version` is that of transactions, as everywhere here. */
+  /** In this file, `version` is always the transaction version. */
   add(producer: Identity, version: number, topic: Topic): Promise<Answer>
   verify(producer: Identity, topic: Topic): Promise<Answer>
   end(producer: Identity, version: number, outcome: Outcome): Promise<Answer>
@@ -37,7 +37,7 @@ const nobody: Identity = { producerId: -1, producerEpoch: -1 }
 class Producer {
   readonly #coordinator: Coordinator
   current: Identity = nobody
-  /** What it had before the last answer. */
+  /** The producer's identity before the last response. */
   before: Identity = nobody
 
   constructor(coordinator: Coordinator, current: Identity) {
@@ -66,7 +66,7 @@ class Producer {
     if (topic === 'ready') await this.#coordinator.completed()
   }
 
-  /** Another process asks for the id, and does not repeat that after the first answer. */
+  /** Requests the id from another process, which does not retry after the first response. */
   async replace(version: number, topic: Topic): Promise<void> {
     await this.add(version, topic)
     const { error } = await this.#coordinator.init(nobody)
@@ -113,19 +113,19 @@ const identities: Readonly<Record<string, (producer: Producer) => Identity>> = {
   none: () => nobody,
 }
 
-/** One question. */
+/** One test case. */
 export interface Cell {
   /** State and version, `last` if the epochs are used up; then the request; then the identity. */
   readonly name: readonly [state: string, request: string, identity: string]
   readonly isLast: boolean
   /**
-   * Resolves with the answer in a word: an error, `ok`, or how the producer's next epoch differs from its current one;
-   * `new/0` for a new id with epoch 0.
+   * Resolves with a one-word summary of the response: an error, `ok`, the difference between the producer's next and
+   * current epochs, or `new/0` for a new id with epoch 0.
    */
   ask(coordinator: Coordinator, first: Identity): Promise<string>
 }
 
-/** All questions, each for a transactional id of its own. */
+/** All test cases. Each uses a separate transactional id. */
 export const cells: readonly Cell[] = [false, true].flatMap((isLast) =>
   Object.entries(states).flatMap(([state, steps]) =>
     (state === 'empty' || state === 'continued' ? [2] : [0, 2]).flatMap((version) =>
@@ -137,7 +137,7 @@ export const cells: readonly Cell[] = [false, true].flatMap((isLast) =>
             isLast,
             async ask(coordinator, first) {
               const producer = new Producer(coordinator, first)
-              // Several, so that there are older epochs.
+              // Initialize several times, so that older epochs exist.
               for (let i = 0; i < 3 && !isLast; i++) await producer.init()
               await steps(producer, version)
               return describe(await send(coordinator, of(producer)), producer.current)
@@ -161,7 +161,7 @@ function describe({ error, producerId = -1, producerEpoch = -1 }: Answer, curren
 
 const nameOf = ([state, request]: Cell['name']): string => `${state}: ${request}`
 
-/** The table as text: a line for each state and request, with the answers by identity. */
+/** Formats the table, with one line for each state and request that lists the responses by identity. */
 export function print(answers: ReadonlyMap<Cell, string>): string {
   const lines = new Map<string, string[]>()
   for (const [{ name }, answer] of answers) {
@@ -172,13 +172,13 @@ export function print(answers: ReadonlyMap<Cell, string>): string {
   return Array.from(lines, ([name, line]) => `${name}: ${line.join(' ')}\n`).join('')
 }
 
-/** Reads what `print` has written: a function that gives the answer for a cell. */
+/** Parses the output of `print` into a function that returns the response for a cell. */
 export function read(text: string): (cell: Cell) => string | undefined {
   const lines = new Map(
     text.split('\n').map((line) => {
-      const at = line.lastIndexOf(': ')
-      const answers = line.slice(at + 2).split(' ')
-      return [line.slice(0, at), new Map(answers.map((each) => each.split('=') as [string, string]))]
+      const separator = line.lastIndexOf(': ')
+      const answers = line.slice(separator + 2).split(' ')
+      return [line.slice(0, separator), new Map(answers.map((pair) => pair.split('=') as [string, string]))]
     }),
   )
   return ({ name }) => lines.get(nameOf(name))?.get(name[2])

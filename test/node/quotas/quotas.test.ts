@@ -1,4 +1,4 @@
-/** Which quota a client has, and how long it must pause. */
+/** Quota selection and throttle times. */
 import t from 'tap'
 import { type ClientQuotas, quotaKey } from '../../../lib/node/metadata/security-image.ts'
 import type { QuotaEntity } from '../../../lib/node/metadata/security-records.ts'
@@ -8,7 +8,7 @@ import { assertMatch } from '../../support/assertions.ts'
 
 const windows = { count: 11, sizeMs: 1000 }
 
-t.test("names come before defaults, and the user's quotas before those of its client id", (t) => {
+t.test('names take precedence over defaults, and user quotas over client id quotas', (t) => {
   const inOrder: QuotaEntity[] = [
     { user: 'app', clientId: 'c' },
     { user: 'app', clientId: null },
@@ -30,7 +30,7 @@ t.test("names come before defaults, and the user's quotas before those of its cl
     const quota = clientQuota(quotas, 'producer_byte_rate', 'app', 'c')
     t.equal(quota?.limit, 100 + i, JSON.stringify(entity))
     const scope = { ...('user' in entity ? { user: 'app' } : {}), ...('clientId' in entity ? { clientId: 'c' } : {}) }
-    t.equal(quota?.scope, quotaKey(scope), 'a default is for each of its clients')
+    t.equal(quota?.scope, quotaKey(scope), 'a default quota applies to each client separately')
   }
   t.equal(clientQuota(quotas, 'consumer_byte_rate', 'app', 'c'), undefined, 'each key has its own rules')
   add({ ip: null }, 'connection_creation_rate', 5)
@@ -40,10 +40,10 @@ t.test("names come before defaults, and the user's quotas before those of its cl
   t.end()
 })
 
-t.test('a rate is measured over all windows, and the pause brings it back to the limit', (t) => {
+t.test('a rate is measured over all windows, and the throttle time brings it back to the limit', (t) => {
   const usage = new WindowedUsage(windows)
   usage.record(1000, 0)
-  t.equal(usage.pauseMs(0, 100), 0, 'ten seconds at once')
+  t.equal(usage.pauseMs(0, 100), 0, "a burst of ten seconds' worth is allowed")
   t.equal(usage.left(0, 100), 0)
   usage.record(500, 0)
   t.equal(usage.pauseMs(0, 100), 5000)
@@ -54,7 +54,7 @@ t.test('a rate is measured over all windows, and the pause brings it back to the
   t.end()
 })
 
-t.test('a client that keeps its pauses gets its quota', (t) => {
+t.test('a client that honours its throttle times achieves the rate of its quota', (t) => {
   const usage = new WindowedUsage(windows)
   let now = 0
   let sent = 0
@@ -68,7 +68,7 @@ t.test('a client that keeps its pauses gets its quota', (t) => {
   t.end()
 })
 
-t.test('changes may come in bursts, and overdraw once', (t) => {
+t.test('mutations may come in bursts, and one of them may exceed the remaining quota', (t) => {
   const bucket = new TokenBucket(windows)
   bucket.record(12, 0, 1)
   t.equal(bucket.pauseMs(0, 1), 1000)

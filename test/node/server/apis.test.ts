@@ -10,7 +10,7 @@ import { until } from '../../support/waiting.ts'
 import { connectedNode, createTopic, testNode } from './node.ts'
 import { samples } from './samples.ts'
 
-t.test('there is a request of every API', async (t) => {
+t.test('there is a sample request for every API', async (t) => {
   t.strictSame(
     samples.map(({ api }) => api.key),
     apis.map(({ key }) => key),
@@ -39,7 +39,7 @@ t.test('a huge request with duplicates does not block the node', async (t) => {
   const topics = names.map((name) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }))
   const before = process.cpuUsage()
   const answer = await wire.request(createTopics, 7, { topics })
-  t.equal(answer.topics.length, 50_000, 'one answer for each name')
+  t.equal(answer.topics.length, 50_000, 'there is one response entry for each name')
   t.ok(answer.topics.every((topic) => topic.errorCode === errorCode('INVALID_REQUEST')))
-  t.ok(process.cpuUsage(before).user < 5_000_000, 'each name is not compared with all others')
+  t.ok(process.cpuUsage(before).user < 5_000_000, 'duplicates are not found by comparing all pairs')
 })

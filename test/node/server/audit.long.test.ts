@@ -1,4 +1,6 @@
-/** The audit log of a real node, and nodes that ignore ACLs. There are no logins: clients differ by their address. */
+/**
+ * The audit log of a real node, and nodes that ignore ACLs. Clients do not authenticate, and are told apart by address.
+ */
 import t from 'tap'
 import { errorCode } from '../../../lib/common/errors.ts'
 import { nodesIgnoringAcls } from '../../../lib/tools/cli/local-cluster/ignored-acls.ts'
@@ -14,7 +16,7 @@ import { createTopic } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
 
-t.test('refusals and changes are logged, secrets are not', async (t) => {
+t.test('denied requests and changes are logged, but secrets are not', async (t) => {
   let node = await startNodeProcess({
     set: { 'authorizer.class.name': standardAuthorizer, 'allow.everyone.if.no.acl.found': true },
   })
@@ -66,7 +68,7 @@ t.test('refusals and changes are logged, secrets are not', async (t) => {
       ...Array<string>(5).fill('denied DeleteTopics describe topic orders'),
       'allowed DeleteTopics orders',
     ],
-    'lists are no refusals; similar refusals are not repeated; a topic deleted by its id has its name',
+    'filtered lists are not denials, similar denials are not repeated, and a topic deleted by id is logged by name',
   )
   assertMatch(t, lines()[4], { principal: 'User:ANONYMOUS', remote: /^127\.0\.0\.2:/ })
   assertExcludes(t, node.child.stdout(), /31415926|c2FsdC|eHh4eHh4|salt of/)

@@ -1,9 +1,9 @@
-/** Limits on connections: places, addresses, rate, file descriptors; early connections. */
+/** Connection limits: total, per address, creation rate and file descriptors. Also connections made before startup. */
 import t from 'tap'
 import { until } from '../../support/waiting.ts'
 import { Fixture, produceFrame, versionsFrame } from './listener-fixture.ts'
 
-t.test('connections above max.connections wait for a place, unless their client gives up', async (t) => {
+t.test('connections above max.connections wait for a slot, unless their client disconnects', async (t) => {
   const fixture = await Fixture.start(t)
   fixture.limit({ maxConnections: 2 })
   const first = await fixture.client(t)
@@ -27,10 +27,10 @@ t.test('connections above max.connections wait for a place, unless their client 
   await until('a higher limit is in force at once', () => third.frames.length === 1)
   fixture.limit({ maxConnections: 1 })
   await until('a lower one too', () => fixture.listener.connectionCount === 1)
-  t.strictSame([patient.closed, third.closed], [true, false], 'the last active one stays')
+  t.strictSame([patient.closed, third.closed], [true, false], 'the most recently active connection is kept')
 })
 
-t.test('at the limit of file descriptors, only the longest idle connection gives way', async (t) => {
+t.test('at the file descriptor limit, only the longest-idle connection is closed', async (t) => {
   const fixture = await Fixture.start(t, { maxSockets: 2 })
   const busy = await fixture.client(t)
   busy.send(produceFrame(1))
@@ -38,7 +38,7 @@ t.test('at the limit of file descriptors, only the longest idle connection gives
   await until('both are known', () => fixture.listener.connectionCount === 2 && fixture.produced.length === 1)
   const early = await fixture.client(t)
   await until('a third one is refused', () => early.closed)
-  t.notOk(idle.closed, 'a short pause is not idleness')
+  t.notOk(idle.closed, 'a briefly inactive connection is not considered idle')
   fixture.aheadMs = 5001
   const late = await fixture.client(t)
   late.send(versionsFrame(1))

@@ -1,5 +1,5 @@
 /**
- * Framing, limits, order of answers, slow readers, idle connections, stopping: a listener with made-up APIs over real
+ * Framing, limits, response order, slow readers, idle connections and shutdown, tested with fake APIs over real
  * sockets.
  */
 import t, { type Test } from 'tap'
@@ -20,14 +20,14 @@ import {
   versionsFrame,
 } from './listener-fixture.ts'
 
-/** A full turn of the loop and its sockets: a request and its answer. */
+/** Sends a request and waits for its response, which takes a full iteration of the event loop. */
 async function turn(client: Client): Promise<void> {
   const before = client.frames.length
   client.send(versionsFrame(before))
   await until('an answer on another connection', () => client.frames.length === before + 1)
 }
 
-/** Lets everything happen that can: full turns through the listener, seen by another connection. */
+/** Waits for all pending work, by making several round trips through the listener on another connection. */
 async function settled(t: Test, fixture: Fixture): Promise<void> {
   const other = await fixture.client(t)
   for (let i = 0; i < 3; i++) await turn(other)
@@ -35,8 +35,8 @@ async function settled(t: Test, fixture: Fixture): Promise<void> {
 }
 
 /**
- * Waits until a figure stands still while another listener, which has memory of its own, answers again and again: what
- * could be read by then is read.
+ * Waits until a value stops changing over several round trips to another listener, which has separate request memory.
+ * By then, everything that can be read has been read.
  */
 async function settledOn(t: Test, figure: () => number): Promise<void> {
   const other = await (await Fixture.start(t)).client(t)
@@ -46,7 +46,7 @@ async function settledOn(t: Test, figure: () => number): Promise<void> {
   }
 }
 
-t.test('overlapping requests start at once; responses keep the order of requests', async (t) => {
+t.test('overlapping requests start immediately, and responses keep the order of the requests', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.send(produceFrame(1), produceFrame(2), produceFrame(3))
@@ -58,14 +58,14 @@ t.test('overlapping requests start at once; responses keep the order of requests
   fixture.produced[2]?.answer.resolve({ responses: [] })
   fixture.produced[1]?.answer.resolve({ responses: [] })
   await settled(t, fixture)
-  t.strictSame(client.correlations, [], 'nothing leaves before the first answer')
+  t.strictSame(client.correlations, [], 'no response is sent before the first one')
   fixture.produced[0]?.answer.resolve({ responses: [] })
   await until('three answers', () => client.frames.length === 3)
   t.strictSame(client.correlations, [1, 2, 3])
-  t.equal(fixture.memory.heldBytes, 0, 'all memory is given back')
+  t.equal(fixture.memory.heldBytes, 0, 'all memory is released')
 })
 
-t.test('other requests wait for all before them', async (t) => {
+t.test('non-overlapping requests wait for all earlier requests', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.send(produceFrame(1), clusterFrame(2), produceFrame(3), versionsFrame(4))
@@ -103,7 +103,7 @@ t.test('acks=0 has no response; an error closes the connection after earlier res
   t.equal(fixture.memory.heldBytes, 0)
 })
 
-t.test('frames in pieces', async (t) => {
+t.test('frames that arrive in several chunks are reassembled', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   const bytes = Buffer.concat([...versionsFrame(1), ...versionsFrame(2), ...versionsFrame(3)])
@@ -133,7 +133,7 @@ const malformed: Readonly<Record<string, string>> = {
   'a TLS hello': '160301002e0100002a0303' + '00'.repeat(40),
 }
 for (const [what, hex] of Object.entries(malformed)) {
-  t.test(`${what} closes the connection, after the answers that are due`, async (t) => {
+  t.test(`${what} closes the connection after the pending responses`, async (t) => {
     const fixture = await Fixture.start(t)
     const client = await fixture.client(t)
     client.send(versionsFrame(41))
@@ -162,7 +162,7 @@ t.test('an unsupported ApiVersions version gets a response of version 0', async 
   t.strictSame({ errorCode, apiKeys }, { errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }] })
 })
 
-t.test('an unsupported request is logged once for each client, which may try for ever', async (t) => {
+t.test('an unsupported request is logged only once per client, however often it retries', async (t) => {
   const fixture = await Fixture.start(t)
   for (let attempt = 0; attempt < 3; attempt++) {
     const client = await fixture.client(t)
@@ -172,7 +172,7 @@ t.test('an unsupported request is logged once for each client, which may try for
   t.strictSame(fixture.logged, ['closing connection: unsupported request'])
 })
 
-t.test('errors become responses, and bugs are logged', async (t) => {
+t.test('errors become error responses, and unexpected errors are logged', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   const failures: (() => Cluster | Promise<Cluster>)[] = [
@@ -181,7 +181,7 @@ t.test('errors become responses, and bugs are logged', async (t) => {
       throw new TypeError('oops')
     },
     () => assert(false, 'this cannot be') as never,
-    // Does not fit the schema.
+    // This response does not match the schema.
     async () => ({ ...cluster('c'), errorCode: 1e9 }),
   ]
   for (const [i, failure] of failures.entries()) {
@@ -196,28 +196,25 @@ t.test('errors become responses, and bugs are logged', async (t) => {
   t.strictSame(fixture.logged, Array(3).fill('request failed unexpectedly'))
 })
 
-t.test(
-  'a request whose error cannot be answered either ends its connection, after the answers before it',
-  async (t) => {
-    const fixture = await Fixture.start(t)
-    const other = await fixture.client(t)
-    fixture.clusterError = () => {
-      throw new TypeError('not even that')
-    }
-    for (const fail of [() => Promise.reject(new Error('late')), () => assert(false, 'at once') as never]) {
-      const failing = await fixture.client(t)
-      fixture.clusterAnswer = fail
-      failing.send(versionsFrame(1))
-      failing.send(clusterFrame(2))
-      await until('closing', () => failing.closed)
-      t.strictSame(failing.correlations, [1])
-    }
-    t.equal(fixture.logged.filter((message) => message === 'closing connection: unexpected error').length, 2)
-    other.send(versionsFrame(3))
-    await until('others are served on', () => other.frames.length === 1)
-    await until('memory is released', () => fixture.memory.heldBytes === 0)
-  },
-)
+t.test('if even the error response fails, the connection closes after the earlier responses', async (t) => {
+  const fixture = await Fixture.start(t)
+  const other = await fixture.client(t)
+  fixture.clusterError = () => {
+    throw new TypeError('not even that')
+  }
+  for (const fail of [() => Promise.reject(new Error('late')), () => assert(false, 'at once') as never]) {
+    const failing = await fixture.client(t)
+    fixture.clusterAnswer = fail
+    failing.send(versionsFrame(1))
+    failing.send(clusterFrame(2))
+    await until('closing', () => failing.closed)
+    t.strictSame(failing.correlations, [1])
+  }
+  t.equal(fixture.logged.filter((message) => message === 'closing connection: unexpected error').length, 2)
+  other.send(versionsFrame(3))
+  await until('others are served on', () => other.frames.length === 1)
+  await until('memory is released', () => fixture.memory.heldBytes === 0)
+})
 
 t.test('no requests start for a client that does not read', async (t) => {
   const fixture = await Fixture.start(t)
@@ -236,7 +233,7 @@ t.test('no requests start for a client that does not read', async (t) => {
     before = answered
     await settled(t, fixture)
   }
-  t.ok(answered < total / 2, `only ${answered} of ${total} requests were worked on`)
+  t.ok(answered < total / 2, `only ${answered} of ${total} requests were processed`)
   client.socket.resume()
   await until('the rest once it reads', () => client.frames.length === total)
   t.strictSame(
@@ -246,7 +243,7 @@ t.test('no requests start for a client that does not read', async (t) => {
   t.equal(fixture.memory.heldBytes, 0)
 })
 
-t.test('reading stops with too many requests of a connection, or of the node', async (t) => {
+t.test('reading stops when a connection or the node has too many pending requests', async (t) => {
   const fixture = await Fixture.start(t, { memoryBytes: 4 * 1024 * 1024 })
   const client = await fixture.client(t)
   const name = 'n'.repeat(30_000)
@@ -277,7 +274,7 @@ t.test('only idle connections are closed', async (t) => {
   const waiting = await fixture.client(t)
   waiting.send(produceFrame(1))
   await until('the idle one is closed', () => idle.closed)
-  t.notOk(waiting.closed, 'one with a request under way is not idle')
+  t.notOk(waiting.closed, 'a connection with a request in flight is not idle')
   fixture.produced[0]?.answer.resolve({ responses: [] })
   await until('nor for ever', () => waiting.closed)
   t.strictSame(waiting.correlations, [1])
@@ -293,7 +290,7 @@ t.test('stopping waits for requests in flight, up to its timeout', async (t) => 
   await until('both under way', () => fixture.produced.length === 2)
   const stopped = fixture.listener.stop(300)
   await until('idle ones go at once', () => idle.closed)
-  t.ok(fixture.produced[0]?.context.signal.aborted, 'waits for data end')
+  t.ok(fixture.produced[0]?.context.signal.aborted, 'long polls are aborted')
   fixture.produced[0]?.answer.resolve({ responses: [] })
   await until('the answered one closes', () => client.closed)
   t.strictSame(client.correlations, [1])
@@ -327,7 +324,7 @@ t.test('a broken connection aborts its long polls', async (t) => {
   await until('its memory comes back', () => fixture.memory.heldBytes === 0)
 })
 
-t.test('clients that speak another protocol, and too large requests, are named in the log', async (t) => {
+t.test('clients that use another protocol, and oversized requests, are reported in the log', async (t) => {
   const fixture = await Fixture.start(t)
   const hello = Buffer.from([22, 3, 1, 2, 0])
   const tooLarge = Buffer.from([100, 0, 0, 0])

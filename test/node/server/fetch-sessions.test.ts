@@ -12,14 +12,14 @@ import {
 } from '../../../lib/node/server/fetch-sessions.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
-/** Hands out 1, 2, 3 … */
+/** A fake random source that returns 1, 2, 3 and so on. */
 function counting(): Random {
   let next = 0
   return { below: () => ++next, uuid: () => zeroUuid }
 }
 
 const sessionsOf = (slots = 10) => new FetchSessions(slots, 1000, counting())
-const want = (partition: number, fetchOffset = 0, topic = 't'): RequestedPartition => ({
+const requested = (partition: number, fetchOffset = 0, topic = 't'): RequestedPartition => ({
   topic,
   topicId: zeroUuid,
   partition,
@@ -61,40 +61,40 @@ const partitionsOf = (scope: FetchContext) =>
 
 t.test('epoch -1 ends a session, epoch 0 creates one', async (t) => {
   const sessions = sessionsOf()
-  const plain = sessions.begin(request(0, -1, [want(0)]), 0)
+  const plain = sessions.begin(request(0, -1, [requested(0)]), 0)
   assertMatch(t, plain, { kind: 'full', session: undefined })
   t.equal(sessions.size, 0)
-  const first = sessionOf(sessions.begin(request(0, 0, [want(0)]), 0))
+  const first = sessionOf(sessions.begin(request(0, 0, [requested(0)]), 0))
   t.equal(first.id, 1)
-  const second = sessionOf(sessions.begin(request(1, 0, [want(0)]), 0))
+  const second = sessionOf(sessions.begin(request(1, 0, [requested(0)]), 0))
   t.equal(second.id, 2, 'epoch 0 with an id replaces that session')
   t.equal(sessions.size, 1)
-  assertMatch(t, sessions.begin(request(2, -1, [want(0)]), 0), { kind: 'full', session: undefined })
+  assertMatch(t, sessions.begin(request(2, -1, [requested(0)]), 0), { kind: 'full', session: undefined })
   t.equal(sessions.size, 0)
-  t.equal(sessionOf(sessions.begin(request(0, 0), 0)).size, 0, 'an empty session is one')
+  t.equal(sessionOf(sessions.begin(request(0, 0), 0)).size, 0, 'an empty session is still created')
 })
 
 t.test('incremental requests update, add and remove partitions', async (t) => {
   const sessions = sessionsOf()
-  sessions.begin(request(0, 0, [want(0), want(1)]), 0)
+  sessions.begin(request(0, 0, [requested(0), requested(1)]), 0)
   const unchanged = sessions.begin(request(1, 1), 0)
   t.strictSame(partitionsOf(unchanged), ['0@0', '1@0'])
   const again = sessions.begin(request(1, 2), 0)
   t.equal(
     again.kind !== 'error' && unchanged.kind !== 'error' && again.partitions === unchanged.partitions,
     true,
-    'nothing changed: the very same list',
+    'the same array is reused if nothing changed',
   )
-  t.strictSame(partitionsOf(sessions.begin(request(1, 3, [want(1, 7), want(2)]), 0)), ['0@0', '1@7', '2@0'])
-  t.strictSame(partitionsOf(sessions.begin(request(1, 4, [], { forgotten: [want(0)] }), 0)), ['1@7', '2@0'])
-  const emptied = sessions.begin(request(1, 5, [], { forgotten: [want(1), want(2)] }), 0)
+  t.strictSame(partitionsOf(sessions.begin(request(1, 3, [requested(1, 7), requested(2)]), 0)), ['0@0', '1@7', '2@0'])
+  t.strictSame(partitionsOf(sessions.begin(request(1, 4, [], { forgotten: [requested(0)] }), 0)), ['1@7', '2@0'])
+  const emptied = sessions.begin(request(1, 5, [], { forgotten: [requested(1), requested(2)] }), 0)
   assertMatch(t, emptied, { kind: 'full', session: undefined })
   t.equal(sessions.size, 0, 'a session without partitions ends')
 })
 
 t.test('errors do not change the session', async (t) => {
   const sessions = sessionsOf()
-  sessions.begin(request(0, 0, [want(0)]), 0)
+  sessions.begin(request(0, 0, [requested(0)]), 0)
   t.strictSame(sessions.begin(request(77, 1), 0), { kind: 'error', error: 'FETCH_SESSION_ID_NOT_FOUND' })
   t.strictSame(sessions.begin(request(1, 2), 0), { kind: 'error', error: 'INVALID_FETCH_SESSION_EPOCH' })
   t.strictSame(sessions.begin(request(1, 1, [], { usesTopicIds: true }), 0), {
@@ -105,40 +105,46 @@ t.test('errors do not change the session', async (t) => {
   t.strictSame(
     sessions.begin(request(1, 1), 0),
     { kind: 'error', error: 'INVALID_FETCH_SESSION_EPOCH' },
-    'an epoch is used once',
+    'an epoch can be used only once',
   )
 })
 
 t.test('epochs wrap to 1', async (t) => {
   const sessions = sessionsOf()
-  const session = sessionOf(sessions.begin(request(0, 0, [want(0)]), 0))
+  const session = sessionOf(sessions.begin(request(0, 0, [requested(0)]), 0))
   session.nextEpoch = 0x7fffffff
   sessions.begin(request(1, 0x7fffffff), 0)
   t.equal(session.nextEpoch, 1)
 })
 
-t.test('changes that a response must include', async (t) => {
-  const session = sessionOf(sessionsOf().begin(request(0, 0, [want(0)]), 0))
-  t.ok(session.update(want(0), quiet), 'the first answer')
-  t.notOk(session.update(want(0), quiet), 'nothing new')
-  t.ok(session.update(want(0), { ...quiet, highWatermark: 6 }), 'the high watermark moved')
-  t.notOk(session.update(want(0), { ...quiet, highWatermark: 6 }))
-  t.ok(session.update(want(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }), 'the log start moved')
-  t.ok(session.update(want(0), { ...quiet, highWatermark: 6, logStartOffset: 2, hasRecords: true }), 'records')
-  t.ok(session.update(want(0), { ...quiet, highWatermark: 6, logStartOffset: 2, diverges: true }), 'divergence')
+t.test('an incremental response includes a partition only if its state has changed', async (t) => {
+  const session = sessionOf(sessionsOf().begin(request(0, 0, [requested(0)]), 0))
+  t.ok(session.update(requested(0), quiet), 'the first response includes the partition')
+  t.notOk(session.update(requested(0), quiet), 'nothing has changed')
+  t.ok(session.update(requested(0), { ...quiet, highWatermark: 6 }), 'the high watermark moved')
+  t.notOk(session.update(requested(0), { ...quiet, highWatermark: 6 }))
+  t.ok(session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }), 'the log start moved')
+  t.ok(session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2, hasRecords: true }), 'records')
+  t.ok(session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2, diverges: true }), 'divergence')
   t.ok(
-    session.update(want(0), { ...quiet, highWatermark: 6, logStartOffset: 2, preferredReadReplica: 1 }),
-    'a better replica',
+    session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2, preferredReadReplica: 1 }),
+    'there is a preferred read replica',
   )
-  t.ok(session.update(want(0), { ...quiet, failed: true, highWatermark: 6, logStartOffset: 2 }), 'an error')
-  t.ok(session.update(want(0), { ...quiet, failed: true, highWatermark: 6, logStartOffset: 2 }), 'an error each time')
-  t.ok(session.update(want(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }), 'its end')
-  t.notOk(session.update(want(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }))
+  t.ok(session.update(requested(0), { ...quiet, failed: true, highWatermark: 6, logStartOffset: 2 }), 'an error')
+  t.ok(
+    session.update(requested(0), { ...quiet, failed: true, highWatermark: 6, logStartOffset: 2 }),
+    'an error is included every time',
+  )
+  t.ok(
+    session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }),
+    'the first response after an error includes the partition',
+  )
+  t.notOk(session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }))
 })
 
 t.test('partitions with records move to the end', async (t) => {
   const sessions = sessionsOf()
-  const session = sessionOf(sessions.begin(request(0, 0, [want(0), want(1), want(2)]), 0))
+  const session = sessionOf(sessions.begin(request(0, 0, [requested(0), requested(1), requested(2)]), 0))
   for (const partition of session.partitions)
     session.update(partition, { ...quiet, hasRecords: partition.partition < 2 })
   t.strictSame(partitionsOf(sessions.begin(request(1, 1), 0)), ['2@0', '0@0', '1@0'])
@@ -146,31 +152,34 @@ t.test('partitions with records move to the end', async (t) => {
 
 t.test('sessions use names or ids, and ignore duplicate partitions', async (t) => {
   const sessions = sessionsOf()
-  const byId = (partition: number, topicId: string) => ({ ...want(partition, 0, ''), topicId })
+  const byId = (partition: number, topicId: string) => ({ ...requested(partition, 0, ''), topicId })
   const scope = sessions.begin(
     request(0, 0, [byId(0, 'A'.repeat(21) + 'B'), byId(0, 'A'.repeat(21) + 'C')], { usesTopicIds: true }),
     0,
   )
   t.equal(sessionOf(scope).size, 2)
-  t.strictSame(partitionsOf(sessions.begin(request(0, -1, [want(0, 1), want(1, 2), want(0, 3)]), 0)), ['0@3', '1@2'])
+  t.strictSame(partitionsOf(sessions.begin(request(0, -1, [requested(0, 1), requested(1, 2), requested(0, 3)]), 0)), [
+    '0@3',
+    '1@2',
+  ])
 })
 
 t.test('a full cache evicts idle sessions, and old ones that are smaller', async (t) => {
   const sessions = sessionsOf(2)
-  sessions.begin(request(0, 0, [want(0)]), 0)
-  sessions.begin(request(0, 0, [want(0), want(1)]), 500)
+  sessions.begin(request(0, 0, [requested(0)]), 0)
+  sessions.begin(request(0, 0, [requested(0), requested(1)]), 500)
   assertMatch(
     t,
-    sessions.begin(request(0, 0, [want(0), want(1), want(2)]), 900),
+    sessions.begin(request(0, 0, [requested(0), requested(1), requested(2)]), 900),
     { kind: 'full', session: undefined },
     'no room: all are young',
   )
   sessions.begin(request(1, 1), 1000)
-  const larger = sessions.begin(request(0, 0, [want(0), want(1), want(2)]), 1100)
-  t.equal(sessionOf(larger).id, 3, 'in place of the old small one')
+  const larger = sessions.begin(request(0, 0, [requested(0), requested(1), requested(2)]), 1100)
+  t.equal(sessionOf(larger).id, 3, 'the new session replaces the old, smaller one')
   t.strictSame(partitionsOf(sessions.begin(request(1, 2), 1100)), 'FETCH_SESSION_ID_NOT_FOUND')
   const stale = sessions.begin(request(0, 0), 1501)
-  t.equal(sessionOf(stale).id, 4, 'in place of the one that nobody used')
+  t.equal(sessionOf(stale).id, 4, 'the new session replaces the idle one')
   t.strictSame(partitionsOf(sessions.begin(request(2, 1), 1501)), 'FETCH_SESSION_ID_NOT_FOUND')
   t.equal(sessions.size, 2)
 })

@@ -1,4 +1,4 @@
-/** What a node remembers of the members of groups, and what that costs. */
+/** The activity that a node tracks for group members, and its memory usage. */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
@@ -24,11 +24,11 @@ class Node {
   )
   readonly #apis = new Map<number, ApiHandler>()
 
-  /** A request of a client, and the node's answer to it. */
+  /** Simulates a client request and the node's response. */
   send(schema: ApiSchema, request: object, response: object, connection: AbortSignal, clientId = 'worker'): void {
     let answer = response
-    const known = this.#apis.get(schema.key)
-    const api = known ?? this.activity.wrap({ schema, handle: () => answer } as unknown as ApiHandler)
+    const handler = this.#apis.get(schema.key)
+    const api = handler ?? this.activity.wrap({ schema, handle: () => answer } as unknown as ApiHandler)
     const context = {
       signal: connection,
       clientId,
@@ -51,7 +51,7 @@ class Node {
 const ok = { errorCode: 0 }
 const failed = (error: ErrorName): object => ({ errorCode: errorCode(error) })
 
-t.test('members: seen, gone, removed', (t) => {
+t.test('members are tracked when they are seen, leave or are removed', (t) => {
   const node = new Node()
   const [first, second] = [new AbortController(), new AbortController()]
   const of = (memberId: string) => ({ groupId: 'g', memberId })
@@ -89,14 +89,14 @@ t.test('members: seen, gone, removed', (t) => {
   t.end()
 })
 
-t.test('many members on one connection', async (t) => {
+t.test('many members can share one connection', async (t) => {
   const warnings: Error[] = []
   const warned = (warning: Error): unknown => warnings.push(warning)
   process.on('warning', warned)
   t.teardown(() => process.off('warning', warned))
   const node = await testNode(t)
   const wire = await node.wire()
-  await wire.request(findCoordinator, 4, { key: '', keyType: 0, coordinatorKeys: ['group-0'] }) // makes the topic
+  await wire.request(findCoordinator, 4, { key: '', keyType: 0, coordinatorKeys: ['group-0'] }) // creates the offsets topic
   const empty = { topicPartitions: [], subscribedTopicNames: [], rebalanceTimeoutMs: 1000, memberEpoch: 0 }
   for (let i = 0; i < 12; i++) {
     const join = { ...empty, groupId: `group-${i}`, memberId: `member-${i}` }

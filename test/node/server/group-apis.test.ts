@@ -1,4 +1,4 @@
-/** The APIs of groups in front of a coordinator with given responses: versions, validation, errors. */
+/** Versions, validation and errors of the group APIs, tested against a coordinator with scripted responses. */
 import t from 'tap'
 import { ApiError, errorCode, errorName } from '../../../lib/common/errors.ts'
 import { offsetsTopic } from '../../../lib/node/broker/groups/group-coordinator.ts'
@@ -49,7 +49,7 @@ const commitOf = (
   })),
 })
 
-t.test('NOT_COORDINATOR has its place in every version', async (t) => {
+t.test('NOT_COORDINATOR is reported in the right field in every version', async (t) => {
   const node = several()
   const moved = ['NOT_COORDINATOR']
   const send = async <A extends ApiSchema>(
@@ -101,7 +101,7 @@ t.test('NOT_COORDINATOR has its place in every version', async (t) => {
   t.strictSame(node.bugs, [])
 })
 
-t.test('errors that end clients are replaced as in Kafka', async (t) => {
+t.test('errors that are fatal for clients are replaced, as in Kafka', async (t) => {
   const node = several()
   node.groups.answers.set('offsetFetch', new ApiError('COORDINATOR_NOT_AVAILABLE'))
   for (let version = offsetFetch.versions.min; version <= offsetFetch.versions.max; version++) {
@@ -199,7 +199,10 @@ t.test('errors and results keep the order of the partitions', async (t) => {
     ]),
   )
   t.strictSame(
-    answer.topics.map(({ name, partitions }) => [name, ...partitions.map((each) => errorName(each.errorCode))]),
+    answer.topics.map(({ name, partitions }) => [
+      name,
+      ...partitions.map((partition) => errorName(partition.errorCode)),
+    ]),
     [
       ['gone', 'UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_OR_PARTITION'],
       ['t', 'NONE', 'UNKNOWN_TOPIC_OR_PARTITION'],
@@ -245,7 +248,11 @@ t.test('errors and results keep the order of the partitions', async (t) => {
   assertMatch(t, (await node.request(offsetFetch, 9, all)).groups, [
     { topics: [{ name: 'long gone', partitions: [{ committedOffset: 5 }] }] },
   ])
-  t.strictSame((await node.request(offsetFetch, 10, all)).groups[0]?.topics, [], 'the topic has no id any more')
+  t.strictSame(
+    (await node.request(offsetFetch, 10, all)).groups[0]?.topics,
+    [],
+    'the deleted topic no longer has an id',
+  )
 })
 
 t.test('FindCoordinator creates the offsets topic and returns coordinators that are alive', async (t) => {
@@ -311,7 +318,7 @@ t.test('FindCoordinator returns COORDINATOR_NOT_AVAILABLE if it cannot create th
   })
 })
 
-t.test('DescribeGroups and ListGroups by version', async (t) => {
+t.test('DescribeGroups and ListGroups respond according to the request version', async (t) => {
   const node = several()
   node.groups.answers.set('describeGroup', {
     error: 'GROUP_ID_NOT_FOUND',

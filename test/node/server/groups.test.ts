@@ -52,7 +52,7 @@ const joinOf = (memberId: string, metadata = none): RequestInput<typeof joinGrou
   protocols: [{ name: 'range', metadata }],
 })
 
-t.test('two members of a classic group, each with its own connection', async (t) => {
+t.test('two members on separate connections form a classic group', async (t) => {
   const { wire, another, failures } = await nodeWithGroups(t)
   const second = await another()
   const join = async (on: Wire): Promise<string> => (await on.request(joinGroup, 9, joinOf(''))).memberId
@@ -118,7 +118,7 @@ t.test('two members of a classic group, each with its own connection', async (t)
   t.strictSame(failures, [])
 })
 
-t.test('a JoinGroup ends with its connection', async (t) => {
+t.test('a pending JoinGroup is abandoned when its connection closes', async (t) => {
   const { wire, another, failures } = await nodeWithGroups(t)
   const a = (await wire.request(joinGroup, 3, joinOf(''))).memberId
   const second = await another()
@@ -133,7 +133,7 @@ t.test('a JoinGroup ends with its connection', async (t) => {
   t.strictSame(failures, [])
 })
 
-t.test('offsets by topic name and topic id, in every version', async (t) => {
+t.test('offsets can be committed and fetched by topic name and by topic id, in every version', async (t) => {
   const { wire, failures } = await nodeWithGroups(t)
   const id =
     (
@@ -198,7 +198,7 @@ t.test('offsets by topic name and topic id, in every version', async (t) => {
   t.strictSame(failures, [])
 })
 
-t.test('configs of a group', async (t) => {
+t.test('the configs of a group can be changed and described', async (t) => {
   const { wire, failures } = await nodeWithGroups(t)
   const name = 'consumer.heartbeat.interval.ms'
   const set = (key: string, value: string | null, resourceName = 'g') =>

@@ -1,5 +1,5 @@
 /**
- * DescribePartitionHistory: what a node tells of its metadata log, as it goes over the wire and as the client has it.
+ * DescribePartitionHistory: the history that a node reads from its metadata log, both on the wire and in the client.
  */
 import t from 'tap'
 import { errorName } from '../../../lib/common/errors.ts'
@@ -33,7 +33,7 @@ function failover(): NodeOfSeveral {
 const request = (node: NodeOfSeveral, more: object = {}) =>
   node.request(describePartitionHistory, 0, { topic: 't', ...more })
 
-t.test('events, current partitions and their brokers', async (t) => {
+t.test('the response includes the events, the current partitions and their brokers', async (t) => {
   const answer = await request(failover())
   t.equal(answer.errorCode, 0)
   assertMatch(t, answer.events, [
@@ -104,7 +104,7 @@ t.test('unknown values are encoded', async (t) => {
   t.equal(partitions.length, 1)
 })
 
-t.test('pages and limits', async (t) => {
+t.test('events are paged, and the page size is limited', async (t) => {
   const node = failover()
   const last = await request(node, { maxEvents: 1 })
   assertMatch(t, last, { isCutOff: true, events: [{ offset: 4 }] })
@@ -114,10 +114,11 @@ t.test('pages and limits', async (t) => {
     (await request(node, { sinceMs: 3000 })).events.map(({ offset }) => offset),
     [3, 4],
   )
-  for (const maxEvents of [-1, 0]) t.equal((await request(node, { maxEvents })).events.length, 1, 'at least one')
+  for (const maxEvents of [-1, 0])
+    t.equal((await request(node, { maxEvents })).events.length, 1, 'at least one event is returned')
 })
 
-t.test('unknown topics and partitions', async (t) => {
+t.test('unknown topics and partitions are reported as errors', async (t) => {
   const node = failover()
   assertMatch(t, await request(node, { topic: 'no' }), {
     errorCode: 3,
@@ -140,7 +141,7 @@ t.test('unknown topics and partitions', async (t) => {
   })
 })
 
-t.test('requests read the log one after another, up to a limit', async (t) => {
+t.test('requests read the log one at a time, and the number of pending requests is limited', async (t) => {
   const node = failover()
   let release = (): void => undefined
   node.quorum.mayRead = new Promise((resolve) => (release = resolve))

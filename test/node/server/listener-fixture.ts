@@ -1,4 +1,4 @@
-/** A listener with made-up APIs over real sockets. */
+/** A listener with fake APIs over real sockets. */
 import { connect, type Socket } from 'node:net'
 import type { Test } from 'tap'
 import { FrameSplitter } from '../../../lib/common/frame-splitter.ts'
@@ -30,20 +30,20 @@ class Later<T> {
   }
 }
 
-/** An answer to DescribeCluster. */
+/** A DescribeCluster response. */
 export type Cluster = { throttleTimeMs: number; errorCode: number; clusterId: string; brokers: [] }
 
-/** An answer to DescribeCluster. */
+/** Builds a DescribeCluster response. */
 export const cluster = (clusterId: string): Cluster => ({ throttleTimeMs: 0, errorCode: 0, clusterId, brokers: [] })
 
 interface FixtureOptions extends Partial<ListenerOptions> {
   readonly memoryBytes?: number
   readonly maxSockets?: number
-  /** Of another listener of the same broker. */
+  /** The quotas of another listener, to share as on one broker. */
   readonly quotas?: ConnectionQuotas
 }
 
-/** A listener whose Produce (overlapping) and DescribeCluster answer when the test says so. */
+/** A listener whose Produce (overlapping) and DescribeCluster handlers respond when the test tells them to. */
 export class Fixture {
   readonly produced: { timeoutMs: number; answer: Later<ApiResponse<{ responses: [] }>>; context: RequestContext }[] =
     []
@@ -56,7 +56,7 @@ export class Fixture {
   readonly listener: Listener
   readonly dispatcher: Dispatcher
   port = 0
-  /** The listener's clock is ahead by this. */
+  /** How far the listener's clock is ahead of the real one. */
   aheadMs = 0
   clusterAnswer: (() => Cluster | Promise<Cluster>) | undefined
   clusterError = (error: string): Cluster => cluster(error)
@@ -178,7 +178,7 @@ export class Client {
   }
 }
 
-/** Requests, by correlation id. */
+/** Builds a Produce frame with the given correlation id. */
 export const produceFrame = (correlation: number, timeoutMs = correlation, acks = -1) =>
   encodeRequest(produce, 9, correlation, 'c', { acks, timeoutMs, topicData: [] })
 export const clusterFrame = (correlation: number) =>

@@ -22,7 +22,7 @@ t.test('auto-creation: old versions wait for the new topic, later ones retry', a
     return answer.topics.map((topic) => `${errorName(topic.errorCode)} ${topic.partitions.length}`)
   }
   t.strictSame(await request(6, ['new'], false), ['UNKNOWN_TOPIC_OR_PARTITION 0'])
-  t.strictSame(await request(6, null), [], 'asking for all creates nothing')
+  t.strictSame(await request(6, null), [], 'a request for all topics creates nothing')
   t.strictSame(await Promise.all([request(6, ['new', 'a b']), request(4, ['new'])]), [
     ['NONE 1', 'INVALID_TOPIC_EXCEPTION 0'],
     ['NONE 1'],
@@ -31,7 +31,7 @@ t.test('auto-creation: old versions wait for the new topic, later ones retry', a
   t.strictSame(
     await request(6, ['a_1', 'a_2', 'a_3', 'a_4']),
     Array.from({ length: 4 }, () => 'INVALID_TOPIC_EXCEPTION 0'),
-    'names that collide with others',
+    'names that collide with existing topics are rejected',
   )
   const first = ['UNKNOWN_TOPIC_OR_PARTITION 0']
   t.strictSame(await Promise.all([request(12, ['newer']), request(12, ['newer'])]), [first, first])
@@ -51,7 +51,7 @@ t.test('auto-creation can be disabled', async (t) => {
   )
 })
 
-t.test('metadata by id', async (t) => {
+t.test('metadata can be requested by topic id', async (t) => {
   const { wire } = await connectedNode(t)
   const { topicId } = await createTopic(wire, 'x')
   const byId = (version: number, id: string) =>
@@ -64,7 +64,7 @@ t.test('metadata by id', async (t) => {
   assertMatch(t, (await byId(10, topicId)).topics, [{ errorCode: errorCode('INVALID_REQUEST') }])
 })
 
-t.test('features: the metadata version, from ApiVersions 3', async (t) => {
+t.test('ApiVersions reports the metadata version from version 3', async (t) => {
   const { wire } = await connectedNode(t)
   const answer = await wire.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
   assertMatch(t, answer, {
@@ -84,7 +84,7 @@ t.test('features: the metadata version, from ApiVersions 3', async (t) => {
   )
 })
 
-t.test('paging through partitions', async (t) => {
+t.test('partitions can be described page by page', async (t) => {
   const { wire } = await connectedNode(t)
   await createTopic(wire, 'a', 3)
   await createTopic(wire, 'b', 2)
@@ -106,7 +106,7 @@ t.test('paging through partitions', async (t) => {
   t.equal(pages, 3)
 })
 
-t.test('configs: values, sources and errors', async (t) => {
+t.test('configs are described with their values and sources, and invalid requests get errors', async (t) => {
   const { wire } = await connectedNode(t)
   await createTopic(wire, 'c', 1, [{ name: 'retention.ms', value: '1234' }])
   const describe = async (resourceType: number, resourceName: string, configurationKeys: string[] | null) =>

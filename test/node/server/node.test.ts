@@ -1,4 +1,4 @@
-/** A node on disk, in this process: starts, restarts, and reasons not to start. */
+/** An in-process node with a data directory: startup, restart, and startup errors. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -93,8 +93,8 @@ t.test('data and identity survive a restart', async (t) => {
   const second = await start(t, dir)
   t.equal(second.clusterId, first.clusterId)
   const again = await open(t, second)
-  const known = await again.request(metadata, 12, { topics: null })
-  assertMatch(t, known, {
+  const metadataAfter = await again.request(metadata, 12, { topics: null })
+  assertMatch(t, metadataAfter, {
     clusterId: first.clusterId,
     brokers: [{ nodeId: 1, port: second.port }],
     topics: [{ name: 'kept', topicId, partitions: [{ leaderId: 1 }, { leaderId: 1 }] }],
@@ -132,7 +132,7 @@ t.test('a data directory of another node or cluster is rejected', async (t) => {
   await (await start(t, dir, { 'node.id': '3' })).stop()
 })
 
-t.test('a data directory in use, and one that cannot be created', async (t) => {
+t.test('a node does not start if its data directory is in use or cannot be created', async (t) => {
   const dir = directory(t)
   await start(t, dir)
   assertMatch(t, await refusal(start(t, dir)), /in use|locked|another/i)
@@ -145,7 +145,7 @@ t.test('a data directory in use, and one that cannot be created', async (t) => {
   )
 })
 
-t.test('the error for a port in use names its process where possible', async (t) => {
+t.test('the error for a port in use identifies the owning process where possible', async (t) => {
   const server = createServer()
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   t.teardown(() => server.close())

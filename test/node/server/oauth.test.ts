@@ -1,4 +1,4 @@
-/** Which signatures of tokens count. */
+/** Verification of the signatures of OAuth tokens. */
 import { constants, createHmac, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import t from 'tap'
 import { oauthExchange } from '../../../lib/node/server/login/oauth.ts'
@@ -39,7 +39,7 @@ const signers: Readonly<
   EdDSA: [edwards, null, {}],
 }
 
-t.test('every algorithm with a public key is accepted, and only with a key of its own kind', async (t) => {
+t.test('every public-key algorithm is accepted, but only with a key of the matching type', async (t) => {
   for (const [name, [{ publicKey, privateKey }, hash, options]] of Object.entries(signers)) {
     const signed = (text: Buffer): Buffer => sign(hash, text, { key: privateKey, ...options })
     const accepted: string[] = []
@@ -49,7 +49,7 @@ t.test('every algorithm with a public key is accepted, and only with a key of it
   }
 })
 
-t.test('neither no signature nor one with the public key as a secret is accepted', async (t) => {
+t.test('unsigned tokens, and HMAC tokens that use the public key as the secret, are rejected', async (t) => {
   const { publicKey } = rsa
   const secret = publicKey.export({ type: 'spki', format: 'pem' })
   t.notOk(await accepts('none', publicKey, () => Buffer.alloc(1)))

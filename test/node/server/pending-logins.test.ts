@@ -1,11 +1,11 @@
-/** Connections that may not log in at all take places only from each other. */
+/** Unauthenticated connections compete for slots only with each other. */
 import t from 'tap'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
 import { systemClock } from '../../../lib/common/system-ports.ts'
 import { PendingLogins } from '../../../lib/node/server/pending-logins.ts'
 import { RemoteSocket } from '../../support/remote-socket.ts'
 
-t.test('a crowd from one address keeps no others out', async (t) => {
+t.test('a flood from one address does not lock out other addresses', async (t) => {
   const pending = new PendingLogins(10, 10_000, { clock: systemClock, logger: silentLogger })
   const slow = new RemoteSocket('10.0.0.2')
   const crowd = Array.from({ length: 30 }, () => new RemoteSocket('10.0.0.1'))
@@ -14,7 +14,7 @@ t.test('a crowd from one address keeps no others out', async (t) => {
   t.strictSame(
     crowd.map(({ destroyed }) => destroyed),
     crowd.map((_, i) => i < 21),
-    'the oldest ones of the crowd are closed',
+    'the oldest connections of the flood are closed',
   )
   for (const socket of [slow, ...crowd]) socket.destroy()
 })

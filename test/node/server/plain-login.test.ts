@@ -1,4 +1,4 @@
-/** Checks of passwords leave the threads of the process to others. */
+/** Password checks do not monopolize the thread pool. */
 import { stat } from 'node:fs/promises'
 import t from 'tap'
 import { clusterPasswords } from '../../../lib/node/server/login/plain.ts'
@@ -6,19 +6,19 @@ import { clusterPasswords } from '../../../lib/node/server/login/plain.ts'
 const credential = { user: 'app', mechanism: 'SCRAM-SHA-256', salt: 'AAAA', iterations: 50_000 } as const
 const keys = { storedKey: Buffer.alloc(32).toString('base64'), serverKey: '' }
 
-t.test('files are read while many passwords are checked', async (t) => {
+t.test('file reads are not blocked while many passwords are being checked', async (t) => {
   const check = clusterPasswords(() => ({ credential: { ...credential, ...keys }, exists: true }))
   const order: string[] = []
   const checks = Array.from({ length: 12 }, () =>
     Promise.resolve(check('app', 'wrong')).then(() => order.push('check')),
   )
-  // So that the first checks have begun.
+  // Let the first checks start.
   await new Promise(setImmediate)
   await Promise.all([...checks, stat('.').then(() => order.push('file'))])
   t.ok(order.indexOf('file') <= 1, order.join())
 })
 
-t.test('passwords of clients that have left are not checked', async (t) => {
+t.test('passwords of disconnected clients are not checked', async (t) => {
   const checked: string[] = []
   const check = clusterPasswords((user) => {
     checked.push(user)

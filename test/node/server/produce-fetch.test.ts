@@ -57,30 +57,33 @@ t.test('zstd is accepted from Produce 7', async (t) => {
   }
 })
 
-t.test('acks=0: no response, visible to the next request, closed connection on errors', async (t) => {
-  const { node, wire } = await connectedNode(t)
-  const { name, topicId } = await createTopic(wire, 'zero')
-  const write = (index: number) =>
-    wire.encode(produce, 9, {
-      acks: 0,
-      timeoutMs: 1000,
-      topicData: [{ name, topicId, partitionData: [{ index, records: batchOf('x') }] }],
+t.test(
+  'with acks=0 there is no response, the next request sees the write, and an error closes the connection',
+  async (t) => {
+    const { node, wire } = await connectedNode(t)
+    const { name, topicId } = await createTopic(wire, 'zero')
+    const write = (index: number) =>
+      wire.encode(produce, 9, {
+        acks: 0,
+        timeoutMs: 1000,
+        topicData: [{ name, topicId, partitionData: [{ index, records: batchOf('x') }] }],
+      })
+    for (let i = 0; i < 20; i++) wire.sendRaw(write(0))
+    const latest = await wire.request(listOffsets, 5, {
+      replicaId: -1,
+      topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
     })
-  for (let i = 0; i < 20; i++) wire.sendRaw(write(0))
-  const latest = await wire.request(listOffsets, 5, {
-    replicaId: -1,
-    topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
-  })
-  assertMatch(t, latest.topics, [{ partitions: [{ offset: 20 }] }])
-  wire.sendRaw(write(7))
-  await wire.closed
-  const again = await node.wire()
-  assertMatch(t, await again.request(apiVersions, 0, { clientSoftwareName: '', clientSoftwareVersion: '' }), {
-    errorCode: 0,
-  })
-})
+    assertMatch(t, latest.topics, [{ partitions: [{ offset: 20 }] }])
+    wire.sendRaw(write(7))
+    await wire.closed
+    const again = await node.wire()
+    assertMatch(t, await again.request(apiVersions, 0, { clientSoftwareName: '', clientSoftwareVersion: '' }), {
+      errorCode: 0,
+    })
+  },
+)
 
-t.test('a fetch session over a socket', async (t) => {
+t.test('a fetch session returns only changes over a real connection', async (t) => {
   const { wire } = await connectedNode(t)
   const { name, topicId } = await createTopic(wire, 's', 2)
   const send = (sessionId: number, sessionEpoch: number, partitions: number[] = [], maxWaitMs = 10) =>
@@ -107,7 +110,7 @@ t.test('a fetch session over a socket', async (t) => {
     opened.responses.flatMap(({ partitions }) => partitions.map(({ partitionIndex }) => partitionIndex)),
     [0, 1],
   )
-  t.strictSame((await send(opened.sessionId, 1)).responses, [], 'no news')
+  t.strictSame((await send(opened.sessionId, 1)).responses, [], 'nothing has changed')
   await wire.request(produce, 9, {
     acks: -1,
     timeoutMs: 1000,
@@ -140,7 +143,7 @@ t.test('a long poll ends when records arrive, and does not block other clients',
   assertMatch(t, (await waiting).responses, [{ partitions: [{ highWatermark: 1 }] }])
 })
 
-t.test('a topic is deleted while a Fetch waits: the error has a code that its version knows', async (t) => {
+t.test('a Fetch that waits while its topic is deleted gets an error code that its version supports', async (t) => {
   const { node, wire } = await connectedNode(t)
   for (let version = fetch.versions.min; version <= fetch.versions.max; version++) {
     const { name, topicId } = await createTopic(wire, `gone-${version}`)

@@ -23,7 +23,7 @@ import { damagedCluster, directoryId, NodeOfSeveral } from './several-nodes.ts'
 
 type Asked<Kind extends ControllerRequest['kind']> = Extract<ControllerRequest, { kind: Kind }>
 
-t.test('DescribeQuorum: replicas, and endpoints of voters', async (t) => {
+t.test('DescribeQuorum reports the replicas and the endpoints of the voters', async (t) => {
   const node = new NodeOfSeveral({ 'controller.listener.names': 'PEERS' })
   const replica = (id: number) => ({
     id,
@@ -98,7 +98,7 @@ t.test('DescribeQuorum: replicas, and endpoints of voters', async (t) => {
   }
 })
 
-t.test('AddRaftVoter, RemoveRaftVoter and TransferLeadership', async (t) => {
+t.test('valid AddRaftVoter, RemoveRaftVoter and TransferLeadership requests are passed to the quorum', async (t) => {
   const node = new NodeOfSeveral()
   for (const kind of ['addVoter', 'removeVoter']) node.quorum.answers.set(kind, {})
   node.quorum.answers.set('transferLeadership', { leaderId: 3, leaderEpoch: 9 })
@@ -143,7 +143,7 @@ t.test('AddRaftVoter, RemoveRaftVoter and TransferLeadership', async (t) => {
     t.equal(errorName(answer.errorCode), error, JSON.stringify(part).slice(0, 80))
     t.ok(answer.errorMessage)
   }
-  t.equal(node.quorum.asked.length, 4, 'what is wrong does not reach the quorum')
+  t.equal(node.quorum.asked.length, 4, 'invalid requests do not reach the quorum')
 })
 
 t.test('AddRaftVoter admits exactly the addresses that peers can dial', async (t) => {
@@ -174,7 +174,7 @@ t.test('TransferLeadership is served, but not advertised', async (t) => {
   t.notOk(apiKeys.some(({ apiKey }) => apiKey >= 1000))
 })
 
-t.test('UpdateFeatures: all or none', async (t) => {
+t.test('UpdateFeatures updates either all features or none', async (t) => {
   const node = damagedCluster()
   const update = (upgradeType: number, allowDowngrade = false) => ({
     feature: 'f',
@@ -230,7 +230,7 @@ t.test('UpdateFeatures: all or none', async (t) => {
   )
 })
 
-t.test('UnregisterBroker: known and unknown brokers', async (t) => {
+t.test('UnregisterBroker succeeds for a known broker and fails for an unknown one', async (t) => {
   const node = damagedCluster()
   const answer = ({ brokerId }: Asked<'unregisterBroker'>) =>
     brokerId === 3 ? {} : new ApiError('BROKER_ID_NOT_REGISTERED', 'there is no broker 9')
@@ -242,7 +242,7 @@ t.test('UnregisterBroker: known and unknown brokers', async (t) => {
   })
 })
 
-t.test("without majority, every request returns the quorum's error message", async (t) => {
+t.test("without a majority, every request returns the quorum's error message", async (t) => {
   const node = damagedCluster()
   const words = 'no majority of the voters is reachable: node 2 and node 3 do not answer'
   for (const kind of [

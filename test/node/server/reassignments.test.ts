@@ -1,6 +1,6 @@
 /**
- * AlterPartitionReassignments, ListPartitionReassignments and ElectLeaders on the wire: what the quorum is asked, and
- * how its answers are told.
+ * AlterPartitionReassignments, ListPartitionReassignments and ElectLeaders: the requests that reach the quorum, and how
+ * its results are encoded.
  */
 import t from 'tap'
 import { errorName } from '../../../lib/common/errors.ts'
@@ -105,7 +105,7 @@ t.test('reassignments go to the controller, and each partition gets its result',
     errorMessage: '',
     responses: [],
   })
-  t.equal(on.quorum.asked.length, 2, 'nothing is asked for nothing')
+  t.equal(on.quorum.asked.length, 2, 'an empty request does not reach the quorum')
   on.quorum.answers.clear()
   assertMatch(
     t,
@@ -137,7 +137,7 @@ t.test('only ongoing reassignments are listed', async (t) => {
   t.strictSame(await list([]), [])
 })
 
-t.test('elections: all partitions, unclean, unknown types', async (t) => {
+t.test('ElectLeaders supports all partitions and unclean elections, and rejects unknown types', async (t) => {
   const on = node()
   on.quorum.answers.set('electLeaders', { partitions: [{ topic: 't', partition: 2, failed: undefined }] })
   assertMatch(t, await on.request(electLeaders, 2, { electionType: 1, topicPartitions: null }), {

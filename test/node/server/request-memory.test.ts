@@ -20,27 +20,27 @@ t.test('readers wait at the limit, and resume when requests are answered', async
   t.notOk(memory.admits(b))
   memory.finish(30)
   memory.begin()
-  t.strictSame([a.woken, b.woken], [1, 0], 'nothing was worked on for a moment: one may go on')
+  t.strictSame([a.woken, b.woken], [1, 0], 'no request was being processed for a moment, so one reader may continue')
   memory.finish(50)
   t.strictSame([a.woken, b.woken], [1, 1])
   t.equal(memory.heldBytes, 70)
   t.ok(memory.admits(a))
 })
 
-t.test('without requests in process, one reader at a time may exceed the limit', async (t) => {
+t.test('if no request is being processed, one reader at a time may exceed the limit', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   a.partialBytes = 60
   b.partialBytes = 60
   memory.hold(120)
-  t.ok(memory.admits(a), 'the first goes on at once: else all would wait for ever')
+  t.ok(memory.admits(a), 'the first reader continues immediately, or all readers would wait forever')
   t.notOk(memory.admits(b))
-  t.ok(memory.admits(a), 'and keeps going on')
+  t.ok(memory.admits(a), 'the first reader keeps its exemption')
   t.equal(b.woken, 0)
   a.partialBytes = 0
   memory.begin()
   memory.finish(10)
-  t.equal(b.woken, 1, 'then the next one')
+  t.equal(b.woken, 1, 'the next reader resumes afterwards')
   memory.forget(b, 60)
   t.equal(memory.heldBytes, 50)
 })
@@ -56,7 +56,7 @@ t.test('a closed connection releases its memory and its exemption', async (t) =>
   t.equal(b.woken, 1)
 })
 
-t.test('long polls cannot block readers for ever', async (t) => {
+t.test('long polls cannot block readers forever', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   memory.hold(150)
@@ -64,11 +64,11 @@ t.test('long polls cannot block readers for ever', async (t) => {
   memory.begin()
   t.notOk(memory.admits(a))
   memory.park()
-  t.equal(a.woken, 0, 'another is worked on')
+  t.equal(a.woken, 0, 'another request is being processed')
   memory.park()
-  t.equal(a.woken, 1, 'nothing will be given back soon')
+  t.equal(a.woken, 1, 'no memory will be released soon')
   a.partialBytes = 10
-  t.notOk(memory.admits(b), 'one at a time')
+  t.notOk(memory.admits(b), 'only one reader is exempt at a time')
   memory.begin()
   memory.finish(60)
   t.equal(b.woken, 1)

@@ -1,6 +1,6 @@
 /**
- * What clients get when the parts behind the APIs fail, in every version of every API. Each response is checked when it
- * is decoded.
+ * The errors that clients get when the components behind the APIs fail, in every version of every API. Each response is
+ * checked when it is decoded.
  */
 import t from 'tap'
 import type { ErrorName } from '../../../lib/common/errors.ts'
@@ -10,7 +10,7 @@ import { NodeOfSeveral } from './several-nodes.ts'
 
 const topic = { name: 't', topicId: 'topicAAAAAAAAAAAAAAAAA' }
 
-/** What partitions, groups and the controller may return at any time. */
+/** Errors that partitions, groups and the controller may return at any time. */
 const failures: readonly (readonly [replicas: ErrorName, groups: ErrorName, controller: ErrorName])[] = [
   ['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR', 'NOT_CONTROLLER'],
   ['KAFKA_STORAGE_ERROR', 'COORDINATOR_LOAD_IN_PROGRESS', 'REQUEST_TIMED_OUT'],
@@ -35,6 +35,6 @@ t.test('clients get only errors that Kafka returns in their version', async (t) 
   t.strictSame(
     failures.flat().filter((error) => !seen.has(error)),
     [],
-    'each has reached a client',
+    'each injected error has reached a client',
   )
 })

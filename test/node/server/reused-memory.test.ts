@@ -1,4 +1,6 @@
-/** Reads from disk use memory again once it was sent: no reader gets bytes of another one, however slow it is. */
+/**
+ * Disk reads reuse a buffer once it has been sent. However slow a reader is, it never receives another reader's bytes.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { ReusableMemory, sent } from '../../../lib/common/reusable-memory.ts'
@@ -11,7 +13,7 @@ const partitions = 3
 const batchesEach = 30
 const recordBytes = 40_000
 
-t.test('memory is used again once all of it was sent, once and in order', async (t) => {
+t.test('a buffer is reused only after all of it has been sent, exactly once and in order', async (t) => {
   const memory = new ReusableMemory()
   const first = memory.take(100_000)
   const second = memory.take(100_000)
@@ -43,13 +45,13 @@ t.test('slow and fast readers get what was written', async (t) => {
   const readMuch = async (reader: number): Promise<void> => {
     const own = seeded(seed + reader)
     const reading = await node.wire()
-    // More than the system takes from the node while nobody reads.
+    // The responses exceed the socket buffers while the client is not reading.
     reading.socket.pause()
     const answers = Array.from({ length: 25 }, async () => {
-      const [partition, at] = [own.below(partitions), own.below(batchesEach)]
-      const { batches } = await fetchOnce(reading, 'read', partition, at, 200_000 + own.below(800_000))
-      const isRight = batches.every((batch, i) => batch.includes(values[partition]?.[at + i] as Buffer))
-      if (!isRight || batches.length === 0) throw new Error(`wrong records at ${at}; SEED=${seed} repeats it`)
+      const [partition, batchIndex] = [own.below(partitions), own.below(batchesEach)]
+      const { batches } = await fetchOnce(reading, 'read', partition, batchIndex, 200_000 + own.below(800_000))
+      const isRight = batches.every((batch, i) => batch.includes(values[partition]?.[batchIndex + i] as Buffer))
+      if (!isRight || batches.length === 0) throw new Error(`wrong records at ${batchIndex}; SEED=${seed} repeats it`)
     })
     await sleep(own.below(100))
     reading.socket.resume()

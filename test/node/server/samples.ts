@@ -1,4 +1,4 @@
-/** A request of every API, for every version. */
+/** A sample request for every version of every API. */
 import { errorCode } from '../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import { advertised, apis } from '../../../lib/protocol/apis.ts'
@@ -61,12 +61,12 @@ import { addRaftVoter } from '../../../lib/protocol/schemas/80-add-raft-voter.ts
 import { removeRaftVoter } from '../../../lib/protocol/schemas/81-remove-raft-voter.ts'
 import { batchOf, type Topic } from './node.ts'
 
-/** A connection, or a node without one. */
+/** Sends requests, either over a connection or directly to a node. */
 export interface Requests {
   request<A extends ApiSchema>(api: A, version: number, request: RequestInput<A>): Promise<unknown>
 }
 
-/** A request that succeeds at a version, and what of its response shows that. */
+/** A request that succeeds, and the part of its response that shows the success. */
 export interface Sample {
   readonly api: ApiSchema
   send(to: Requests, version: number, topic: Topic): Promise<unknown>
@@ -74,7 +74,7 @@ export interface Sample {
   readonly expect: (version: number) => unknown
 }
 
-/** Makes a sample. */
+/** Creates a sample. */
 export function sample<A extends ApiSchema>(
   api: A,
   request: (topic: Topic, version: number) => RequestInput<A>,
@@ -97,7 +97,7 @@ const allAcls = {
 }
 const noAuthorizer = { errorCode: errorCode('SECURITY_DISABLED') }
 
-/** Sent in this order on a topic with one partition of its own for each API and version. */
+/** The samples, which are sent in this order. Each API and version uses a separate topic with one partition. */
 export const samples: readonly Sample[] = [
   sample(
     produce,

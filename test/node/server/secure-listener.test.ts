@@ -1,4 +1,4 @@
-/** Listeners with TLS and logins, with real clients: who gets in, and what others are told. */
+/** TLS and SASL listeners with real clients: which clients are admitted, and which errors the others get. */
 import { once } from 'node:events'
 import { generateKeyPairSync, pbkdf2Sync, sign } from 'node:crypto'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
@@ -66,7 +66,7 @@ function portOf(node: Awaited<ReturnType<typeof testNode>>, listener: string): n
   return endpoint.port
 }
 
-/** Produces and consumes nothing: lists the topics. Raises what the client says. */
+/** Lists the topics with a real client. Rejects with the client's error. */
 async function topicsOf(port: number, ca: string | undefined, sasl: SASLOptions | undefined): Promise<string[]> {
   const kafka = new Kafka({
     brokers: [`127.0.0.1:${port}`],
@@ -84,7 +84,7 @@ async function topicsOf(port: number, ca: string | undefined, sasl: SASLOptions 
   }
 }
 
-t.test('clients log in over TLS with every mechanism, and others do not', skip, async (t) => {
+t.test('clients authenticate over TLS with every mechanism, and invalid credentials are rejected', skip, async (t) => {
   const { authority, keystore } = await certificates(t)
   const node = await testNode(t, {
     ...twoListeners('SASL_SSL'),
@@ -109,7 +109,7 @@ t.test('clients log in over TLS with every mechanism, and others do not', skip, 
   await assertRejects(t, topicsOf(port, undefined, undefined), { message: 'Closed connection' }, 'without TLS')
 })
 
-t.test('connections without a login have little time, and do not keep others out', skip, async (t) => {
+t.test('unauthenticated connections time out, and do not lock out other clients', skip, async (t) => {
   const { authority, keystore } = await certificates(t)
   const node = await testNode(t, {
     ...twoListeners('SASL_SSL'),
@@ -124,7 +124,7 @@ t.test('connections without a login have little time, and do not keep others out
   t.strictSame(
     await topicsOf(port, authority.path, { mechanism: 'scram-sha-256', username: 'app', password: 'secret' }),
     [],
-    'others log in meanwhile',
+    'other clients can authenticate in the meantime',
   )
   await Promise.all(silent.map(({ closed }) => closed))
 })
@@ -141,7 +141,7 @@ t.test('a connection that the client closes during the handshake is released bef
   await t.resolves(within('the node closes the connection', leaving.closed))
 })
 
-t.test('a client that connects before the node serves gets its handshake then', skip, async (t) => {
+t.test('a client that connects before the node is ready completes its handshake afterwards', skip, async (t) => {
   const own = readFileSync((await certificates(t)).keystore)
   const keys = { key: own, cert: own }
   const fixture = new Fixture({ tls: { keys: () => keys, clientCertificate: 'none', principalOf: () => undefined } })
@@ -157,7 +157,7 @@ t.test('a client that connects before the node serves gets its handshake then', 
   assertMatch(t, await within('the handshake goes on', once(client, 'data'), 5000), [Buffer])
 })
 
-t.test('users with certificates, and certificates that are renewed', skip, async (t) => {
+t.test('clients authenticate with certificates, and certificates can be renewed', skip, async (t) => {
   const { folder, authority, keystore } = await certificates(t)
   const node = await testNode(t, {
     ...twoListeners('SSL'),
@@ -191,16 +191,24 @@ t.test('users with certificates, and certificates that are renewed', skip, async
     })
   t.equal(await listen(await authority.sign('/O=test/CN=App', 'app')), 'NONE O=test\nCN=node')
   assertMatch(t, await listen(await authority.sign('/O=test/CN=other', 'other')), /^CLUSTER_AUTHORIZATION_FAILED/)
-  t.equal(await listen(await authority.sign('/O=none/CN=App', 'unnamed')), 'refused', 'no rule names its user')
+  t.equal(
+    await listen(await authority.sign('/O=none/CN=App', 'unnamed')),
+    'refused',
+    'no rule maps the subject to a user',
+  )
   t.equal(await listen(undefined), 'refused', 'without a certificate')
-  t.equal(await listen(await foreign.sign('/O=test/CN=App', 'foreign-app')), 'refused', 'of another authority')
+  t.equal(
+    await listen(await foreign.sign('/O=test/CN=App', 'foreign-app')),
+    'refused',
+    'the certificate is from another CA',
+  )
   t.equal(await listen(await authority.sign('/O=test/CN=App', 'old', { end: '20210101000000Z' })), 'refused', 'expired')
   const app = join(folder, 'app.pem')
   copyFileSync(await authority.sign('/O=test/CN=renewed', 'renewed'), keystore)
   await until('new connections see the new certificate', async () => (await listen(app)).endsWith('CN=renewed'))
 })
 
-t.test('tokens: only valid ones of the provider log in, until they expire', async (t) => {
+t.test('only valid tokens from the provider authenticate, and only until they expire', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
@@ -232,8 +240,11 @@ t.test('tokens: only valid ones of the provider log in, until they expire', asyn
   }
   const accepted = await login(token({}))
   t.equal(accepted.errorCode, 0)
-  t.ok(accepted.sessionLifetimeMs > 50_000 && accepted.sessionLifetimeMs <= 60_000, 'until it expires')
-  t.equal((await login(token({ exp: now + 60.00012 }))).errorCode, 0, 'which may be any fraction of a second')
+  t.ok(
+    accepted.sessionLifetimeMs > 50_000 && accepted.sessionLifetimeMs <= 60_000,
+    'the session lasts until the token expires',
+  )
+  t.equal((await login(token({ exp: now + 60.00012 }))).errorCode, 0, 'the expiry time may be fractional')
   for (const [name, refusedToken] of Object.entries({
     expired: token({ exp: now - 60 }),
     'for others': token({ aud: 'others' }),
@@ -245,7 +256,7 @@ t.test('tokens: only valid ones of the provider log in, until they expire', asyn
 })
 
 t.test(
-  'before the login only ApiVersions and the handshake are served; a login ends, and can be renewed',
+  'only ApiVersions and the handshake are served before authentication, and a session expires unless it is renewed',
   async (t) => {
     const node = await testNode(t, {
       ...twoListeners('SASL_PLAINTEXT'),
@@ -282,7 +293,7 @@ t.test(
     t.equal(await login(wire, 'app', 'secret'), 'NONE')
     assertMatch(t, await wire.request(metadata, 12, listTopics), { errorCode: 0 })
     t.equal(await login(wire, 'app', 'secret'), 'NONE', 'again')
-    t.equal(await login(wire, 'other', 'more'), 'SASL_AUTHENTICATION_FAILED', 'as another user')
+    t.equal(await login(wire, 'other', 'more'), 'SASL_AUTHENTICATION_FAILED', 're-authenticating as another user fails')
     const late = await open()
     t.equal(await login(late, 'app', 'secret'), 'NONE')
     await until('the login has ended', () =>

@@ -20,7 +20,7 @@ import { damagedCluster, topicId } from './several-nodes.ts'
 
 type Asked<Kind extends ControllerRequest['kind']> = Extract<ControllerRequest, { kind: Kind }>
 
-t.test('Metadata: live brokers, leaders and offline replicas', async (t) => {
+t.test('Metadata reports live brokers, leaders and offline replicas', async (t) => {
   const node = damagedCluster()
   const send = (version: number) => node.request(metadata, version, { topics: [{ name: 't', topicId: zeroUuid }] })
   for (let version = 0; version <= 13; version++) {
@@ -62,7 +62,7 @@ t.test('Metadata: live brokers, leaders and offline replicas', async (t) => {
   ])
 })
 
-t.test('DescribeTopicPartitions: eligible leader replicas (KIP-966)', async (t) => {
+t.test('DescribeTopicPartitions reports eligible leader replicas (KIP-966)', async (t) => {
   const node = damagedCluster()
   node.topic('e', 'topicBAAAAAAAAAAAAAAAA', '-1 /1,2,3 3,2/1', '2 2/1,2,3')
   const { topics } = await node.request(describeTopicPartitions, 0, { topics: [{ name: 'e' }] })
@@ -106,7 +106,7 @@ t.test('Fetch 11 reads from followers, and leaders return the preferred read rep
     t.equal(
       answer.responses[0]?.partitions[0]?.preferredReadReplica,
       3,
-      'it is news each time, also where nothing else is',
+      'the preferred read replica is included every time, even if nothing else has changed',
     )
   }
   // Replicas fetch over the peer listener, so replica ids are rejected here, even those of brokers.
@@ -126,27 +126,30 @@ t.test('Fetch 11 reads from followers, and leaders return the preferred read rep
   t.equal(node.replicas.fetches.length, before)
 })
 
-t.test('ListOffsets: any replica answers debugging clients; OFFSET_NOT_AVAILABLE depends on the version', async (t) => {
-  const node = damagedCluster()
-  const send = async (version: number, replicaId = -1) => {
-    const { topics } = await node.request(listOffsets, version, {
-      replicaId,
-      isolationLevel: 0,
-      topics: [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
-    })
-    return topics[0]?.partitions[0]
-  }
-  for (const replicaId of [-1, -2, 2]) await send(7, replicaId)
-  t.strictSame(node.replicas.lookups, [false, true, false])
-  node.replicas.offset = { error: 'OFFSET_NOT_AVAILABLE', offset: -1, timestamp: -1, leaderEpoch: -1 }
-  for (const [version, error] of [
-    [4, 'LEADER_NOT_AVAILABLE'],
-    [5, 'OFFSET_NOT_AVAILABLE'],
-    [11, 'OFFSET_NOT_AVAILABLE'],
-  ] as const) {
-    assertMatch(t, await send(version), { errorCode: errorCode(error), offset: -1 }, `version ${version}`)
-  }
-})
+t.test(
+  'any replica serves ListOffsets for debugging clients, and OFFSET_NOT_AVAILABLE depends on the version',
+  async (t) => {
+    const node = damagedCluster()
+    const send = async (version: number, replicaId = -1) => {
+      const { topics } = await node.request(listOffsets, version, {
+        replicaId,
+        isolationLevel: 0,
+        topics: [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
+      })
+      return topics[0]?.partitions[0]
+    }
+    for (const replicaId of [-1, -2, 2]) await send(7, replicaId)
+    t.strictSame(node.replicas.lookups, [false, true, false])
+    node.replicas.offset = { error: 'OFFSET_NOT_AVAILABLE', offset: -1, timestamp: -1, leaderEpoch: -1 }
+    for (const [version, error] of [
+      [4, 'LEADER_NOT_AVAILABLE'],
+      [5, 'OFFSET_NOT_AVAILABLE'],
+      [11, 'OFFSET_NOT_AVAILABLE'],
+    ] as const) {
+      assertMatch(t, await send(version), { errorCode: errorCode(error), offset: -1 }, `version ${version}`)
+    }
+  },
+)
 
 t.test('the controller is this node or, while it is fenced, a live broker', async (t) => {
   const node = damagedCluster()
@@ -163,7 +166,7 @@ t.test('the controller is this node or, while it is fenced, a live broker', asyn
   t.strictSame(await named(), [2, 2])
 })
 
-t.test('DescribeCluster: fenced brokers on request', async (t) => {
+t.test('DescribeCluster includes fenced brokers on request', async (t) => {
   const node = damagedCluster()
   const send = async (version: number, includeFencedBrokers: boolean) => {
     const { brokers } = await node.request(describeCluster, version, {
@@ -227,7 +230,7 @@ t.test('Produce and Fetch return the new leader with NOT_LEADER_OR_FOLLOWER (KIP
   t.strictSame(leaderless.nodeEndpoints, [])
 })
 
-t.test('ElectLeaders: the result of each partition', async (t) => {
+t.test('ElectLeaders returns a result for each partition', async (t) => {
   const node = damagedCluster()
   node.quorum.answers.set('electLeaders', {
     partitions: [
@@ -338,7 +341,7 @@ t.test('concurrent requests share the automatic creation of a topic', async (t) 
   assertMatch(t, await waiting, { topics: [{ errorCode: errorCode('INVALID_REPLICATION_FACTOR') }] })
   t.equal(node.quorum.asked.length, 2)
   await send(4, 'new')
-  t.equal(node.quorum.asked.length, 3, 'a later one is a new try')
+  t.equal(node.quorum.asked.length, 3, 'a later request starts a new attempt')
 })
 
 t.test('DeleteTopics asks the controller before it reports unknown topics', async (t) => {
@@ -361,10 +364,10 @@ t.test('DeleteTopics asks the controller before it reports unknown topics', asyn
   ])
   t.equal(node.quorum.asked.length, 2)
   await send('t')
-  t.equal(node.quorum.asked.length, 3, 'what is known needs no request first')
+  t.equal(node.quorum.asked.length, 3, 'a known topic needs no preliminary request')
 })
 
-t.test('values that Kafka refuses', async (t) => {
+t.test('values that Kafka rejects are rejected', async (t) => {
   const node = damagedCluster()
   const page = async (topicName: string, partitionIndex: number, ...names: string[]) => {
     const request = { topics: names.map((name) => ({ name })), cursor: { topicName, partitionIndex } }
@@ -373,8 +376,8 @@ t.test('values that Kafka refuses', async (t) => {
   }
   t.strictSame(await page('t', 1, 't'), ['NONE'])
   t.strictSame(await page('t', -1, 't'), ['INVALID_REQUEST'])
-  t.strictSame(await page('s', 0, 't'), ['INVALID_REQUEST'], 'not a topic of the request')
-  t.strictSame(await page('s', 0), ['NONE'], 'all topics after one that is gone')
+  t.strictSame(await page('s', 0, 't'), ['INVALID_REQUEST'], "the cursor's topic is not in the request")
+  t.strictSame(await page('s', 0), ['NONE'], 'the cursor may point to a deleted topic if all topics are requested')
   const partitions = [{ partitionIndex: 0, timestamp: -1 }]
   const isolated = (isolationLevel: number) =>
     node.request(listOffsets, 7, { replicaId: -1, isolationLevel, topics: [{ name: 't', partitions }] })

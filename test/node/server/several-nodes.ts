@@ -1,6 +1,6 @@
 /**
- * The APIs of a node that is one of several, without the others: the image is written by the test, and so is what the
- * quorum answers. Requests go through frames and the dispatcher, as from a socket.
+ * The APIs of one node in a simulated cluster. The test provides the metadata image and the quorum's responses.
+ * Requests go through frames and the dispatcher, as if they came from a socket.
  */
 import { ApiError, type ErrorName } from '../../../lib/common/errors.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
@@ -34,21 +34,21 @@ import { GroupActivity } from '../../../lib/node/server/group-activity.ts'
 import { ThrottledClients } from '../../../lib/node/server/throttled-clients.ts'
 import { decodeKnown } from '../../support/response-errors.ts'
 
-/** A request that the quorum was asked, and for how long. */
+/** A request that was sent to the quorum, with its timeout. */
 export interface AskedRequest {
   readonly request: ControllerRequest
   readonly timeoutMs: Millis | undefined
 }
 
-/** A quorum that is made of a test's words. */
+/** A quorum whose responses are scripted by the test. */
 class ScriptedQuorum implements Quorum {
   image: MetadataImage = emptyImage
   leader: number | undefined = 1
   readonly epoch = 1
   readonly asked: AskedRequest[] = []
-  /** What is answered, by kind; an ApiError is raised. */
+  /** The response for each kind of request. An ApiError is thrown instead of returned. */
   readonly answers = new Map<string, unknown>()
-  /** What is raised for others. */
+  /** The error for all other requests. */
   failure: ErrorName = 'NOT_CONTROLLER'
 
   async request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>> {
@@ -60,7 +60,7 @@ class ScriptedQuorum implements Quorum {
     return said as ControllerResponse<R>
   }
 
-  /** Voters that this node cannot reach, of three. */
+  /** The voters, out of three, that this node cannot reach. */
   unreachable: readonly number[] = []
 
   status(): LocalQuorumStatus {
@@ -77,9 +77,9 @@ class ScriptedQuorum implements Quorum {
     return () => undefined
   }
 
-  /** What was replayed. */
+  /** The entries that have been replayed. */
   readonly log: HistoryEntry[] = []
-  /** Reads of the log wait for this first. */
+  /** Reads of the log wait for this promise first. */
   mayRead: Promise<void> = Promise.resolve()
 
   async *history(from: number): AsyncIterable<HistoryEntry> {
@@ -90,12 +90,12 @@ class ScriptedQuorum implements Quorum {
   async close(): Promise<void> {}
 }
 
-/** What the broker is asked of reading, and what it answers, in place of the partitions that it does not have. */
+/** Stands in for the broker's partitions: records read requests and returns scripted results. */
 class ScriptedReplicas {
   readonly fetches: FetchRequest[] = []
-  /** Of the lookups by offset, whether a follower may answer. */
+  /** For each offset lookup, whether a follower was allowed to serve it. */
   readonly lookups: boolean[] = []
-  /** The error of all that nothing else is said of. */
+  /** The error for every partition without a scripted result. */
   error: ErrorName = 'NOT_LEADER_OR_FOLLOWER'
   fetched: Partial<FetchResult> = {}
   offset: OffsetResult | undefined
@@ -122,15 +122,15 @@ class ScriptedReplicas {
   }
 }
 
-/** Groups whose responses are set as the test says. */
+/** A group coordinator whose responses are scripted by the test. */
 class ScriptedGroups implements LocalGroupCoordinator {
   readonly asked: GroupRequest[] = []
-  /** By kind; an Error is raised. */
+  /** The response for each kind of request. An Error is thrown instead of returned. */
   readonly answers = new Map<RequestKind, GroupResponse | Error>()
-  /** What is raised for others. */
+  /** The error for all other requests. */
   failure: ErrorName = 'NOT_COORDINATOR'
   listed: readonly ListedGroup[] = []
-  /** By group. */
+  /** The coordinator of each group. */
   readonly coordinators = new Map<string, number>()
 
   async handle<K extends RequestKind>(kind: K, request: GroupRequest<K>): Promise<GroupResponse<K>> {
@@ -158,7 +158,7 @@ class ScriptedGroups implements LocalGroupCoordinator {
 
 /** Another node coordinates all transactions. */
 class NoTransactions implements LocalTransactionCoordinator {
-  /** Whether all brokers know transactions. */
+  /** Whether all brokers support transactions. */
   isKnown = true
 
   handle(): Promise<TransactionAnswer> {
@@ -182,7 +182,7 @@ class NoTransactions implements LocalTransactionCoordinator {
   }
 }
 
-/** No partition is led here. */
+/** The results for a node that leads no partition. */
 const elsewhere = (
   replicas: ScriptedReplicas,
   groups: LocalGroupCoordinator,
@@ -256,7 +256,7 @@ export class NodeOfSeveral {
     quorum.image = replay(quorum.image, [{ epoch: 1, records }]).image
   }
 
-  /** Registers brokers at 127.0.0.1:9091 + id; those in `fenced` do not live. */
+  /** Registers brokers at 127.0.0.1:9091 + id. The brokers in `fenced` stay fenced. */
   register(ids: readonly number[], fenced: readonly number[] = []): void {
     for (const brokerId of ids) {
       this.replay({
@@ -274,7 +274,10 @@ export class NodeOfSeveral {
     }
   }
 
-  /** A topic of one partition for each `leader isr/replicas elr/last known`, as `1 1,2/1,2,3` or `-1 /1,2,3 2/1`. */
+  /**
+   * Creates a topic with one partition per string. The format is `leader isr/replicas elr/lastKnownElr`, for example `1
+   * 1,2/1,2,3` or `-1 /1,2,3 2/1`.
+   */
   topic(name: string, topicId: string, ...partitions: readonly string[]): void {
     this.replay(
       { type: 'topic', topicId, name },
@@ -303,7 +306,7 @@ export class NodeOfSeveral {
     )
   }
 
-  /** One request, as from the listener PLAINTEXT; 'close' where no answer comes but the end. */
+  /** Sends one request as if it had arrived on the PLAINTEXT listener. */
   async request<A extends ApiSchema>(api: A, version: number, value: RequestInput<A>): Promise<ResponseOf<A>> {
     const frame = Buffer.concat(encodeRequest(api, version, this.#correlationId++, 'test', value)).subarray(4)
     const context = {

@@ -1,4 +1,7 @@
-/** Quotas of a real node: throttle times in responses, and connections that are held whatever the client does. */
+/**
+ * Quotas on a real node: throttle times in responses, and connections that are throttled even if the client ignores
+ * them.
+ */
 import t from 'tap'
 import { errorCode } from '../../../lib/common/errors.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
@@ -14,8 +17,8 @@ import { createTopic, writeBatches } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
 
-t.test('quotas', async (t) => {
-  // A client may use a second's worth at once.
+t.test('a node enforces every type of quota', async (t) => {
+  // A client may use one second's worth of its quota in a burst.
   const node = await startNodeProcess({ set: { 'quota.window.num': 2, 'controller.quota.window.num': 1 } })
   t.teardown(() => node.stop())
   const open = async (from?: string): Promise<Wire> => {
@@ -30,19 +33,22 @@ t.test('quotas', async (t) => {
     const answer = await admin.request(alterClientQuotas, 1, { entries, validateOnly: false })
     t.equal(answer.entries[0]?.errorCode, 0, `${key} ${value}`)
   }
-  /** The next answer on the connection comes after the pause, and other connections do not wait. */
+  /**
+   * Checks that the next response on the connection comes after the throttle time, and that other connections do not
+   * wait.
+   */
   const isHeld = async (wire: Wire, pauseMs: number, since: number): Promise<void> => {
     const order: string[] = []
     const other = admin.request(apiVersions, 0, {}).then(() => order.push('other'))
     const held = wire.request(apiVersions, 0, {}).then(() => order.push('held'))
     await Promise.all([other, held])
     t.strictSame(order, ['other', 'held'])
-    t.ok(performance.now() - since >= pauseMs - 2, 'the connection is held')
+    t.ok(performance.now() - since >= pauseMs - 2, 'the connection is throttled')
   }
   await createTopic(admin, 'orders', 1)
   const batch = buildBatch([{ key: null, value: Buffer.alloc(130_000) }])
 
-  await t.test('bytes of producers', async (t) => {
+  await t.test('producers are throttled above their byte rate', async (t) => {
     await set('producer_byte_rate', 100_000)
     const wire = await open()
     const since = performance.now()
@@ -58,7 +64,7 @@ t.test('quotas', async (t) => {
     await writeBatches(admin, 'orders', 0, batch)
   })
 
-  await t.test('bytes of consumers', async (t) => {
+  await t.test('consumers are throttled above their byte rate', async (t) => {
     await set('consumer_byte_rate', 100_000)
     const wire = await open()
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }]
@@ -71,19 +77,19 @@ t.test('quotas', async (t) => {
     await set('consumer_byte_rate', undefined)
   })
 
-  await t.test('time of requests', async (t) => {
+  await t.test('clients are throttled above their share of request time', async (t) => {
     await set('request_percentage', 0.0001)
     const wire = await open()
     const { throttleTimeMs } = await wire.request(apiVersions, 3, {
       clientSoftwareName: 'a',
       clientSoftwareVersion: '1',
     })
-    t.equal(throttleTimeMs, 1000, 'at most one window')
+    t.equal(throttleTimeMs, 1000, 'the throttle time is at most one window')
     // This connection was throttled too.
     await set('request_percentage', undefined)
   })
 
-  await t.test('changes by the controller', async (t) => {
+  await t.test('controller mutations above the quota are rejected or throttled', async (t) => {
     await set('controller_mutation_rate', 1)
     const create = async (version: number, name: string) => {
       const topics = [{ name, numPartitions: 5, replicationFactor: 1, assignments: [], configs: [] }]
@@ -91,13 +97,13 @@ t.test('quotas', async (t) => {
       const answer = await wire.request(createTopics, version, { topics, timeoutMs: 10_000, validateOnly: false })
       return [answer.topics[0]?.errorCode, answer.throttleTimeMs > 0]
     }
-    t.strictSame(await create(7, 'first'), [0, true], 'what is accepted may overdraw')
+    t.strictSame(await create(7, 'first'), [0, true], 'an accepted mutation may exceed the remaining quota')
     t.strictSame(await create(7, 'second'), [errorCode('THROTTLING_QUOTA_EXCEEDED'), true])
     t.strictSame(await create(5, 'third'), [0, true], 'old clients do not know the error')
     await set('controller_mutation_rate', undefined)
   })
 
-  await t.test('new connections of an address', async (t) => {
+  await t.test('new connections from an address are limited by its quota', async (t) => {
     await set('connection_creation_rate', 2, 'ip', '127.0.0.2')
     const answers = async (from: string): Promise<boolean> => {
       const wire = await open(from)
@@ -112,7 +118,7 @@ t.test('quotas', async (t) => {
   })
 })
 
-t.test('changes are counted for the whole cluster', async (t) => {
+t.test('the mutation quota applies to the whole cluster', async (t) => {
   const cluster = await createCluster({ nodes: 2, set: { 'controller.quota.window.num': 1 } })
   t.teardown(() => cluster.stop())
   const wires = await Promise.all(cluster.brokers.map((broker) => Wire.open(Number(broker.split(':')[1]))))
@@ -128,8 +134,8 @@ t.test('changes are counted for the whole cluster', async (t) => {
   }
   t.equal(await create(one, 'first'), 0)
   await until('the other node knows the quota', async () => {
-    const known = await other.request(describeClientQuotas, 1, { components: [], strict: false })
-    return known.entries?.length === 1
+    const described = await other.request(describeClientQuotas, 1, { components: [], strict: false })
+    return described.entries?.length === 1
   })
   t.equal(await create(other, 'second'), errorCode('THROTTLING_QUOTA_EXCEEDED'))
 })

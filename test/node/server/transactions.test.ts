@@ -1,4 +1,4 @@
-/** Transactions of unmodified clients on one node: kafkajs sends what old clients do. */
+/** Transactions with an unmodified client on one node. kafkajs sends the same requests as old Kafka clients. */
 import kafkajs from 'kafkajs'
 import t from 'tap'
 import { errorCode } from '../../../lib/common/errors.ts'
@@ -11,7 +11,7 @@ import { testNode } from './node.ts'
 
 const configs = { 'transaction.state.log.num.partitions': '2', 'offsets.topic.num.partitions': '2' }
 
-t.test('kafkajs commits records and offsets, and aborts', async (t) => {
+t.test('kafkajs can commit and abort transactions with records and offsets', async (t) => {
   const node = await testNode(t, configs)
   const { Kafka, logLevel } = kafkajs
   const client = new Kafka({ clientId: 'app', brokers: [`127.0.0.1:${node.port}`], logLevel: logLevel.NOTHING })
@@ -55,11 +55,11 @@ t.test('kafkajs commits records and offsets, and aborts', async (t) => {
   await admin.disconnect()
 })
 
-t.test('a producer that starts anew fences the one before', async (t) => {
+t.test('a restarted producer fences its predecessor', async (t) => {
   const node = await testNode(t, configs)
   const wire = await node.wire()
-  const found = await wire.request(findCoordinator, 6, { keyType: 1, coordinatorKeys: ['x'] })
-  assertMatch(t, found.coordinators, [{ key: 'x', nodeId: 1, errorCode: 0 }])
+  const lookup = await wire.request(findCoordinator, 6, { keyType: 1, coordinatorKeys: ['x'] })
+  assertMatch(t, lookup.coordinators, [{ key: 'x', nodeId: 1, errorCode: 0 }])
   const start = (): Promise<{ errorCode: number; producerId: number; producerEpoch: number }> =>
     wire.request(initProducerId, 5, { transactionalId: 'x', transactionTimeoutMs: 1000 })
   let first = await start()

@@ -1,6 +1,6 @@
 /**
- * Clients without rights: every version of every API refuses them, with the errors of Apache Kafka 4.3.1, and tells
- * nothing about topics and groups. The client has its own loopback address, as there are no logins.
+ * Every version of every API denies a client without permissions, with the errors of Apache Kafka 4.3.1, and reveals
+ * nothing about topics and groups. Clients do not authenticate, so this client uses a separate loopback address.
  */
 import t from 'tap'
 import { errorName } from '../../../lib/common/errors.ts'
@@ -15,7 +15,7 @@ import { createTopic } from '../../support/topics.ts'
 import { Wire } from '../../support/wire.ts'
 import { sample, type Sample, samples } from './samples.ts'
 
-/** The error of each resource that a request names; Kafka's, except for Samsa's own APIs. */
+/** The expected error for each resource in a request. These match Kafka, except for the APIs that only Samsa has. */
 const topic = 'TOPIC_AUTHORIZATION_FAILED'
 const cluster = 'CLUSTER_AUTHORIZATION_FAILED'
 const ofGroup = 'GROUP_AUTHORIZATION_FAILED'
@@ -34,7 +34,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   syncGroup: [ofGroup],
   describeGroups: [ofGroup],
   listGroups: [],
-  // Without a login.
+  // The listener does not use SASL.
   saslHandshake: ['ILLEGAL_SASL_STATE'],
   apiVersions: [],
   createTopics: [topic],
@@ -42,7 +42,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   deleteRecords: [topic],
   initProducerId: [cluster],
   offsetForLeaderEpoch: [topic],
-  // Earlier versions only have errors of partitions.
+  // Earlier versions have only per-partition errors.
   addPartitionsToTxn: [cluster],
   addOffsetsToTxn: [ofTransaction],
   endTxn: [ofTransaction],
@@ -92,7 +92,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
 
 const missing = { name: 'missing', topicId: zeroUuid }
 
-/** From these versions on, topics have no names. */
+/** From these versions on, topics are identified only by id. */
 const byId: Readonly<Partial<Record<ApiName, number>>> = { produce: 13, fetch: 13 }
 
 const [ofCluster, configOfGroup] = [
@@ -102,7 +102,7 @@ const [ofCluster, configOfGroup] = [
 const change = { configs: [{ name: 'retention.ms', value: '1', configOperation: 0 }] }
 const resources = [ofCluster, configOfGroup].map((resource) => ({ ...resource, ...change }))
 
-/** What the other tests do not send: Samsa's own APIs, topics by id, and configs of a broker and a group. */
+/** Requests that the other tests do not send: Samsa's extensions, topics by id, and broker and group configs. */
 const more: readonly Sample[] = [
   sample(schemas.metadata, ({ name, topicId }, version) => ({
     topics: [version < 12 ? { name, topicId: zeroUuid } : { name: null, topicId }],
@@ -133,10 +133,10 @@ const more: readonly Sample[] = [
   sample(schemas.describeThrottledClients, () => ({})),
 ]
 
-/** Fields for errors in old versions. */
+/** The first version of each API that has a top-level error field. */
 const withoutField: Readonly<Partial<Record<ApiName, number>>> = { describeLogDirs: 3, addPartitionsToTxn: 4 }
 
-/** All rights for the client at this address, which is not a super user. */
+/** ACLs that grant all permissions to the client at this address, which is not a super user. */
 const everything = [
   [2, '*'],
   [3, '*'],
@@ -144,7 +144,7 @@ const everything = [
   [5, '*'],
 ] as const
 
-t.test('every API refuses a client without rights', async (t) => {
+t.test('every API denies a client without permissions', async (t) => {
   const node = await startNodeProcess({
     set: { 'authorizer.class.name': standardAuthorizer, 'allow.everyone.if.no.acl.found': 'true' },
   })
@@ -174,15 +174,15 @@ t.test('every API refuses a client without rights', async (t) => {
       const isNamed = expected[name].includes(topic) && version < (byId[name] ?? Infinity)
       const responses = await Promise.all([
         ...samples.filter(isAsked).map(({ send }) => send(wire, version, secret)),
-        ...samples.filter((each) => isNamed && isAsked(each)).map(({ send }) => send(wire, version, missing)),
+        ...samples.filter((candidate) => isNamed && isAsked(candidate)).map(({ send }) => send(wire, version, missing)),
         ...more.filter(isAsked).map(({ send }) => send(wire, version, secret)),
       ])
       wire.close()
       t.not(responses.length, 0)
       const errors = new Set(responses.flatMap(errorsIn))
       errors.delete('NONE')
-      const wanted = version < (withoutField[name] ?? 0) ? [] : expected[name]
-      t.strictSame([...errors].sort(), [...wanted].sort(), `${name} ${version}`)
+      const expectedErrors = version < (withoutField[name] ?? 0) ? [] : expected[name]
+      t.strictSame([...errors].sort(), [...expectedErrors].sort(), `${name} ${version}`)
       if (name === 'listGroups' || name === 'describeLogDirs')
         assertExcludes(t, JSON.stringify(responses), /secret/, `${name} ${version} is silent`)
     }
@@ -198,7 +198,7 @@ t.test('every API refuses a client without rights', async (t) => {
     'nothing was changed',
   )
 
-  // As tried on Kafka: ALL on the cluster lets a principal create and delete topics, but not change them.
+  // As observed on Kafka, ALL on the cluster lets a principal create and delete topics, but not alter them.
   const all = {
     resourceType: 4,
     resourceName: 'kafka-cluster',

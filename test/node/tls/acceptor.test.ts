@@ -1,4 +1,4 @@
-/** A crowd of TLS handshakes leaves time for other clients. */
+/** A flood of TLS handshakes leaves time for other clients. */
 import { readFileSync } from 'node:fs'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { connect } from 'node:tls'
@@ -12,7 +12,7 @@ import { until } from '../../support/waiting.ts'
 
 const crowd = 30
 
-t.test('handshakes begin one after the other', { skip: withoutOpenssl }, async (t) => {
+t.test('TLS handshakes start one at a time', { skip: withoutOpenssl }, async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const authority = await Authority.create(folder)

@@ -1,4 +1,4 @@
-/** Which TLS handshakes begin when. Time passes only in handshakes and pauses. */
+/** The scheduling of TLS handshakes. The simulated clock advances only during handshakes and waits. */
 import type { Socket } from 'node:net'
 import t from 'tap'
 import type { Clock } from '../../../lib/common/ports.ts'
@@ -8,7 +8,7 @@ import { RemoteSocket } from '../../support/remote-socket.ts'
 
 const handshakeMs = 5
 
-/** Lets handshakes begin for a second after all have come; returns which did. */
+/** Queues all clients, runs the queue for `seconds`, and returns the sockets whose handshake started. */
 async function begunIn(seconds: number, clients: readonly RemoteSocket[], login: boolean): Promise<readonly Socket[]> {
   let now = 0
   const clock: Clock = {
@@ -33,13 +33,13 @@ async function begunIn(seconds: number, clients: readonly RemoteSocket[], login:
 const crowd = (length: number, address = '10.0.0.1'): RemoteSocket[] =>
   Array.from({ length }, () => new RemoteSocket(address))
 
-t.test('clients that log in do not wait; a crowd that does not gets little time', async (t) => {
+t.test('clients that authenticate are not delayed, and a flood that does not gets little CPU time', async (t) => {
   t.equal((await begunIn(1, crowd(190), true)).length, 190)
   const { length } = await begunIn(10, crowd(1000), false)
   t.ok(length > 150 && length < 250, `${length} of 2000 in 10 s`)
 })
 
-t.test('a crowd from one address keeps no others out, nor its own newest clients', async (t) => {
+t.test('a flood from one address locks out neither other addresses nor its own newest clients', async (t) => {
   const [early, other, late] = [crowd(500), new RemoteSocket('10.0.0.2'), new RemoteSocket('10.0.0.1')]
   const begun = await begunIn(1, [...early, other, late], false)
   t.strictSame(begun.slice(0, 2), [late, other])

@@ -29,12 +29,12 @@ async function connected(t: Test): Promise<{ readonly writer: TLSSocket; readonl
   return { writer, reader }
 }
 
-t.test('other work goes on beside a large write, and every byte arrives', { skip: withoutOpenssl }, async (t) => {
+t.test('a large write does not block other work, and every byte arrives', { skip: withoutOpenssl }, async (t) => {
   const { writer, reader } = await connected(t)
   const [sent, received] = [createHash('sha1'), createHash('sha1')]
   reader.on('data', (chunk: Buffer) => received.update(chunk))
   let confirmed = 0
-  // As responses are: small pieces between large ones, some of them empty.
+  // Like real responses, the data has small pieces between large ones, and some pieces are empty.
   const sizes = [32 * megabyte, 0, 7, 5, 147_456, 147_457, 1, 3 * megabyte + 1, 100]
   writer.cork()
   for (const size of sizes) {
@@ -56,7 +56,7 @@ t.test('other work goes on beside a large write, and every byte arrives', { skip
   t.equal(received.digest('hex'), sent.digest('hex'))
 })
 
-t.test('a reader that leaves ends a large write', { skip: withoutOpenssl }, async (t) => {
+t.test('a large write ends when the reader disconnects', { skip: withoutOpenssl }, async (t) => {
   const { writer, reader } = await connected(t)
   const failed = new Promise<Error | null | undefined>((done) => writer.write(Buffer.alloc(64 * megabyte), done))
   writer.on('error', () => undefined)

@@ -48,7 +48,11 @@ export function fetchApi(services: Services): ApiHandler {
 
   const planOf = (requested: readonly RequestedPartition[], context: RequestContext): Plan => {
     const cachedPlan = plans.get(requested)
-    if (cachedPlan?.image === quorum.image && cachedPlan.principal === context.principal && cachedPlan.host === context.host)
+    if (
+      cachedPlan?.image === quorum.image &&
+      cachedPlan.principal === context.principal &&
+      cachedPlan.host === context.host
+    )
       return cachedPlan
     const plan = planFetch(requested, quorum.image, context)
     plans.set(requested, plan)
@@ -76,7 +80,9 @@ export function fetchApi(services: Services): ApiHandler {
       const isReplica = Math.max(request.replicaId, request.replicaState.replicaId) >= 0
       if (isReplica || request.maxBytes < 0) {
         const error = isReplica ? 'NOT_LEADER_OR_FOLLOWER' : 'UNKNOWN_SERVER_ERROR'
-        const partitionResponses = scope.partitions.map((requestedPartition) => failure(requestedPartition, error, null))
+        const partitionResponses = scope.partitions.map((requestedPartition) =>
+          failure(requestedPartition, error, null),
+        )
         return buildResponse(scope, partitionResponses, new Set<number>(), quorum.image, context)
       }
       const plan = planOf(scope.partitions, context)
@@ -172,7 +178,9 @@ function merge(
   const partitionResponses = scope.partitions.map((requestedPartition, i) => {
     const error = plan.errors[i] ?? 'UNKNOWN_SERVER_ERROR'
     const result = error === 'NONE' ? results[resultIndex++] : undefined
-    return result === undefined ? failure(requestedPartition, error, []) : partitionResponse(result, image, leaders, context)
+    return result === undefined
+      ? failure(requestedPartition, error, [])
+      : partitionResponse(result, image, leaders, context)
   })
   return buildResponse(scope, partitionResponses, leaders, image, context)
 }

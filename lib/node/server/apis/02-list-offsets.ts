@@ -66,7 +66,11 @@ export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
   })
 }
 
-function partitionResponse(partitionIndex: number, { error, timestamp, offset, leaderEpoch }: OffsetResult, apiVersion: number) {
+function partitionResponse(
+  partitionIndex: number,
+  { error, timestamp, offset, leaderEpoch }: OffsetResult,
+  apiVersion: number,
+) {
   const isTooNew = error === 'OFFSET_NOT_AVAILABLE' && apiVersion < firstVersionWithOffsetNotAvailable
   return {
     partitionIndex,

@@ -82,7 +82,9 @@ async function describeHistory(services: Services, request: Request, signal: Abo
     events: history.events.map(eventFields),
     isCutOff: history.isCutOff,
     logStart: history.logStart ?? null,
-    ...(topicImage === undefined ? { partitions: [], brokers: [] } : currentState(services, image, topicImage, request, history)),
+    ...(topicImage === undefined
+      ? { partitions: [], brokers: [] }
+      : currentState(services, image, topicImage, request, history)),
   }
 }
 
@@ -120,7 +122,9 @@ function currentState(
   { partition: requestedPartition }: Request,
   history: HistoryResult,
 ): CurrentState {
-  const partitions = topic.partitions.filter(({ partition }) => requestedPartition < 0 || partition === requestedPartition)
+  const partitions = topic.partitions.filter(
+    ({ partition }) => requestedPartition < 0 || partition === requestedPartition,
+  )
   const nodes = [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b)
   return {
     partitions: partitions.map((partitionImage) => ({
@@ -170,7 +174,12 @@ function eventFields(event: PartitionEvent): Response['events'][number] {
   const position = { offset, timestamp, kind, topicId }
   switch (kind) {
     case 'created':
-      return { ...position, partition: event.partition, leaderEpoch: event.leaderEpoch, after: stateFields(event.after) }
+      return {
+        ...position,
+        partition: event.partition,
+        leaderEpoch: event.leaderEpoch,
+        after: stateFields(event.after),
+      }
     case 'changed': {
       const {
         partition,

@@ -49,7 +49,8 @@ export function createTopicsApi(services: Services): ApiHandler {
           controllerTimeoutOf(timeoutMs),
         )
         const byName = new Map(topicsToCreate.map((topic) => [topic.name, topic]))
-        for (const created of topics) responses.push(topicResponse(services, created, byName.get(created.name), context))
+        for (const created of topics)
+          responses.push(topicResponse(services, created, byName.get(created.name), context))
       }
       return { topics: responses }
     },
@@ -121,13 +122,15 @@ function topicResponse(
     errorMessage: null,
     numPartitions: created.partitions,
     replicationFactor: created.replicationFactor,
-    configs: effectiveTopicConfigs(overrides, layersOf(services)).map(({ name: config, value, source, isSensitive }) => ({
-      name: config,
-      value: isSensitive ? null : value,
-      readOnly: false,
-      configSource: configSourceCode(source),
-      isSensitive,
-    })),
+    configs: effectiveTopicConfigs(overrides, layersOf(services)).map(
+      ({ name: config, value, source, isSensitive }) => ({
+        name: config,
+        value: isSensitive ? null : value,
+        readOnly: false,
+        configSource: configSourceCode(source),
+        isSensitive,
+      }),
+    ),
   }
 }
 

@@ -94,7 +94,9 @@ function selectTopics({ quorum }: Services, request: Request, context: RequestCo
     if (times > 1) rejected.push(failure(null, topicId, 'INVALID_REQUEST', 'Duplicate topic id.'))
     else if (topic === undefined) rejected.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID'))
     else if (!isAllowed('delete', topic.name))
-      rejected.push(failure(isAllowed('describe', topic.name) ? topic.name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'))
+      rejected.push(
+        failure(isAllowed('describe', topic.name) ? topic.name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'),
+      )
     else selected.set(topicId, { name: topic.name })
   }
   for (const [name, times] of names) {

@@ -16,7 +16,8 @@ export function describeUserScramCredentialsApi({ quorum }: Services): ApiHandle
     handle({ users }, context) {
       requireCluster(context, 'describe')
       const credentialsByUser = new Map<string, ScramCredential[]>()
-      for (const credential of quorum.image.security.credentials.values()) addTo(credentialsByUser, credential.user, credential)
+      for (const credential of quorum.image.security.credentials.values())
+        addTo(credentialsByUser, credential.user, credential)
       const named = users === null || users.length === 0 ? [...credentialsByUser.keys()] : users.map(({ name }) => name)
       const repeated = repeatedIn(named)
       const results = [...new Set(named)].map((user) => {

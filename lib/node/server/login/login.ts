@@ -107,7 +107,11 @@ export class Login implements RequestDispatcher {
     }
   }
 
-  #chooseMechanism({ apiVersion, correlationId }: RequestHeader, mechanism: string, connection: ConnectionContext): Reply {
+  #chooseMechanism(
+    { apiVersion, correlationId }: RequestHeader,
+    mechanism: string,
+    connection: ConnectionContext,
+  ): Reply {
     const { mechanisms } = this.#options
     const start = mechanisms.get(mechanism)
     const changed = this.#session !== undefined && this.#session.mechanism !== mechanism

@@ -143,7 +143,9 @@ function checkMember(
   if (isJoin && instanceId !== null) {
     if (holder === undefined || existingGroup === undefined) return undefined
     const isReleased =
-      existingGroup.kind === 'classic' || existingGroup.members.get(holder)?.classic !== null || existingGroup.currentOf(holder).memberEpoch < 0
+      existingGroup.kind === 'classic' ||
+      existingGroup.members.get(holder)?.classic !== null ||
+      existingGroup.currentOf(holder).memberEpoch < 0
     if (isReleased) return holder
     if (holder === memberId) return undefined // a retry: the response to its first attempt was lost
     throw new ApiError(

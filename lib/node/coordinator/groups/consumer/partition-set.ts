@@ -37,7 +37,9 @@ export function isSameSet(a: PartitionSet, b: PartitionSet): boolean {
   return (
     a === b ||
     (a.length === b.length &&
-      a.every((topic, index) => topic.topicId === b[index]?.topicId && isSameList(topic.partitions, b[index].partitions)))
+      a.every(
+        (topic, index) => topic.topicId === b[index]?.topicId && isSameList(topic.partitions, b[index].partitions),
+      ))
   )
 }
 

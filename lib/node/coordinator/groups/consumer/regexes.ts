@@ -36,7 +36,11 @@ export function refreshRegexes(op: Operation, group: ConsumerGroup): boolean {
       continueLater(op, group)
       return hasChanged
     }
-    if (previous && topics.length === previous.topics.length && topics.every((name, index) => name === previous.topics[index]))
+    if (
+      previous &&
+      topics.length === previous.topics.length &&
+      topics.every((name, index) => name === previous.topics[index])
+    )
       continue
     op.apply({ kind: 'consumerRegex', groupId, regex, value: { topics, version, timestamp: op.now.wallMs } })
     hasChanged = true

@@ -22,7 +22,9 @@ export function commitOffsets(op: Operation, request: OffsetCommitRequest): Offs
   if (error !== 'NONE') return { errors: request.offsets.map(() => error) }
   const expireTimestamp = expiryOf(request.retentionTimeMs, op.now.wallMs)
   const formatLimit = expireTimestamp === -1 ? Infinity : maxMetadataLengthWithExpiry
-  return commitEach(op, request, formatLimit, (offset) => op.apply(toOffsetRecord(op, request.groupId, offset, expireTimestamp)))
+  return commitEach(op, request, formatLimit, (offset) =>
+    op.apply(toOffsetRecord(op, request.groupId, offset, expireTimestamp)),
+  )
 }
 
 /** TxnOffsetCommit: the offsets are pending until the producer's transaction ends. */
@@ -80,7 +82,9 @@ function toOffsetRecord(
   // The format with an expiry time stores neither epoch nor topic id, and memory must match what the next coordinator
   // loads.
   const rest =
-    expireTimestamp === -1 ? { leaderEpoch, topicId: resolveTopicId(op, committed) } : { leaderEpoch: -1, topicId: zeroUuid }
+    expireTimestamp === -1
+      ? { leaderEpoch, topicId: resolveTopicId(op, committed) }
+      : { leaderEpoch: -1, topicId: zeroUuid }
   const value = { offset, metadata, commitTimestamp, expireTimestamp, ...rest }
   return { kind: 'offsetCommit', groupId, topic, partition, value }
 }

@@ -58,7 +58,13 @@ function fetchAll(op: Operation, groupId: string): OffsetFetchResponse['topics']
 
 function fetched(partition: number, committed: CommittedOffset | undefined): FetchedPartition {
   if (!committed) return { partition, offset: -1, leaderEpoch: -1, metadata: '', error: 'NONE' }
-  return { partition, offset: committed.offset, leaderEpoch: committed.leaderEpoch, metadata: committed.metadata, error: 'NONE' }
+  return {
+    partition,
+    offset: committed.offset,
+    leaderEpoch: committed.leaderEpoch,
+    metadata: committed.metadata,
+    error: 'NONE',
+  }
 }
 
 /** Whether an offset belongs to the current topic of that name, not to a deleted one. */

@@ -49,7 +49,10 @@ export class PendingOffsets {
   }
 
   /** Ends a producer's transaction. If it committed, returns the offsets that now take effect. */
-  end(producerId: ProducerId, outcome: TransactionOutcome): readonly (OffsetKey & { readonly value: CommittedOffset })[] {
+  end(
+    producerId: ProducerId,
+    outcome: TransactionOutcome,
+  ): readonly (OffsetKey & { readonly value: CommittedOffset })[] {
     const keys = this.#keysByProducer.get(producerId) ?? []
     this.#keysByProducer.delete(producerId)
     return keys.flatMap((key) => {
