@@ -211,10 +211,10 @@ t.test("rejected changes have Kafka's error messages", (t) => {
   }
   t.equal(brokerConfigProblem('', map({ 'log.cleaner.threads': '1' })), undefined)
   assertMatch(t, brokerConfigProblem('', map({ 'cordoned.log.dirs': '/a' })), /default cluster level/)
-  assertMatch(t, brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /cannot keep new partitions off/)
+  assertMatch(t, brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /does not support cordoned directories/)
   t.strictSame(readOnlyBrokerConfigs(['listeners', 'max.connections']), ['listeners'])
   t.equal(brokerConfigProblem('1', map({ nonsense: '1' })), undefined, 'unknown names may belong to Kafka plugins')
-  assertMatch(t, brokerConfigProblem('1', map({ 'delegation.token.secret.key': 'a' })), /Samsa does not have it/)
+  assertMatch(t, brokerConfigProblem('1', map({ 'delegation.token.secret.key': 'a' })), /Samsa does not support it/)
   const stored = map({ 'max.connections.per.ip.overrides': 'invalid' })
   const noConnections = map({ 'max.connections.per.ip.overrides': 'invalid', 'max.connections.per.ip': '0' })
   assertMatch(t, brokerConfigProblem('', noConnections, stored), /can be 0 only if/)

@@ -105,22 +105,22 @@ const differences: readonly { readonly cells: RegExp; readonly answer?: string; 
   {
     cells: /^(empty 2|(committed|aborted) 0) last: init (next|old)$/,
     answer: 'PRODUCER_FENCED',
-    why: 'Kafka fails, as it has no further epoch to give: UNKNOWN_SERVER_ERROR.',
+    why: 'Kafka fails with UNKNOWN_SERVER_ERROR, because it has no epoch left.',
   },
   {
     cells: /^replaced . last: init (before|none)$/,
     answer: 'new/0',
-    why: 'The new id comes with this request. In Kafka, the abort before has taken it already, and this is its epoch 1.',
+    why: 'This request gets the new id. In Kafka, the preceding abort has already allocated it, so this is epoch 1.',
   },
   {
     cells: /^replaced . last: (?!init|(commit|abort) 2 current).* (current|old)$/,
     answer: 'PRODUCER_FENCED',
-    why: 'As above; Kafka says that the id is another one by now. To clients it is the same.',
+    why: 'Kafka has already switched to the new id, and reports an id mismatch. Clients treat both errors alike.',
   },
   {
     cells: /^(aborted (.|2 last): commit 2 before|replaced .( last)?: commit 2 current)$/,
     answer: 'PRODUCER_FENCED',
-    why: 'Kafka 4.4.0 says INVALID_TXN_STATE, which ends Streams after a timeout; later versions say this (KAFKA-20785).',
+    why: 'Kafka 4.4.0 returns INVALID_TXN_STATE, which is fatal for Streams. Later versions match Samsa (KAFKA-20785).',
   },
   { cells: /^replaced . last: .* next$/, why: 'No producer has this epoch: it only fences the last one.' },
 ]

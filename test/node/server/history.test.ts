@@ -122,7 +122,7 @@ t.test('unknown topics and partitions are reported as errors', async (t) => {
   const node = failover()
   assertMatch(t, await request(node, { topic: 'no' }), {
     errorCode: 3,
-    errorMessage: 'Topic "no" does not exist, and the metadata log has no events of it.',
+    errorMessage: 'Topic "no" does not exist, and the metadata log has no events for it.',
   })
   assertMatch(t, await request(node, { partition: 2 }), {
     errorCode: 3,

@@ -47,7 +47,7 @@ t.test('DescribeQuorum reports the replicas and the endpoints of the voters', as
     node.request(describeQuorum, version, { topics: [{ topicName, partitions: [{ partitionIndex }] }] })
   for (let version = 0; version <= 2; version++) {
     const answer = await send(version)
-    const known = {
+    const progress = {
       logEndOffset: 101,
       lastFetchTimestamp: version === 0 ? -1 : 5,
       lastCaughtUpTimestamp: version === 0 ? -1 : 6,
@@ -62,7 +62,7 @@ t.test('DescribeQuorum reports the replicas and the endpoints of the voters', as
             leaderId: 2,
             leaderEpoch: 7,
             highWatermark: 99,
-            currentVoters: [{ replicaId: 1, ...known }, { replicaId: 2 }, { replicaId: 4 }],
+            currentVoters: [{ replicaId: 1, ...progress }, { replicaId: 2 }, { replicaId: 4 }],
             observers: [{ replicaId: 3 }],
           },
         ],

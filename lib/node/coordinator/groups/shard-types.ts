@@ -50,7 +50,7 @@ export interface TopicsView {
 export interface ShardContext {
   readonly now: Now
   readonly topics: TopicsView
-  /** The broker's configs, overridden by those of the group. */
+  /** The broker's configs, with the group's overrides applied. */
   readonly settingsOf: (groupId: string) => GroupSettings
   /**
    * Whether the records fit into one batch of the log. This may cost as much as appending them. If undefined, any
