@@ -92,7 +92,7 @@ export class Audit {
     for (const { operation, resource } of denials) {
       const error = errorOf[resource.type]
       if (error === undefined || !errors.includes(error)) continue
-      this.#groupActivity.refused(context, operation, resource)
+      this.#groupActivity.recordDenial(context, operation, resource)
       const what = `${operation} ${resource.type} ${resource.name}`.slice(0, maxTextLength)
       const fields = this.#limited(
         { ...requesterFields(api, context), result: 'denied', what },

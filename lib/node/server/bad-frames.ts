@@ -1,26 +1,26 @@
 /** Logs why a connection is closed when its client sends data that is not a Kafka request. */
 import type { BadFrameError } from '../../common/frame-splitter.ts'
 import { LogLimit } from '../../common/log-limit.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 
 /** Maximum number of log lines per minute for each reason. */
 const linesPerMinute = 10
 
 /** Reports the invalid frames of one listener. */
 export class BadFrames {
-  readonly #ports: { readonly clock: Clock; readonly logger: Logger }
+  readonly #deps: { readonly clock: Clock; readonly logger: Logger }
   readonly #limit = new LogLimit(linesPerMinute)
 
-  constructor(ports: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#ports = ports
+  constructor(deps: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#deps = deps
   }
 
   /** Reports a frame whose length is invalid or exceeds the limit. */
   report(remote: string, { message, length }: BadFrameError): void {
     const protocol = length === undefined ? undefined : detectProtocol(length)
     const reason = protocol === undefined ? message : `the client speaks ${protocol}`
-    const fields = this.#limit.admit({ remote, reason }, protocol ?? 'length', this.#ports.clock.monotonic())
-    if (fields !== undefined) this.#ports.logger.warn(fields, 'closing connection: the data is not a Kafka request')
+    const fields = this.#limit.admit({ remote, reason }, protocol ?? 'length', this.#deps.clock.monotonic())
+    if (fields !== undefined) this.#deps.logger.warn(fields, 'closing connection: the data is not a Kafka request')
   }
 }
 

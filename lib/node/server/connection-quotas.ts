@@ -18,7 +18,7 @@ export interface QuotaLimits {
 }
 
 /** A connection, or a TLS handshake, that occupies a slot. */
-export interface Served {
+export interface AdmittedConnection {
   readonly remoteAddress: string
   /** The time of the last activity, or undefined while a request is in flight. */
   readonly idleSince: Millis | undefined
@@ -42,7 +42,7 @@ export class ConnectionQuotas {
   /** Waiting sockets in order of arrival, each with the function that serves it. */
   readonly #waiting = new Map<Socket, () => void>()
   /** Admitted connections and their IP addresses. */
-  readonly #served = new Map<Served, string>()
+  readonly #served = new Map<AdmittedConnection, string>()
   readonly #perIp = new Map<string, number>()
   #second = { startedAt: -Infinity, connections: 0 }
   #nextSecond: unknown
@@ -84,7 +84,7 @@ export class ConnectionQuotas {
   }
 
   /** Calls `serve` once a slot is free, or closes the connection. */
-  admit(socket: Socket, serve: () => Served): void {
+  admit(socket: Socket, serve: () => AdmittedConnection): void {
     const pauseMs = this.#pauseMsOf(plainAddress(socket.remoteAddress ?? '?'))
     if (this.#paused + this.#waiting.size + this.#served.size >= this.#maxSockets && !this.#closeLongestIdle()) {
       this.#reject(socket, 'rejecting connections: too few file descriptors')
@@ -103,7 +103,7 @@ export class ConnectionQuotas {
   }
 
   /** Releases the slot of a closed connection. */
-  closed(connection: Served): void {
+  closed(connection: AdmittedConnection): void {
     const ip = this.#served.get(connection)
     if (ip === undefined) return
     this.#served.delete(connection)
@@ -113,7 +113,7 @@ export class ConnectionQuotas {
     this.#serveWaiting()
   }
 
-  #serve(socket: Socket, serve: () => Served): void {
+  #serve(socket: Socket, serve: () => AdmittedConnection): void {
     const ip = plainAddress(socket.remoteAddress ?? '?')
     const sameIp = this.#perIp.get(ip) ?? 0
     if (sameIp >= (this.#limits?.maxPerIpOverrides.get(ip) ?? this.#limits?.maxPerIp ?? 0)) {
@@ -126,7 +126,7 @@ export class ConnectionQuotas {
   }
 
   /** Queues a socket. It is read while it waits, because a disconnect would otherwise go unnoticed. */
-  #wait(socket: Socket, serve: () => Served): void {
+  #wait(socket: Socket, serve: () => AdmittedConnection): void {
     const chunks: Buffer[] = []
     const receive = (chunk: Buffer): void => {
       chunks.push(chunk)
@@ -174,7 +174,7 @@ export class ConnectionQuotas {
     return true
   }
 
-  #longestIdleFirst(): Served[] {
+  #longestIdleFirst(): AdmittedConnection[] {
     return [...this.#served.keys()].sort((a, b) => (a.idleSince ?? Infinity) - (b.idleSince ?? Infinity))
   }
 

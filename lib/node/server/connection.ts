@@ -12,7 +12,7 @@ import { canonicalHost } from '../authorizer/host.ts'
 import { assert } from '../../common/assert.ts'
 import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import { isReusable, sent } from '../../common/reusable-memory.ts'
 import type { BadFrames } from './bad-frames.ts'
 import type { ConnectionContext, Reply, RequestDispatcher } from './dispatch.ts'
@@ -32,7 +32,7 @@ export interface ConnectionLimits {
 }
 
 /** Dependencies of a connection. */
-export interface ConnectionPorts {
+export interface ConnectionDeps {
   readonly dispatcher: RequestDispatcher
   readonly memory: RequestMemory
   readonly clock: Clock
@@ -54,7 +54,7 @@ interface InFlight {
 /** A client's connection. */
 export class Connection implements FrameReader {
   readonly #socket: Socket
-  readonly #ports: ConnectionPorts
+  readonly #deps: ConnectionDeps
   readonly #splitter: FrameSplitter
   readonly #aborted = new AbortController()
   readonly #context: ConnectionContext
@@ -77,11 +77,11 @@ export class Connection implements FrameReader {
   #pauseEnd: Millis = 0
   #lastActive: Millis
 
-  constructor(socket: Socket, { listener, principal }: ConnectionOrigin, ports: ConnectionPorts) {
+  constructor(socket: Socket, { listener, principal }: ConnectionOrigin, deps: ConnectionDeps) {
     this.#socket = socket
-    this.#ports = ports
-    this.#splitter = new FrameSplitter(ports.limits.maxFrameBytes)
-    this.#lastActive = ports.clock.monotonic()
+    this.#deps = deps
+    this.#splitter = new FrameSplitter(deps.limits.maxFrameBytes)
+    this.#lastActive = deps.clock.monotonic()
     this.#context = {
       principal,
       host: canonicalHost(socket.remoteAddress ?? ''),
@@ -100,7 +100,7 @@ export class Connection implements FrameReader {
       this.#inputEnded = true
       this.#runGuarded(() => this.#closeIfDone())
     })
-    socket.on('error', (error) => ports.logger.debug({ remote: this.#context.remote, err: error }, 'connection failed'))
+    socket.on('error', (error) => deps.logger.debug({ remote: this.#context.remote, err: error }, 'connection failed'))
     socket.on('close', () => this.#runGuarded(() => this.#handleClose()))
   }
 
@@ -130,7 +130,7 @@ export class Connection implements FrameReader {
   }
 
   #logUnexpected(error: unknown): 'close' {
-    this.#ports.logger.error({ remote: this.#context.remote, err: error }, 'closing connection: unexpected error')
+    this.#deps.logger.error({ remote: this.#context.remote, err: error }, 'closing connection: unexpected error')
     return 'close'
   }
 
@@ -163,11 +163,11 @@ export class Connection implements FrameReader {
 
   /** Stops reading for the throttle time, which enforces the quota even if the client ignores `throttleTimeMs`. */
   #pauseFor(pauseMs: Millis): void {
-    const end = this.#ports.clock.monotonic() + pauseMs
+    const end = this.#deps.clock.monotonic() + pauseMs
     if (end <= this.#pauseEnd || this.#closed) return
     this.#pauseEnd = end
     this.#pause?.cancel()
-    this.#pause = this.#ports.clock.after(pauseMs, () => {
+    this.#pause = this.#deps.clock.after(pauseMs, () => {
       this.#pause = undefined
       this.#runGuarded(() => this.#pump())
     })
@@ -175,14 +175,14 @@ export class Connection implements FrameReader {
 
   #handleData(chunk: Buffer): void {
     if (this.#ending || this.#closed) return
-    this.#lastActive = this.#ports.clock.monotonic()
-    this.#ports.memory.hold(chunk.length)
+    this.#lastActive = this.#deps.clock.monotonic()
+    this.#deps.memory.hold(chunk.length)
     let frames: Buffer[]
     try {
       frames = this.#splitter.push(chunk)
     } catch (error) {
       assert(error instanceof BadFrameError, `frame splitter: ${String(error)}`)
-      this.#ports.badFrames.report(this.#context.remote, error)
+      this.#deps.badFrames.report(this.#context.remote, error)
       this.#partialBytes += chunk.length
       this.end()
       return
@@ -191,7 +191,7 @@ export class Connection implements FrameReader {
     for (const frame of frames) {
       const bytes = frame.length + 4
       complete += bytes
-      this.#ports.memory.begin()
+      this.#deps.memory.begin()
       this.#queue.push(frame)
     }
     this.#heldBytes += complete
@@ -202,11 +202,11 @@ export class Connection implements FrameReader {
 
   /** Starts queued requests as far as ordering and the limits allow. */
   #pump(): void {
-    const { maxUnsentBytes } = this.#ports.limits
+    const { maxUnsentBytes } = this.#deps.limits
     while (this.#queue.length > 0 && !this.#ending && this.#socket.writableLength < maxUnsentBytes) {
       if (this.#pause !== undefined) break
       const frame = this.#queue[0] as Buffer
-      const overlaps = this.#ports.dispatcher.overlaps(frame)
+      const overlaps = this.#deps.dispatcher.overlaps(frame)
       if (this.#started.length > 0 && (!overlaps || this.#exclusive > 0)) break
       this.#queue.shift()
       this.#start(frame, overlaps)
@@ -220,11 +220,11 @@ export class Connection implements FrameReader {
     if (!overlaps) this.#exclusive++
     const reply = this.#dispatch(frame)
     if (reply instanceof Promise) {
-      const waits = this.#ports.dispatcher.waits(frame)
-      if (waits) this.#ports.memory.park()
+      const waits = this.#deps.dispatcher.waits(frame)
+      if (waits) this.#deps.memory.park()
       const settle = (settled: Reply): void =>
         this.#runGuarded(() => {
-          if (waits) this.#ports.memory.begin()
+          if (waits) this.#deps.memory.begin()
           this.#complete(started, overlaps, settled)
           this.#pump()
         })
@@ -236,7 +236,7 @@ export class Connection implements FrameReader {
 
   #dispatch(frame: Buffer): Reply | Promise<Reply> {
     try {
-      return this.#ports.dispatcher.dispatch(frame, this.#context)
+      return this.#deps.dispatcher.dispatch(frame, this.#context)
     } catch (error) {
       return this.#logUnexpected(error)
     }
@@ -279,20 +279,20 @@ export class Connection implements FrameReader {
 
   #flush(): void {
     this.#corked = false
-    this.#lastActive = this.#ports.clock.monotonic()
+    this.#lastActive = this.#deps.clock.monotonic()
     this.#socket.uncork()
   }
 
   #updateReading(): void {
     if (this.#closed || this.#ending) return
-    const { maxRequests, maxUnsentBytes } = this.#ports.limits
+    const { maxRequests, maxUnsentBytes } = this.#deps.limits
     const waiting = this.#queue.length + this.#started.length
     const full =
       this.#pause !== undefined ||
       waiting >= maxRequests ||
       (this.#heldBytes > maxRequestBytes && waiting > 0) ||
       this.#socket.writableLength >= maxUnsentBytes
-    const paused = full || !this.#ports.memory.admits(this)
+    const paused = full || !this.#deps.memory.admits(this)
     if (paused === this.#paused) return
     this.#paused = paused
     if (paused) this.#socket.pause()
@@ -301,7 +301,7 @@ export class Connection implements FrameReader {
 
   #release(bytes: number): void {
     this.#heldBytes -= bytes
-    this.#ports.memory.finish(bytes)
+    this.#deps.memory.finish(bytes)
   }
 
   #dropQueue(): void {
@@ -330,7 +330,7 @@ export class Connection implements FrameReader {
     this.#dropQueue()
     this.#aborted.abort()
     this.#pause?.cancel()
-    this.#ports.memory.forget(this, this.#partialBytes)
-    this.#ports.closed(this)
+    this.#deps.memory.forget(this, this.#partialBytes)
+    this.#deps.closed(this)
   }
 }

@@ -17,7 +17,7 @@ import { leaveGroup } from '../../protocol/schemas/13-leave-group.ts'
 import { syncGroup } from '../../protocol/schemas/14-sync-group.ts'
 import { consumerGroupHeartbeat } from '../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { ApiHandler, RequestContext } from './handler.ts'
-import type { Client, EndedMember, Fetcher, KnownActivity, MemberEnd, Refusal, SeenMember } from './known-activity.ts'
+import type { Client, EndedMember, Fetcher, KnownActivity, MemberEnd, DeniedOperation, SeenMember } from './known-activity.ts'
 import { observe } from './observe.ts'
 
 interface Group {
@@ -43,7 +43,7 @@ export class GroupActivity {
   readonly #groups = new Map<string, Group>()
   /** Keyed by the abort signal of the connection. */
   readonly #fetches = new Map<AbortSignal, Fetcher>()
-  readonly #denials = new Map<string, Refusal>()
+  readonly #denials = new Map<string, DeniedOperation>()
   readonly #watches = new Map<number, Watch>([
     watch(joinGroup, (request, { errorCode, memberId }, context) => {
       if (errorCode === 0) this.#recordSeen(request.groupId, memberId, context)
@@ -93,7 +93,7 @@ export class GroupActivity {
   }
 
   /** Records that a client was denied an operation. */
-  refused(context: RequestContext, operation: AclOperation, resource: Resource): void {
+  recordDenial(context: RequestContext, operation: AclOperation, resource: Resource): void {
     const { principal, host, clientId } = context
     const key = JSON.stringify([principal, host, clientId, operation, resource.type, resource.name])
     const atMs = this.#clock.monotonic()

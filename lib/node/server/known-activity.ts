@@ -42,7 +42,7 @@ export interface Fetcher extends Client {
 }
 
 /** An operation that a client was denied. */
-export interface Refusal extends Client {
+export interface DeniedOperation extends Client {
   readonly principal: string
   readonly operation: AclOperation
   readonly resource: Resource
@@ -54,5 +54,5 @@ export interface KnownActivity {
   readonly members: readonly SeenMember[]
   readonly ended: readonly EndedMember[]
   readonly fetches: readonly Fetcher[]
-  readonly refusals: readonly Refusal[]
+  readonly refusals: readonly DeniedOperation[]
 }

@@ -2,16 +2,16 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { assert } from '../../common/assert.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import { TlsAcceptor, type TlsOptions } from '../tls/acceptor.ts'
 import { BadFrames } from './bad-frames.ts'
-import { Connection, type ConnectionLimits, type ConnectionPorts } from './connection.ts'
-import type { ConnectionQuotas, Served } from './connection-quotas.ts'
+import { Connection, type ConnectionLimits, type ConnectionDeps } from './connection.ts'
+import type { ConnectionQuotas, AdmittedConnection } from './connection-quotas.ts'
 import type { Dispatcher } from './dispatch.ts'
 import { Login, type LoginOptions } from './login/login.ts'
 import type { PendingLogins } from './pending-logins.ts'
 import type { RequestMemory } from './request-memory.ts'
-import { SecuredPlace } from './secured-place.ts'
+import { TlsConnectionSlot } from './secured-place.ts'
 
 const anonymous = 'User:ANONYMOUS'
 
@@ -34,7 +34,7 @@ export interface ListenerOptions {
 }
 
 /** Dependencies of a listener. */
-export interface ListenerPorts {
+export interface ListenerDeps {
   /** Shared by all listeners of a node, as is `quotas`. */
   readonly memory: RequestMemory
   readonly quotas: ConnectionQuotas
@@ -46,8 +46,8 @@ export interface ListenerPorts {
 /** A listening socket and its connections. */
 export class Listener {
   readonly #options: ListenerOptions
-  readonly #ports: ListenerPorts
-  #connectionPorts: ConnectionPorts | undefined
+  readonly #deps: ListenerDeps
+  #connectionDeps: ConnectionDeps | undefined
   readonly #server: Server
   readonly #tls: TlsAcceptor | undefined
   #sasl: LoginOptions | undefined
@@ -57,14 +57,14 @@ export class Listener {
   #sweep: Timer | undefined
   #onEmpty: (() => void) | undefined
 
-  constructor(options: ListenerOptions, ports: ListenerPorts) {
+  constructor(options: ListenerOptions, deps: ListenerDeps) {
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     // Clients that close their sending side still get their responses.
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
       this.#runGuarded(socket, () => this.#accept(socket)),
     )
-    this.#tls = options.tls && new TlsAcceptor({ ...options.tls, hasLogin: options.hasLogin === true }, ports)
+    this.#tls = options.tls && new TlsAcceptor({ ...options.tls, hasLogin: options.hasLogin === true }, deps)
   }
 
   /** The number of open connections. */
@@ -81,7 +81,7 @@ export class Listener {
       this.#server.once('error', reject)
       this.#server.listen({ ...(host === '' ? {} : { host }), port, backlog }, () => {
         this.#server.removeListener('error', reject)
-        this.#server.on('error', (error) => this.#ports.logger.error({ err: error }, 'listener failed'))
+        this.#server.on('error', (error) => this.#deps.logger.error({ err: error }, 'listener failed'))
         resolve((this.#server.address() as AddressInfo).port)
       })
     })
@@ -94,10 +94,10 @@ export class Listener {
       'a SASL listener needs SASL options, or it would admit every client',
     )
     this.#sasl = sasl
-    this.#connectionPorts = {
-      ...this.#ports,
+    this.#connectionDeps = {
+      ...this.#deps,
       dispatcher,
-      badFrames: new BadFrames(this.#ports),
+      badFrames: new BadFrames(this.#deps),
       limits: this.#options.limits,
       closed: (connection) => this.#closed(connection),
     }
@@ -125,7 +125,7 @@ export class Listener {
     }
     if (this.#connections.size === 0) return
     await new Promise<void>((resolve) => {
-      const timer = this.#ports.clock.after(graceMs, () => {
+      const timer = this.#deps.clock.after(graceMs, () => {
         for (const connection of [...this.#connections]) connection.destroy()
       })
       this.#onEmpty = () => {
@@ -140,7 +140,7 @@ export class Listener {
     try {
       call()
     } catch (error) {
-      this.#ports.logger.error({ remote: socket.remoteAddress, err: error }, 'cannot serve a connection')
+      this.#deps.logger.error({ remote: socket.remoteAddress, err: error }, 'cannot serve a connection')
       socket.destroy()
     }
   }
@@ -148,18 +148,18 @@ export class Listener {
   #accept(socket: Socket): void {
     this.#waiting.add(socket)
     socket.once('close', () => this.#waiting.delete(socket))
-    if (this.#tls !== undefined || this.#options.hasLogin === true) this.#ports.pendingLogins.add(socket)
-    this.#ports.quotas.admit(socket, () =>
+    if (this.#tls !== undefined || this.#options.hasLogin === true) this.#deps.pendingLogins.add(socket)
+    this.#deps.quotas.admit(socket, () =>
       this.#tls === undefined ? this.#connect(socket, socket, anonymous) : this.#secure(socket, this.#tls),
     )
   }
 
-  #secure(socket: Socket, tls: TlsAcceptor): Served {
-    const slot = new SecuredPlace(socket, this.#ports.clock.monotonic())
-    socket.once('close', () => this.#ports.quotas.closed(slot))
+  #secure(socket: Socket, tls: TlsAcceptor): AdmittedConnection {
+    const slot = new TlsConnectionSlot(socket, this.#deps.clock.monotonic())
+    socket.once('close', () => this.#deps.quotas.closed(slot))
     tls.accept(socket, (secured, principal) =>
       this.#runGuarded(socket, () => {
-        if (this.#options.hasLogin !== true) this.#ports.pendingLogins.done(socket)
+        if (this.#options.hasLogin !== true) this.#deps.pendingLogins.done(socket)
         slot.connection = this.#connect(secured, socket, principal)
       }),
     )
@@ -168,24 +168,24 @@ export class Listener {
 
   /** Creates the connection. `accepted` is the TCP socket underneath TLS, or `socket` itself without TLS. */
   #connect(socket: Socket, accepted: Socket, principal: string): Connection {
-    const ports = this.#connectionPorts
-    assert(ports !== undefined, 'connections are admitted after serve()')
+    const deps = this.#connectionDeps
+    assert(deps !== undefined, 'connections are admitted after serve()')
     this.#waiting.delete(accepted)
     const origin = { listener: this.#options.name, principal }
     const connection =
       this.#sasl === undefined
-        ? new Connection(socket, origin, ports)
-        : this.#connectWithSasl(socket, accepted, this.#sasl, ports)
+        ? new Connection(socket, origin, deps)
+        : this.#connectWithSasl(socket, accepted, this.#sasl, deps)
     this.#connections.add(connection)
     return connection
   }
 
-  #connectWithSasl(socket: Socket, accepted: Socket, options: LoginOptions, ports: ConnectionPorts): Connection {
-    const { limits } = ports
-    const dispatcher = new Login(options, ports.dispatcher, {
+  #connectWithSasl(socket: Socket, accepted: Socket, options: LoginOptions, deps: ConnectionDeps): Connection {
+    const { limits } = deps
+    const dispatcher = new Login(options, deps.dispatcher, {
       succeeded: () => {
-        this.#ports.pendingLogins.done(accepted)
-        this.#tls?.loggedIn(accepted)
+        this.#deps.pendingLogins.done(accepted)
+        this.#tls?.authenticated(accepted)
         connection.limitFrames(limits.maxFrameBytes)
       },
       failed: () => connection.end(),
@@ -193,22 +193,22 @@ export class Listener {
     const connection = new Connection(
       socket,
       { listener: this.#options.name, principal: anonymous },
-      { ...ports, dispatcher, limits: { ...limits, maxFrameBytes: options.maxFrameBytes } },
+      { ...deps, dispatcher, limits: { ...limits, maxFrameBytes: options.maxFrameBytes } },
     )
     return connection
   }
 
   #closed(connection: Connection): void {
     this.#connections.delete(connection)
-    this.#ports.quotas.closed(connection)
+    this.#deps.quotas.closed(connection)
     if (this.#connections.size === 0) this.#onEmpty?.()
   }
 
   /** Schedules the idle check. One timer serves all connections, and fires a few times per idle timeout. */
   #scheduleSweep(): void {
     const { maxIdleMs } = this.#options
-    this.#sweep = this.#ports.clock.after(Math.min(Math.max(maxIdleMs / 4, 10), 10_000), () => {
-      const since = this.#ports.clock.monotonic() - maxIdleMs
+    this.#sweep = this.#deps.clock.after(Math.min(Math.max(maxIdleMs / 4, 10), 10_000), () => {
+      const since = this.#deps.clock.monotonic() - maxIdleMs
       for (const connection of [...this.#connections]) {
         if ((connection.idleSince ?? Infinity) <= since) connection.destroy()
       }

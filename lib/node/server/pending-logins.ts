@@ -40,7 +40,7 @@ export class PendingLogins {
 
   /** Starts tracking a new connection, and evicts another one if the limit is reached. */
   add(socket: Socket): void {
-    const oldest = this.#pending.size >= this.#maxPending ? this.#byAddress.oldestOfMost() : undefined
+    const oldest = this.#pending.size >= this.#maxPending ? this.#byAddress.oldestOfBusiestAddress() : undefined
     if (oldest !== undefined) this.#close(oldest, 'too many unauthenticated connections: closing the oldest')
     this.#pending.set(socket, this.#clock.monotonic())
     this.#byAddress.add(socket)

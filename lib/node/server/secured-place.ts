@@ -1,14 +1,14 @@
 /** A TLS connection's slot in `max.connections`. */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../common/ids.ts'
-import type { Served } from './connection-quotas.ts'
+import type { AdmittedConnection } from './connection-quotas.ts'
 
 /** Holds one slot from the start of the handshake until the connection closes. */
-export class SecuredPlace implements Served {
+export class TlsConnectionSlot implements AdmittedConnection {
   readonly #socket: Socket
   readonly #startedAt: Millis
   /** Set after the handshake. */
-  connection: Served | undefined
+  connection: AdmittedConnection | undefined
 
   constructor(socket: Socket, startedAt: Millis) {
     this.#socket = socket

@@ -79,7 +79,7 @@ export class TlsAcceptor {
     socket.allowHalfOpen = false
     this.#handshakes.set(address, (tlsSocket, principal) => {
       tlsSocket.allowHalfOpen = allowHalfOpen
-      if (this.#options.hasLogin !== true) this.loggedIn(socket)
+      if (this.#options.hasLogin !== true) this.authenticated(socket)
       writeInSteps(tlsSocket)
       secured(tlsSocket, principal)
     })
@@ -93,7 +93,7 @@ export class TlsAcceptor {
   }
 
   /** Reports that the client of an accepted connection has authenticated. */
-  loggedIn(socket: Socket): void {
+  authenticated(socket: Socket): void {
     this.#queue.refund(socket)
   }
 

@@ -21,7 +21,7 @@ export class SocketsByAddress {
   }
 
   /** Returns the oldest connection of the address that has the most connections. */
-  oldestOfMost(): Socket | undefined {
+  oldestOfBusiestAddress(): Socket | undefined {
     let most: ReadonlySet<Socket> = new Set()
     for (const group of this.#groups.values()) if (group.size > most.size) most = group
     const [oldest] = most

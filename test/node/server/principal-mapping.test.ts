@@ -12,7 +12,7 @@ t.test('the first rule that matches the whole subject applies', (t) => {
   t.equal(nameOf('CN=adminUser,OU=Admin,O=Unknown,L=Unknown,ST=Unknown,C=Unknown'), 'adminuser@admin')
   t.equal(nameOf('OU=nobody'), 'OU=nobody')
   t.equal(distinguishedName('C=DE\nO=a\\,b\nCN=x'), 'CN=x,O=a\\,b,C=DE', 'as Java writes it')
-  assertThrows(t, () => principalMapping('RULE:^CN=(.*)$'), /invalid from/)
+  assertThrows(t, () => principalMapping('RULE:^CN=(.*)$'), /invalid rule at/)
   t.equal(principalMapping('RULE:^CN=(.*)$/$1/')('O=x'), undefined)
   t.end()
 })

@@ -8,14 +8,14 @@ import type { OffsetStore } from './offsets/store.ts'
 import type { Timers } from '../timers.ts'
 
 /** Dependencies of the coordinator. */
-export interface ShardPorts {
+export interface ShardDeps {
   readonly protocol: ConsumerProtocol
   readonly matchTopics: MatchTopics
 }
 
 /** State that is restored from records. */
 export interface ShardState {
-  readonly ports: ShardPorts
+  readonly deps: ShardDeps
   readonly groups: GroupRegistry
   readonly offsets: OffsetStore
 }

@@ -10,7 +10,7 @@ import { classicGroupLoaded } from './classic/rebalance.ts'
 import { replayGroupMetadata } from './classic/group-record.ts'
 import { syncClassicGroup } from './classic/sync.ts'
 import { deleteGroupAndOffsets, scheduleCleanup } from './delete-groups.ts'
-import { answerClassicMember } from './consumer/classic-member.ts'
+import { handleClassicMemberRequest } from './consumer/classic-member.ts'
 import { describeConsumerGroup } from './consumer/describe.ts'
 import { heartbeatConsumerGroup } from './consumer/heartbeat.ts'
 import { consumerGroupLoaded, replayConsumerRecord } from './consumer/load.ts'
@@ -33,13 +33,13 @@ import type {
 import type { FinishedRebalance, Reply, Shard, CoordinatorResult, ShardContext, TopicsView } from './shard-types.ts'
 import type { Now, ReplyWhen, Token, TransactionalProducer } from '../shard.ts'
 import { Timers } from '../timers.ts'
-import type { ShardPorts, ShardState, Operation } from './operation.ts'
+import type { ShardDeps, ShardState, Operation } from './operation.ts'
 
 const maxTimersPerTick = 200
 
 /** Creates an empty shard, into which the log is then replayed. */
-export function createShard(ports: ShardPorts): Shard {
-  const state: ShardState = { ports, groups: new GroupRegistry(), offsets: new OffsetStore() }
+export function createShard(deps: ShardDeps): Shard {
+  const state: ShardState = { deps, groups: new GroupRegistry(), offsets: new OffsetStore() }
   const timers = new Timers<Operation>()
   const pending = new Set<Token>()
 
@@ -99,7 +99,7 @@ export function createShard(ports: ShardPorts): Shard {
 
 /** An operation that collects its own result. */
 class RunningOperation implements Operation, CoordinatorResult {
-  readonly ports: ShardPorts
+  readonly deps: ShardDeps
   readonly groups: GroupRegistry
   readonly offsets: OffsetStore
   readonly now: Now
@@ -114,12 +114,12 @@ class RunningOperation implements Operation, CoordinatorResult {
   readonly #pending: Set<Token>
 
   constructor(
-    { ports, groups, offsets }: ShardState,
+    { deps, groups, offsets }: ShardState,
     context: ShardContext,
     timers: Timers<Operation>,
     pending: Set<Token>,
   ) {
-    this.ports = ports
+    this.deps = deps
     this.groups = groups
     this.offsets = offsets
     this.now = context.now
@@ -217,7 +217,7 @@ function handleClassicRequest(
 ): void {
   const group = op.groups.get(request.groupId)
   const becomesClassic = request.kind === 'joinGroup' && request.memberId === '' && group?.isEmpty === true
-  if (group?.kind === 'consumer' && !becomesClassic) return answerClassicMember(op, group, request, caller, token)
+  if (group?.kind === 'consumer' && !becomesClassic) return handleClassicMemberRequest(op, group, request, caller, token)
   switch (request.kind) {
     case 'joinGroup':
       return joinClassicGroup(op, group, request, caller, token)

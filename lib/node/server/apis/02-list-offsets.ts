@@ -50,8 +50,8 @@ export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
           const result = await broker.listOffset(topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower)
           return partitionResponse(partitionIndex, result, context.apiVersion)
         })
-        const refused = Array.from(repeated, (partitionIndex) => failure(partitionIndex, 'INVALID_REQUEST'))
-        return { name, partitions: [...refused, ...(await Promise.all(responses))] }
+        const rejected = Array.from(repeated, (partitionIndex) => failure(partitionIndex, 'INVALID_REQUEST'))
+        return { name, partitions: [...rejected, ...(await Promise.all(responses))] }
       })
       return { topics: await Promise.all(topics) }
     },

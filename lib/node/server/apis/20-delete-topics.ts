@@ -33,7 +33,7 @@ export function deleteTopicsApi(services: Services): ApiHandler {
       // This node may not know a topic that was just created through another node. An empty controller request brings
       // its metadata up to date.
       if (!knowsAll(quorum.image, request)) await quorum.request({ kind: 'deleteTopics', topicIds: [] }, timeoutMs)
-      const { selected, refused: rejected } = selectTopics(services, request, context)
+      const { selected, rejected } = selectTopics(services, request, context)
       const partitions = [...selected.keys()].map((id) => quorum.image.topicsById.get(id)?.partitions.length ?? 0)
       const isAccepted = await context.usage?.change(partitions, context.apiVersion >= 5)
       for (const [index, [topicId, { name }]] of [...selected].entries()) {
@@ -116,7 +116,7 @@ function selectTopics({ quorum }: Services, request: Request, context: RequestCo
       )
     } else selected.set(topic.topicId, { name })
   }
-  return { selected, refused: rejected }
+  return { selected, rejected }
 }
 
 function failure(

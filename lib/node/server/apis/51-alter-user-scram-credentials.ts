@@ -43,8 +43,8 @@ export function alterUserScramCredentialsApi({ quorum }: Services): ApiHandler {
         deletions.length + upsertions.length === 0
           ? { users: [] }
           : await quorum.request({ kind: 'alterCredentials', deletions, upsertions }, controllerTimeoutMs)
-      const refused = Array.from(failed, ([user, error]) => ({ user, failed: error }))
-      return { results: [...users, ...refused].map(({ user, failed: why }) => result(user, why?.error, why?.message)) }
+      const rejected = Array.from(failed, ([user, error]) => ({ user, failed: error }))
+      return { results: [...users, ...rejected].map(({ user, failed: why }) => result(user, why?.error, why?.message)) }
     },
     errorResponse: (request, error, message) => ({
       results: namesOf(request).map((user) => result(user, error, message)),

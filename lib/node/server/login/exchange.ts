@@ -7,10 +7,10 @@ import type { Timestamp } from '../../../common/ids.ts'
 export type SaslStep =
   | { readonly kind: 'continue'; readonly message: Buffer }
   | { readonly kind: 'done'; readonly message: Buffer; readonly user: string; readonly expiresAt?: Timestamp }
-  | SaslRefusal
+  | SaslFailure
 
 /** A failed authentication. `why` is only for the log, because the client must not learn whether the user exists. */
-export interface SaslRefusal {
+export interface SaslFailure {
   readonly kind: 'refused'
   readonly user: string | undefined
   readonly why: string
@@ -24,6 +24,6 @@ export interface SaslRefusal {
 export type SaslExchange = (message: Buffer, signal: AbortSignal) => SaslStep | Promise<SaslStep>
 
 /** Creates the result of a failed authentication. */
-export function refused(user: string | undefined, why: string, message?: string): SaslRefusal {
+export function rejected(user: string | undefined, why: string, message?: string): SaslFailure {
   return { kind: 'refused', user, why, ...(message === undefined ? {} : { message }) }
 }

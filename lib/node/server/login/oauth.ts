@@ -1,7 +1,7 @@
 /** OAUTHBEARER (RFC 7628): authentication with a JSON Web Token (RFC 7519) that an identity provider has signed. */
 import { constants, type KeyObject, verify, type VerifyKeyObjectInput } from 'node:crypto'
 import type { Timestamp } from '../../../common/ids.ts'
-import { refused, type SaslExchange, type SaslStep } from './exchange.ts'
+import { rejected, type SaslExchange, type SaslStep } from './exchange.ts'
 
 /** Requirements on the claims of a token. */
 export interface TokenRules {
@@ -26,11 +26,11 @@ export function oauthExchange(findKey: FindKey, rules: TokenRules, now: () => Ti
     const [header = '', payload = '', signature = '', ...rest] = token?.split('.') ?? []
     const [head, claims] = [decodeJsonPart(header), decodeJsonPart(payload)]
     if (head === undefined || claims === undefined || signature === '' || rest.length > 0)
-      return refused(undefined, 'invalid token')
+      return rejected(undefined, 'invalid token')
     const key = await findKey(typeof head['kid'] === 'string' ? head['kid'] : undefined)
-    if (key === undefined) return refused(undefined, 'token with an unknown key')
+    if (key === undefined) return rejected(undefined, 'token with an unknown key')
     if (!isSigned(head['alg'], `${header}.${payload}`, Buffer.from(signature, 'base64url'), key))
-      return refused(undefined, 'token with an invalid signature')
+      return rejected(undefined, 'token with an invalid signature')
     return checkClaims(claims, rules, now())
   }
 }
@@ -89,12 +89,12 @@ function isSigned(name: unknown, text: string, signature: Buffer, key: KeyObject
 function checkClaims(claims: Fields, rules: TokenRules, now: Timestamp): SaslStep {
   const { exp, nbf, iss, aud } = claims
   const user = claims[rules.userClaim]
-  if (typeof user !== 'string' || user === '') return refused(undefined, `token without ${rules.userClaim}`)
-  if (typeof exp !== 'number' || exp * 1000 + rules.clockSkewMs <= now) return refused(user, 'token has expired')
-  if (typeof nbf === 'number' && nbf * 1000 - rules.clockSkewMs > now) return refused(user, 'token is not valid yet')
-  if (rules.issuer !== undefined && iss !== rules.issuer) return refused(user, 'token from another issuer')
+  if (typeof user !== 'string' || user === '') return rejected(undefined, `token without ${rules.userClaim}`)
+  if (typeof exp !== 'number' || exp * 1000 + rules.clockSkewMs <= now) return rejected(user, 'token has expired')
+  if (typeof nbf === 'number' && nbf * 1000 - rules.clockSkewMs > now) return rejected(user, 'token is not valid yet')
+  if (rules.issuer !== undefined && iss !== rules.issuer) return rejected(user, 'token from another issuer')
   const audiences: readonly unknown[] = Array.isArray(aud) ? aud : [aud]
   if (rules.audiences !== undefined && !rules.audiences.some((audience) => audiences.includes(audience)))
-    return refused(user, 'token for another audience')
+    return rejected(user, 'token for another audience')
   return { kind: 'done', message: Buffer.alloc(0), user, expiresAt: exp * 1000 }
 }

@@ -6,7 +6,7 @@ import { createHash, pbkdf2, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import { scramKeys } from '../../../protocol/scram.ts'
 import type { FindCredential } from './credentials.ts'
-import { refused, type SaslExchange } from './exchange.ts'
+import { rejected, type SaslExchange } from './exchange.ts'
 
 /** Whether this is the password of the user. Aborting `signal` skips the check. */
 export type CheckPassword = (user: string, password: string, signal?: AbortSignal) => boolean | Promise<boolean>
@@ -19,16 +19,14 @@ export function plainExchange(check: CheckPassword): SaslExchange {
   return async (message, signal) => {
     const parts = message.toString('utf8').split('\0')
     const [authorizedAs = '', user = '', password = ''] = parts
-    if (parts.length !== 3 || user === '' || password === '')
-      return refused(undefined, 'invalid message', invalidCredentials)
+    if (parts.length !== 3 || user === '' || password === '') return rejected(undefined, 'invalid message', invalidCredentials)
     if (authorizedAs !== '' && authorizedAs !== user)
-      return refused(
+      return rejected(
         user,
         'asked to act for another user',
         'Authentication failed: Client requested an authorization id that is different from username',
       )
-    if (!(await check(user, password, signal)))
-      return refused(user, 'unknown user or wrong password', invalidCredentials)
+    if (!(await check(user, password, signal))) return rejected(user, 'unknown user or wrong password', invalidCredentials)
     return { kind: 'done', message: Buffer.alloc(0), user }
   }
 }

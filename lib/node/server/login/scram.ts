@@ -2,7 +2,7 @@
 import type { ScramMechanism } from '../../metadata/security-records.ts'
 import { type ClientFirst, parseClientFirst, serverFinalMessage, serverFirstMessage } from '../../../protocol/scram.ts'
 import type { FindCredential, FoundCredential } from './credentials.ts'
-import { refused, type SaslExchange } from './exchange.ts'
+import { rejected, type SaslExchange } from './exchange.ts'
 
 /** The state against which the client's final message is verified. */
 interface Challenge extends FoundCredential {
@@ -18,7 +18,7 @@ export function scramExchange(mechanism: ScramMechanism, find: FindCredential, s
     const text = message.toString('utf8')
     if (challenge !== undefined) return finish(mechanism, challenge, text)
     const first = parseClientFirst(text)
-    if (first === undefined || !isAcceptable(first)) return refused(first?.user, 'invalid first message')
+    if (first === undefined || !isAcceptable(first)) return rejected(first?.user, 'invalid first message')
     const lookup = find(first.user, mechanism)
     const salt = Buffer.from(lookup.credential.salt, 'base64')
     const { iterations } = lookup.credential
@@ -39,6 +39,6 @@ function finish(mechanism: ScramMechanism, challenge: Challenge, clientFinal: st
     serverKey: Buffer.from(credential.serverKey, 'base64'),
   }
   const serverFinal = serverFinalMessage(mechanism, keys, clientFirst, serverFirst, clientFinal)
-  if (serverFinal === undefined || !exists) return refused(user, exists ? 'wrong password' : 'unknown user')
+  if (serverFinal === undefined || !exists) return rejected(user, exists ? 'wrong password' : 'unknown user')
   return { kind: 'done', message: Buffer.from(serverFinal), user }
 }

@@ -41,7 +41,7 @@ export function replayGroupMetadata(state: ShardState, record: GroupMetadataReco
     group.members.size === 0 ? 'Empty' : 'Stable',
     value.currentStateTimestamp === -1 ? undefined : value.currentStateTimestamp,
   )
-  group.subscribedTopics = subscribedTopicsOf(group, state.ports.protocol)
+  group.subscribedTopics = subscribedTopicsOf(group, state.deps.protocol)
   state.groups.put(group)
 }
 

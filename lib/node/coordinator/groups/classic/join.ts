@@ -187,7 +187,7 @@ function replaceStaticMember(
   const record = groupMetadataRecord(group)
   if (!op.hasRoomFor([record])) return triggerRebalance(op, group)
   group.stopAwaitingJoin(member)
-  group.subscribedTopics = subscribedTopicsOf(group, op.ports.protocol)
+  group.subscribedTopics = subscribedTopicsOf(group, op.deps.protocol)
   op.append(record)
   op.reply(token, staticMemberResponse(group, memberId, oldLeader, request.supportsSkippingAssignment), 'committed')
 }

@@ -128,7 +128,7 @@ function completeJoin(op: Operation, group: ClassicGroup): void {
   group.generation++
   group.pendingSync.clear()
   group.protocolName = selectProtocol(group)
-  group.subscribedTopics = subscribedTopicsOf(group, op.ports.protocol)
+  group.subscribedTopics = subscribedTopicsOf(group, op.deps.protocol)
   if (group.members.size === 0) {
     group.transitionTo('Empty', op.now.wallMs)
     op.append(groupMetadataRecord(group))

@@ -41,7 +41,7 @@ import { readPartitions } from './upgrade.ts'
 type ClassicConsumerMember = ConsumerMember & { readonly classic: NonNullable<ConsumerMember['classic']> }
 
 /** Handles a classic-protocol request to a consumer group. */
-export function answerClassicMember(
+export function handleClassicMemberRequest(
   op: Operation,
   group: ConsumerGroup,
   request: JoinGroupRequest | SyncGroupRequest | HeartbeatRequest | LeaveGroupRequest,
@@ -149,7 +149,7 @@ function checkProtocols(op: Operation, group: ConsumerGroup, request: JoinGroupR
       common = new Set(classic.supportedProtocols.map((protocol) => protocol.name).filter((name) => common.has(name)))
   }
   const isConsumer = request.protocolType === consumerProtocolType && common.size > 0
-  const subscription = first && isConsumer ? op.ports.protocol.readSubscription(first.metadata) : undefined
+  const subscription = first && isConsumer ? op.deps.protocol.readSubscription(first.metadata) : undefined
   if (!subscription) throw new ApiError('INCONSISTENT_GROUP_PROTOCOL')
   return subscription
 }

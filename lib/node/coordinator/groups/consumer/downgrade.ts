@@ -92,7 +92,7 @@ export function writeAssignment(op: Operation, assigned: PartitionSet, subscript
     const topic = op.topics.topicName(topicId)
     if (topic !== undefined) named.push({ topic, partitions })
   }
-  return op.ports.protocol.writeAssignment(named, op.ports.protocol.readSubscription(subscription)?.version ?? 0)
+  return op.deps.protocol.writeAssignment(named, op.deps.protocol.readSubscription(subscription)?.version ?? 0)
 }
 
 /** The first protocol of the first member that all members support. */

@@ -129,7 +129,7 @@ export class ConsumerGroup implements GroupKind {
     if (previous && previous.instanceId !== null && this.#instances.get(previous.instanceId) === memberId)
       this.#instances.delete(previous.instanceId)
     this.#subscribed = undefined
-    if (previous) this.#lists.giveBack(previous.subscribedTopicNames)
+    if (previous) this.#lists.release(previous.subscribedTopicNames)
     if (!member) {
       this.#members.delete(memberId)
       return

@@ -113,7 +113,7 @@ function toConsumerGroup(op: Operation, existingGroup: Group | undefined, groupI
 function checkRegex(op: Operation, group: Group | undefined, request: ConsumerGroupHeartbeatRequest): void {
   const regex = request.subscribedTopicRegex
   if (regex === null || regex === '' || (group?.kind === 'consumer' && group.regexes.has(regex))) return
-  const matched = op.ports.matchTopics(regex, [])
+  const matched = op.deps.matchTopics(regex, [])
   if (!('error' in matched)) return
   throw new ApiError(
     'INVALID_REGULAR_EXPRESSION',

@@ -62,7 +62,7 @@ function resolve(op: Operation, group: ConsumerGroup, regex: string): readonly s
   const { version } = op.topics
   const progress = group.resolving.get(regex)
   const continues = progress?.version === version && progress.next !== undefined
-  const matched = op.ports.matchTopics(regex, op.topics.names(), continues ? progress.next : 0)
+  const matched = op.deps.matchTopics(regex, op.topics.names(), continues ? progress.next : 0)
   const { topics, next } = 'topics' in matched ? { next: undefined, ...matched } : { topics: [], next: undefined }
   const { mayDescribe } = group
   const visible = mayDescribe === undefined ? topics : topics.filter(mayDescribe)

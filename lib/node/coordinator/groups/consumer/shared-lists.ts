@@ -28,7 +28,7 @@ export class SharedLists {
   }
 
   /** Releases a reference that `take` returned. */
-  giveBack(list: readonly string[]): void {
+  release(list: readonly string[]): void {
     const shared = this.#byList.get(list)
     if (!shared || --shared.users > 0) return
     this.#byText.delete(shared.text)

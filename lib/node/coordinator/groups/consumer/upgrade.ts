@@ -62,11 +62,11 @@ function recordsOfMember(
   const { memberId } = member
   // Before the first rebalance no protocol is selected; the subscription is the same in all of them.
   const metadata = metadataOf(member, group.protocolName ?? member.protocols[0]?.name)
-  const subscription = op.ports.protocol.readSubscription(metadata)
+  const subscription = op.deps.protocol.readSubscription(metadata)
   const assigned =
     member.assignment.length === 0
       ? noPartitions
-      : readPartitions(op, op.ports.protocol.readAssignment(member.assignment))
+      : readPartitions(op, op.deps.protocol.readAssignment(member.assignment))
   if (!subscription || !assigned) return undefined
   return [
     {
