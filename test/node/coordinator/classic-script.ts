@@ -226,24 +226,24 @@ export class ScriptShard {
       this.#log.push(record)
       this.#print(`log: ${describeRecord(record)}`)
     }
-    for (const { token, answer, when } of step.replies) {
+    for (const { token, answer: response, when } of step.replies) {
       const asked = this.#asked.get(token)
       if (!asked) throw new Error(`a second response to ${token}`)
       this.#asked.delete(token)
-      this.#print(`${asked.name} ${this.#describe(asked, answer)}${when === 'committed' ? ' (committed)' : ''}`)
+      this.#print(`${asked.name} ${this.#describe(asked, response)}${when === 'committed' ? ' (committed)' : ''}`)
     }
   }
 
-  #describe({ name, kind }: Asked, answer: GroupResponse): string {
+  #describe({ name, kind }: Asked, response: GroupResponse): string {
     switch (kind) {
       case 'joinGroup':
-        return this.#joined(name, answer as JoinGroupResponse)
+        return this.#joined(name, response as JoinGroupResponse)
       case 'syncGroup': {
-        const { error, protocolType, protocolName, assignment } = answer as SyncGroupResponse
+        const { error, protocolType, protocolName, assignment } = response as SyncGroupResponse
         return error === 'NONE' ? `synced ${protocolType}/${protocolName} '${assignment.toString()}'` : `sync ${error}`
       }
       case 'leaveGroup': {
-        const left = answer as LeaveGroupResponse
+        const left = response as LeaveGroupResponse
         return [
           'leave',
           left.error,
@@ -253,28 +253,28 @@ export class ScriptShard {
         ].join(' ')
       }
       case 'describeGroup':
-        return describeDescribed(answer as GroupResponse<'describeGroup'>)
+        return describeDescribed(response as GroupResponse<'describeGroup'>)
       case 'offsetCommit':
-        return `commit ${(answer as GroupResponse<'offsetCommit'>).errors.join(' ')}`
+        return `commit ${(response as GroupResponse<'offsetCommit'>).errors.join(' ')}`
       case 'offsetDelete': {
-        const { error, errors } = answer as GroupResponse<'offsetDelete'>
+        const { error, errors } = response as GroupResponse<'offsetDelete'>
         return `delete-offset ${error} ${errors.join(' ')}`
       }
       default:
-        return `${kind} ${(answer as { error: string }).error}`
+        return `${kind} ${(response as { error: string }).error}`
     }
   }
 
-  #joined(name: string, answer: JoinGroupResponse): string {
-    if (answer.error === 'NONE' || answer.error === 'MEMBER_ID_REQUIRED') this.#ids.set(name, answer.memberId)
-    if (answer.error !== 'NONE') return `join ${answer.error}${answer.memberId === '' ? '' : ` ${answer.memberId}`}`
-    this.#generations.set(name, answer.generationId)
-    const members = answer.members.map(
+  #joined(name: string, response: JoinGroupResponse): string {
+    if (response.error === 'NONE' || response.error === 'MEMBER_ID_REQUIRED') this.#ids.set(name, response.memberId)
+    if (response.error !== 'NONE') return `join ${response.error}${response.memberId === '' ? '' : ` ${response.memberId}`}`
+    this.#generations.set(name, response.generationId)
+    const members = response.members.map(
       (one) =>
         `${one.memberId}${one.groupInstanceId === null ? '' : `/${one.groupInstanceId}`}:${one.metadata.toString()}`,
     )
-    const role = answer.leader === answer.memberId ? `leads [${members.join(' ')}]` : `follows ${answer.leader}`
-    return `joined ${answer.memberId} generation=${answer.generationId} ${answer.protocolType}/${answer.protocolName} ${role}${answer.skipAssignment ? ' skip' : ''}`
+    const role = response.leader === response.memberId ? `leads [${members.join(' ')}]` : `follows ${response.leader}`
+    return `joined ${response.memberId} generation=${response.generationId} ${response.protocolType}/${response.protocolName} ${role}${response.skipAssignment ? ' skip' : ''}`
   }
 
   #print(text: string): void {
@@ -337,9 +337,9 @@ function describeRecord(record: CoordinatorRecord): string {
   }
 }
 
-function describeDescribed(answer: GroupResponse<'describeGroup'>): string {
-  const members = answer.members.map(
+function describeDescribed(response: GroupResponse<'describeGroup'>): string {
+  const members = response.members.map(
     (one) => `${one.memberId}:${one.memberMetadata.toString()}:${one.memberAssignment.toString()}`,
   )
-  return `is ${answer.groupState} ${answer.error} ${answer.protocolType || '-'}/${answer.protocolData || '-'} [${members.join(' ')}]`
+  return `is ${response.groupState} ${response.error} ${response.protocolType || '-'}/${response.protocolData || '-'} [${members.join(' ')}]`
 }

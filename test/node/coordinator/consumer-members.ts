@@ -79,7 +79,7 @@ export class Coordinator {
   #take(step: CoordinatorResult): void {
     this.log.push(...step.records)
     this.rebalances.push(...step.events)
-    for (const { token, answer } of step.replies) this.answers.set(token, answer)
+    for (const { token, answer: response } of step.replies) this.answers.set(token, response)
   }
 
   /** Creates a topic, changes its partition count, or deletes it (0). */
@@ -129,9 +129,9 @@ export class Coordinator {
   /** Sends a request and returns its immediate response. */
   request<K extends RequestKind>(request: GroupRequest<K> & { readonly kind: K }, clientId?: string): GroupResponse<K> {
     const token = this.send(request, clientId)
-    const answer = this.answers.get(token)
-    if (!answer) throw new Error(`${request.kind} was not answered`)
-    return answer
+    const response = this.answers.get(token)
+    if (!response) throw new Error(`${request.kind} was not answered`)
+    return response
   }
 
   beat(memberId: string, memberEpoch: number, beat: Beat = {}): ConsumerGroupHeartbeatResponse {
@@ -230,8 +230,8 @@ export class Coordinator {
 
   /** The assignment in a SyncGroup response, or the error. */
   synced(token: number): readonly NamedPartitions[] | string | undefined {
-    const answer = this.answers.get(token) as SyncGroupResponse | undefined
-    return answer?.error === 'NONE' ? consumerProtocol.readAssignment(answer.assignment) : answer?.error
+    const response = this.answers.get(token) as SyncGroupResponse | undefined
+    return response?.error === 'NONE' ? consumerProtocol.readAssignment(response.assignment) : response?.error
   }
 
   classicBeat(memberId: string, generationId: number): string {

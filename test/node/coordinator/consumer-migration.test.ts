@@ -30,8 +30,8 @@ const kinds = (c: Coordinator): string =>
 t.test('upgrade: a consumer joins a classic group, and the classic member revokes half of its partitions', (t) => {
   const { c, id } = classicGroup()
   t.equal(kinds(c), 'g classic Stable')
-  const answer = c.join('new', ['a'])
-  assertMatch(t, answer, { error: 'NONE', memberEpoch: 2, assignment: [] }, 'the classic member still owns everything')
+  const response = c.join('new', ['a'])
+  assertMatch(t, response, { error: 'NONE', memberEpoch: 2, assignment: [] }, 'the classic member still owns everything')
   t.equal(kinds(c), 'g consumer Reconciling')
   t.strictSame(
     c.describe().members.map((m) => [m.memberId, m.memberEpoch, m.memberType, m.targetAssignment]),

@@ -156,7 +156,7 @@ class World {
     const isFull = isJoin || consumer.lostResponse || this.random.below(4) === 0
     if (isFull && !this.isCalm && this.random.below(4) === 0) consumer.topics = this.subscription()
     const saysOwned = isFull || this.random.below(2) === 0
-    const answer = this.coordinator.beat(consumer.id, consumer.epoch, {
+    const response = this.coordinator.beat(consumer.id, consumer.epoch, {
       instanceId: consumer.instanceId,
       ...(isFull && { rebalanceTimeoutMs: revocationMs }),
       topicPartitions: saysOwned ? consumer.parts : null,
@@ -167,19 +167,19 @@ class World {
       counts.lostResponses++
       return
     }
-    switch (answer.error) {
+    switch (response.error) {
       case 'NONE':
         if (isJoin) counts.joins++
         consumer.lastResponseMs = this.coordinator.nowMs
-        consumer.epoch = answer.memberEpoch
-        if (answer.assignment) consumer.assigned = flatten(answer.assignment)
+        consumer.epoch = response.memberEpoch
+        if (response.assignment) consumer.assigned = flatten(response.assignment)
         return
       case 'UNKNOWN_MEMBER_ID':
       case 'FENCED_MEMBER_EPOCH':
       case 'GROUP_ID_NOT_FOUND':
         return consumer.restart()
       default:
-        throw new Error(`unexpected ${answer.error}: ${answer.errorMessage}`)
+        throw new Error(`unexpected ${response.error}: ${response.errorMessage}`)
     }
   }
 

@@ -221,8 +221,8 @@ export class HistoryClassic extends HistoryMember {
     this.send(
       'heartbeat',
       { groupId, generationId: this.#generation, memberId: this.memberId, groupInstanceId: instanceId },
-      (answer) => {
-        switch (answer.error) {
+      (response) => {
+        switch (response.error) {
           case 'NONE':
             return
           case 'REBALANCE_IN_PROGRESS':
@@ -234,7 +234,7 @@ export class HistoryClassic extends HistoryMember {
           case 'UNKNOWN_MEMBER_ID':
             return this.#forget()
           default:
-            return unexpected(`Heartbeat of ${this.options.name}`, answer)
+            return unexpected(`Heartbeat of ${this.options.name}`, response)
         }
       },
       () => undefined,

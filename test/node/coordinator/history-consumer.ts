@@ -105,18 +105,18 @@ export class HistoryConsumer extends HistoryMember {
         ...regex,
         topicPartitions,
       },
-      (answer) => this.#take(answer),
+      (response) => this.#take(response),
       () => {
         this.#sendsAll = true
       },
     )
   }
 
-  #take(answer: ConsumerGroupHeartbeatResponse): void {
-    switch (answer.error) {
+  #take(response: ConsumerGroupHeartbeatResponse): void {
+    switch (response.error) {
       case 'NONE':
-        this.#epoch = answer.memberEpoch
-        if (answer.assignment) this.#newAssignment = answer.assignment
+        this.#epoch = response.memberEpoch
+        if (response.assignment) this.#newAssignment = response.assignment
         return
       case 'FENCED_MEMBER_EPOCH':
       case 'UNKNOWN_MEMBER_ID':
@@ -131,7 +131,7 @@ export class HistoryConsumer extends HistoryMember {
       case 'FENCED_INSTANCE_ID':
         return this.end()
       default:
-        return unexpected(`a heartbeat of ${this.options.name}`, answer)
+        return unexpected(`a heartbeat of ${this.options.name}`, response)
     }
   }
 

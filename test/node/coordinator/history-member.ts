@@ -31,7 +31,7 @@ export interface MemberOptions {
 interface Exchange<K extends RequestKind> {
   readonly kind: K
   readonly token: Token
-  readonly take: (answer: GroupApis[K][1]) => void
+  readonly take: (response: GroupApis[K][1]) => void
   readonly lost: () => void
 }
 
@@ -74,10 +74,10 @@ export abstract class HistoryMember {
     const exchange = this.#exchange
     if (this.isOver) return
     if (exchange) {
-      const answer = world.answer(exchange.kind, exchange.token)
-      if (answer === undefined && !world.isLost(exchange.token)) return
+      const response = world.answer(exchange.kind, exchange.token)
+      if (response === undefined && !world.isLost(exchange.token)) return
       this.#exchange = undefined
-      return answer === undefined ? exchange.lost() : exchange.take(answer)
+      return response === undefined ? exchange.lost() : exchange.take(response)
     }
     const knowsAll = ![...this.held.values()].includes(undefined)
     // Sometimes commits although it may no longer be a member.
@@ -103,7 +103,7 @@ export abstract class HistoryMember {
   protected send<K extends RequestKind>(
     kind: K,
     fields: Fields<K>,
-    take: (answer: GroupApis[K][1]) => void,
+    take: (response: GroupApis[K][1]) => void,
     lost: () => void,
   ): void {
     const { world, name } = this.options
@@ -174,6 +174,6 @@ export abstract class HistoryMember {
 }
 
 /** Fails the history for a response that no client expects. */
-export function unexpected(what: string, answer: { readonly error: string }): never {
-  throw new Error(`${what} was answered ${JSON.stringify(answer)}`)
+export function unexpected(what: string, response: { readonly error: string }): never {
+  throw new Error(`${what} was answered ${JSON.stringify(response)}`)
 }

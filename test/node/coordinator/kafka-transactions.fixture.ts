@@ -64,13 +64,13 @@ class Nodes {
 const main = new Nodes()
 
 async function leaders(name: string): Promise<readonly number[]> {
-  const answer = await main.request(1, metadata, 9, {
+  const response = await main.request(1, metadata, 9, {
     topics: [{ name }],
     allowAutoTopicCreation: false,
     includeClusterAuthorizedOperations: false,
     includeTopicAuthorizedOperations: false,
   })
-  const result = answer.topics[0]?.partitions ?? []
+  const result = response.topics[0]?.partitions ?? []
   return result.toSorted((a, b) => a.partitionIndex - b.partitionIndex).map(({ leaderId }) => leaderId)
 }
 
@@ -90,12 +90,12 @@ class RemoteCoordinator implements Coordinator {
     api: A,
     version: number,
     value: RequestInput<A>,
-    read: (answer: ResponseOf<A>) => Answer,
+    read: (response: ResponseOf<A>) => Answer,
   ): Promise<Answer> {
     const node = this.#leaders[partitionOfKey(this.#id, this.#leaders.length)] ?? 1
     return until('a coordinator', async () => {
-      const answer = read(await this.#nodes.request(node, api, version, value))
-      return !/COORDINATOR/.test(answer.error) && answer
+      const response = read(await this.#nodes.request(node, api, version, value))
+      return !/COORDINATOR/.test(response.error) && response
     })
   }
 
@@ -116,8 +116,8 @@ class RemoteCoordinator implements Coordinator {
       v3AndBelowProducerEpoch: producer.producerEpoch,
       v3AndBelowTopics: named,
     }
-    return this.#ask(addPartitionsToTxn, version, value, (answer) => {
-      const results = version < 4 ? answer.resultsByTopicV3AndBelow : answer.resultsByTransaction[0]?.topicResults
+    return this.#ask(addPartitionsToTxn, version, value, (response) => {
+      const results = version < 4 ? response.resultsByTopicV3AndBelow : response.resultsByTransaction[0]?.topicResults
       return { error: errorName(results?.[0]?.resultsByPartition[0]?.partitionErrorCode ?? -1) }
     })
   }
@@ -171,20 +171,20 @@ async function store(ids: readonly { readonly id: string; readonly producerId: n
       version: 2,
     } as const
     const records = buildBatch([{ ...encodeTransaction({ transactionalId: id, value }), timestamp }])
-    const answer = await main.request(3, produce, 9, {
+    const response = await main.request(3, produce, 9, {
       transactionalId: null,
       acks: -1,
       timeoutMs: 30_000,
       topicData: [{ name: stateTopic, partitionData: [{ index: partitionOfKey(id, partitions), records }] }],
     })
-    const error = errorName(answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1)
+    const error = errorName(response.responses[0]?.partitionResponses[0]?.errorCode ?? -1)
     if (error !== 'NONE') throw new Error(`${id}: ${error}`)
   }
 }
 
 await until('a coordinator', async () => {
-  const answer = await main.request(1, findCoordinator, 4, { keyType: 1, coordinatorKeys: [run], key: run })
-  return answer.coordinators[0]?.errorCode === 0
+  const response = await main.request(1, findCoordinator, 4, { keyType: 1, coordinatorKeys: [run], key: run })
+  return response.coordinators[0]?.errorCode === 0
 })
 await main.request(1, createTopics, 5, {
   timeoutMs: 30_000,
@@ -227,8 +227,8 @@ const work = async (): Promise<void> => {
   const nodes = new Nodes()
   for (let question = questions[next++]; question !== undefined; question = questions[next++]) {
     const { cell, id, first } = question
-    const answer = cell.ask(new RemoteCoordinator(id, nodes, after), first)
-    answers.set(cell, await answer.catch((error: unknown) => `failed: ${String(error)}`))
+    const response = cell.ask(new RemoteCoordinator(id, nodes, after), first)
+    answers.set(cell, await response.catch((error: unknown) => `failed: ${String(error)}`))
   }
   await nodes.close()
 }

@@ -132,7 +132,7 @@ export class ShardWorld {
   }
 
   /** The response, if it has arrived. */
-  answer<K extends RequestKind>(_kind: K, token: Token): GroupApis[K][1] | undefined {
+  response<K extends RequestKind>(_kind: K, token: Token): GroupApis[K][1] | undefined {
     return this.#answers.get(token)
   }
 
@@ -154,9 +154,9 @@ export class ShardWorld {
 
   /** Sends a request and returns its immediate response. */
   request<K extends RequestKind>(kind: K, fields: Fields<K>, caller: Partial<Caller> = {}): GroupApis[K][1] {
-    const answer = this.answer(kind, this.send(kind, fields, caller))
-    assert(answer !== undefined, `${kind} was not answered at once`)
-    return answer
+    const response = this.response(kind, this.send(kind, fields, caller))
+    assert(response !== undefined, `${kind} was not answered at once`)
+    return response
   }
 
   /** Pending requests. */
@@ -223,7 +223,7 @@ export class ShardWorld {
     this.#ends = this.#ends.filter((batchEnd) => batchEnd > end)
     const ready = this.#held.filter((reply) => reply.end <= this.#committed)
     this.#held = this.#held.filter((reply) => reply.end > this.#committed)
-    for (const { token, answer } of ready) this.#give(token, answer)
+    for (const { token, answer: response } of ready) this.#give(token, response)
   }
 
   /** The positions up to which the log can be committed, or truncated when the coordinator fails. */
@@ -280,17 +280,17 @@ export class ShardWorld {
     for (const record of step.records) this.#append(record, step.transaction?.producerId)
     if (step.records.length > 0) this.#ends.push(this.log.length)
     if (this.isReplicated) this.commitLog()
-    for (const { token, answer, when } of step.replies) {
+    for (const { token, answer: response, when } of step.replies) {
       assert(this.#open.has(token), `a response to ${token}, which is not pending`)
-      if (when === 'now' || this.log.length <= this.#committed) this.#give(token, answer)
-      else this.#held.push({ end: this.log.length, token, answer })
+      if (when === 'now' || this.log.length <= this.#committed) this.#give(token, response)
+      else this.#held.push({ end: this.log.length, token, answer: response })
     }
     if (this.keepsSteps) this.steps.push(step)
   }
 
-  #give(token: Token, answer: GroupResponse): void {
+  #give(token: Token, response: GroupResponse): void {
     this.#open.delete(token)
-    this.#answers.set(token, answer)
+    this.#answers.set(token, response)
   }
 
   #append(record: CoordinatorRecord, producerId: ProducerId | undefined): void {

@@ -45,8 +45,8 @@ t.test('a group drops subscriptions of removed members only', (t) => {
   assertMatch(t, beat('y', memberEpoch, ['c']), { error: 'NONE' })
   const subscribed = (): readonly string[] =>
     ['a', 'b', 'c'].filter((topic) => {
-      const answer = c.request({ kind: 'offsetDelete', groupId: 'g', partitions: [{ topic, partition: 0 }] })
-      return answer.errors[0] === 'GROUP_SUBSCRIBED_TO_TOPIC'
+      const response = c.request({ kind: 'offsetDelete', groupId: 'g', partitions: [{ topic, partition: 0 }] })
+      return response.errors[0] === 'GROUP_SUBSCRIBED_TO_TOPIC'
     })
   t.strictSame(subscribed(), ['a', 'b', 'c'])
   c.beat('x', -1)

@@ -67,7 +67,7 @@ class TransactionHistory {
   #timers: { readonly at: number; readonly run: () => void }[] = []
   #token = 0
   /** Callbacks for responses, which may arrive much later. */
-  readonly #asked = new Map<number, (answer: TransactionAnswer) => void>()
+  readonly #asked = new Map<number, (response: TransactionAnswer) => void>()
   #ids = 100
   readonly #log: TransactionRecord[] = []
   #committed = 0
@@ -181,28 +181,28 @@ class TransactionHistory {
   #ask(producer: Producer, request: TransactionRequest): void {
     producer.asked = this.#shards
     if (request.kind === 'initProducer') for (const other of this.#all) other.mayBeFenced ||= other !== producer
-    this.#handle(request, (answer) => {
+    this.#handle(request, (response) => {
       if (producer.request !== request) return
       producer.asked = 0
-      if (answer.needsProducerId === true && request.kind === 'initProducer')
+      if (response.needsProducerId === true && request.kind === 'initProducer')
         return void (producer.request = { ...request, newProducerId: this.#ids++ })
-      if (answer.error === 'CONCURRENT_TRANSACTIONS') return
+      if (response.error === 'CONCURRENT_TRANSACTIONS') return
       producer.request = undefined
-      if (answer.error !== 'NONE') {
-        assert(producer.mayBeFenced, `${request.kind} of the only producer failed: ${answer.error}`)
+      if (response.error !== 'NONE') {
+        assert(producer.mayBeFenced, `${request.kind} of the only producer failed: ${response.error}`)
         return void (producer.isFenced = true)
       }
-      this.#answered(producer, request, answer)
+      this.#answered(producer, request, response)
     })
   }
 
-  #handle(request: TransactionRequest, answered: (answer: TransactionAnswer) => void): void {
+  #handle(request: TransactionRequest, answered: (response: TransactionAnswer) => void): void {
     const token = ++this.#token
     this.#asked.set(token, answered)
     this.#take(this.#shard.handle(request, undefined, token, this.#context))
   }
 
-  #answered(producer: Producer, request: TransactionRequest, answer: TransactionAnswer): void {
+  #answered(producer: Producer, request: TransactionRequest, response: TransactionAnswer): void {
     if (request.kind === 'addPartitions') {
       const index = request.partitions[0]?.partitions[0] ?? 0
       this.#partitions[index]?.write(producer.producerId, producer.producerEpoch, producer.transaction)
@@ -213,10 +213,10 @@ class TransactionHistory {
       producer.transaction.told = request.outcome
       producer.transaction = this.#begin()
     }
-    if (answer.producerId === -1) return
-    assert(answer.producerEpoch >= producer.producerEpoch, 'epochs never go back')
-    producer.producerId = answer.producerId
-    producer.producerEpoch = answer.producerEpoch
+    if (response.producerId === -1) return
+    assert(response.producerEpoch >= producer.producerEpoch, 'epochs never go back')
+    producer.producerId = response.producerId
+    producer.producerEpoch = response.producerEpoch
   }
 
   get #context() {
@@ -227,8 +227,8 @@ class TransactionHistory {
   #take(result: TransactionResult): void {
     this.#log.push(...result.records)
     const end = this.#log.length
-    for (const { token, answer, when } of result.replies)
-      this.#held.push({ end: when === 'now' ? 0 : end, run: () => this.#asked.get(token)?.(answer) })
+    for (const { token, answer: response, when } of result.replies)
+      this.#held.push({ end: when === 'now' ? 0 : end, run: () => this.#asked.get(token)?.(response) })
     for (const event of result.events)
       if (event.kind === 'writeMarkers') this.#held.push({ end, run: () => this.#sendMarkers(event) })
       else for (const producer of this.#all) producer.mayBeFenced = true

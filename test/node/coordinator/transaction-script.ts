@@ -137,18 +137,18 @@ export class TransactionScript {
         this.#print(`markers: ${outcome} ${producerId}/${producerEpoch} ${textOf(partitions)}`)
       }
     }
-    for (const { token, answer } of result.replies) this.#answered(token, answer)
+    for (const { token, answer: response } of result.replies) this.#answered(token, response)
   }
 
-  #answered(token: Token, answer: TransactionAnswer): void {
+  #answered(token: Token, response: TransactionAnswer): void {
     const asked = this.#asked.get(token)
     if (!this.#asked.delete(token) || asked === undefined) return
     const { name, request } = asked
-    if (answer.needsProducerId === true) {
+    if (response.needsProducerId === true) {
       assert(request.kind === 'initProducer' || request.kind === 'endTransaction', 'only these get producer ids')
       return this.#ask(name, { ...request, newProducerId: this.#producerIds++ })
     }
-    const { error, producerId, producerEpoch, missing, described } = answer
+    const { error, producerId, producerEpoch, missing, described } = response
     if (producerId !== -1 && described === undefined) this.#producers.set(name, { producerId, producerEpoch })
     const more = [
       ...(producerId === -1 ? [] : [`${producerId}/${producerEpoch}`]),

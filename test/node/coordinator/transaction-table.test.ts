@@ -49,7 +49,7 @@ class CoreCoordinator implements Coordinator {
   }
 
   #take({ replies, events }: TransactionResult): void {
-    for (const { token, answer } of replies) if (token === this.#token) this.#answer = answer
+    for (const { token, answer: response } of replies) if (token === this.#token) this.#answer = response
     for (const event of events) if (event.kind === 'writeMarkers') this.#markers = event
   }
 
@@ -62,9 +62,9 @@ class CoreCoordinator implements Coordinator {
     this.#answer = undefined
     this.#take(this.#shard.handle(request, undefined, ++this.#token, this.#context))
     if (this.#answer === undefined) this.#wait(1000)
-    const answer = this.#answer as TransactionAnswer | undefined
-    if (answer === undefined) throw new Error('no answer')
-    const { error, needsProducerId, missing = [], producerId, producerEpoch } = answer
+    const response = this.#answer as TransactionAnswer | undefined
+    if (response === undefined) throw new Error('no answer')
+    const { error, needsProducerId, missing = [], producerId, producerEpoch } = response
     if (needsProducerId === true)
       return this.#ask({ ...request, newProducerId: this.#nextProducerId++ } as TransactionRequest)
     return { error: missing.length > 0 ? 'TRANSACTION_ABORTABLE' : error, producerId, producerEpoch }
@@ -135,10 +135,10 @@ t.test('every response matches Kafka, except for the documented differences', as
     const difference = differences.find((candidate) => candidate.cells.test(name))
     if (difference !== undefined && difference.answer === undefined) continue
     const first = { producerId: cell.isLast ? 50 : -1, producerEpoch: lastEpoch }
-    const answer = await cell.ask(new CoreCoordinator(first), first)
-    if (difference !== undefined && answer !== kafka(cell)) used.add(difference)
-    if (answer === (difference?.answer ?? kafka(cell))) continue
-    Object.assign(actual ?? {}, { [name]: answer })
+    const response = await cell.ask(new CoreCoordinator(first), first)
+    if (difference !== undefined && response !== kafka(cell)) used.add(difference)
+    if (response === (difference?.answer ?? kafka(cell))) continue
+    Object.assign(actual ?? {}, { [name]: response })
     Object.assign(expected ?? {}, { [name]: difference?.answer ?? kafka(cell) })
   }
   t.strictSame(actual, expected)

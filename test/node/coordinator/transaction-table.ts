@@ -164,10 +164,10 @@ const nameOf = ([state, request]: Cell['name']): string => `${state}: ${request}
 /** Formats the table, with one line for each state and request that lists the responses by identity. */
 export function print(answers: ReadonlyMap<Cell, string>): string {
   const lines = new Map<string, string[]>()
-  for (const [{ name }, answer] of answers) {
+  for (const [{ name }, response] of answers) {
     const line = lines.get(nameOf(name)) ?? []
     lines.set(nameOf(name), line)
-    line.push(`${name[2]}=${answer}`)
+    line.push(`${name[2]}=${response}`)
   }
   return Array.from(lines, ([name, line]) => `${name}: ${line.join(' ')}\n`).join('')
 }

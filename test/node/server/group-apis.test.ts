@@ -189,7 +189,7 @@ t.test('errors and results keep the order of the partitions', async (t) => {
   const node = several()
   node.topic('u', 'topicBAAAAAAAAAAAAAAAA', '1 1/1')
   node.groups.answers.set('offsetCommit', { errors: ['NONE', 'OFFSET_METADATA_TOO_LARGE'] })
-  const answer = await node.request(
+  const response = await node.request(
     offsetCommit,
     8,
     commitOf(5, [
@@ -199,10 +199,7 @@ t.test('errors and results keep the order of the partitions', async (t) => {
     ]),
   )
   t.strictSame(
-    answer.topics.map(({ name, partitions }) => [
-      name,
-      ...partitions.map((partition) => errorName(partition.errorCode)),
-    ]),
+    response.topics.map(({ name, partitions }) => [name, ...partitions.map((partition) => errorName(partition.errorCode))]),
     [
       ['gone', 'UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_OR_PARTITION'],
       ['t', 'NONE', 'UNKNOWN_TOPIC_OR_PARTITION'],

@@ -34,9 +34,9 @@ const request = (node: NodeOfSeveral, more: object = {}) =>
   node.request(describePartitionHistory, 0, { topic: 't', ...more })
 
 t.test('the response includes the events, the current partitions and their brokers', async (t) => {
-  const answer = await request(failover())
-  t.equal(answer.errorCode, 0)
-  assertMatch(t, answer.events, [
+  const response = await request(failover())
+  t.equal(response.errorCode, 0)
+  assertMatch(t, response.events, [
     {
       kind: 'created',
       offset: 2,
@@ -71,8 +71,8 @@ t.test('the response includes the events, the current partitions and their broke
       configValue: '1',
     },
   ])
-  t.strictSame(answer.logStart, { offset: 0, timestamp: 0 })
-  assertMatch(t, answer.partitions, [
+  t.strictSame(response.logStart, { offset: 0, timestamp: 0 })
+  assertMatch(t, response.partitions, [
     {
       partition: 0,
       state: { leader: 2, isr: [2], elr: [1] },
@@ -81,8 +81,8 @@ t.test('the response includes the events, the current partitions and their broke
     },
     { partition: 1, leaderSince: { offset: 2 } },
   ])
-  t.equal(answer.minInsyncReplicas, 1)
-  assertMatch(t, answer.brokers, [
+  t.equal(response.minInsyncReplicas, 1)
+  assertMatch(t, response.brokers, [
     { brokerId: 1, state: 'fenced', reason: 'sessionTimeout', since: { offset: 3 } },
     { brokerId: 2, state: 'alive', reason: null, since: { offset: 1 } },
     { brokerId: 3, state: 'unregistered', since: { offset: -1, timestamp: -1 } },

@@ -98,9 +98,9 @@ export class Fixture {
         schema: produce,
         overlaps: true,
         handle: (request, context) => {
-          const answer = new Later<ApiResponse<{ responses: [] }>>()
-          this.produced.push({ timeoutMs: request.timeoutMs, answer, context })
-          return answer.promise
+          const response = new Later<ApiResponse<{ responses: [] }>>()
+          this.produced.push({ timeoutMs: request.timeoutMs, answer: response, context })
+          return response.promise
         },
         errorResponse: () => ({ responses: [] }),
       }),
@@ -108,9 +108,9 @@ export class Fixture {
         schema: describeCluster,
         handle: (_request, context) => {
           if (this.clusterAnswer !== undefined) return this.clusterAnswer()
-          const answer = new Later<ApiResponse<Cluster>>()
-          this.described.push({ answer, context })
-          return answer.promise
+          const response = new Later<ApiResponse<Cluster>>()
+          this.described.push({ answer: response, context })
+          return response.promise
         },
         errorResponse: (_request, error, errorMessage) => ({ ...this.clusterError(error), errorMessage }),
       }),

@@ -15,11 +15,11 @@ import { connectedNode, createTopic, testNode } from './node.ts'
 t.test('auto-creation: old versions wait for the new topic, later ones retry', async (t) => {
   const { wire } = await connectedNode(t)
   const request = async (version: number, names: string[] | null, allowAutoTopicCreation = true) => {
-    const answer = await wire.request(metadata, version, {
+    const response = await wire.request(metadata, version, {
       topics: names?.map((name) => ({ name, topicId: zeroUuid })) ?? null,
       allowAutoTopicCreation,
     })
-    return answer.topics.map((topic) => `${errorName(topic.errorCode)} ${topic.partitions.length}`)
+    return response.topics.map((topic) => `${errorName(topic.errorCode)} ${topic.partitions.length}`)
   }
   t.strictSame(await request(6, ['new'], false), ['UNKNOWN_TOPIC_OR_PARTITION 0'])
   t.strictSame(await request(6, null), [], 'a request for all topics creates nothing')
@@ -41,12 +41,12 @@ t.test('auto-creation: old versions wait for the new topic, later ones retry', a
 t.test('auto-creation can be disabled', async (t) => {
   const node = await testNode(t, { 'auto.create.topics.enable': 'false' })
   const wire = await node.wire()
-  const answer = await wire.request(metadata, 4, {
+  const response = await wire.request(metadata, 4, {
     topics: [{ name: 'x', topicId: zeroUuid }],
     allowAutoTopicCreation: true,
   })
   t.strictSame(
-    answer.topics.map((topic) => errorName(topic.errorCode)),
+    response.topics.map((topic) => errorName(topic.errorCode)),
     ['UNKNOWN_TOPIC_OR_PARTITION'],
   )
 })
@@ -66,8 +66,8 @@ t.test('metadata can be requested by topic id', async (t) => {
 
 t.test('ApiVersions reports the metadata version from version 3', async (t) => {
   const { wire } = await connectedNode(t)
-  const answer = await wire.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
-  assertMatch(t, answer, {
+  const response = await wire.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
+  assertMatch(t, response, {
     supportedFeatures: [{ name: 'metadata.version' }],
     finalizedFeatures: [
       { name: 'metadata.version', maxVersionLevel: 30 },
@@ -77,7 +77,7 @@ t.test('ApiVersions reports the metadata version from version 3', async (t) => {
       { name: 'transaction.version', maxVersionLevel: 2 },
     ],
   })
-  t.ok(answer.finalizedFeaturesEpoch > 0)
+  t.ok(response.finalizedFeaturesEpoch > 0)
   t.equal(
     (await wire.request(apiVersions, 3, { clientSoftwareName: '-', clientSoftwareVersion: '1' })).errorCode,
     errorCode('INVALID_REQUEST'),

@@ -8,13 +8,13 @@ import { RemoteSocket } from '../../support/remote-socket.ts'
 t.test('a flood from one address does not lock out other addresses', async (t) => {
   const pending = new PendingLogins(10, 10_000, { clock: systemClock, logger: silentLogger })
   const slow = new RemoteSocket('10.0.0.2')
-  const crowd = Array.from({ length: 30 }, () => new RemoteSocket('10.0.0.1'))
-  for (const socket of [slow, ...crowd]) pending.add(socket)
+  const flood = Array.from({ length: 30 }, () => new RemoteSocket('10.0.0.1'))
+  for (const socket of [slow, ...flood]) pending.add(socket)
   t.notOk(slow.destroyed)
   t.strictSame(
-    crowd.map(({ destroyed }) => destroyed),
-    crowd.map((_, i) => i < 21),
+    flood.map(({ destroyed }) => destroyed),
+    flood.map((_, i) => i < 21),
     'the oldest connections of the flood are closed',
   )
-  for (const socket of [slow, ...crowd]) socket.destroy()
+  for (const socket of [slow, ...flood]) socket.destroy()
 })

@@ -48,12 +48,12 @@ t.test('zstd is accepted from Produce 7', async (t) => {
     [7, 0],
   ] as const) {
     const records = buildBatch([{ value: Buffer.from('v'), timestamp: 1 }], { codec: 'zstd' })
-    const answer = await wire.request(produce, version, {
+    const response = await wire.request(produce, version, {
       acks: -1,
       timeoutMs: 1000,
       topicData: [{ name, topicId, partitionData: [{ index: 0, records }] }],
     })
-    assertMatch(t, answer.responses, [{ partitionResponses: [{ errorCode: error }] }], `version ${version}`)
+    assertMatch(t, response.responses, [{ partitionResponses: [{ errorCode: error }] }], `version ${version}`)
   }
 })
 

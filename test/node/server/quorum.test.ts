@@ -46,14 +46,14 @@ t.test('DescribeQuorum reports the replicas and the endpoints of the voters', as
   const send = (version: number, topicName = '__cluster_metadata', partitionIndex = 0) =>
     node.request(describeQuorum, version, { topics: [{ topicName, partitions: [{ partitionIndex }] }] })
   for (let version = 0; version <= 2; version++) {
-    const answer = await send(version)
+    const response = await send(version)
     const progress = {
       logEndOffset: 101,
       lastFetchTimestamp: version === 0 ? -1 : 5,
       lastCaughtUpTimestamp: version === 0 ? -1 : 6,
       replicaDirectoryId: version < 2 ? zeroUuid : directoryId,
     }
-    assertMatch(t, answer.topics, [
+    assertMatch(t, response.topics, [
       {
         topicName: '__cluster_metadata',
         partitions: [
@@ -70,7 +70,7 @@ t.test('DescribeQuorum reports the replicas and the endpoints of the voters', as
     ])
     const listeners = (host: string, port: number) => [{ name: 'PEERS', host, port }]
     t.strictSame(
-      answer.nodes,
+      response.nodes,
       version < 2
         ? []
         : [
@@ -79,8 +79,8 @@ t.test('DescribeQuorum reports the replicas and the endpoints of the voters', as
           ],
     )
   }
-  for (const answer of [await send(2, 't'), await send(2, '__cluster_metadata', 1)]) {
-    assertMatch(t, answer, {
+  for (const response of [await send(2, 't'), await send(2, '__cluster_metadata', 1)]) {
+    assertMatch(t, response, {
       errorCode: 0,
       topics: [
         { partitions: [{ errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'), currentVoters: [], observers: [] }] },
@@ -139,9 +139,9 @@ t.test('valid AddRaftVoter, RemoveRaftVoter and TransferLeadership requests are 
     ['INVALID_REQUEST', { listeners: [{ name: 'CONTROLLER', host: 'x'.repeat(256), port: 1 }] }],
   ]
   for (const [error, part] of wrong) {
-    const answer = await node.request(addRaftVoter, 1, { ...voter, ...part })
-    t.equal(errorName(answer.errorCode), error, JSON.stringify(part).slice(0, 80))
-    t.ok(answer.errorMessage)
+    const response = await node.request(addRaftVoter, 1, { ...voter, ...part })
+    t.equal(errorName(response.errorCode), error, JSON.stringify(part).slice(0, 80))
+    t.ok(response.errorMessage)
   }
   t.equal(node.quorum.asked.length, 4, 'invalid requests do not reach the quorum')
 })
@@ -184,13 +184,13 @@ t.test('UpdateFeatures updates either all features or none', async (t) => {
   })
   node.quorum.answers.set('updateFeatures', { features: [{ name: 'f', failed: undefined }] })
   for (let version = 0; version <= 2; version++) {
-    const answer = await node.request(updateFeatures, version, {
+    const response = await node.request(updateFeatures, version, {
       timeoutMs: 500,
       featureUpdates: [update(3), update(version === 0 ? 1 : 3, true)],
       validateOnly: version > 0,
     })
-    assertMatch(t, answer, { errorCode: 0, errorMessage: null })
-    assertMatch(t, answer.results, version === 2 ? [] : [{ feature: 'f', errorCode: 0 }])
+    assertMatch(t, response, { errorCode: 0, errorMessage: null })
+    assertMatch(t, response.results, version === 2 ? [] : [{ feature: 'f', errorCode: 0 }])
   }
   const kinds = node.quorum.asked.map(
     ({ request }) =>
@@ -232,9 +232,9 @@ t.test('UpdateFeatures updates either all features or none', async (t) => {
 
 t.test('UnregisterBroker succeeds for a known broker and fails for an unknown one', async (t) => {
   const node = damagedCluster()
-  const answer = ({ brokerId }: Asked<'unregisterBroker'>) =>
+  const response = ({ brokerId }: Asked<'unregisterBroker'>) =>
     brokerId === 3 ? {} : new ApiError('BROKER_ID_NOT_REGISTERED', 'there is no broker 9')
-  node.quorum.answers.set('unregisterBroker', answer)
+  node.quorum.answers.set('unregisterBroker', response)
   assertMatch(t, await node.request(unregisterBroker, 0, { brokerId: 3 }), { errorCode: 0 })
   assertMatch(t, await node.request(unregisterBroker, 0, { brokerId: 9 }), {
     errorCode: errorCode('BROKER_ID_NOT_REGISTERED'),

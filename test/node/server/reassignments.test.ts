@@ -57,7 +57,7 @@ t.test('reassignments go to the controller, and each partition gets its result',
     },
     { name: 'u', partitions: [{ partitionIndex: 0, replicas: [] }] },
   ]
-  const answer = await on.request(alterPartitionReassignments, 1, {
+  const response = await on.request(alterPartitionReassignments, 1, {
     timeoutMs: 7000,
     allowReplicationFactorChange: false,
     topics,
@@ -76,9 +76,9 @@ t.test('reassignments go to the controller, and each partition gets its result',
       },
     },
   ])
-  assertMatch(t, answer, { errorCode: 0, errorMessage: null, allowReplicationFactorChange: false })
+  assertMatch(t, response, { errorCode: 0, errorMessage: null, allowReplicationFactorChange: false })
   t.strictSame(
-    answer.responses.map(({ name, partitions }) => [
+    response.responses.map(({ name, partitions }) => [
       name,
       partitions.map(({ errorCode, errorMessage }) => [errorName(errorCode), errorMessage]),
     ]),

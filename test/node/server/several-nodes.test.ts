@@ -102,9 +102,9 @@ t.test('Fetch 11 reads from followers, and leaders return the preferred read rep
   })
   const { sessionId } = await read(12, { sessionEpoch: 0 })
   for (const sessionEpoch of [1, 2]) {
-    const answer = await read(12, { sessionId, sessionEpoch, topics: [] })
+    const response = await read(12, { sessionId, sessionEpoch, topics: [] })
     t.equal(
-      answer.responses[0]?.partitions[0]?.preferredReadReplica,
+      response.responses[0]?.partitions[0]?.preferredReadReplica,
       3,
       'the preferred read replica is included every time, even if nothing else has changed',
     )
@@ -112,12 +112,12 @@ t.test('Fetch 11 reads from followers, and leaders return the preferred read rep
   // Replicas fetch over the peer listener, so replica ids are rejected here, even those of brokers.
   const before = node.replicas.fetches.length
   for (const replicaId of [2, 4711]) {
-    for (const answer of [
+    for (const response of [
       await read(14, { replicaId }),
       await read(15, { replicaState: { replicaId, replicaEpoch: 1 } }),
     ]) {
       t.equal(
-        answer.responses[0]?.partitions[0]?.errorCode,
+        response.responses[0]?.partitions[0]?.errorCode,
         errorCode('NOT_LEADER_OR_FOLLOWER'),
         `replica ${replicaId}`,
       )
@@ -310,12 +310,12 @@ t.test("each creation of a topic has a new id and the client's timeout", async (
   ] as const
   const ids = new Set<string>()
   for (const [timeoutMs, waits] of times) {
-    const answer = await node.request(createTopics, 7, { topics, timeoutMs })
+    const response = await node.request(createTopics, 7, { topics, timeoutMs })
     const { request, timeoutMs: given } = node.quorum.asked.at(-1) ?? {}
     t.equal(given, waits)
     const chosen = request?.kind === 'createTopics' ? request.topics.map((topic) => topic.topicId ?? '') : []
     t.strictSame(
-      answer.topics.map((topic) => topic.topicId),
+      response.topics.map((topic) => topic.topicId),
       chosen,
     )
     for (const id of chosen) ids.add(id)
@@ -325,7 +325,7 @@ t.test("each creation of a topic has a new id and the client's timeout", async (
 
 t.test('concurrent requests share the automatic creation of a topic', async (t) => {
   const node = damagedCluster({ 'auto.create.topics.enable': 'true' })
-  let release: (answer: unknown) => void = () => undefined
+  let release: (response: unknown) => void = () => undefined
   node.quorum.answers.set('createTopics', () => new Promise((resolve) => (release = resolve)))
   const send = (version: number, ...names: string[]) =>
     node.request(metadata, version, {

@@ -53,9 +53,9 @@ class ScriptedQuorum implements Quorum {
 
   async request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>> {
     this.asked.push({ request, timeoutMs })
-    const answer = this.answers.get(request.kind)
-    if (answer === undefined) throw new ApiError(this.failure, `nothing is said about ${request.kind}`)
-    const said: unknown = await (typeof answer === 'function' ? (answer as (request: R) => unknown)(request) : answer)
+    const response = this.answers.get(request.kind)
+    if (response === undefined) throw new ApiError(this.failure, `nothing is said about ${request.kind}`)
+    const said: unknown = await (typeof response === 'function' ? (response as (request: R) => unknown)(request) : response)
     if (said instanceof Error) throw said
     return said as ControllerResponse<R>
   }
@@ -135,9 +135,9 @@ class ScriptedGroups implements LocalGroupCoordinator {
 
   async handle<K extends RequestKind>(kind: K, request: GroupRequest<K>): Promise<GroupResponse<K>> {
     this.asked.push(request)
-    const answer = this.answers.get(kind) ?? new ApiError(this.failure)
-    if (answer instanceof Error) throw answer
-    return answer
+    const response = this.answers.get(kind) ?? new ApiError(this.failure)
+    if (response instanceof Error) throw response
+    return response
   }
 
   async list() {

@@ -30,8 +30,8 @@ t.test('a node enforces every type of quota', async (t) => {
   const set = async (key: string, value: number | undefined, entityType = 'client-id', entityName = 'samsa-test') => {
     const ops = [{ key, value: value ?? 0, remove: value === undefined }]
     const entries = [{ entity: [{ entityType, entityName }], ops }]
-    const answer = await admin.request(alterClientQuotas, 1, { entries, validateOnly: false })
-    t.equal(answer.entries[0]?.errorCode, 0, `${key} ${value}`)
+    const response = await admin.request(alterClientQuotas, 1, { entries, validateOnly: false })
+    t.equal(response.entries[0]?.errorCode, 0, `${key} ${value}`)
   }
   /**
    * Checks that the next response on the connection comes after the throttle time, and that other connections do not
@@ -70,10 +70,10 @@ t.test('a node enforces every type of quota', async (t) => {
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }]
     const topics = [{ topic: 'orders', partitions }]
     const since = performance.now()
-    const answer = await wire.request(fetch, 12, { maxWaitMs: 0, minBytes: 1, maxBytes: 1e6, topics })
-    t.equal(answer.responses[0]?.partitions[0]?.records?.length, batch.length, 'one of two batches')
-    t.ok(answer.throttleTimeMs > 200 && answer.throttleTimeMs < 400, `${answer.throttleTimeMs} ms`)
-    await isHeld(wire, answer.throttleTimeMs, since)
+    const response = await wire.request(fetch, 12, { maxWaitMs: 0, minBytes: 1, maxBytes: 1e6, topics })
+    t.equal(response.responses[0]?.partitions[0]?.records?.length, batch.length, 'one of two batches')
+    t.ok(response.throttleTimeMs > 200 && response.throttleTimeMs < 400, `${response.throttleTimeMs} ms`)
+    await isHeld(wire, response.throttleTimeMs, since)
     await set('consumer_byte_rate', undefined)
   })
 
@@ -94,8 +94,8 @@ t.test('a node enforces every type of quota', async (t) => {
     const create = async (version: number, name: string) => {
       const topics = [{ name, numPartitions: 5, replicationFactor: 1, assignments: [], configs: [] }]
       const wire = await open()
-      const answer = await wire.request(createTopics, version, { topics, timeoutMs: 10_000, validateOnly: false })
-      return [answer.topics[0]?.errorCode, answer.throttleTimeMs > 0]
+      const response = await wire.request(createTopics, version, { topics, timeoutMs: 10_000, validateOnly: false })
+      return [response.topics[0]?.errorCode, response.throttleTimeMs > 0]
     }
     t.strictSame(await create(7, 'first'), [0, true], 'an accepted mutation may exceed the remaining quota')
     t.strictSame(await create(7, 'second'), [errorCode('THROTTLING_QUOTA_EXCEEDED'), true])
@@ -129,8 +129,8 @@ t.test('the mutation quota applies to the whole cluster', async (t) => {
   await one.request(alterClientQuotas, 1, { entries: [{ entity, ops }], validateOnly: false })
   const create = async (wire: Wire, name: string): Promise<number | undefined> => {
     const topics = [{ name, numPartitions: 20, replicationFactor: 1, assignments: [], configs: [] }]
-    const answer = await wire.request(createTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false })
-    return answer.topics[0]?.errorCode
+    const response = await wire.request(createTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false })
+    return response.topics[0]?.errorCode
   }
   t.equal(await create(one, 'first'), 0)
   await until('the other node knows the quota', async () => {

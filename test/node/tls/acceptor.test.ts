@@ -10,7 +10,7 @@ import { Authority, withoutOpenssl } from '../../support/certificates.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-const crowd = 30
+const flood = 30
 
 t.test('TLS handshakes start one at a time', { skip: withoutOpenssl }, async (t) => {
   const folder = await temporaryFolder()
@@ -28,20 +28,20 @@ t.test('TLS handshakes start one at a time', { skip: withoutOpenssl }, async (t)
   const { port } = server.address() as AddressInfo
   const ca = readFileSync(authority.path)
   let secured = 0
-  const clients = Array.from({ length: crowd }, () =>
+  const clients = Array.from({ length: flood }, () =>
     connect({ port, host: '127.0.0.1', ca }, () => void secured++).on('error', () => undefined),
   )
   t.teardown(() => {
     server.close()
     for (const socket of [...clients, ...accepted]) socket.destroy()
   })
-  await until('all have said hello', () => accepted.filter((each) => each.readableLength > 0).length === crowd)
+  await until('all have said hello', () => accepted.filter((each) => each.readableLength > 0).length === flood)
 
   for (const socket of accepted) acceptor.accept(socket, () => undefined)
   let most = 0
-  for (let before = 0; secured < crowd; before = secured) {
+  for (let before = 0; secured < flood; before = secured) {
     await new Promise(setImmediate)
     most = Math.max(most, secured - before)
   }
-  t.ok(most < crowd / 3, `${most} of ${crowd} in one turn`)
+  t.ok(most < flood / 3, `${most} of ${flood} in one turn`)
 })
