@@ -101,9 +101,9 @@ export type ConfigValues<Table extends Readonly<Record<string, ConfigDefinition>
   readonly [K in keyof Table]: TypedValue<Table[K]['type']> | (Table[K]['default'] extends string ? never : null)
 }
 
-/** The largest int. */
+/** The maximum value of an int config, as a string. */
 export const maxIntText = '2147483647'
-/** The largest long. */
+/** The maximum value of a long config, as a string. */
 export const maxLongText = '9223372036854775807'
 
 /** The reason for rejecting configs that name a Java class. */

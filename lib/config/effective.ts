@@ -26,7 +26,7 @@ export interface BrokerLayers {
 /** The value of a config in one source. */
 export interface ConfigSynonym {
   readonly name: string
-  /** null if the config is sensitive. */
+  /** The value, or null if the config is sensitive. */
   readonly value: string | null
   readonly source: ConfigSource
 }
@@ -108,7 +108,7 @@ interface BrokerValue {
   readonly name: string
   /** The value, converted to the unit of the topic config. */
   readonly text: string
-  /** The value as written. */
+  /** The value before unit conversion. */
   readonly written: string
   readonly source: ConfigSource
 }

@@ -9,7 +9,7 @@ export interface ListenerAddress {
   readonly name: string
   /** An empty host means all addresses of the machine. IPv6 addresses have no brackets. */
   readonly host: string
-  /** 0 means any free port. */
+  /** The port, or 0 for any free port. */
   readonly port: number
 }
 
@@ -17,7 +17,7 @@ export interface ListenerAddress {
 export type ParsedListeners =
   { readonly listeners: readonly ListenerAddress[]; readonly problem?: undefined } | { readonly problem: string }
 
-/** Parses listeners. */
+/** Parses the entries of a listener list, and rejects duplicate names. */
 export function parseListeners(texts: readonly string[]): ParsedListeners {
   const listeners: ListenerAddress[] = []
   for (const text of texts) {

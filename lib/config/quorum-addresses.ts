@@ -4,7 +4,7 @@ import { parseAddress } from '../common/address.ts'
 /** A voter of a static list, without a directory id. */
 export interface ListedVoter {
   readonly id: number
-  /** host:port */
+  /** The voter's peer listener, as host:port. */
   readonly address: string
 }
 

@@ -17,7 +17,7 @@ export interface AuthorizerSettings {
   readonly allowsWithoutAcls: boolean
 }
 
-/** No resource has this name. */
+/** A name that no resource has, which therefore matches only wildcard ACLs. */
 const noName = '\u0000'
 
 /** Implements the rules of Kafka's StandardAuthorizer, using the current result of `acls` for each decision. */

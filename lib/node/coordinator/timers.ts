@@ -10,7 +10,7 @@ interface Entry<Context> extends Timer {
   deadlineMs: Millis
   /** Key in the heap; earlier than the deadline if the timer was postponed. */
   queuedMs: Millis
-  /** Orders timers with the same deadline. */
+  /** A sequence number that orders timers with the same deadline. */
   readonly number: number
   isDone: boolean
   /** Replaced when the timer ends, because a cancelled entry stays in the heap and would keep a member in memory. */

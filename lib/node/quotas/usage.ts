@@ -19,7 +19,7 @@ export interface QuotaUsage {
 /** Measures a rate over a sliding series of windows. */
 export class WindowedUsage implements QuotaUsage {
   readonly #windows: QuotaWindows
-  /** Oldest first. */
+  /** The amount used in each window, oldest first. */
   #samples: { readonly startMs: Millis; total: number }[] = []
 
   constructor(windows: QuotaWindows) {

@@ -106,7 +106,6 @@ export class FetchSession {
     if (partitions.length > 0) this.#list = undefined
   }
 
-  /** Removes partitions. */
   remove(partitions: readonly ForgottenPartition[]): void {
     for (const forgotten of partitions) {
       if (this.#tracked.delete(keyOf(forgotten))) this.#list = undefined

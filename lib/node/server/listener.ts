@@ -21,7 +21,7 @@ export interface ListenerOptions {
   readonly name: string
   /** Address to bind; empty for all. */
   readonly host: string
-  /** 0 for any free port. */
+  /** The port to bind, or 0 for any free port. */
   readonly port: number
   readonly limits: ConnectionLimits
   /** The idle timeout; a negative value disables it. */

@@ -7,7 +7,7 @@ import type { AdmittedConnection } from './connection-quotas.ts'
 export class TlsConnectionSlot implements AdmittedConnection {
   readonly #socket: Socket
   readonly #startedAt: Millis
-  /** Set after the handshake. */
+  /** The connection, which is set once the handshake has completed. */
   connection: AdmittedConnection | undefined
 
   constructor(socket: Socket, startedAt: Millis) {

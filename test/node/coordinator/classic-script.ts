@@ -198,7 +198,7 @@ export class ScriptShard {
   /** Runs expired timers, and those that they start. */
   #tick(): void {
     for (let left = 100; (this.#shard.nextDeadlineMs ?? Infinity) <= this.#now; left--) {
-      if (left === 0) throw new Error('timers keep starting others')
+      if (left === 0) throw new Error('timers keep starting new timers')
       this.#take(this.#shard.tick(this.#context()))
     }
   }

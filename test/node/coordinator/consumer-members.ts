@@ -130,7 +130,7 @@ export class Coordinator {
   request<K extends RequestKind>(request: GroupRequest<K> & { readonly kind: K }, clientId?: string): GroupResponse<K> {
     const token = this.send(request, clientId)
     const response = this.answers.get(token)
-    if (!response) throw new Error(`${request.kind} was not answered`)
+    if (!response) throw new Error(`${request.kind} got no response`)
     return response
   }
 

@@ -30,8 +30,8 @@ const ongoing: Transaction = {
 }
 
 for (const [what, transaction, afterMs] of [
-  ['unused transactional ids are removed', { ...ongoing, state: 'CompleteCommit' }, plainTransactions.idExpirationMs],
-  ['slow transactions are aborted', ongoing, ongoing.timeoutMs + 1],
+  ['unused transactional ids are removed in batches of limited size', { ...ongoing, state: 'CompleteCommit' }, plainTransactions.idExpirationMs],
+  ['timed-out transactions are aborted in batches of limited size', ongoing, ongoing.timeoutMs + 1],
 ] as const)
   void test(what, (t) => {
     const count = 20_000
@@ -51,7 +51,7 @@ for (const [what, transaction, afterMs] of [
     t.end()
   })
 
-void test('many groups with many offsets are deleted at once', (t) => {
+void test('many groups with many offsets can be deleted concurrently', (t) => {
   const { shard, context } = new ShardWorld()
   const groupIds = Array.from({ length: 15 }, (_, number) => `group-${number}`)
   const value = { offset: 1, leaderEpoch: -1, metadata: '', commitTimestamp: 0, expireTimestamp: -1, topicId: zeroUuid }

@@ -152,7 +152,7 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: '} else if (producerId === undefined) {',
     replace: '} else if (producerId === undefined || value.offset % 2 === 0) {',
   },
-  'a new coordinator forgets pending offsets': {
+  'a new coordinator loses pending offsets': {
     file: `${folder}/shard.ts`,
     find: 'replay(state, record, producerId),',
     replace: 'producerId === undefined && replay(state, record),',
@@ -167,7 +167,7 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'this.pending.replace(record)',
     replace: '',
   },
-  'a marker overwrites a later one of another producer': {
+  'a marker overwrites a later commit by another producer': {
     file: `${folder}/offsets/pending.ts`,
     find: "if (byProducer && value && outcome === 'commit') replaceOlder(byProducer, producerId)",
     replace: '',

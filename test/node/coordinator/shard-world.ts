@@ -155,7 +155,7 @@ export class ShardWorld {
   /** Sends a request and returns its immediate response. */
   request<K extends RequestKind>(kind: K, fields: Fields<K>, caller: Partial<Caller> = {}): GroupApis[K][1] {
     const response = this.response(kind, this.send(kind, fields, caller))
-    assert(response !== undefined, `${kind} was not answered at once`)
+    assert(response !== undefined, `${kind} got no immediate response`)
     return response
   }
 
@@ -170,7 +170,7 @@ export class ShardWorld {
     for (let turns = 0; ; turns++) {
       const nextMs = this.shard.nextDeadlineMs
       if (nextMs === undefined || nextMs > endMs) break
-      assert(turns < 100_000, 'timers keep starting others')
+      assert(turns < 100_000, 'timers keep starting new timers')
       this.#moveTo(Math.max(nextMs, this.#monotonicMs))
       this.take(this.shard.tick(this.context))
     }

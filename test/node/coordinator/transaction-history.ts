@@ -214,7 +214,7 @@ class TransactionHistory {
       producer.transaction = this.#begin()
     }
     if (response.producerId === -1) return
-    assert(response.producerEpoch >= producer.producerEpoch, 'epochs never go back')
+    assert(response.producerEpoch >= producer.producerEpoch, 'epochs never decrease')
     producer.producerId = response.producerId
     producer.producerEpoch = response.producerEpoch
   }
@@ -278,7 +278,7 @@ class TransactionHistory {
     if (this.#messages.length === 0) return
     const { connection } = this.#random.pick(this.#messages)
     const message = this.#messages.find((queued) => queued.connection === connection)
-    assert(message !== undefined, 'it is there')
+    assert(message !== undefined, 'the connection has a message')
     this.#messages = this.#messages.filter((queued) => queued !== message)
     this.#arrive(message, isAnswered)
   }

@@ -32,9 +32,9 @@ export class TransactionPartition {
   write(producerId: ProducerId, producerEpoch: number, transaction: Written): void {
     const options = { producerId, producerEpoch, baseSequence: -1, transactional: true }
     const batch = buildBatch([{ key: null, value: null, timestamp: 0 }], options)
-    assert(this.producers.check(batch).kind === 'next', 'a producer whose partition has joined can write')
+    assert(this.producers.check(batch).kind === 'next', 'a producer can write to a partition of its transaction')
     const open = this.#open.get(producerId)
-    assert(open === undefined || open.transaction === transaction, 'the transaction before has ended')
+    assert(open === undefined || open.transaction === transaction, 'the previous transaction has ended')
     if (open === undefined) this.#open.set(producerId, { transaction, firstOffset: this.#endOffset })
     this.#append(batch)
   }
@@ -64,7 +64,7 @@ export class TransactionPartition {
     if (ended !== undefined) this.transactions.add(batch, ended, this.producers.firstOpenOffset)
     this.transactions.replicated(highWatermark)
     const lastStable = lastStableOffset(this, highWatermark)
-    assert(lastStable >= this.#lastStable, 'the last stable offset never goes back')
+    assert(lastStable >= this.#lastStable, 'the last stable offset never decreases')
     for (const { firstOffset } of this.#open.values())
       assert(lastStable <= firstOffset, 'open transactions are not read')
     this.#lastStable = lastStable

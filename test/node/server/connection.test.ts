@@ -24,7 +24,7 @@ import {
 async function turn(client: Client): Promise<void> {
   const before = client.frames.length
   client.send(versionsFrame(before))
-  await until('an answer on another connection', () => client.frames.length === before + 1)
+  await until('a response on another connection', () => client.frames.length === before + 1)
 }
 
 /** Waits for all pending work, by making several round trips through the listener on another connection. */
@@ -50,7 +50,7 @@ t.test('overlapping requests start immediately, and responses keep the order of 
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.send(produceFrame(1), produceFrame(2), produceFrame(3))
-  await until('three produce requests under way', () => fixture.produced.length === 3)
+  await until('three produce requests are in flight', () => fixture.produced.length === 3)
   t.strictSame(
     fixture.produced.map(({ timeoutMs }) => timeoutMs),
     [1, 2, 3],
@@ -99,7 +99,7 @@ t.test('acks=0 has no response; an error closes the connection after earlier res
   fixture.produced[2]?.answer.resolve({ responses: [] })
   await until('the connection is closed', () => client.closed)
   t.strictSame(client.correlations, [2, 3, 4])
-  await until('the listener forgets it', () => fixture.listener.connectionCount === 0)
+  await until('the listener releases the connection', () => fixture.listener.connectionCount === 0)
   t.equal(fixture.memory.heldBytes, 0)
 })
 
@@ -137,16 +137,16 @@ for (const [what, hex] of Object.entries(malformed)) {
     const fixture = await Fixture.start(t)
     const client = await fixture.client(t)
     client.send(versionsFrame(41))
-    await until('the answer before', () => client.frames.length === 1)
+    await until('the earlier request gets its response', () => client.frames.length === 1)
     client.socket.write(Buffer.from(hex, 'hex'))
     await until('closing', () => client.closed)
     t.strictSame(client.correlations, [41])
     t.notOk(fixture.logged.some((message) => message.includes('unexpected')))
-    await until('the listener forgets it', () => fixture.listener.connectionCount === 0)
+    await until('the listener releases the connection', () => fixture.listener.connectionCount === 0)
     t.equal(fixture.memory.heldBytes, 0)
     const next = await fixture.client(t)
     next.send(versionsFrame(1))
-    await until('others are served on', () => next.frames.length === 1)
+    await until('other connections are still served', () => next.frames.length === 1)
   })
 }
 
@@ -196,25 +196,28 @@ t.test('errors become error responses, and unexpected errors are logged', async 
   t.strictSame(fixture.logged, Array(3).fill('request failed unexpectedly'))
 })
 
-t.test('if even the error response fails, the connection closes after the earlier responses', async (t) => {
-  const fixture = await Fixture.start(t)
-  const other = await fixture.client(t)
-  fixture.clusterError = () => {
-    throw new TypeError('not even that')
-  }
-  for (const fail of [() => Promise.reject(new Error('late')), () => assert(false, 'at once') as never]) {
-    const failing = await fixture.client(t)
-    fixture.clusterAnswer = fail
-    failing.send(versionsFrame(1))
-    failing.send(clusterFrame(2))
-    await until('closing', () => failing.closed)
-    t.strictSame(failing.correlations, [1])
-  }
-  t.equal(fixture.logged.filter((message) => message === 'closing connection: unexpected error').length, 2)
-  other.send(versionsFrame(3))
-  await until('others are served on', () => other.frames.length === 1)
-  await until('memory is released', () => fixture.memory.heldBytes === 0)
-})
+t.test(
+  'if even the error response fails, the connection closes after the earlier responses',
+  async (t) => {
+    const fixture = await Fixture.start(t)
+    const other = await fixture.client(t)
+    fixture.clusterError = () => {
+      throw new TypeError('the error response fails too')
+    }
+    for (const fail of [() => Promise.reject(new Error('late')), () => assert(false, 'at once') as never]) {
+      const failing = await fixture.client(t)
+      fixture.clusterAnswer = fail
+      failing.send(versionsFrame(1))
+      failing.send(clusterFrame(2))
+      await until('closing', () => failing.closed)
+      t.strictSame(failing.correlations, [1])
+    }
+    t.equal(fixture.logged.filter((message) => message === 'closing connection: unexpected error').length, 2)
+    other.send(versionsFrame(3))
+    await until('other connections are still served', () => other.frames.length === 1)
+    await until('memory is released', () => fixture.memory.heldBytes === 0)
+  },
+)
 
 t.test('no requests start for a client that does not read', async (t) => {
   const fixture = await Fixture.start(t)
@@ -235,7 +238,7 @@ t.test('no requests start for a client that does not read', async (t) => {
   }
   t.ok(answered < total / 2, `only ${answered} of ${total} requests were processed`)
   client.socket.resume()
-  await until('the rest once it reads', () => client.frames.length === total)
+  await until('the remaining responses arrive once the client reads', () => client.frames.length === total)
   t.strictSame(
     client.correlations,
     Array.from({ length: total }, (_, i) => i),
@@ -264,7 +267,7 @@ t.test('reading stops when a connection or the node has too many pending request
     await until(`request ${done} starts`, () => fixture.produced.length > done)
     fixture.produced[done++]?.answer.resolve({ responses: [] })
   }
-  await until('all are answered', () => client.frames.length === 40 && other.frames.length === 5)
+  await until('all requests get responses', () => client.frames.length === 40 && other.frames.length === 5)
   t.equal(fixture.memory.heldBytes, 0)
 })
 
@@ -276,7 +279,7 @@ t.test('only idle connections are closed', async (t) => {
   await until('the idle one is closed', () => idle.closed)
   t.notOk(waiting.closed, 'a connection with a request in flight is not idle')
   fixture.produced[0]?.answer.resolve({ responses: [] })
-  await until('nor for ever', () => waiting.closed)
+  await until('the connection is closed once it becomes idle', () => waiting.closed)
   t.strictSame(waiting.correlations, [1])
 })
 
@@ -287,15 +290,15 @@ t.test('stopping waits for requests in flight, up to its timeout', async (t) => 
   const idle = await fixture.client(t)
   client.send(produceFrame(1))
   stuck.send(produceFrame(2))
-  await until('both under way', () => fixture.produced.length === 2)
+  await until('both requests are in flight', () => fixture.produced.length === 2)
   const stopped = fixture.listener.stop(300)
-  await until('idle ones go at once', () => idle.closed)
+  await until('idle connections are closed immediately', () => idle.closed)
   t.ok(fixture.produced[0]?.context.signal.aborted, 'long polls are aborted')
   fixture.produced[0]?.answer.resolve({ responses: [] })
-  await until('the answered one closes', () => client.closed)
+  await until('the connection closes after its response', () => client.closed)
   t.strictSame(client.correlations, [1])
   await stopped
-  await until('the stuck one is cut', () => stuck.closed)
+  await until('the stuck connection is closed', () => stuck.closed)
   t.strictSame(stuck.correlations, [])
 })
 
@@ -306,9 +309,9 @@ t.test('a half-closed connection still gets its responses', async (t) => {
   client.socket.end()
   await until('under way', () => fixture.produced.length === 1)
   fixture.produced[0]?.answer.resolve({ responses: [] })
-  await until('the second too', () => fixture.described.length === 1)
+  await until('the second request starts', () => fixture.described.length === 1)
   fixture.described[0]?.answer.resolve(cluster('x'))
-  await until('closed after that', () => client.closed)
+  await until('the connection closes after the responses', () => client.closed)
   t.strictSame(client.correlations, [1, 2])
 })
 
@@ -321,7 +324,7 @@ t.test('a broken connection aborts its long polls', async (t) => {
   await until('abandoned', () => fixture.produced[0]?.context.signal.aborted === true)
   await until('forgotten', () => fixture.listener.connectionCount === 0)
   fixture.produced[0]?.answer.resolve({ responses: [] })
-  await until('its memory comes back', () => fixture.memory.heldBytes === 0)
+  await until('the request memory is released', () => fixture.memory.heldBytes === 0)
 })
 
 t.test('clients that use another protocol, and oversized requests, are reported in the log', async (t) => {

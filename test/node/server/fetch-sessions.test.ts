@@ -172,7 +172,7 @@ t.test('a full cache evicts idle sessions, and old ones that are smaller', async
     t,
     sessions.begin(request(0, 0, [requested(0), requested(1), requested(2)]), 900),
     { kind: 'full', session: undefined },
-    'no room: all are young',
+    'no session is old enough to be evicted',
   )
   sessions.begin(request(1, 1), 1000)
   const larger = sessions.begin(request(0, 0, [requested(0), requested(1), requested(2)]), 1100)

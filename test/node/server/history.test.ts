@@ -131,7 +131,7 @@ t.test('unknown topics and partitions are reported as errors', async (t) => {
   node.replay({ type: 'removeTopic', topicId })
   assertMatch(t, (await request(node)).events.at(-1), { kind: 'deleted' })
   node.quorum.log.splice(0, 3)
-  assertMatch(t, await request(node), { errorCode: 3 }, 'it is gone, and the log says its name no more')
+  assertMatch(t, await request(node), { errorCode: 3 }, 'the topic was deleted, and the log no longer has its name')
   node.topic('again', 'topicBAAAAAAAAAAAAAAAA', '1 1/1')
   node.replay({ type: 'removeTopic', topicId: 'topicBAAAAAAAAAAAAAAAA' })
   assertMatch(t, await request(node, { topic: 'again' }), {

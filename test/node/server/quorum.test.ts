@@ -226,7 +226,7 @@ t.test('UpdateFeatures updates either all features or none', async (t) => {
     t,
     await node.request(updateFeatures, 2, { featureUpdates: [transactions] }),
     { errorCode: errorCode('INVALID_UPDATE_VERSION'), errorMessage: /not every registered broker/ },
-    'other brokers may be of a release without transactions',
+    'other brokers may run a release without transactions',
   )
 })
 

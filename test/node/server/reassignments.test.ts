@@ -98,7 +98,7 @@ t.test('reassignments go to the controller, and each partition gets its result',
     t,
     on.quorum.asked[1]?.request,
     { allowReplicationFactorChange: true },
-    'before version 1 the number may change',
+    'before version 1, the replication factor may always change',
   )
   assertMatch(t, await on.request(alterPartitionReassignments, 0, { topics: [] }), {
     errorCode: 0,

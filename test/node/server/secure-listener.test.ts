@@ -154,7 +154,7 @@ t.test('a client that connects before the node is ready completes its handshake 
   await until('it waits', () => fixture.quotas.waitingCount === 1)
   for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate)
   fixture.serve()
-  assertMatch(t, await within('the handshake goes on', once(client, 'data'), 5000), [Buffer])
+  assertMatch(t, await within('the handshake continues', once(client, 'data'), 5000), [Buffer])
 })
 
 t.test('clients authenticate with certificates, and certificates can be renewed', skip, async (t) => {
@@ -296,7 +296,7 @@ t.test(
     t.equal(await login(wire, 'other', 'more'), 'SASL_AUTHENTICATION_FAILED', 're-authenticating as another user fails')
     const late = await open()
     t.equal(await login(late, 'app', 'secret'), 'NONE')
-    await until('the login has ended', () =>
+    await until('the session has expired', () =>
       late.request(metadata, 12, listTopics).then(
         () => false,
         () => true,

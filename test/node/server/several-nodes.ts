@@ -54,7 +54,7 @@ class ScriptedQuorum implements Quorum {
   async request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>> {
     this.asked.push({ request, timeoutMs })
     const response = this.answers.get(request.kind)
-    if (response === undefined) throw new ApiError(this.failure, `nothing is said about ${request.kind}`)
+    if (response === undefined) throw new ApiError(this.failure, `no response is scripted for ${request.kind}`)
     const said: unknown = await (typeof response === 'function' ? (response as (request: R) => unknown)(request) : response)
     if (said instanceof Error) throw said
     return said as ControllerResponse<R>

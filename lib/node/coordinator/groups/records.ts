@@ -117,7 +117,7 @@ export interface CurrentAssignmentRecord {
 export interface CurrentAssignment {
   readonly memberEpoch: number
   readonly previousMemberEpoch: number
-  /** Stored as 0, 1, 2. */
+  /** The reconciliation state, which is stored as 0, 1 or 2. */
   readonly state: 'stable' | 'unrevokedPartitions' | 'unreleasedPartitions'
   readonly assigned: readonly TopicPartitions[]
   readonly pendingRevocation: readonly TopicPartitions[]

@@ -83,7 +83,7 @@ export interface HeartbeatRequest extends Request<typeof heartbeat> {
   readonly kind: 'heartbeat'
 }
 
-/** LeaveGroup of one or several members. */
+/** A LeaveGroup request for one or more members. */
 export interface LeaveGroupRequest extends Omit<Request<typeof leaveGroup>, 'memberId'> {
   readonly kind: 'leaveGroup'
 }
@@ -152,7 +152,7 @@ export interface OffsetCommitResponse {
 /** An OffsetFetch request for one group. If the client is not a member, the member id is null and the epoch is -1. */
 export interface OffsetFetchRequest extends Omit<Request<typeof offsetFetch>['groups'][number], 'topics'> {
   readonly kind: 'offsetFetch'
-  /** undefined means all topics. */
+  /** The requested partitions; undefined means all topics. */
   readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | undefined
   /** Whether partitions with pending transactional offsets fail with UNSTABLE_OFFSET_COMMIT. */
   readonly requireStable: boolean
@@ -188,16 +188,16 @@ export interface OffsetDeleteResponse extends ErrorResponse {
   readonly errors: readonly ErrorName[]
 }
 
-/** DeleteGroups of one group. */
+/** A DeleteGroups request for one group. */
 export type DeleteGroupRequest = NamedGroup<'deleteGroup'>
 
-/** DescribeGroups of one group. */
+/** A DescribeGroups request for one group. */
 export type DescribeGroupRequest = NamedGroup<'describeGroup'>
 
 /** Response to DescribeGroups; an unknown group is Dead. */
 export type DescribeGroupResponse = Described<Response<typeof describeGroups>['groups'][number]>
 
-/** ConsumerGroupDescribe of one group. */
+/** A ConsumerGroupDescribe request for one group. */
 export type ConsumerGroupDescribeRequest = NamedGroup<'describeConsumerGroup'>
 
 type ConsumerGroup = Response<typeof consumerGroupDescribe>['groups'][number]

@@ -69,7 +69,7 @@ export interface GroupSettings {
   readonly consumerHeartbeatIntervalMs: Millis
   readonly consumerAssignmentIntervalMs: Millis
   readonly consumerMaxSize: number
-  /** The first one is the default. */
+  /** The enabled assignors. The first one is the default. */
   readonly consumerAssignors: readonly string[]
   readonly consumerMigrationPolicy: 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
   readonly offsetMetadataMaxBytes: number
@@ -93,7 +93,7 @@ export interface Subscription {
   readonly topics: readonly string[]
   readonly userData: Buffer | null
   readonly ownedPartitions: readonly NamedPartitions[]
-  /** -1 if not sent. */
+  /** The member's generation, or -1 if the client did not send it. */
   readonly generationId: number
   readonly rackId: string | null
 }

@@ -60,7 +60,7 @@ export interface DescribeTransactionRequest {
   readonly transactionalId: string
 }
 
-/** All requests. */
+/** Any request to the transaction coordinator. */
 export type TransactionRequest =
   | InitProducerRequest
   | AddPartitionsRequest

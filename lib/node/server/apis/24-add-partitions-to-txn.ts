@@ -25,7 +25,7 @@ export function addPartitionsToTxnApi(services: Services): ApiHandler {
   return defineApi({
     schema: addPartitionsToTxn,
     async handle(request, context) {
-      // These versions are for brokers.
+      // Only brokers may send these versions.
       if (context.apiVersion >= firstVersionWithSeveral && !authorize(context, 'clusterAction', clusterResource))
         throw new ApiError('CLUSTER_AUTHORIZATION_FAILED')
       const transactions = transactionsOf(request, context)

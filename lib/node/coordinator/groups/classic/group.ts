@@ -72,7 +72,7 @@ export class ClassicGroup implements GroupKind {
   subscribedTopics: ReadonlySet<string> | undefined = undefined
   /** Whether a member has joined since the initial rebalance delay was last extended. */
   hasNewMember = false
-  /** Completes the join phase. */
+  /** The timer that completes the join phase. */
   joinTimer: Timer | undefined = undefined
   /** Removes members that have not sent SyncGroup in time. */
   syncTimer: Timer | undefined = undefined

@@ -28,7 +28,7 @@ const firstVersionOfEpochs = 9
 /** The timers of one member. The member is removed when any of them expires. */
 export interface MemberTimers {
   session?: Timer
-  /** Limits the revocation of partitions. */
+  /** The timer that limits how long the member may take to revoke partitions. */
   revocation?: Timer
   /** `join` and `sync` limit how long a classic member may take to rejoin and to send SyncGroup. */
   join?: Timer
@@ -39,7 +39,7 @@ export interface MemberTimers {
 export interface RegexProgress {
   /** The `TopicsView.version` that is being matched. */
   readonly version: number
-  /** Matches so far. */
+  /** The topics that have matched so far. */
   readonly topics: readonly string[]
   /** Index of the next topic name to check; undefined when all are checked. */
   readonly next: number | undefined
