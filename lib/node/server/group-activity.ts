@@ -17,7 +17,15 @@ import { leaveGroup } from '../../protocol/schemas/13-leave-group.ts'
 import { syncGroup } from '../../protocol/schemas/14-sync-group.ts'
 import { consumerGroupHeartbeat } from '../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { ApiHandler, RequestContext } from './handler.ts'
-import type { Client, EndedMember, Fetcher, KnownActivity, MemberEnd, DeniedOperation, SeenMember } from './known-activity.ts'
+import type {
+  Client,
+  EndedMember,
+  Fetcher,
+  KnownActivity,
+  MemberEnd,
+  DeniedOperation,
+  SeenMember,
+} from './known-activity.ts'
 import { observe } from './observe.ts'
 
 interface Group {

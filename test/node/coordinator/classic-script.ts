@@ -267,7 +267,8 @@ export class ScriptShard {
 
   #joined(name: string, response: JoinGroupResponse): string {
     if (response.error === 'NONE' || response.error === 'MEMBER_ID_REQUIRED') this.#ids.set(name, response.memberId)
-    if (response.error !== 'NONE') return `join ${response.error}${response.memberId === '' ? '' : ` ${response.memberId}`}`
+    if (response.error !== 'NONE')
+      return `join ${response.error}${response.memberId === '' ? '' : ` ${response.memberId}`}`
     this.#generations.set(name, response.generationId)
     const members = response.members.map(
       (one) =>

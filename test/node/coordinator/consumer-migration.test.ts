@@ -31,7 +31,12 @@ t.test('upgrade: a consumer joins a classic group, and the classic member revoke
   const { c, id } = classicGroup()
   t.equal(kinds(c), 'g classic Stable')
   const response = c.join('new', ['a'])
-  assertMatch(t, response, { error: 'NONE', memberEpoch: 2, assignment: [] }, 'the classic member still owns everything')
+  assertMatch(
+    t,
+    response,
+    { error: 'NONE', memberEpoch: 2, assignment: [] },
+    'the classic member still owns everything',
+  )
   t.equal(kinds(c), 'g consumer Reconciling')
   t.strictSame(
     c.describe().members.map((m) => [m.memberId, m.memberEpoch, m.memberType, m.targetAssignment]),

@@ -30,7 +30,11 @@ const ongoing: Transaction = {
 }
 
 for (const [what, transaction, afterMs] of [
-  ['unused transactional ids are removed in batches of limited size', { ...ongoing, state: 'CompleteCommit' }, plainTransactions.idExpirationMs],
+  [
+    'unused transactional ids are removed in batches of limited size',
+    { ...ongoing, state: 'CompleteCommit' },
+    plainTransactions.idExpirationMs,
+  ],
   ['timed-out transactions are aborted in batches of limited size', ongoing, ongoing.timeoutMs + 1],
 ] as const)
   void test(what, (t) => {

@@ -35,7 +35,10 @@ t.test('at the file descriptor limit, only the longest-idle connection is closed
   const busy = await fixture.client(t)
   busy.send(produceFrame(1))
   const idle = await fixture.client(t)
-  await until('both connections are accepted', () => fixture.listener.connectionCount === 2 && fixture.produced.length === 1)
+  await until(
+    'both connections are accepted',
+    () => fixture.listener.connectionCount === 2 && fixture.produced.length === 1,
+  )
   const early = await fixture.client(t)
   await until('a third connection is rejected', () => early.closed)
   t.notOk(idle.closed, 'a briefly inactive connection is not considered idle')

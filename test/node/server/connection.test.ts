@@ -196,28 +196,25 @@ t.test('errors become error responses, and unexpected errors are logged', async 
   t.strictSame(fixture.logged, Array(3).fill('request failed unexpectedly'))
 })
 
-t.test(
-  'if even the error response fails, the connection closes after the earlier responses',
-  async (t) => {
-    const fixture = await Fixture.start(t)
-    const other = await fixture.client(t)
-    fixture.clusterError = () => {
-      throw new TypeError('the error response fails too')
-    }
-    for (const fail of [() => Promise.reject(new Error('late')), () => assert(false, 'at once') as never]) {
-      const failing = await fixture.client(t)
-      fixture.clusterAnswer = fail
-      failing.send(versionsFrame(1))
-      failing.send(clusterFrame(2))
-      await until('closing', () => failing.closed)
-      t.strictSame(failing.correlations, [1])
-    }
-    t.equal(fixture.logged.filter((message) => message === 'closing connection: unexpected error').length, 2)
-    other.send(versionsFrame(3))
-    await until('other connections are still served', () => other.frames.length === 1)
-    await until('memory is released', () => fixture.memory.heldBytes === 0)
-  },
-)
+t.test('if even the error response fails, the connection closes after the earlier responses', async (t) => {
+  const fixture = await Fixture.start(t)
+  const other = await fixture.client(t)
+  fixture.clusterError = () => {
+    throw new TypeError('the error response fails too')
+  }
+  for (const fail of [() => Promise.reject(new Error('late')), () => assert(false, 'at once') as never]) {
+    const failing = await fixture.client(t)
+    fixture.clusterAnswer = fail
+    failing.send(versionsFrame(1))
+    failing.send(clusterFrame(2))
+    await until('closing', () => failing.closed)
+    t.strictSame(failing.correlations, [1])
+  }
+  t.equal(fixture.logged.filter((message) => message === 'closing connection: unexpected error').length, 2)
+  other.send(versionsFrame(3))
+  await until('other connections are still served', () => other.frames.length === 1)
+  await until('memory is released', () => fixture.memory.heldBytes === 0)
+})
 
 t.test('no requests start for a client that does not read', async (t) => {
   const fixture = await Fixture.start(t)

@@ -199,7 +199,10 @@ t.test('errors and results keep the order of the partitions', async (t) => {
     ]),
   )
   t.strictSame(
-    response.topics.map(({ name, partitions }) => [name, ...partitions.map((partition) => errorName(partition.errorCode))]),
+    response.topics.map(({ name, partitions }) => [
+      name,
+      ...partitions.map((partition) => errorName(partition.errorCode)),
+    ]),
     [
       ['gone', 'UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_OR_PARTITION'],
       ['t', 'NONE', 'UNKNOWN_TOPIC_OR_PARTITION'],

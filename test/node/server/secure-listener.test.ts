@@ -105,7 +105,12 @@ t.test('clients authenticate over TLS with every mechanism, and invalid credenti
     assertMatch(t, await message('wrong'), /authentication failed/i, mechanism)
     t.equal(await message('secret', 'nobody'), (await message('wrong')).replaceAll('app,1=2', 'nobody'), mechanism)
   }
-  await assertRejects(t, topicsOf(port, authority.path, undefined), { message: 'Closed connection' }, 'without credentials')
+  await assertRejects(
+    t,
+    topicsOf(port, authority.path, undefined),
+    { message: 'Closed connection' },
+    'without credentials',
+  )
   await assertRejects(t, topicsOf(port, undefined, undefined), { message: 'Closed connection' }, 'without TLS')
 })
 

@@ -55,7 +55,9 @@ class ScriptedQuorum implements Quorum {
     this.asked.push({ request, timeoutMs })
     const response = this.answers.get(request.kind)
     if (response === undefined) throw new ApiError(this.failure, `no response is scripted for ${request.kind}`)
-    const said: unknown = await (typeof response === 'function' ? (response as (request: R) => unknown)(request) : response)
+    const said: unknown = await (typeof response === 'function'
+      ? (response as (request: R) => unknown)(request)
+      : response)
     if (said instanceof Error) throw said
     return said as ControllerResponse<R>
   }

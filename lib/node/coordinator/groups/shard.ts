@@ -217,7 +217,8 @@ function handleClassicRequest(
 ): void {
   const group = op.groups.get(request.groupId)
   const becomesClassic = request.kind === 'joinGroup' && request.memberId === '' && group?.isEmpty === true
-  if (group?.kind === 'consumer' && !becomesClassic) return handleClassicMemberRequest(op, group, request, caller, token)
+  if (group?.kind === 'consumer' && !becomesClassic)
+    return handleClassicMemberRequest(op, group, request, caller, token)
   switch (request.kind) {
     case 'joinGroup':
       return joinClassicGroup(op, group, request, caller, token)

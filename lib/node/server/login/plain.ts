@@ -19,14 +19,16 @@ export function plainExchange(check: CheckPassword): SaslExchange {
   return async (message, signal) => {
     const parts = message.toString('utf8').split('\0')
     const [authorizedAs = '', user = '', password = ''] = parts
-    if (parts.length !== 3 || user === '' || password === '') return rejected(undefined, 'invalid message', invalidCredentials)
+    if (parts.length !== 3 || user === '' || password === '')
+      return rejected(undefined, 'invalid message', invalidCredentials)
     if (authorizedAs !== '' && authorizedAs !== user)
       return rejected(
         user,
         'asked to act for another user',
         'Authentication failed: Client requested an authorization id that is different from username',
       )
-    if (!(await check(user, password, signal))) return rejected(user, 'unknown user or wrong password', invalidCredentials)
+    if (!(await check(user, password, signal)))
+      return rejected(user, 'unknown user or wrong password', invalidCredentials)
     return { kind: 'done', message: Buffer.alloc(0), user }
   }
 }
