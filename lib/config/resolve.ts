@@ -255,14 +255,14 @@ export function httpListener(config: BrokerConfig): ListenerAddress | string | u
 /**
  * Returns the listener whose authentication HTTP also uses: the first SASL listener, or else the first client listener.
  */
-export function loginListener(config: BrokerConfig): ListenerAddress | undefined {
+export function authenticationListener(config: BrokerConfig): ListenerAddress | undefined {
   const { client } = listenersOf(config)
   return client.find(({ name }) => protocolOf(config, name).sasl) ?? client[0]
 }
 
 /** Whether HTTP clients must authenticate. */
-export function hasHttpLogin(config: BrokerConfig): boolean {
-  const listener = loginListener(config)
+export function httpRequiresAuthentication(config: BrokerConfig): boolean {
+  const listener = authenticationListener(config)
   // A dedicated controller has no client listener, but it has the same users.
   return listener === undefined
     ? (config['authorizer.class.name'] ?? '') !== ''

@@ -73,7 +73,7 @@ export const latentMutants: readonly Mutant[] = [
   {
     name: 'read-buffer-reused-early',
     about: 'a read buffer is reused before the socket has sent it (KAFKA-19012)',
-    file: 'lib/node/server/connection.ts',
+    file: 'lib/node/server/network/connection.ts',
     edits: [
       [
         'this.#socket.write(piece, (error) => error ?? sent(piece))',

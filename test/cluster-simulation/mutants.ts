@@ -43,13 +43,13 @@ const between: readonly Mutant[] = [
   {
     name: 'commit-answered-early',
     about: 'offsets are acknowledged before they are replicated',
-    file: 'lib/node/broker/coordinator/serving-shard.ts',
+    file: 'lib/node/broker/shards/serving-shard.ts',
     edits: [['if (this.#partition.highWatermark >= endOffset) return', 'if (endOffset >= 0) return']],
   },
   {
     name: 'group-not-loaded',
     about: 'a new coordinator forgets the newest records of its partition',
-    file: 'lib/node/broker/coordinator/load-shard.ts',
+    file: 'lib/node/broker/shards/load-shard.ts',
     edits: [
       [
         '{ maxBytes: readBytes, endOffset, atLeastOne: true }',

@@ -8,10 +8,10 @@ import type { Broker } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
 import type { Quorum } from '../quorum/types.ts'
-import type { FetchSessions } from './fetch-sessions.ts'
-import type { Client, KnownActivity } from './known-activity.ts'
-import type { RequestUsage } from './throttling.ts'
-import type { ThrottledClients } from './throttled-clients.ts'
+import type { FetchSessions } from './apis/shared/fetch-sessions.ts'
+import type { Client, KnownActivity } from './monitoring/group-activity-types.ts'
+import type { RequestUsage } from './throttling/throttling.ts'
+import type { ThrottledClients } from './throttling/throttled-clients.ts'
 
 /** The client behind a request, and its connection. */
 export interface RequestContext {

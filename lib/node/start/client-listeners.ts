@@ -12,13 +12,13 @@ import { type BrokerConfig, listenersOf } from '../../config/resolve.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
-import { ConnectionQuotas, plainAddress, type QuotaLimits } from '../server/connection-quotas.ts'
-import type { Dispatcher } from '../server/dispatch.ts'
-import { Listener, type ListenerOptions } from '../server/listener.ts'
-import { credentialsIn } from '../server/login/credentials.ts'
-import { PendingLogins } from '../server/pending-logins.ts'
-import { RequestMemory } from '../server/request-memory.ts'
-import type { Throttling } from '../server/throttling.ts'
+import { ConnectionQuotas, plainAddress, type QuotaLimits } from '../server/network/connection-quotas.ts'
+import type { Dispatcher } from '../server/network/dispatch.ts'
+import { Listener, type ListenerOptions } from '../server/network/listener.ts'
+import { credentialsIn } from '../server/security/sasl/credentials.ts'
+import { UnauthenticatedConnections } from '../server/network/unauthenticated-connections.ts'
+import { RequestMemory } from '../server/network/request-memory.ts'
+import type { Throttling } from '../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityPorts, loginOptions, tlsOptions } from './listener-security.ts'
 
@@ -41,10 +41,14 @@ export async function bindListeners(
 ): Promise<ClientListeners> {
   const memory = new RequestMemory(requestBytes(config))
   const quotas = new ConnectionQuotas(maxClientSockets(openFilesLimit()), { clock, logger })
-  const pendingLogins = new PendingLogins(config['samsa.login.max.connections'], config['samsa.login.timeout.ms'], {
-    clock,
-    logger,
-  })
+  const unauthenticated = new UnauthenticatedConnections(
+    config['samsa.login.max.connections'],
+    config['samsa.login.timeout.ms'],
+    {
+      clock,
+      logger,
+    },
+  )
   const addresses = listenersOf(config)
   const listeners: { readonly listener: Listener; readonly name: string }[] = []
   const endpoints: Endpoint[] = []
@@ -57,7 +61,7 @@ export async function bindListeners(
     const listener = new Listener(listenerOptions(config, address, { clock, random, logger }), {
       memory,
       quotas,
-      pendingLogins,
+      unauthenticated,
       clock,
       logger,
     })
@@ -85,7 +89,7 @@ export async function bindListeners(
         const limits = quotaLimits(effectiveBrokerConfig(layers), logger)
         quotas.apply(limits)
         // Half of the places are always left to clients that log in.
-        pendingLogins.limit = Math.min(config['samsa.login.max.connections'], Math.ceil(limits.maxConnections / 2))
+        unauthenticated.limit = Math.min(config['samsa.login.max.connections'], Math.ceil(limits.maxConnections / 2))
       }
       unsubscribe = quorum.subscribe((_, image) => apply(image))
       apply(quorum.image)
@@ -115,7 +119,7 @@ function listenerOptions(
     maxIdleMs: config['connections.max.idle.ms'],
     backlog: config['socket.listen.backlog.size'],
     tls: tlsOptions(config, name, clock, logger),
-    hasLogin: protocolOf(config, name).sasl,
+    requiresSasl: protocolOf(config, name).sasl,
   }
 }
 

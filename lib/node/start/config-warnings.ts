@@ -8,7 +8,7 @@ import {
   type BrokerConfig,
   ConfigError,
   explicit,
-  hasHttpLogin,
+  httpRequiresAuthentication,
   httpListener,
   listenersOf,
 } from '../../config/resolve.ts'
@@ -43,7 +43,7 @@ export function reportOpenListeners(config: BrokerConfig, logger: Logger): void 
   if (typeof http !== 'object' || http.name === 'HTTPS' || isLoopback(http)) return
   logger.warn(
     { listener: 'HTTP' },
-    hasHttpLogin(config)
+    httpRequiresAuthentication(config)
       ? 'others in the network can read passwords that are sent over HTTP: set samsa.http.listener=https://…'
       : 'everyone in the network may use HTTP without a login: bind it to loopback, or let clients log in',
   )

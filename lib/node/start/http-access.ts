@@ -9,12 +9,12 @@ import type { Connect } from '../../client/ports.ts'
 import { connectorWithTls, connectTcp } from '../../client/tcp.ts'
 import type { AclOperation } from '../../common/acls.ts'
 import { listenerConfig, plainUsers } from '../../config/listener-configs.ts'
-import { type BrokerConfig, explicit, hasHttpLogin } from '../../config/resolve.ts'
+import { type BrokerConfig, explicit, httpRequiresAuthentication } from '../../config/resolve.ts'
 import type { HttpOptions, LocalNode, LogIn } from '../http/ports.ts'
 import { emptySecurity, type SecurityImage } from '../metadata/security-image.ts'
-import { clusterResource } from '../server/authorization.ts'
-import { credentialsIn } from '../server/login/credentials.ts'
-import { clusterPasswords, listedPasswords } from '../server/login/plain.ts'
+import { clusterResource } from '../server/security/authorization.ts'
+import { credentialsIn } from '../server/security/sasl/credentials.ts'
+import { clusterPasswords, listedPasswords } from '../server/security/sasl/plain.ts'
 import { configuredAuthorizer } from './authorizer.ts'
 import { type ListenerSecurityPorts, refusalLog, tlsOptions } from './listener-security.ts'
 import type { LocalNodeView } from './local-node.ts'
@@ -48,7 +48,7 @@ export function httpAccess(config: BrokerConfig, view: LocalNodeView, ports: Lis
     return connector(address, events)
   }
   const access = { node: nodeFor('User:ANONYMOUS'), connect }
-  return hasHttpLogin(config)
+  return httpRequiresAuthentication(config)
     ? { ...access, logIn: logInAt(config, view, security, { connect, nodeFor }, ports) }
     : access
 }

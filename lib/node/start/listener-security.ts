@@ -7,13 +7,13 @@ import type { SaslMechanism } from '../../config/sasl-configs.ts'
 import { parseSuperUsers } from '../../config/security-configs.ts'
 import { TlsTransport } from '../rpc/tls-transport.ts'
 import type { PeerTransport } from '../rpc/transport.ts'
-import type { FindCredential } from '../server/login/credentials.ts'
-import type { SaslExchange } from '../server/login/exchange.ts'
-import type { LoginOptions } from '../server/login/login.ts'
-import { oauthExchange, type TokenRules } from '../server/login/oauth.ts'
-import { clusterPasswords, listedPasswords, plainExchange } from '../server/login/plain.ts'
-import { distinguishedName, principalMapping } from '../server/login/principal-mapping.ts'
-import { scramExchange } from '../server/login/scram.ts'
+import type { FindCredential } from '../server/security/sasl/credentials.ts'
+import type { SaslExchange } from '../server/security/sasl/exchange.ts'
+import type { SaslOptions } from '../server/security/sasl/authenticator.ts'
+import { oauthExchange, type TokenRules } from '../server/security/sasl/oauth.ts'
+import { clusterPasswords, listedPasswords, plainExchange } from '../server/security/sasl/plain.ts'
+import { distinguishedName, principalMapping } from '../server/security/principal-mapping.ts'
+import { scramExchange } from '../server/security/sasl/scram.ts'
 import type { TlsOptions } from '../tls/acceptor.ts'
 import { KeyFiles } from './key-files.ts'
 import { tokenKeys } from './token-keys.ts'
@@ -112,7 +112,7 @@ export function loginOptions(
   listener: string,
   findCredential: FindCredential,
   { clock, random, logger }: ListenerSecurityPorts,
-): LoginOptions | undefined {
+): SaslOptions | undefined {
   if (!protocolOf(config, listener).sasl) return undefined
   const own = listenerConfig(config, config[explicit], listener)
   if (own['sasl.enabled.mechanisms'].includes('OAUTHBEARER') && own['sasl.oauthbearer.jwks.endpoint.url'] === null)
@@ -140,7 +140,7 @@ export function loginOptions(
       Object.entries(start).filter(([mechanism]) => own['sasl.enabled.mechanisms'].includes(mechanism)),
     ),
     maxSessionMs: own['connections.max.reauth.ms'],
-    refusalDelayMs: config['connection.failed.authentication.delay.ms'],
+    failureDelayMs: config['connection.failed.authentication.delay.ms'],
     maxFrameBytes: own['sasl.server.max.receive.size'],
     clock,
     refused: ({ remote }, mechanism, user, reason) => logRefusal(remote, mechanism, user, reason),

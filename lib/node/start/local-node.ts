@@ -7,7 +7,7 @@ import type { NodeId } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
 import { isInternalTopic } from '../../config/internal-topics.ts'
 import { isHttpListener } from '../../config/listeners.ts'
-import { type BrokerConfig, dataDirOf, loginListener, nodeIdOf } from '../../config/resolve.ts'
+import { type BrokerConfig, dataDirOf, authenticationListener, nodeIdOf } from '../../config/resolve.ts'
 import type { LocalNode, NodeTopics } from '../http/ports.ts'
 import type { MetricFamily } from '../http/metrics/families.ts'
 import type { Endpoint } from '../metadata/records.ts'
@@ -61,12 +61,12 @@ export class LocalNodeView implements LocalNode {
 
   /** The name of the listener that `bootstrap` is about; empty if it is not known. */
   get clientListener(): string {
-    return loginListener(this.#config)?.name ?? this.#clientEndpoints()[0]?.listener ?? ''
+    return authenticationListener(this.#config)?.name ?? this.#clientEndpoints()[0]?.listener ?? ''
   }
 
   /** This node itself, or all brokers if it is none. */
   bootstrap(): readonly Address[] {
-    const listener = loginListener(this.#config)
+    const listener = authenticationListener(this.#config)
     const own = this.#parts.endpoints?.find((each) => each.listener === listener?.name)
     if (own !== undefined && listener !== undefined) {
       const isWildcard = ['', '0.0.0.0', '::', 'localhost'].includes(listener.host)

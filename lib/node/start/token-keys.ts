@@ -3,7 +3,7 @@ import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
-import type { FindKey } from '../server/login/oauth.ts'
+import type { FindKey } from '../server/security/sasl/oauth.ts'
 
 /** Tokens with unknown keys have the keys read again, but not more often than this. */
 const minRefreshMs: Millis = 10_000

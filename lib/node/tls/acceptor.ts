@@ -16,7 +16,7 @@ export interface TlsOptions {
   /**
    * Whether SASL authentication follows the handshake. If so, the caller must call `authenticated` when it succeeds.
    */
-  readonly hasLogin?: boolean
+  readonly requiresSasl?: boolean
 }
 
 /** Receives a connection and its principal after the handshake. */
@@ -79,7 +79,7 @@ export class TlsAcceptor {
     socket.allowHalfOpen = false
     this.#handshakes.set(address, (tlsSocket, principal) => {
       tlsSocket.allowHalfOpen = allowHalfOpen
-      if (this.#options.hasLogin !== true) this.authenticated(socket)
+      if (this.#options.requiresSasl !== true) this.authenticated(socket)
       writeInSteps(tlsSocket)
       secured(tlsSocket, principal)
     })

@@ -1,6 +1,6 @@
 /** Background work of a coordinator fits into batches, however many groups or transactional ids it affects. */
 import { test } from 'tap'
-import type { RecordBytes } from '../../../lib/node/broker/coordinator/record-format.ts'
+import type { RecordBytes } from '../../../lib/node/broker/shards/record-format.ts'
 import { encodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { encodeTransaction } from '../../../lib/node/broker/transactions/transaction-format.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'

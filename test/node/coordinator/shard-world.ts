@@ -5,7 +5,7 @@
 import { deepStrictEqual } from 'node:assert'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
 import { createMatchTopics } from '../../../lib/node/broker/groups/match-topics.ts'
-import type { RecordBytes } from '../../../lib/node/broker/coordinator/record-format.ts'
+import type { RecordBytes } from '../../../lib/node/broker/shards/record-format.ts'
 import { decodeRecord, encodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { assert } from '../../../lib/common/assert.ts'
 import type { ProducerId, TopicId } from '../../../lib/common/ids.ts'

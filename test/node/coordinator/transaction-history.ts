@@ -10,7 +10,7 @@ import type { MarkerPartition, Markers } from '../../../lib/node/broker/transact
 import { assert } from '../../../lib/common/assert.ts'
 import type { ErrorName } from '../../../lib/common/errors.ts'
 import { partitionKey } from '../../../lib/common/ids.ts'
-import type { TransactionAnswer, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
+import type { TransactionResponse, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
 import type { TransactionResult, WriteMarkersEvent } from '../../../lib/node/coordinator/transactions/shard-types.ts'
 import type { TransactionRecord } from '../../../lib/node/coordinator/transactions/transaction.ts'
@@ -67,7 +67,7 @@ class TransactionHistory {
   #timers: { readonly at: number; readonly run: () => void }[] = []
   #token = 0
   /** Callbacks for responses, which may arrive much later. */
-  readonly #asked = new Map<number, (response: TransactionAnswer) => void>()
+  readonly #asked = new Map<number, (response: TransactionResponse) => void>()
   #ids = 100
   readonly #log: TransactionRecord[] = []
   #committed = 0
@@ -196,13 +196,13 @@ class TransactionHistory {
     })
   }
 
-  #handle(request: TransactionRequest, answered: (response: TransactionAnswer) => void): void {
+  #handle(request: TransactionRequest, answered: (response: TransactionResponse) => void): void {
     const token = ++this.#token
     this.#asked.set(token, answered)
     this.#take(this.#shard.handle(request, undefined, token, this.#context))
   }
 
-  #answered(producer: Producer, request: TransactionRequest, response: TransactionAnswer): void {
+  #answered(producer: Producer, request: TransactionRequest, response: TransactionResponse): void {
     if (request.kind === 'addPartitions') {
       const index = request.partitions[0]?.partitions[0] ?? 0
       this.#partitions[index]?.write(producer.producerId, producer.producerEpoch, producer.transaction)

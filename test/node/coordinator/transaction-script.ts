@@ -1,10 +1,10 @@
 /** Runs the commands of test/node/coordinator/transaction-scripts, which README.md there describes. */
 import type { NamedPartitions } from '../../../lib/common/ids.ts'
 import { decodeTransaction, encodeTransaction } from '../../../lib/node/broker/transactions/transaction-format.ts'
-import type { RecordBytes } from '../../../lib/node/broker/coordinator/record-format.ts'
+import type { RecordBytes } from '../../../lib/node/broker/shards/record-format.ts'
 import { assert } from '../../../lib/common/assert.ts'
 import type { Token } from '../../../lib/node/coordinator/shard.ts'
-import type { TransactionAnswer, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
+import type { TransactionResponse, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
 import type {
   TransactionContext,
@@ -140,7 +140,7 @@ export class TransactionScript {
     for (const { token, answer: response } of result.replies) this.#answered(token, response)
   }
 
-  #answered(token: Token, response: TransactionAnswer): void {
+  #answered(token: Token, response: TransactionResponse): void {
     const asked = this.#asked.get(token)
     if (!this.#asked.delete(token) || asked === undefined) return
     const { name, request } = asked

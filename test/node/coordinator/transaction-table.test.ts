@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import type { TransactionAnswer, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
+import type { TransactionResponse, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
 import type {
   TransactionContext,
@@ -21,7 +21,7 @@ class CoreCoordinator implements Coordinator {
   #nowMs = 0
   #token = 0
   #nextProducerId = 100
-  #answer: TransactionAnswer | undefined
+  #answer: TransactionResponse | undefined
   #markers: WriteMarkersEvent | undefined
 
   /** Starts from an existing producer id, if one is given. */
@@ -62,7 +62,7 @@ class CoreCoordinator implements Coordinator {
     this.#answer = undefined
     this.#take(this.#shard.handle(request, undefined, ++this.#token, this.#context))
     if (this.#answer === undefined) this.#wait(1000)
-    const response = this.#answer as TransactionAnswer | undefined
+    const response = this.#answer as TransactionResponse | undefined
     if (response === undefined) throw new Error('no answer')
     const { error, needsProducerId, missing = [], producerId, producerEpoch } = response
     if (needsProducerId === true)

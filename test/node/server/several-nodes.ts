@@ -6,7 +6,7 @@ import { ApiError, type ErrorName } from '../../../lib/common/errors.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { LocalGroupCoordinator } from '../../../lib/node/broker/groups/group-coordinator.ts'
 import type { LocalTransactionCoordinator } from '../../../lib/node/broker/transactions/transaction-coordinator.ts'
-import type { TransactionAnswer } from '../../../lib/node/coordinator/transactions/requests.ts'
+import type { TransactionResponse } from '../../../lib/node/coordinator/transactions/requests.ts'
 import type { Broker, FetchRequest, FetchResult, OffsetResult } from '../../../lib/node/broker/types.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
@@ -28,10 +28,10 @@ import type { ApiSchema, RequestInput, ResponseOf } from '../../../lib/protocol/
 import type { HistoryEntry, LocalQuorumStatus, Quorum } from '../../../lib/node/quorum/types.ts'
 import type { Services } from '../../../lib/node/server/handler.ts'
 import { clientApis } from '../../../lib/node/server/apis/index.ts'
-import { Dispatcher } from '../../../lib/node/server/dispatch.ts'
-import { FetchSessions } from '../../../lib/node/server/fetch-sessions.ts'
-import { GroupActivity } from '../../../lib/node/server/group-activity.ts'
-import { ThrottledClients } from '../../../lib/node/server/throttled-clients.ts'
+import { Dispatcher } from '../../../lib/node/server/network/dispatch.ts'
+import { FetchSessions } from '../../../lib/node/server/apis/shared/fetch-sessions.ts'
+import { GroupActivity } from '../../../lib/node/server/monitoring/group-activity.ts'
+import { ThrottledClients } from '../../../lib/node/server/throttling/throttled-clients.ts'
 import { decodeKnown } from '../../support/response-errors.ts'
 
 /** A request that was sent to the quorum, with its timeout. */
@@ -163,7 +163,7 @@ class NoTransactions implements LocalTransactionCoordinator {
   /** Whether all brokers support transactions. */
   isKnown = true
 
-  handle(): Promise<TransactionAnswer> {
+  handle(): Promise<TransactionResponse> {
     return Promise.reject(new ApiError('NOT_COORDINATOR'))
   }
 

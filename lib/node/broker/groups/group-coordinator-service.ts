@@ -20,7 +20,7 @@ import type {
 } from '../../coordinator/groups/shard-types.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 import type { LogStore } from '../../../../storage/types.ts'
-import { CoordinatorService, type FindPartition } from '../coordinator/coordinator-service.ts'
+import { CoordinatorService, type FindPartition } from '../shards/coordinator-service.ts'
 import { type LocalGroupCoordinator, offsetsTopic } from './group-coordinator.ts'
 import { groupFormat } from './group-format.ts'
 import { hasStorableTexts } from './request-limits.ts'

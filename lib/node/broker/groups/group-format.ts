@@ -2,7 +2,7 @@
 import type { CoordinatorRecord } from '../../coordinator/groups/records.ts'
 import type { RequestKind } from '../../coordinator/groups/requests.ts'
 import type { GroupShardTypes } from '../../coordinator/groups/shard-types.ts'
-import type { CoordinatorFormat } from '../coordinator/record-format.ts'
+import type { CoordinatorFormat } from '../shards/record-format.ts'
 import { decodeRecord, encodeRecord } from './record-codec.ts'
 import { minStoredBytes } from './request-limits.ts'
 

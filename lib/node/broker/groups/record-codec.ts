@@ -30,7 +30,7 @@ import {
 import { DecodeError, Reader } from '../../../protocol/reader.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import { encodePrefixed, readVersioned } from '../../../protocol/prefixed-message.ts'
-import type { ReadRecord, RecordBytes } from '../coordinator/record-format.ts'
+import type { ReadRecord, RecordBytes } from '../shards/record-format.ts'
 
 /** Longest string, in UTF-8 bytes, that keys and non-flexible values can hold. */
 export const maxTextBytes = 0x7fff

@@ -9,7 +9,7 @@ import type { ProducerId, Timestamp, TopicPartition } from '../../../common/ids.
 import type { Clock, Logger } from '../../../common/ports.ts'
 import type {
   ListedTransaction,
-  TransactionAnswer,
+  TransactionResponse,
   TransactionRequest,
 } from '../../coordinator/transactions/requests.ts'
 import { createTransactionShard } from '../../coordinator/transactions/shard.ts'
@@ -22,7 +22,7 @@ import type {
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 import { type Payload, PeerError } from '../../rpc/types.ts'
 import type { LogStore } from '../../../../storage/types.ts'
-import { CoordinatorService, type FindPartition } from '../coordinator/coordinator-service.ts'
+import { CoordinatorService, type FindPartition } from '../shards/coordinator-service.ts'
 import type { Partition } from '../partition.ts'
 import { MarkerSender, type PendingMarkers } from './marker-sender.ts'
 import { MessageOrder } from './message-order.ts'
@@ -142,7 +142,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
 
   // Requests
 
-  async handle(request: TransactionRequest): Promise<TransactionAnswer> {
+  async handle(request: TransactionRequest): Promise<TransactionResponse> {
     const { transactionalId } = request
     if (Buffer.byteLength(transactionalId) > maxIdBytes)
       throw new ApiError('INVALID_REQUEST', `a transactional id may have ${maxIdBytes} bytes`)

@@ -3,7 +3,7 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type {
   ListedTransaction,
-  TransactionAnswer,
+  TransactionResponse,
   TransactionRequest,
 } from '../../coordinator/transactions/requests.ts'
 import type { Participation } from './types.ts'
@@ -17,7 +17,7 @@ export interface LocalTransactionCoordinator extends Participation {
    * Rejects with ApiError NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS or COORDINATOR_NOT_AVAILABLE (no leader, too
    * few in-sync replicas, a full disk).
    */
-  handle(request: TransactionRequest): Promise<TransactionAnswer>
+  handle(request: TransactionRequest): Promise<TransactionResponse>
   /** All transactional ids of this broker; with COORDINATOR_LOAD_IN_PROGRESS while some are not loaded yet. */
   list(): { readonly error: ErrorName; readonly listed: readonly ListedTransaction[] }
   /** The broker that coordinates a transactional id; COORDINATOR_NOT_AVAILABLE without a topic or a leader. */

@@ -15,7 +15,7 @@ import { DecodeError, Reader } from '../../../protocol/reader.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import { transactionKey, transactionValue } from '../../../protocol/transaction-records.ts'
 import { encodePrefixed, readVersioned } from '../../../protocol/prefixed-message.ts'
-import type { CoordinatorFormat, ReadRecord, RecordBytes } from '../coordinator/record-format.ts'
+import type { CoordinatorFormat, ReadRecord, RecordBytes } from '../shards/record-format.ts'
 
 const keyType = 0
 const valueVersion = 1

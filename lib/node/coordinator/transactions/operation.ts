@@ -2,7 +2,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import type { Now, ShardReply, Token } from '../shard.ts'
 import type { Timer, Timers } from '../timers.ts'
-import type { TransactionAnswer } from './requests.ts'
+import type { TransactionResponse } from './requests.ts'
 import type {
   TransactionContext,
   TransactionEvent,
@@ -108,7 +108,7 @@ export class Operation implements TransactionResult {
   }
 
   /** Responds once the log is committed, because a new coordinator must know everything that a producer was told. */
-  reply(token: Token, answer: Partial<TransactionAnswer>): void {
+  reply(token: Token, answer: Partial<TransactionResponse>): void {
     this.replies.push({
       token,
       answer: { error: 'NONE', producerId: -1, producerEpoch: -1, ...answer },

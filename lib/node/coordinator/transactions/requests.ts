@@ -70,7 +70,7 @@ export type TransactionRequest =
   | DescribeTransactionRequest
 
 /** The response to any transaction request. */
-export interface TransactionAnswer {
+export interface TransactionResponse {
   readonly error: ErrorName
   /** The producer id and epoch to use from now on; -1 after an error. */
   readonly producerId: ProducerId

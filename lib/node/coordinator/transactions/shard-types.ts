@@ -2,13 +2,13 @@
 import type { TransactionOutcome } from '../../../common/transaction-marker.ts'
 import type { Millis, NamedPartitions, ProducerId, Timestamp } from '../../../common/ids.ts'
 import type { CoordinatorShard, Now, ShardResult } from '../shard.ts'
-import type { ListedTransaction, TransactionAnswer, TransactionRequest } from './requests.ts'
+import type { ListedTransaction, TransactionResponse, TransactionRequest } from './requests.ts'
 import type { TransactionRecord } from './transaction.ts'
 
 /** The type parameters of a transaction shard. */
 export interface TransactionShardTypes {
   readonly request: TransactionRequest
-  readonly answer: TransactionAnswer
+  readonly answer: TransactionResponse
   readonly caller: undefined
   readonly record: TransactionRecord
   readonly context: TransactionContext

@@ -16,8 +16,8 @@ import type { ProducePartition, ProduceResult } from '../../broker/types.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { currentLeader, findPartition, findTopic, nodeEndpoints } from '../topics.ts'
-import { mayUseTransaction } from '../transactions.ts'
+import { currentLeader, findPartition, findTopic, nodeEndpoints } from './shared/topics.ts'
+import { mayUseTransaction } from './shared/transactions.ts'
 
 type Request = RequestOf<typeof produce>
 type Response = ResponseInput<typeof produce>

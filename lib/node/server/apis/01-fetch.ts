@@ -16,8 +16,8 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { fetch } from '../../../protocol/schemas/01-fetch.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import type { FetchContext, ForgottenPartition, RequestedPartition } from '../fetch-sessions.ts'
-import { currentLeader, findPartition, findTopic, nodeEndpoints } from '../topics.ts'
+import type { FetchContext, ForgottenPartition, RequestedPartition } from './shared/fetch-sessions.ts'
+import { currentLeader, findPartition, findTopic, nodeEndpoints } from './shared/topics.ts'
 
 type Request = RequestOf<typeof fetch>
 type Response = ResponseInput<typeof fetch>

@@ -16,7 +16,7 @@ import { repeatedIn } from '../../../common/lists.ts'
 import type { OffsetResult } from '../../broker/types.ts'
 import { listOffsets } from '../../../protocol/schemas/02-list-offsets.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 /** The first version that supports each special timestamp, indexed by the negated timestamp. */
 const sinceVersion: readonly number[] = [0, 1, 1, 7, 8, 9, 11]

@@ -21,9 +21,9 @@ import type { MetadataImage, PartitionImage, TopicImage } from '../../metadata/i
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { metadata } from '../../../protocol/schemas/03-metadata.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, authorizedOperations, clusterResource, operationsOmitted } from '../authorization.ts'
-import { AutoCreation } from '../auto-creation.ts'
-import { controllerOf, endpointOf, isOffline, liveBrokers } from '../topics.ts'
+import { authorize, authorizedOperations, clusterResource, operationsOmitted } from '../security/authorization.ts'
+import { AutoCreation } from './shared/auto-creation.ts'
+import { controllerOf, endpointOf, isOffline, liveBrokers } from './shared/topics.ts'
 
 type Request = RequestOf<typeof metadata>
 type Response = ResponseInput<typeof metadata>

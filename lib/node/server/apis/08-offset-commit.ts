@@ -5,8 +5,8 @@
 import { errorCode } from '../../../common/errors.ts'
 import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { committedTopics, planCommit } from '../committed-offsets.ts'
-import { catchApiError, authorizeGroup, callerOf } from '../groups.ts'
+import { committedTopics, planCommit } from './shared/committed-offsets.ts'
+import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
 
 const firstVersionWithTopicIds = 10
 

@@ -17,9 +17,9 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { offsetFetch } from '../../../protocol/schemas/09-offset-fetch.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize } from '../authorization.ts'
-import { catchApiError, authorizeGroup, callerOf } from '../groups.ts'
-import { findTopic } from '../topics.ts'
+import { authorize } from '../security/authorization.ts'
+import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
+import { findTopic } from './shared/topics.ts'
 
 type Request = RequestOf<typeof offsetFetch>
 type Response = ResponseInput<typeof offsetFetch>

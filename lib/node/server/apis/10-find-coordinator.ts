@@ -13,11 +13,11 @@ import { transactionsTopic } from '../../broker/transactions/transaction-coordin
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { findCoordinator } from '../../../protocol/schemas/10-find-coordinator.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize } from '../authorization.ts'
-import { authorizeGroup, catchApiError } from '../groups.ts'
-import { AutoCreation } from '../auto-creation.ts'
-import { endpointOf } from '../topics.ts'
-import { authorizeTransaction, mayUseTransaction } from '../transactions.ts'
+import { authorize } from '../security/authorization.ts'
+import { authorizeGroup, catchApiError } from './shared/groups.ts'
+import { AutoCreation } from './shared/auto-creation.ts'
+import { endpointOf } from './shared/topics.ts'
+import { authorizeTransaction, mayUseTransaction } from './shared/transactions.ts'
 
 type Request = RequestOf<typeof findCoordinator>
 type Response = ResponseInput<typeof findCoordinator>

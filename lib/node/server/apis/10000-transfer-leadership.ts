@@ -5,8 +5,8 @@
 import { errorCode } from '../../../common/errors.ts'
 import { transferLeadership } from '../../../protocol/schemas/10000-transfer-leadership.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 
 export function transferLeadershipApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -7,7 +7,7 @@ import { type Fault, maxFaults } from '../../../common/faults.ts'
 import { faultFields, faultOf } from '../../../protocol/fault-fields.ts'
 import { injectFaults } from '../../../protocol/schemas/10001-inject-faults.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
+import { requireCluster } from '../security/authorization.ts'
 
 export function injectFaultsApi({ nodeId, faults: control, logger }: Services): ApiHandler {
   return defineApi({

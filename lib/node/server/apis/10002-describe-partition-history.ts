@@ -19,9 +19,9 @@ import type { Quorum } from '../../quorum/types.ts'
 import { describePartitionHistory } from '../../../protocol/schemas/10002-describe-partition-history.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize } from '../authorization.ts'
-import { layersOf } from '../configs.ts'
-import { messageOf } from '../messages.ts'
+import { authorize } from '../security/authorization.ts'
+import { layersOf } from './shared/configs.ts'
+import { messageOf } from './shared/error-messages.ts'
 
 type Request = RequestOf<typeof describePartitionHistory>
 type Response = ResponseInput<typeof describePartitionHistory>

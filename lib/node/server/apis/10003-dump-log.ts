@@ -3,7 +3,7 @@ import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { dumpLog } from '../../../protocol/schemas/10003-dump-log.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 /** Larger reads would delay other requests. */
 const maxResponseBytes = 1 << 20

@@ -6,7 +6,7 @@ import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { verifyLog } from '../../../protocol/schemas/10004-verify-log.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 /** Maximum number of pending requests, including the running one. */
 const maxPending = 16

@@ -4,8 +4,8 @@
 import { errorCode } from '../../../common/errors.ts'
 import { describeGroupActivity } from '../../../protocol/schemas/10005-describe-group-activity.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
-import { authorizeGroup } from '../groups.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
+import { authorizeGroup } from './shared/groups.ts'
 
 export function describeGroupActivityApi({ groupActivity, quorum, clock }: Services): ApiHandler {
   return defineApi({

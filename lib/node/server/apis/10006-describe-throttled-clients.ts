@@ -1,7 +1,7 @@
 /** DescribeThrottledClients (10006), version 0, a Samsa extension. Lists the clients that this node is throttling. */
 import { errorCode } from '../../../common/errors.ts'
 import { describeThrottledClients } from '../../../protocol/schemas/10006-describe-throttled-clients.ts'
-import { requireCluster } from '../authorization.ts'
+import { requireCluster } from '../security/authorization.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 
 export function describeThrottledClientsApi({ throttledClients, clock }: Services): ApiHandler {

@@ -11,7 +11,7 @@
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { joinGroup } from '../../../protocol/schemas/11-join-group.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorizeGroup, callerOf, copyOf, requireGroupId } from '../groups.ts'
+import { authorizeGroup, callerOf, copyOf, requireGroupId } from './shared/groups.ts'
 
 const firstVersionWithRebalanceTimeout = 1
 const firstVersionWithKnownMemberId = 4

@@ -6,7 +6,7 @@
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { heartbeat } from '../../../protocol/schemas/12-heartbeat.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorizeGroup, callerOf, requireGroupId } from '../groups.ts'
+import { authorizeGroup, callerOf, requireGroupId } from './shared/groups.ts'
 
 export function heartbeatApi({ broker, random }: Services): ApiHandler {
   return defineApi({

@@ -5,7 +5,7 @@
 import { errorCode } from '../../../common/errors.ts'
 import { leaveGroup } from '../../../protocol/schemas/13-leave-group.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorizeGroup, callerOf, requireGroupId } from '../groups.ts'
+import { authorizeGroup, callerOf, requireGroupId } from './shared/groups.ts'
 
 const firstVersionWithMembers = 3
 

@@ -9,7 +9,7 @@
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { syncGroup } from '../../../protocol/schemas/14-sync-group.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorizeGroup, callerOf, copyOf, requireGroupId } from '../groups.ts'
+import { authorizeGroup, callerOf, copyOf, requireGroupId } from './shared/groups.ts'
 
 const firstVersionWithProtocol = 5
 const empty = Buffer.alloc(0)

@@ -6,8 +6,8 @@ import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { describeGroups } from '../../../protocol/schemas/15-describe-groups.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorizedOperations, operationsOmitted } from '../authorization.ts'
-import { catchApiError, authorizeGroup, callerOf } from '../groups.ts'
+import { authorizedOperations, operationsOmitted } from '../security/authorization.ts'
+import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
 
 type GroupResponse = ResponseInput<typeof describeGroups>['groups'][number]
 

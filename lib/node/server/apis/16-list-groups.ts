@@ -5,7 +5,7 @@
 import { errorCode } from '../../../common/errors.ts'
 import { listGroups } from '../../../protocol/schemas/16-list-groups.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
 
 export function listGroupsApi({ broker }: Services): ApiHandler {
   return defineApi({

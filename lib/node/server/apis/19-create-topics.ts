@@ -12,10 +12,10 @@ import type { CreatedTopic, TopicToCreate } from '../../controller/requests.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { createTopics } from '../../../protocol/schemas/19-create-topics.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
-import { configSourceCode, layersOf } from '../configs.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
-import { messageOf } from '../messages.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
+import { configSourceCode, layersOf } from './shared/configs.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
+import { messageOf } from './shared/error-messages.ts'
 
 type Response = ResponseInput<typeof createTopics>
 type TopicResponse = Response['topics'][number]

@@ -13,9 +13,9 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { deleteTopics } from '../../../protocol/schemas/20-delete-topics.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
-import { messageOf } from '../messages.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
+import { messageOf } from './shared/error-messages.ts'
 
 type Request = RequestOf<typeof deleteTopics>
 type TopicResponse = ResponseInput<typeof deleteTopics>['responses'][number]

@@ -6,7 +6,7 @@ import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
 import { deleteRecords } from '../../../protocol/schemas/21-delete-records.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 export function deleteRecordsApi({ broker, quorum }: Services): ApiHandler {
   return defineApi({

@@ -5,8 +5,8 @@
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { initProducerId } from '../../../protocol/schemas/22-init-producer-id.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { mayProduce } from '../authorization.ts'
-import { askCoordinator, authorizeTransaction, fencingError } from '../transactions.ts'
+import { mayProduce } from '../security/authorization.ts'
+import { askCoordinator, authorizeTransaction, fencingError } from './shared/transactions.ts'
 
 const firstVersionWithFenced = 4
 

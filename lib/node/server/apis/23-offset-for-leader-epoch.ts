@@ -5,7 +5,7 @@
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { offsetForLeaderEpoch } from '../../../protocol/schemas/23-offset-for-leader-epoch.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 export function offsetForLeaderEpochApi({ broker, quorum }: Services): ApiHandler {
   return defineApi({

@@ -9,9 +9,9 @@ import { isInternalTopic } from '../../../config/internal-topics.ts'
 import { addPartitionsToTxn } from '../../../protocol/schemas/24-add-partitions-to-txn.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
-import { findPartition, findTopic } from '../topics.ts'
-import { askCoordinator, fencingError, mayUseTransaction } from '../transactions.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
+import { askCoordinator, fencingError, mayUseTransaction } from './shared/transactions.ts'
 
 type Request = RequestOf<typeof addPartitionsToTxn>
 type Transaction = Request['transactions'][number]

@@ -3,9 +3,9 @@ import { offsetsTopic } from '../../broker/groups/group-coordinator.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { addOffsetsToTxn } from '../../../protocol/schemas/25-add-offsets-to-txn.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { AutoCreation } from '../auto-creation.ts'
-import { authorizeGroup } from '../groups.ts'
-import { askCoordinator, authorizeTransaction, fencingError } from '../transactions.ts'
+import { AutoCreation } from './shared/auto-creation.ts'
+import { authorizeGroup } from './shared/groups.ts'
+import { askCoordinator, authorizeTransaction, fencingError } from './shared/transactions.ts'
 
 const firstVersionWithFenced = 2
 

@@ -5,7 +5,7 @@
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { endTxn } from '../../../protocol/schemas/26-end-txn.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { askCoordinator, authorizeTransaction, fencingError } from '../transactions.ts'
+import { askCoordinator, authorizeTransaction, fencingError } from './shared/transactions.ts'
 
 const firstVersionWithFenced = 2
 const firstVersionWithNextEpoch = 5

@@ -7,7 +7,7 @@ import type { TopicPartition } from '../../../common/ids.ts'
 import { writeTxnMarkers } from '../../../protocol/schemas/27-write-txn-markers.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
 
 type Marker = RequestOf<typeof writeTxnMarkers>['markers'][number]
 

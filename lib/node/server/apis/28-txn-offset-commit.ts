@@ -8,9 +8,9 @@ import { errorCode } from '../../../common/errors.ts'
 import { zeroUuid } from '../../../common/ids.ts'
 import { txnOffsetCommit } from '../../../protocol/schemas/28-txn-offset-commit.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { committedTopics, planCommit } from '../committed-offsets.ts'
-import { catchApiError, authorizeGroup, callerOf } from '../groups.ts'
-import { authorizeTransaction } from '../transactions.ts'
+import { committedTopics, planCommit } from './shared/committed-offsets.ts'
+import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
+import { authorizeTransaction } from './shared/transactions.ts'
 
 export function txnOffsetCommitApi({ broker, quorum, random }: Services): ApiHandler {
   return defineApi({

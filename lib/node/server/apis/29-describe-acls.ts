@@ -3,9 +3,9 @@ import { matchesFilter, patternTypeCodes, resourceTypeCodes } from '../../../com
 import { errorCode } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { describeAcls } from '../../../protocol/schemas/29-describe-acls.ts'
-import { entryFields, filterOf, requireAuthorizer } from '../acls.ts'
+import { entryFields, filterOf, requireAuthorizer } from './shared/acls.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
+import { requireCluster } from '../security/authorization.ts'
 
 type ResourceResponse = ResponseInput<typeof describeAcls>['resources'][number]
 

@@ -2,10 +2,10 @@
 import type { Acl } from '../../../common/acls.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { createAcls } from '../../../protocol/schemas/30-create-acls.ts'
-import { newAclOf, requireAuthorizer } from '../acls.ts'
+import { newAclOf, requireAuthorizer } from './shared/acls.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
 
 export function createAclsApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -2,10 +2,10 @@
 import { type Acl, type AclFilter, patternTypeCodes, resourceTypeCodes } from '../../../common/acls.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { deleteAcls } from '../../../protocol/schemas/31-delete-acls.ts'
-import { entryFields, filterOf, requireAuthorizer } from '../acls.ts'
+import { entryFields, filterOf, requireAuthorizer } from './shared/acls.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
 
 export function deleteAclsApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -20,10 +20,10 @@ import { configKey } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { describeConfigs } from '../../../protocol/schemas/32-describe-configs.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, clusterResource } from '../authorization.ts'
-import { brokerIdProblem, resourceTypeCode } from '../config-resources.ts'
-import { describedConfig, layersOf } from '../configs.ts'
-import { messageOf } from '../messages.ts'
+import { authorize, clusterResource } from '../security/authorization.ts'
+import { brokerIdProblem, resourceTypeCode } from './shared/config-resources.ts'
+import { describedConfig, layersOf } from './shared/configs.ts'
+import { messageOf } from './shared/error-messages.ts'
 
 type Request = RequestOf<typeof describeConfigs>
 type Resource = Request['resources'][number]

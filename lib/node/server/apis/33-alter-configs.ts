@@ -5,7 +5,7 @@
  */
 import { alterConfigs } from '../../../protocol/schemas/33-alter-configs.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { alterResources, resourceChecks, resourceFailure } from '../config-resources.ts'
+import { alterResources, resourceChecks, resourceFailure } from './shared/config-resources.ts'
 
 export function alterConfigsApi(services: Services): ApiHandler {
   return defineApi({

@@ -7,7 +7,7 @@ import { errorCode } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { describeLogDirs } from '../../../protocol/schemas/35-describe-log-dirs.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
+import { requireCluster } from '../security/authorization.ts'
 
 type TopicResponse = ResponseInput<typeof describeLogDirs>['results'][number]['topics'][number]
 

@@ -6,9 +6,9 @@ import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { repeatedIn } from '../../../common/lists.ts'
 import { createPartitions } from '../../../protocol/schemas/37-create-partitions.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
-import { messageOf } from '../messages.ts'
+import { authorize } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
+import { messageOf } from './shared/error-messages.ts'
 
 export function createPartitionsApi({ quorum }: Services): ApiHandler {
   const added = ({ name, count }: { readonly name: string; readonly count: number }): number =>

@@ -2,7 +2,7 @@
 import { errorCode } from '../../../common/errors.ts'
 import { deleteGroups } from '../../../protocol/schemas/42-delete-groups.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { catchApiError, authorizeGroup, callerOf } from '../groups.ts'
+import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
 
 export function deleteGroupsApi({ broker, random }: Services): ApiHandler {
   return defineApi({

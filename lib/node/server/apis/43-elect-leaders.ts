@@ -12,8 +12,8 @@ import type { ElectionType } from '../../controller/requests.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { electLeaders } from '../../../protocol/schemas/43-elect-leaders.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 
 type Request = RequestOf<typeof electLeaders>
 type Response = ResponseInput<typeof electLeaders>

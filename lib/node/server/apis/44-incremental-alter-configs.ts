@@ -8,7 +8,7 @@ import type { ConfigChange, ConfigOperation } from '../../controller/requests.ts
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { incrementalAlterConfigs } from '../../../protocol/schemas/44-incremental-alter-configs.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { alterResources, resourceChecks, resourceFailure, resourceTypeCode } from '../config-resources.ts'
+import { alterResources, resourceChecks, resourceFailure, resourceTypeCode } from './shared/config-resources.ts'
 
 type Config = RequestOf<typeof incrementalAlterConfigs>['resources'][number]['configs'][number]
 

@@ -9,8 +9,8 @@ import type { ItemError } from '../../controller/item-error.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { alterPartitionReassignments } from '../../../protocol/schemas/45-alter-partition-reassignments.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 
 type Response = ResponseInput<typeof alterPartitionReassignments>
 type PartitionResponse = Response['responses'][number]['partitions'][number]

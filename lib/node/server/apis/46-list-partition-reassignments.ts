@@ -7,7 +7,7 @@ import { isReassigning } from '../../controller/reassignment.ts'
 import type { PartitionImage, TopicImage } from '../../metadata/image.ts'
 import { listPartitionReassignments } from '../../../protocol/schemas/46-list-partition-reassignments.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
+import { requireCluster } from '../security/authorization.ts'
 
 export function listPartitionReassignmentsApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -7,8 +7,8 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { offsetDelete } from '../../../protocol/schemas/47-offset-delete.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorizeGroup, callerOf, requireGroupId } from '../groups.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { authorizeGroup, callerOf, requireGroupId } from './shared/groups.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 type Request = RequestOf<typeof offsetDelete>
 

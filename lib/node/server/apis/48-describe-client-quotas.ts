@@ -7,8 +7,8 @@ import type { QuotaEntity, QuotaEntityType } from '../../metadata/security-recor
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { describeClientQuotas } from '../../../protocol/schemas/48-describe-client-quotas.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { entityFields, quotaEntityType } from '../client-quotas.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { entityFields, quotaEntityType } from './shared/client-quotas.ts'
 
 type Component = RequestOf<typeof describeClientQuotas>['components'][number]
 

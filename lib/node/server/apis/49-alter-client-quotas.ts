@@ -5,9 +5,9 @@ import type { QuotaChange } from '../../controller/security-requests.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { alterClientQuotas } from '../../../protocol/schemas/49-alter-client-quotas.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { quotaEntity, quotaProblem } from '../client-quotas.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { quotaEntity, quotaProblem } from './shared/client-quotas.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number]
 

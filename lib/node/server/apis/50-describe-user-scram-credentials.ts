@@ -7,8 +7,8 @@ import { addTo, repeatedIn } from '../../../common/lists.ts'
 import type { ScramCredential } from '../../metadata/security-records.ts'
 import { describeUserScramCredentials } from '../../../protocol/schemas/50-describe-user-scram-credentials.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { scramMechanisms } from '../scram-mechanisms.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { scramMechanisms } from './shared/scram-mechanisms.ts'
 
 export function describeUserScramCredentialsApi({ quorum }: Services): ApiHandler {
   return defineApi({

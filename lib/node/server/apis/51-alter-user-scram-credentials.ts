@@ -9,9 +9,9 @@ import type { ScramCredential } from '../../metadata/security-records.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { alterUserScramCredentials } from '../../../protocol/schemas/51-alter-user-scram-credentials.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
-import { scramIterations, storedKeys, scramMechanisms } from '../scram-mechanisms.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
+import { scramIterations, storedKeys, scramMechanisms } from './shared/scram-mechanisms.ts'
 
 type Request = RequestOf<typeof alterUserScramCredentials>
 

@@ -12,10 +12,10 @@ import type { ResponseInput } from '../../../protocol/schema.ts'
 import { describeQuorum } from '../../../protocol/schemas/55-describe-quorum.ts'
 import { noMajority } from '../../quorum/quorum.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
-import { messageOf } from '../messages.ts'
-import { peerListenerName } from '../configs.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
+import { messageOf } from './shared/error-messages.ts'
+import { peerListenerName } from './shared/configs.ts'
 
 type Response = ResponseInput<typeof describeQuorum>
 type PartitionResponse = Response['topics'][number]['partitions'][number]

@@ -10,8 +10,8 @@ import type { FeatureUpgradeType } from '../../controller/requests.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import { updateFeatures } from '../../../protocol/schemas/57-update-features.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 
 type Update = RequestOf<typeof updateFeatures>['featureUpdates'][number]
 

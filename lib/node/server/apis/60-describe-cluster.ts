@@ -7,8 +7,8 @@
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { describeCluster } from '../../../protocol/schemas/60-describe-cluster.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorizedOperations, clusterResource, operationsOmitted } from '../authorization.ts'
-import { controllerOf, endpointOf } from '../topics.ts'
+import { authorizedOperations, clusterResource, operationsOmitted } from '../security/authorization.ts'
+import { controllerOf, endpointOf } from './shared/topics.ts'
 
 const brokers = 1
 const controllers = 2

@@ -3,8 +3,8 @@ import { topicNameProblem } from '../../../common/topic-names.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { describeProducers } from '../../../protocol/schemas/61-describe-producers.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { messageOf } from '../messages.ts'
-import { findPartition, findTopic } from '../topics.ts'
+import { messageOf } from './shared/error-messages.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 
 export function describeProducersApi({ broker, quorum }: Services): ApiHandler {
   return defineApi({

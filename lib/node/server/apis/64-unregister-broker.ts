@@ -2,8 +2,8 @@
 import { errorCode } from '../../../common/errors.ts'
 import { unregisterBroker } from '../../../protocol/schemas/64-unregister-broker.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
 
 export function unregisterBrokerApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -2,8 +2,8 @@
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { describeTransactions } from '../../../protocol/schemas/65-describe-transactions.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize } from '../authorization.ts'
-import { askCoordinator, mayUseTransaction } from '../transactions.ts'
+import { authorize } from '../security/authorization.ts'
+import { askCoordinator, mayUseTransaction } from './shared/transactions.ts'
 
 export function describeTransactionsApi(services: Services): ApiHandler {
   return defineApi({

@@ -8,7 +8,7 @@ import { transactionStates } from '../../coordinator/transactions/transaction.ts
 import { createMatchTopics } from '../../broker/groups/match-topics.ts'
 import { listTransactions } from '../../../protocol/schemas/66-list-transactions.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { mayUseTransaction } from '../transactions.ts'
+import { mayUseTransaction } from './shared/transactions.ts'
 
 export function listTransactionsApi({ broker, clock }: Services): ApiHandler {
   const matchNames = createMatchTopics()

@@ -10,9 +10,9 @@ import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { hasConsumerGroups } from '../../controller/features.ts'
 import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize } from '../authorization.ts'
-import { authorizeGroup, callerOf } from '../groups.ts'
-import { messageOf } from '../messages.ts'
+import { authorize } from '../security/authorization.ts'
+import { authorizeGroup, callerOf } from './shared/groups.ts'
+import { messageOf } from './shared/error-messages.ts'
 
 const firstVersionWithOwnMemberId = 1
 

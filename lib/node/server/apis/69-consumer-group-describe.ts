@@ -8,8 +8,8 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { consumerGroupDescribe } from '../../../protocol/schemas/69-consumer-group-describe.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, authorizedOperations, operationsOmitted } from '../authorization.ts'
-import { catchApiError, authorizeGroup, callerOf, requireGroupId } from '../groups.ts'
+import { authorize, authorizedOperations, operationsOmitted } from '../security/authorization.ts'
+import { catchApiError, authorizeGroup, callerOf, requireGroupId } from './shared/groups.ts'
 
 type GroupResponse = ResponseInput<typeof consumerGroupDescribe>['groups'][number]
 

@@ -6,8 +6,8 @@ import { ApiError, errorCode } from '../../../common/errors.ts'
 import { configKey, type MetadataImage } from '../../metadata/image.ts'
 import { listConfigResources } from '../../../protocol/schemas/74-list-config-resources.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { isResourceType, resourceTypeCode } from '../config-resources.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { isResourceType, resourceTypeCode } from './shared/config-resources.ts'
 
 export function listConfigResourcesApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -12,8 +12,8 @@ import type { MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { describeTopicPartitions } from '../../../protocol/schemas/75-describe-topic-partitions.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorize, authorizedOperations, operationsOmitted } from '../authorization.ts'
-import { isOffline } from '../topics.ts'
+import { authorize, authorizedOperations, operationsOmitted } from '../security/authorization.ts'
+import { isOffline } from './shared/topics.ts'
 
 type Response = ResponseInput<typeof describeTopicPartitions>
 type TopicResponse = Response['topics'][number]

@@ -7,9 +7,9 @@ import { ApiError, errorCode } from '../../../common/errors.ts'
 import { zeroUuid } from '../../../common/ids.ts'
 import { addRaftVoter } from '../../../protocol/schemas/80-add-raft-voter.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutOf } from '../controller-timeout.ts'
-import { peerListenerName } from '../configs.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutOf } from './shared/controller-timeout.ts'
+import { peerListenerName } from './shared/configs.ts'
 
 export function addRaftVoterApi({ quorum, config, clusterId }: Services): ApiHandler {
   return defineApi({

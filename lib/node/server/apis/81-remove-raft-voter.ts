@@ -3,8 +3,8 @@ import { ApiError, errorCode } from '../../../common/errors.ts'
 import { zeroUuid } from '../../../common/ids.ts'
 import { removeRaftVoter } from '../../../protocol/schemas/81-remove-raft-voter.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { requireCluster } from '../authorization.ts'
-import { controllerTimeoutMs } from '../controller-timeout.ts'
+import { requireCluster } from '../security/authorization.ts'
+import { controllerTimeoutMs } from './shared/controller-timeout.ts'
 
 export function removeRaftVoterApi({ quorum, clusterId }: Services): ApiHandler {
   return defineApi({

@@ -2,7 +2,7 @@
 import type { Clock, Logger } from '../../../common/ports.ts'
 import type { Sample } from '../../http/metrics/families.ts'
 import type { ApiHandler } from '../../server/handler.ts'
-import { observe } from '../../server/observe.ts'
+import { observe } from '../../server/monitoring/observe.ts'
 
 /** Upper bounds in milliseconds, inclusive. */
 const boundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000] as const

@@ -3,7 +3,7 @@ import type { Broker, FetchResult, ProducePartition, ProduceResult } from '../..
 import type { TopicId } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/ports.ts'
 import { batchSizeBytes, recordCount } from '../../../common/record-batch.ts'
-import { observe } from '../../server/observe.ts'
+import { observe } from '../../server/monitoring/observe.ts'
 
 /** Totals of one topic since the start of the node. */
 export interface TopicTotals {

@@ -1,13 +1,13 @@
 /** The coordinator completes what it has decided, whatever happens to its shard meanwhile. */
 import t from 'tap'
-import type { TransactionAnswer, TransactionRequest } from '../../../../lib/node/coordinator/transactions/requests.ts'
+import type { TransactionResponse, TransactionRequest } from '../../../../lib/node/coordinator/transactions/requests.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { type Fixture, heldBroker, turns, watched } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
 /** A transaction of partitions of `orders`, before it ends. */
 async function begun({ broker }: Fixture<HeldLogs>, partitions: readonly number[]) {
-  const ask = (request: TransactionRequest): Promise<TransactionAnswer> => broker.transactions.handle(request)
+  const ask = (request: TransactionRequest): Promise<TransactionResponse> => broker.transactions.handle(request)
   const transactionalId = 'x'
   await turns()
   const start = { transactionalId, timeoutMs: 60_000, producerId: -1, producerEpoch: -1 }

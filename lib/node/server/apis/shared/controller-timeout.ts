@@ -1,0 +1,18 @@
+/** How long client requests wait for the active controller. */
+import type { Millis } from '../../../../common/ids.ts'
+
+/**
+ * The timeout for requests that do not specify one. It is long enough for an unresponsive controller to be replaced,
+ * and short enough for the error to arrive before the client's own timeout.
+ */
+export const controllerTimeoutMs: Millis = 5000
+
+/** Leaves enough time for an immediate decision, even if the request's timeout is 0. */
+const minTimeoutMs: Millis = 100
+/** A pending request blocks its connection, so it must not wait indefinitely. */
+const maxTimeoutMs: Millis = 120_000
+
+/** Clamps the timeout that a request specifies. */
+export function controllerTimeoutOf(timeoutMs: Millis): Millis {
+  return Math.min(Math.max(timeoutMs, minTimeoutMs), maxTimeoutMs)
+}

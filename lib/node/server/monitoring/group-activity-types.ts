@@ -1,0 +1,58 @@
+/** Types for the group activity that group-activity.ts tracks. */
+import type { Resource } from '../../authorizer/acl-index.ts'
+import type { AclOperation } from '../../../common/acls.ts'
+import type { Millis } from '../../../common/ids.ts'
+import type { RequestOf } from '../../../protocol/schema.ts'
+import type { fetch } from '../../../protocol/schemas/01-fetch.ts'
+
+/** Identifies the client behind a group member. */
+export interface Client {
+  readonly clientId: string
+  readonly host: string
+}
+
+/** A member from which this node has received requests. */
+export interface SeenMember extends Client {
+  readonly memberId: string
+  readonly joinedMs: Millis
+  seenMs: Millis
+  /** Aborted when the connection closes. */
+  readonly signal: AbortSignal
+  /** The abort listener that is registered on `signal`. */
+  readonly closed: () => void
+}
+
+/** How a member ended: it left, its connection closed, or the coordinator removed it while it was connected. */
+export type MemberEnd = 'left' | 'disconnected' | 'expired'
+
+/** A former member. */
+export interface EndedMember extends Client {
+  readonly memberId: string
+  readonly joinedMs: Millis
+  readonly endedMs: Millis
+  readonly how: MemberEnd
+  readonly reason: string | null
+}
+
+/** A connection that has sent Fetch requests. */
+export interface Fetcher extends Client {
+  atMs: Millis
+  /** Topics of the session's first request. */
+  readonly topics: RequestOf<typeof fetch>['topics']
+}
+
+/** An operation that a client was denied. */
+export interface DeniedOperation extends Client {
+  readonly principal: string
+  readonly operation: AclOperation
+  readonly resource: Resource
+  atMs: Millis
+}
+
+/** The tracked activity of a group. Times are from the monotonic clock. */
+export interface KnownActivity {
+  readonly members: readonly SeenMember[]
+  readonly ended: readonly EndedMember[]
+  readonly fetches: readonly Fetcher[]
+  readonly refusals: readonly DeniedOperation[]
+}

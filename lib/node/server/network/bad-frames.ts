@@ -1,0 +1,34 @@
+/** Logs why a connection is closed when its client sends data that is not a Kafka request. */
+import type { BadFrameError } from '../../../common/frame-splitter.ts'
+import { LogLimit } from '../../../common/log-limit.ts'
+import type { Clock, Logger } from '../../../common/ports.ts'
+
+/** Maximum number of log lines per minute for each reason. */
+const linesPerMinute = 10
+
+/** Reports the invalid frames of one listener. */
+export class BadFrames {
+  readonly #deps: { readonly clock: Clock; readonly logger: Logger }
+  readonly #limit = new LogLimit(linesPerMinute)
+
+  constructor(deps: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#deps = deps
+  }
+
+  /** Reports a frame whose length is invalid or exceeds the limit. */
+  report(remote: string, { message, length }: BadFrameError): void {
+    const protocol = length === undefined ? undefined : detectProtocol(length)
+    const reason = protocol === undefined ? message : `the client speaks ${protocol}`
+    const fields = this.#limit.admit({ remote, reason }, protocol ?? 'length', this.#deps.clock.monotonic())
+    if (fields !== undefined) this.#deps.logger.warn(fields, 'closing connection: the data is not a Kafka request')
+  }
+}
+
+/** Recognizes HTTP and TLS from their first four bytes, which were read as a frame length. */
+function detectProtocol(length: number): string | undefined {
+  const first = Buffer.alloc(4)
+  first.writeInt32BE(length)
+  if (/^(GET |HEAD|POST|PUT |DELE|OPTI|PATC|PRI )/.test(first.toString('latin1'))) return 'HTTP'
+  // A handshake record of TLS 1.0 or later.
+  return first[0] === 22 && first[1] === 3 ? 'TLS, but this listener does not' : undefined
+}

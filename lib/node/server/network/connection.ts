@@ -1,0 +1,336 @@
+/**
+ * A client connection, which starts requests and sends responses in order of arrival. It stops reading while too many
+ * requests are in flight, or while the client is not reading its responses.
+ *
+ * Overlapping requests (Produce) may start while other overlapping requests are in flight. Any other request waits for
+ * all earlier ones. Clients therefore see the effects of their earlier requests, as in Kafka, while pipelined batches
+ * still keep the disk busy.
+ */
+import { setMaxListeners } from 'node:events'
+import type { Socket } from 'node:net'
+import { canonicalHost } from '../../authorizer/host.ts'
+import { assert } from '../../../common/assert.ts'
+import { BadFrameError, FrameSplitter } from '../../../common/frame-splitter.ts'
+import type { Millis } from '../../../common/ids.ts'
+import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import { isReusable, sent } from '../../../common/reusable-memory.ts'
+import type { BadFrames } from './bad-frames.ts'
+import type { ConnectionContext, Reply, RequestDispatcher } from './dispatch.ts'
+import type { FrameReader, RequestMemory } from './request-memory.ts'
+
+/** Bytes of requests that a connection may have queued or in flight. A single larger request is accepted. */
+const maxRequestBytes = 16 * 1024 * 1024
+
+/** Limits of one connection. */
+export interface ConnectionLimits {
+  /** Maximum frame size, excluding the length prefix. */
+  readonly maxFrameBytes: number
+  /** Maximum number of requests that are queued or in flight. */
+  readonly maxRequests: number
+  /** With this many unsent bytes of responses, no further request starts. */
+  readonly maxUnsentBytes: number
+}
+
+/** Dependencies of a connection. */
+export interface ConnectionDeps {
+  readonly dispatcher: RequestDispatcher
+  readonly memory: RequestMemory
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly badFrames: BadFrames
+  readonly limits: ConnectionLimits
+  readonly closed: (connection: Connection) => void
+}
+
+/** The listener and initial principal of a connection. */
+export type ConnectionOrigin = Pick<ConnectionContext, 'listener' | 'principal'>
+
+/** A request in flight. Its response is sent after all earlier ones. */
+interface InFlight {
+  readonly bytes: number
+  reply: Reply | undefined
+}
+
+/** A client's connection. */
+export class Connection implements FrameReader {
+  readonly #socket: Socket
+  readonly #deps: ConnectionDeps
+  readonly #splitter: FrameSplitter
+  readonly #aborted = new AbortController()
+  readonly #context: ConnectionContext
+  readonly #queue: Buffer[] = []
+  readonly #started: InFlight[] = []
+  /** The number of non-overlapping requests in flight, which is 0 or 1. */
+  #exclusive = 0
+  #heldBytes = 0
+  #partialBytes = 0
+  #corked = false
+  #paused = false
+  /** True once no more requests are accepted. Requests in flight still get their responses. */
+  #ending = false
+  #inputEnded = false
+  /** True once no more responses are sent. */
+  #muted = false
+  #closed = false
+  /** The timer that runs while the client is throttled. */
+  #pause: Timer | undefined
+  #pauseEnd: Millis = 0
+  #lastActive: Millis
+
+  constructor(socket: Socket, { listener, principal }: ConnectionOrigin, deps: ConnectionDeps) {
+    this.#socket = socket
+    this.#deps = deps
+    this.#splitter = new FrameSplitter(deps.limits.maxFrameBytes)
+    this.#lastActive = deps.clock.monotonic()
+    this.#context = {
+      principal,
+      host: canonicalHost(socket.remoteAddress ?? ''),
+      listener,
+      remote: `${socket.remoteAddress ?? '?'}:${socket.remotePort ?? 0}`,
+      signal: this.#aborted.signal,
+      pause: (pauseMs) => this.#pauseFor(pauseMs),
+    }
+    // Every request in flight and every group member may add a listener. Their number is bounded elsewhere.
+    setMaxListeners(0, this.#aborted.signal)
+    socket.setNoDelay(true)
+    socket.on('data', (chunk: Buffer) => this.#runGuarded(() => this.#handleData(chunk)))
+    socket.on('drain', () => this.#runGuarded(() => this.#pump()))
+    socket.on('end', () => {
+      // Requests already received are still processed: a producer may send with acks=0 and disconnect.
+      this.#inputEnded = true
+      this.#runGuarded(() => this.#closeIfDone())
+    })
+    socket.on('error', (error) => deps.logger.debug({ remote: this.#context.remote, err: error }, 'connection failed'))
+    socket.on('close', () => this.#runGuarded(() => this.#handleClose()))
+  }
+
+  /** Bytes received of an incomplete frame. */
+  get partialBytes(): number {
+    return this.#partialBytes
+  }
+
+  /** Address of the client, without its port. */
+  get remoteAddress(): string {
+    return this.#socket.remoteAddress ?? '?'
+  }
+
+  /** The time of the last read or write, or undefined while a request is in flight. */
+  get idleSince(): Millis | undefined {
+    return this.#started.length === 0 ? this.#lastActive : undefined
+  }
+
+  /** Runs an event or timer callback. If it throws, only this connection is closed. */
+  #runGuarded(call: () => void): void {
+    try {
+      call()
+    } catch (error) {
+      this.#logUnexpected(error)
+      this.#socket.destroy()
+    }
+  }
+
+  #logUnexpected(error: unknown): 'close' {
+    this.#deps.logger.error({ remote: this.#context.remote, err: error }, 'closing connection: unexpected error')
+    return 'close'
+  }
+
+  /** Stops accepting requests, and closes the connection once the requests in flight have their responses. */
+  end(): void {
+    this.#ending = true
+    this.#dropQueue()
+    this.#closeIfDone()
+  }
+
+  /** Sets the size of the largest frame, not counting its length prefix. */
+  limitFrames(maxBytes: number): void {
+    this.#splitter.limit(maxBytes)
+  }
+
+  /** Aborts long polls, so that they respond immediately. */
+  abortWaits(): void {
+    this.#aborted.abort()
+  }
+
+  /** Closes the connection immediately. */
+  destroy(): void {
+    this.#socket.destroy()
+  }
+
+  /** Called when request memory is available again. */
+  resumeReading(): void {
+    this.#updateReading()
+  }
+
+  /** Stops reading for the throttle time, which enforces the quota even if the client ignores `throttleTimeMs`. */
+  #pauseFor(pauseMs: Millis): void {
+    const end = this.#deps.clock.monotonic() + pauseMs
+    if (end <= this.#pauseEnd || this.#closed) return
+    this.#pauseEnd = end
+    this.#pause?.cancel()
+    this.#pause = this.#deps.clock.after(pauseMs, () => {
+      this.#pause = undefined
+      this.#runGuarded(() => this.#pump())
+    })
+  }
+
+  #handleData(chunk: Buffer): void {
+    if (this.#ending || this.#closed) return
+    this.#lastActive = this.#deps.clock.monotonic()
+    this.#deps.memory.hold(chunk.length)
+    let frames: Buffer[]
+    try {
+      frames = this.#splitter.push(chunk)
+    } catch (error) {
+      assert(error instanceof BadFrameError, `frame splitter: ${String(error)}`)
+      this.#deps.badFrames.report(this.#context.remote, error)
+      this.#partialBytes += chunk.length
+      this.end()
+      return
+    }
+    let complete = 0
+    for (const frame of frames) {
+      const bytes = frame.length + 4
+      complete += bytes
+      this.#deps.memory.begin()
+      this.#queue.push(frame)
+    }
+    this.#heldBytes += complete
+    this.#partialBytes += chunk.length - complete
+    this.#pump()
+    this.#updateReading()
+  }
+
+  /** Starts queued requests as far as ordering and the limits allow. */
+  #pump(): void {
+    const { maxUnsentBytes } = this.#deps.limits
+    while (this.#queue.length > 0 && !this.#ending && this.#socket.writableLength < maxUnsentBytes) {
+      if (this.#pause !== undefined) break
+      const frame = this.#queue[0] as Buffer
+      const overlaps = this.#deps.dispatcher.overlaps(frame)
+      if (this.#started.length > 0 && (!overlaps || this.#exclusive > 0)) break
+      this.#queue.shift()
+      this.#start(frame, overlaps)
+    }
+    this.#updateReading()
+  }
+
+  #start(frame: Buffer, overlaps: boolean): void {
+    const started: InFlight = { bytes: frame.length + 4, reply: undefined }
+    this.#started.push(started)
+    if (!overlaps) this.#exclusive++
+    const reply = this.#dispatch(frame)
+    if (reply instanceof Promise) {
+      const waits = this.#deps.dispatcher.waits(frame)
+      if (waits) this.#deps.memory.park()
+      const settle = (settled: Reply): void =>
+        this.#runGuarded(() => {
+          if (waits) this.#deps.memory.begin()
+          this.#complete(started, overlaps, settled)
+          this.#pump()
+        })
+      void reply.then(settle, (error: unknown) => settle(this.#logUnexpected(error)))
+    } else {
+      this.#complete(started, overlaps, reply)
+    }
+  }
+
+  #dispatch(frame: Buffer): Reply | Promise<Reply> {
+    try {
+      return this.#deps.dispatcher.dispatch(frame, this.#context)
+    } catch (error) {
+      return this.#logUnexpected(error)
+    }
+  }
+
+  #complete(started: InFlight, overlaps: boolean, reply: Reply): void {
+    started.reply = reply
+    if (!overlaps) this.#exclusive--
+    for (let first = this.#started[0]; first?.reply !== undefined; first = this.#started[0]) {
+      this.#started.shift()
+      this.#release(first.bytes)
+      if (this.#muted || first.reply === 'none') continue
+      if (first.reply === 'close') this.#closeAfterResponses()
+      else this.#send(first.reply)
+    }
+    this.#closeIfDone()
+  }
+
+  /** Closes the connection after the earlier responses, and drops later requests as if they had never arrived. */
+  #closeAfterResponses(): void {
+    this.#muted = true
+    this.#ending = true
+    this.#dropQueue()
+    this.#aborted.abort()
+    this.#finish()
+  }
+
+  /** Writes a response. Responses from one iteration of the event loop are sent in one system call. */
+  #send(pieces: readonly Buffer[]): void {
+    if (!this.#corked) {
+      this.#corked = true
+      this.#socket.cork()
+      setImmediate(() => this.#flush())
+    }
+    for (const piece of pieces) {
+      if (isReusable(piece)) this.#socket.write(piece, (error) => error ?? sent(piece))
+      else this.#socket.write(piece)
+    }
+  }
+
+  #flush(): void {
+    this.#corked = false
+    this.#lastActive = this.#deps.clock.monotonic()
+    this.#socket.uncork()
+  }
+
+  #updateReading(): void {
+    if (this.#closed || this.#ending) return
+    const { maxRequests, maxUnsentBytes } = this.#deps.limits
+    const waiting = this.#queue.length + this.#started.length
+    const full =
+      this.#pause !== undefined ||
+      waiting >= maxRequests ||
+      (this.#heldBytes > maxRequestBytes && waiting > 0) ||
+      this.#socket.writableLength >= maxUnsentBytes
+    const paused = full || !this.#deps.memory.admits(this)
+    if (paused === this.#paused) return
+    this.#paused = paused
+    if (paused) this.#socket.pause()
+    else this.#socket.resume()
+  }
+
+  #release(bytes: number): void {
+    this.#heldBytes -= bytes
+    this.#deps.memory.finish(bytes)
+  }
+
+  #dropQueue(): void {
+    for (const frame of this.#queue.splice(0)) this.#release(frame.length + 4)
+  }
+
+  #closeIfDone(): void {
+    const done = this.#started.length === 0 && (this.#ending || (this.#inputEnded && this.#queue.length === 0))
+    if (done) this.#finish()
+  }
+
+  #finish(): void {
+    if (this.#closed) return
+    this.#ending = true
+    // Remaining input is read and discarded: closing with unread bytes would reset the connection before the client has
+    // read its responses.
+    if (this.#socket.isPaused()) this.#socket.resume()
+    this.#socket.end(() => this.#socket.destroy())
+  }
+
+  #handleClose(): void {
+    if (this.#closed) return
+    this.#closed = true
+    this.#muted = true
+    this.#ending = true
+    this.#dropQueue()
+    this.#aborted.abort()
+    this.#pause?.cancel()
+    this.#deps.memory.forget(this, this.#partialBytes)
+    this.#deps.closed(this)
+  }
+}

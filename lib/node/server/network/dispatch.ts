@@ -1,0 +1,205 @@
+/**
+ * Decodes requests, calls their handlers and encodes the responses. As in Kafka, an invalid request results in an error
+ * response or a closed connection. The same applies to a request that fails unexpectedly, whose error is logged.
+ */
+import type { Authorizer } from '../../authorizer/authorizer.ts'
+import { ApiError, errorCode } from '../../../common/errors.ts'
+import type { Millis } from '../../../common/ids.ts'
+import type { Logger } from '../../../common/ports.ts'
+import { decodeRequest, encodeResponse, readRequestHeader, type RequestHeader } from '../../../protocol/frames.ts'
+import { DecodeError } from '../../../protocol/reader.ts'
+import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'
+import { fetch } from '../../../protocol/schemas/01-fetch.ts'
+import { produce } from '../../../protocol/schemas/00-produce.ts'
+import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
+import type { ApiResponse, ApiHandler, RequestContext } from '../handler.ts'
+import { messageOf } from '../apis/shared/error-messages.ts'
+import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
+
+/** The buffers of a response frame, no response, or an instruction to close the connection. */
+export type Reply = readonly Buffer[] | 'none' | 'close'
+
+/** The context shared by all requests of a connection. */
+export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> & {
+  /** Throttles the connection: no request starts for this time. */
+  pause(pauseMs: Millis): void
+}
+
+/** The part of a dispatcher that a connection uses. */
+export type RequestDispatcher = Pick<Dispatcher, 'overlaps' | 'waits' | 'dispatch'>
+
+/** Bounds the memory for clients that change their ids. */
+const maxLoggedRejections = 1000
+
+/** Dispatches the requests of a listener to their handlers. */
+export class Dispatcher {
+  readonly #handlers = new Map<number, ApiHandler>()
+  readonly #logger: Logger
+  readonly #authorizer: Authorizer | undefined
+  readonly #throttling: Throttling | undefined
+  /** Unsupported requests that have already been logged. */
+  readonly #loggedRejections = new Set<string>()
+
+  /** Without `authorizer`, everything is allowed. */
+  constructor(handlers: readonly ApiHandler[], logger: Logger, authorizer?: Authorizer, throttling?: Throttling) {
+    for (const handler of handlers) this.#handlers.set(handler.schema.key, handler)
+    this.#logger = logger
+    this.#authorizer = authorizer
+    this.#throttling = throttling
+  }
+
+  /** Whether the request in `frame` may start while other overlapping requests are in flight. */
+  overlaps(frame: Buffer): boolean {
+    return this.#handlerOf(frame)?.overlaps === true
+  }
+
+  /** Whether the response to `frame` may wait for other clients. */
+  waits(frame: Buffer): boolean {
+    return this.#handlerOf(frame)?.waits === true
+  }
+
+  /**
+   * Handles one request. All order-dependent work happens before this method returns. It throws only if even the error
+   * response cannot be built, in which case the connection must be closed.
+   */
+  dispatch(frame: Buffer, connection: ConnectionContext): Reply | Promise<Reply> {
+    let header: RequestHeader
+    let request: unknown
+    let handler: ApiHandler | undefined
+    try {
+      header = readRequestHeader(frame)
+      handler = this.#handlers.get(header.apiKey)
+      if (handler === undefined) return this.#reject(header, connection, String(header.apiKey), 'none')
+      if (!inRange(handler.schema.versions, header.apiVersion))
+        return this.#unsupported(handler.schema, header, connection)
+      request = decodeRequest(handler.schema, header.apiVersion, header.body)
+    } catch (error) {
+      if (error instanceof DecodeError) return this.#closeConnection(connection, error.message)
+      throw error
+    }
+    const { apiVersion, clientId } = header
+    const usage =
+      this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
+    const { principal, host, listener, remote, signal } = connection
+    const authorizer = this.#authorizer
+    // The fields are listed explicitly, because a spread followed by other fields takes V8 several microseconds.
+    const context = { principal, host, listener, remote, signal, apiVersion, clientId, authorizer, usage }
+    const exchange: Exchange = { handler, header, request, context, connection, bytes: frame.length }
+    let response
+    try {
+      response = handler.handle(request, context)
+    } catch (error) {
+      return this.#failed(exchange, error)
+    }
+    if (!(response instanceof Promise)) return this.#reply(exchange, response)
+    usage?.wait()
+    return response.then(
+      (settled) => this.#reply(exchange, settled),
+      (error: unknown) => this.#failed(exchange, error),
+    )
+  }
+
+  #handlerOf(frame: Buffer): ApiHandler | undefined {
+    return frame.length < 2 ? undefined : this.#handlers.get(frame.readInt16BE(0))
+  }
+
+  #reply(exchange: Exchange, response: ApiResponse<unknown>): Reply {
+    try {
+      return this.#encode(exchange, response)
+    } catch (error) {
+      return this.#failed(exchange, error)
+    }
+  }
+
+  #encode(exchange: Exchange, response: ApiResponse<unknown>): Reply {
+    return exchange.context.usage === undefined
+      ? this.#encodeResponse(exchange, response)
+      : this.#throttled(exchange, exchange.context.usage, response)
+  }
+
+  /** Encodes a response. If the client has exceeded a quota, throttles the connection and sets the throttle time. */
+  #throttled(exchange: Exchange, usage: RequestUsage, response: ApiResponse<unknown>): Reply {
+    usage.resume()
+    const reply = this.#encodeResponse(exchange, response)
+    const { schema } = exchange.handler
+    if (schema === produce) usage.produced(exchange.bytes)
+    if (schema === fetch && typeof reply !== 'string') usage.fetched(reply.reduce((sum, { length }) => sum + length, 0))
+    const pauseMs = usage.finish()
+    if (pauseMs === 0) return reply
+    exchange.connection.pause(pauseMs)
+    return typeof response === 'object' && response !== null
+      ? this.#encodeResponse(exchange, { ...response, throttleTimeMs: pauseMs })
+      : reply
+  }
+
+  #encodeResponse(exchange: Exchange, response: ApiResponse<unknown>): Reply {
+    if (response === 'none' || response === 'close') return response
+    const { handler, header } = exchange
+    return encodeResponse(handler.schema, header.apiVersion, header.correlationId, response as ResponseInput<ApiSchema>)
+  }
+
+  #failed(exchange: Exchange, error: unknown): Reply {
+    const { handler, request, context } = exchange
+    if (error instanceof ApiError)
+      return this.#encode(exchange, handler.errorResponse(request, error.error, error.message, context))
+    this.#logger.error(
+      { err: error, api: handler.schema.name, version: context.apiVersion, remote: context.remote },
+      'request failed unexpectedly',
+    )
+    const message = messageOf('UNKNOWN_SERVER_ERROR')
+    return this.#encode(exchange, handler.errorResponse(request, 'UNKNOWN_SERVER_ERROR', message, context))
+  }
+
+  #unsupported(schema: ApiSchema, header: RequestHeader, connection: ConnectionContext): Reply {
+    if (header.apiKey !== apiVersions.key) {
+      const { min, max } = schema.versions
+      return this.#reject(header, connection, schema.name, `${min}-${max}`)
+    }
+    const { min, max } = apiVersions.versions
+    const response = {
+      errorCode: errorCode('UNSUPPORTED_VERSION'),
+      apiKeys: [{ apiKey: apiVersions.key, minVersion: min, maxVersion: max }],
+    }
+    return encodeResponse(apiVersions, 0, header.correlationId, response)
+  }
+
+  /**
+   * Closes the connection, as Kafka does. The client sees no error, so the reason is logged, but only once, because the
+   * client may retry forever.
+   */
+  #reject(
+    { apiVersion, clientId }: RequestHeader,
+    { remote }: ConnectionContext,
+    api: string,
+    servedVersions: string,
+  ): Reply {
+    const request = `${api} ${apiVersion} ${clientId ?? ''}`
+    if (!this.#loggedRejections.has(request)) {
+      if (this.#loggedRejections.size >= maxLoggedRejections) this.#loggedRejections.clear()
+      this.#loggedRejections.add(request)
+      this.#logger.warn(
+        { clientId, remote, api, apiVersion, servedVersions },
+        'closing connection: unsupported request',
+      )
+    }
+    return 'close'
+  }
+
+  #closeConnection(connection: ConnectionContext, reason: string): Reply {
+    this.#logger.debug(
+      { remote: connection.remote, listener: connection.listener, reason },
+      'closing connection: invalid request',
+    )
+    return 'close'
+  }
+}
+
+interface Exchange {
+  readonly handler: ApiHandler
+  readonly header: RequestHeader
+  readonly request: unknown
+  readonly context: RequestContext
+  readonly connection: ConnectionContext
+  /** Size of the request frame. */
+  readonly bytes: number
+}

@@ -1,0 +1,218 @@
+/** A listener for clients. Closes connections that are idle for `connections.max.idle.ms`. */
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import { assert } from '../../../common/assert.ts'
+import type { Millis } from '../../../common/ids.ts'
+import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
+import { BadFrames } from './bad-frames.ts'
+import { Connection, type ConnectionLimits, type ConnectionDeps } from './connection.ts'
+import type { ConnectionQuotas, AdmittedConnection } from './connection-quotas.ts'
+import type { Dispatcher } from './dispatch.ts'
+import { SaslAuthenticator, type SaslOptions } from '../security/sasl/authenticator.ts'
+import type { UnauthenticatedConnections } from './unauthenticated-connections.ts'
+import type { RequestMemory } from './request-memory.ts'
+import { TlsConnectionSlot } from './tls-connection-slot.ts'
+
+const anonymous = 'User:ANONYMOUS'
+
+/** The address and limits of a listener. */
+export interface ListenerOptions {
+  /** Name, as in `listeners`. */
+  readonly name: string
+  /** Address to bind; empty for all. */
+  readonly host: string
+  /** The port to bind, or 0 for any free port. */
+  readonly port: number
+  readonly limits: ConnectionLimits
+  /** The idle timeout; a negative value disables it. */
+  readonly maxIdleMs: Millis
+  readonly backlog: number
+  /** Undefined if the listener does not use TLS. */
+  readonly tls?: TlsOptions | undefined
+  /** Whether clients must authenticate with SASL. */
+  readonly requiresSasl?: boolean
+}
+
+/** Dependencies of a listener. */
+export interface ListenerDeps {
+  /** Shared by all listeners of a node, as is `quotas`. */
+  readonly memory: RequestMemory
+  readonly quotas: ConnectionQuotas
+  readonly unauthenticated: UnauthenticatedConnections
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** A listening socket and its connections. */
+export class Listener {
+  readonly #options: ListenerOptions
+  readonly #deps: ListenerDeps
+  #connectionDeps: ConnectionDeps | undefined
+  readonly #server: Server
+  readonly #tls: TlsAcceptor | undefined
+  #sasl: SaslOptions | undefined
+  /** Sockets that are waiting for `serve` or for a connection slot. */
+  readonly #waiting = new Set<Socket>()
+  readonly #connections = new Set<Connection>()
+  #sweep: Timer | undefined
+  #onEmpty: (() => void) | undefined
+
+  constructor(options: ListenerOptions, deps: ListenerDeps) {
+    this.#options = options
+    this.#deps = deps
+    // Clients that close their sending side still get their responses.
+    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
+      this.#runGuarded(socket, () => this.#accept(socket)),
+    )
+    this.#tls = options.tls && new TlsAcceptor({ ...options.tls, requiresSasl: options.requiresSasl === true }, deps)
+  }
+
+  /** The number of open connections. */
+  get connectionCount(): number {
+    return this.#connections.size
+  }
+
+  /**
+   * Binds the port and resolves with it. Rejects with errors such as EADDRINUSE.
+   */
+  bind(): Promise<number> {
+    const { host, port, backlog } = this.#options
+    return new Promise((resolve, reject) => {
+      this.#server.once('error', reject)
+      this.#server.listen({ ...(host === '' ? {} : { host }), port, backlog }, () => {
+        this.#server.removeListener('error', reject)
+        this.#server.on('error', (error) => this.#deps.logger.error({ err: error }, 'listener failed'))
+        resolve((this.#server.address() as AddressInfo).port)
+      })
+    })
+  }
+
+  /** Must be called before the quotas admit connections. `sasl` is required if clients must authenticate. */
+  serve(dispatcher: Dispatcher, sasl?: SaslOptions): void {
+    assert(
+      this.#options.requiresSasl !== true || sasl !== undefined,
+      'a SASL listener needs SASL options, or it would admit every client',
+    )
+    this.#sasl = sasl
+    this.#connectionDeps = {
+      ...this.#deps,
+      dispatcher,
+      badFrames: new BadFrames(this.#deps),
+      limits: this.#options.limits,
+      closed: (connection) => this.#closed(connection),
+    }
+    if (this.#options.maxIdleMs >= 0) this.#scheduleSweep()
+  }
+
+  /** Closes all connections immediately; no more responses are sent. */
+  cut(): void {
+    this.#sweep?.cancel()
+    this.#server.close()
+    for (const socket of this.#waiting) socket.destroy()
+    for (const connection of [...this.#connections]) connection.destroy()
+  }
+
+  /**
+   * Stops accepting requests, and closes each connection once its responses are sent, or after `graceMs` at the latest.
+   */
+  async stop(graceMs: Millis): Promise<void> {
+    this.#sweep?.cancel()
+    this.#server.close()
+    for (const socket of this.#waiting) socket.destroy()
+    for (const connection of [...this.#connections]) {
+      connection.abortWaits()
+      connection.end()
+    }
+    if (this.#connections.size === 0) return
+    await new Promise<void>((resolve) => {
+      const timer = this.#deps.clock.after(graceMs, () => {
+        for (const connection of [...this.#connections]) connection.destroy()
+      })
+      this.#onEmpty = () => {
+        timer.cancel()
+        resolve()
+      }
+    })
+  }
+
+  /** Runs a step of the connection setup. If it throws, only that connection is closed. */
+  #runGuarded(socket: Socket, call: () => void): void {
+    try {
+      call()
+    } catch (error) {
+      this.#deps.logger.error({ remote: socket.remoteAddress, err: error }, 'cannot serve a connection')
+      socket.destroy()
+    }
+  }
+
+  #accept(socket: Socket): void {
+    this.#waiting.add(socket)
+    socket.once('close', () => this.#waiting.delete(socket))
+    if (this.#tls !== undefined || this.#options.requiresSasl === true) this.#deps.unauthenticated.add(socket)
+    this.#deps.quotas.admit(socket, () =>
+      this.#tls === undefined ? this.#connect(socket, socket, anonymous) : this.#secure(socket, this.#tls),
+    )
+  }
+
+  #secure(socket: Socket, tls: TlsAcceptor): AdmittedConnection {
+    const slot = new TlsConnectionSlot(socket, this.#deps.clock.monotonic())
+    socket.once('close', () => this.#deps.quotas.closed(slot))
+    tls.accept(socket, (secured, principal) =>
+      this.#runGuarded(socket, () => {
+        if (this.#options.requiresSasl !== true) this.#deps.unauthenticated.done(socket)
+        slot.connection = this.#connect(secured, socket, principal)
+      }),
+    )
+    return slot
+  }
+
+  /** Creates the connection. `accepted` is the TCP socket underneath TLS, or `socket` itself without TLS. */
+  #connect(socket: Socket, accepted: Socket, principal: string): Connection {
+    const deps = this.#connectionDeps
+    assert(deps !== undefined, 'connections are admitted after serve()')
+    this.#waiting.delete(accepted)
+    const origin = { listener: this.#options.name, principal }
+    const connection =
+      this.#sasl === undefined
+        ? new Connection(socket, origin, deps)
+        : this.#connectWithSasl(socket, accepted, this.#sasl, deps)
+    this.#connections.add(connection)
+    return connection
+  }
+
+  #connectWithSasl(socket: Socket, accepted: Socket, options: SaslOptions, deps: ConnectionDeps): Connection {
+    const { limits } = deps
+    const dispatcher = new SaslAuthenticator(options, deps.dispatcher, {
+      succeeded: () => {
+        this.#deps.unauthenticated.done(accepted)
+        this.#tls?.authenticated(accepted)
+        connection.limitFrames(limits.maxFrameBytes)
+      },
+      failed: () => connection.end(),
+    })
+    const connection = new Connection(
+      socket,
+      { listener: this.#options.name, principal: anonymous },
+      { ...deps, dispatcher, limits: { ...limits, maxFrameBytes: options.maxFrameBytes } },
+    )
+    return connection
+  }
+
+  #closed(connection: Connection): void {
+    this.#connections.delete(connection)
+    this.#deps.quotas.closed(connection)
+    if (this.#connections.size === 0) this.#onEmpty?.()
+  }
+
+  /** Schedules the idle check. One timer serves all connections, and fires a few times per idle timeout. */
+  #scheduleSweep(): void {
+    const { maxIdleMs } = this.#options
+    this.#sweep = this.#deps.clock.after(Math.min(Math.max(maxIdleMs / 4, 10), 10_000), () => {
+      const since = this.#deps.clock.monotonic() - maxIdleMs
+      for (const connection of [...this.#connections]) {
+        if ((connection.idleSince ?? Infinity) <= since) connection.destroy()
+      }
+      this.#scheduleSweep()
+    })
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Describes the changes made by administrative requests, for the audit log. Only the fields listed here are logged,
+ * because config values and passwords may be secret.
+ */
+import { nameOfCode, operationCodes, permissionCodes, resourceTypeCodes } from '../../../common/acls.ts'
+import type { ApiSchema, RequestOf, ResponseInput } from '../../../protocol/schema.ts'
+import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
+import { createTopics } from '../../../protocol/schemas/19-create-topics.ts'
+import { deleteTopics } from '../../../protocol/schemas/20-delete-topics.ts'
+import { deleteRecords } from '../../../protocol/schemas/21-delete-records.ts'
+import { createAcls } from '../../../protocol/schemas/30-create-acls.ts'
+import { deleteAcls } from '../../../protocol/schemas/31-delete-acls.ts'
+import { alterConfigs } from '../../../protocol/schemas/33-alter-configs.ts'
+import { createPartitions } from '../../../protocol/schemas/37-create-partitions.ts'
+import { deleteGroups } from '../../../protocol/schemas/42-delete-groups.ts'
+import { incrementalAlterConfigs } from '../../../protocol/schemas/44-incremental-alter-configs.ts'
+import { alterPartitionReassignments } from '../../../protocol/schemas/45-alter-partition-reassignments.ts'
+import { offsetDelete } from '../../../protocol/schemas/47-offset-delete.ts'
+import { alterClientQuotas } from '../../../protocol/schemas/49-alter-client-quotas.ts'
+import { alterUserScramCredentials } from '../../../protocol/schemas/51-alter-user-scram-credentials.ts'
+import { updateFeatures } from '../../../protocol/schemas/57-update-features.ts'
+import { unregisterBroker } from '../../../protocol/schemas/64-unregister-broker.ts'
+import { addRaftVoter } from '../../../protocol/schemas/80-add-raft-voter.ts'
+import { removeRaftVoter } from '../../../protocol/schemas/81-remove-raft-voter.ts'
+import { resourceTypeCode } from '../apis/shared/config-resources.ts'
+
+/** Describes the changes of a request; there may be none. `response` is undefined if it failed as a whole. */
+type Describe = (request: unknown, response: unknown) => readonly string[]
+
+/** The describe function of each audited API, keyed by API key. */
+export const adminChanges: ReadonlyMap<number, Describe> = new Map([
+  auditEntry(createTopics, ({ topics, validateOnly }) => (validateOnly ? [] : topics.map(({ name }) => name))),
+  // The response has the names of topics that were deleted by id.
+  auditEntry(deleteTopics, ({ topicNames, topics }, response) =>
+    response === undefined
+      ? [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)]
+      : response.responses.map(({ name, topicId }) => name ?? topicId ?? ''),
+  ),
+  auditEntry(createPartitions, ({ topics, validateOnly }) =>
+    validateOnly ? [] : topics.map(({ name, count }) => `${name} to ${count}`),
+  ),
+  auditEntry(deleteRecords, ({ topics }) => topics.map(({ name }) => name)),
+  auditEntry(alterPartitionReassignments, ({ topics }) => topics.map(({ name }) => name)),
+  auditEntry(alterConfigs, configNames),
+  auditEntry(incrementalAlterConfigs, configNames),
+  auditEntry(createAcls, ({ creations }) => creations.map(aclText)),
+  auditEntry(deleteAcls, ({ filters }) =>
+    filters.map(({ resourceTypeFilter, resourceNameFilter, principalFilter, ...entry }) =>
+      aclText({
+        ...entry,
+        resourceType: resourceTypeFilter,
+        resourceName: resourceNameFilter ?? 'any',
+        principal: principalFilter ?? 'anyone',
+      }),
+    ),
+  ),
+  auditEntry(alterUserScramCredentials, ({ deletions, upsertions }) => [
+    ...deletions.map(({ name }) => `delete ${name}`),
+    ...upsertions.map(({ name }) => `set ${name}`),
+  ]),
+  auditEntry(alterClientQuotas, ({ entries, validateOnly }) =>
+    validateOnly
+      ? []
+      : entries.map(({ entity, ops }) =>
+          [
+            ...entity.map(({ entityType, entityName }) => `${entityType} ${entityName ?? '(default)'}`),
+            ...ops.map(({ key, value, remove }) => `${key}=${remove ? '' : value}`),
+          ].join(' '),
+        ),
+  ),
+  auditEntry(deleteGroups, ({ groupsNames }) => groupsNames),
+  auditEntry(offsetDelete, ({ groupId }) => [groupId]),
+  // Only commits without a member id are audited. These come from admin tools and from manually assigned consumers.
+  auditEntry(offsetCommit, ({ groupId, memberId, generationIdOrMemberEpoch }) =>
+    memberId === '' && generationIdOrMemberEpoch < 0 ? [groupId] : [],
+  ),
+  auditEntry(updateFeatures, ({ featureUpdates, validateOnly }) =>
+    validateOnly ? [] : featureUpdates.map(({ feature, maxVersionLevel }) => `${feature} to ${maxVersionLevel}`),
+  ),
+  auditEntry(unregisterBroker, ({ brokerId }) => [`broker ${brokerId}`]),
+  auditEntry(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
+  auditEntry(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
+])
+
+function auditEntry<A extends ApiSchema>(
+  schema: A,
+  describe: (request: RequestOf<A>, response: ResponseInput<A> | undefined) => readonly string[],
+): [number, Describe] {
+  return [
+    schema.key,
+    (request, response) => describe(request as RequestOf<A>, response as ResponseInput<A> | undefined),
+  ]
+}
+
+function configNames({
+  resources,
+  validateOnly,
+}: RequestOf<typeof alterConfigs> | RequestOf<typeof incrementalAlterConfigs>): readonly string[] {
+  if (validateOnly) return []
+  return resources.map(
+    ({ resourceType, resourceName, configs }) =>
+      `${nameOfCode(resourceTypeCode, resourceType) ?? resourceType} ${resourceName}: ${configs.map(({ name }) => name).join(' ')}`,
+  )
+}
+
+function aclText(acl: {
+  readonly permissionType: number
+  readonly principal: string
+  readonly operation: number
+  readonly resourceType: number
+  readonly resourceName: string
+}): string {
+  const permission = nameOfCode(permissionCodes, acl.permissionType) ?? 'any'
+  const operation = nameOfCode(operationCodes, acl.operation) ?? 'any'
+  const type = nameOfCode(resourceTypeCodes, acl.resourceType) ?? 'any'
+  return `${permission} ${acl.principal} ${operation} ${type} ${acl.resourceName}`
+}

@@ -1,0 +1,139 @@
+/**
+ * The audit log, which records denied requests and administrative changes. Each line has the principal, its address,
+ * the operation and the result.
+ */
+import type { Requester, Resource } from '../../authorizer/acl-index.ts'
+import type { Authorizer } from '../../authorizer/authorizer.ts'
+import type { AclOperation, AclResourceType } from '../../../common/acls.ts'
+import { ApiError, type ErrorName, errorName } from '../../../common/errors.ts'
+import { LogLimit } from '../../../common/log-limit.ts'
+import type { Clock, Logger } from '../../../common/ports.ts'
+import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
+import { adminChanges } from './admin-changes.ts'
+import type { GroupActivity } from '../monitoring/group-activity.ts'
+import type { ApiHandler, RequestContext } from '../handler.ts'
+import { observe } from '../monitoring/observe.ts'
+
+/** Maximum number of lines per minute for the same principal and resource. */
+const maxSimilar = 5
+/** Limits the denials that are tracked for a request with thousands of topics. */
+const maxDenials = 100
+const maxTextLength = 500
+
+interface Denial {
+  readonly operation: AclOperation
+  readonly resource: Resource
+}
+
+/** The errors of denied requests, by type of resource. */
+const errorOf: Readonly<Partial<Record<AclResourceType, ErrorName>>> = {
+  topic: 'TOPIC_AUTHORIZATION_FAILED',
+  group: 'GROUP_AUTHORIZATION_FAILED',
+  cluster: 'CLUSTER_AUTHORIZATION_FAILED',
+  transactionalId: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+}
+
+/** Writes the audit log of a node. */
+export class Audit {
+  readonly #logger: Logger
+  readonly #clock: Clock
+  readonly #groupActivity: GroupActivity
+  readonly #similar = new LogLimit(maxSimilar)
+  /** The denials of each request in flight. Many do not fail the request: a list simply omits unauthorized entries. */
+  readonly #denials = new WeakMap<Requester, Denial[]>()
+
+  constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity) {
+    this.#groupActivity = groupActivity
+    this.#logger = logger.child({ name: 'audit' })
+    this.#clock = clock
+  }
+
+  /** Wraps `authorizer` so that its denials are recorded. */
+  watch(authorizer: Authorizer): Authorizer {
+    return {
+      allows: (requester, operation, resource) => {
+        const isAllowed = authorizer.allows(requester, operation, resource)
+        if (!isAllowed) this.#deny(requester, { operation, resource })
+        return isAllowed
+      },
+      allowsAny: (requester, operation, type) => authorizer.allowsAny(requester, operation, type),
+    }
+  }
+
+  /** Wraps a handler with audit logging. A handler that cannot produce audit lines is returned unchanged. */
+  wrap(api: ApiHandler, hasAuthorizer: boolean): ApiHandler {
+    if (!hasAuthorizer && !adminChanges.has(api.schema.key)) return api
+    const done = (request: unknown, context: RequestContext, response: unknown, failure?: ErrorName): void => {
+      const changes = adminChanges.get(api.schema.key)?.(request, response) ?? []
+      const denials = this.#denials.get(context)
+      if (changes.length === 0 && denials === undefined) return
+      const errors = failure === undefined ? errorsIn(response) : [failure]
+      if (denials !== undefined) this.#logDenials(api, context, denials, errors)
+      if (changes.length > 0) this.#logChange(api, context, changes, errors)
+    }
+    return {
+      ...api,
+      handle: (request, context) => {
+        const answered = (response: unknown): void => done(request, context, response)
+        const failed = (error: unknown): void =>
+          done(request, context, undefined, error instanceof ApiError ? error.error : 'UNKNOWN_SERVER_ERROR')
+        return observe(() => api.handle(request, context), { answered, failed }, this.#logger)
+      },
+    }
+  }
+
+  #deny(requester: Requester, denial: Denial): void {
+    const denials = this.#denials.get(requester)
+    if (denials === undefined) this.#denials.set(requester, [denial])
+    else if (denials.length < maxDenials) denials.push(denial)
+  }
+
+  #logDenials(api: ApiHandler, context: RequestContext, denials: readonly Denial[], errors: readonly ErrorName[]) {
+    for (const { operation, resource } of denials) {
+      const error = errorOf[resource.type]
+      if (error === undefined || !errors.includes(error)) continue
+      this.#groupActivity.recordDenial(context, operation, resource)
+      const what = `${operation} ${resource.type} ${resource.name}`.slice(0, maxTextLength)
+      const fields = this.#limited(
+        { ...requesterFields(api, context), result: 'denied', what },
+        `${context.principal} ${what}`,
+      )
+      if (fields !== undefined) this.#logger.warn(fields, 'denied')
+    }
+  }
+
+  #logChange(api: ApiHandler, context: RequestContext, changes: readonly string[], errors: readonly ErrorName[]) {
+    if (errors.length > 0 && errors.every((error) => error.endsWith('_AUTHORIZATION_FAILED'))) return
+    const failures = [...new Set(errors)].filter((error) => error !== 'NONE')
+    const what = changes.join(', ').slice(0, maxTextLength)
+    const all = {
+      ...requesterFields(api, context),
+      result: 'allowed',
+      what,
+      ...(failures.length > 0 ? { errors: failures } : {}),
+    }
+    // Manually assigned consumers commit constantly, so their lines are rate-limited.
+    const fields = api.schema === offsetCommit ? this.#limited(all, `${context.principal} ${what}`) : all
+    // Each change gets a distinct message, so that the node's limit on repeated log messages does not drop any.
+    if (fields !== undefined) this.#logger.info(fields, `${api.schema.name}: ${what}`)
+  }
+
+  #limited(fields: object, kind: string): object | undefined {
+    return this.#similar.admit(fields, kind, this.#clock.monotonic())
+  }
+}
+
+function requesterFields({ schema }: ApiHandler, { principal, remote, clientId }: RequestContext) {
+  return { principal, remote, clientId, api: schema.name }
+}
+
+/**
+ * Collects the errors in a response, including NONE. A closed connection stands for any authorization error (acks=0).
+ */
+function errorsIn(response: unknown): readonly ErrorName[] {
+  if (response === 'close') return Object.values(errorOf)
+  if (typeof response !== 'object' || response === null || Buffer.isBuffer(response)) return []
+  return Object.entries(response).flatMap(([name, value]) =>
+    name === 'errorCode' ? [errorName(value as number)] : errorsIn(value),
+  )
+}

@@ -1,0 +1,67 @@
+/**
+ * PLAIN (RFC 4616): the client sends its password, which is checked against the cluster's users or the listener's
+ * config.
+ */
+import { createHash, pbkdf2, timingSafeEqual } from 'node:crypto'
+import { promisify } from 'node:util'
+import { scramKeys } from '../../../../protocol/scram.ts'
+import type { FindCredential } from './credentials.ts'
+import { rejected, type SaslExchange } from './exchange.ts'
+
+/** Whether this is the password of the user. Aborting `signal` skips the check. */
+export type CheckPassword = (user: string, password: string, signal?: AbortSignal) => boolean | Promise<boolean>
+
+/** Kafka's error message for invalid credentials. */
+const invalidCredentials = 'Authentication failed: Invalid username or password'
+
+/** Starts a PLAIN exchange. */
+export function plainExchange(check: CheckPassword): SaslExchange {
+  return async (message, signal) => {
+    const parts = message.toString('utf8').split('\0')
+    const [authorizedAs = '', user = '', password = ''] = parts
+    if (parts.length !== 3 || user === '' || password === '')
+      return rejected(undefined, 'invalid message', invalidCredentials)
+    if (authorizedAs !== '' && authorizedAs !== user)
+      return rejected(
+        user,
+        'asked to act for another user',
+        'Authentication failed: Client requested an authorization id that is different from username',
+      )
+    if (!(await check(user, password, signal)))
+      return rejected(user, 'unknown user or wrong password', invalidCredentials)
+    return { kind: 'done', message: Buffer.alloc(0), user }
+  }
+}
+
+const derive = promisify(pbkdf2)
+
+/**
+ * Checks passwords against the stored SCRAM credentials. Checks run one at a time, because each takes milliseconds in
+ * the thread pool that also does file I/O, which wrong passwords must not delay. Checks for clients that have
+ * disconnected are skipped, so that they do not delay other clients.
+ */
+export function clusterPasswords(find: FindCredential): CheckPassword {
+  let last: Promise<unknown> = Promise.resolve()
+  return (user, password, signal) => {
+    const isRight = last.then(() => signal?.aborted !== true && isPassword(find, user, password))
+    last = isRight.catch(() => undefined)
+    return isRight
+  }
+}
+
+async function isPassword(find: FindCredential, user: string, password: string): Promise<boolean> {
+  const { credential, exists } = find(user, 'SCRAM-SHA-256', 'SCRAM-SHA-512')
+  const { mechanism, salt, iterations, storedKey } = credential
+  const [hash, length] = mechanism === 'SCRAM-SHA-256' ? (['sha256', 32] as const) : (['sha512', 64] as const)
+  const salted = await derive(password, Buffer.from(salt, 'base64'), iterations, length, hash)
+  return timingSafeEqual(scramKeys(mechanism, salted).storedKey, Buffer.from(storedKey, 'base64')) && exists
+}
+
+/** Checks passwords against a fixed map of users. */
+export function listedPasswords(users: ReadonlyMap<string, string>): CheckPassword {
+  const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
+  return (user, password) => {
+    const expected = users.get(user)
+    return timingSafeEqual(digest(password), digest(expected ?? '')) && expected !== undefined
+  }
+}

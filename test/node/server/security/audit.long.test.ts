@@ -1,0 +1,82 @@
+/**
+ * The audit log of a real node, and nodes that ignore ACLs. Clients do not authenticate, and are told apart by address.
+ */
+import t from 'tap'
+import { errorCode } from '../../../../lib/common/errors.ts'
+import { nodesIgnoringAcls } from '../../../../lib/tools/cli/local-cluster/ignored-acls.ts'
+import { standardAuthorizer } from '../../../../lib/config/security-configs.ts'
+import { metadata } from '../../../../lib/protocol/schemas/03-metadata.ts'
+import { deleteTopics } from '../../../../lib/protocol/schemas/20-delete-topics.ts'
+import { createAcls } from '../../../../lib/protocol/schemas/30-create-acls.ts'
+import { incrementalAlterConfigs } from '../../../../lib/protocol/schemas/44-incremental-alter-configs.ts'
+import { alterUserScramCredentials } from '../../../../lib/protocol/schemas/51-alter-user-scram-credentials.ts'
+import { assertExcludes, assertMatch, containing } from '../../../support/assertions.ts'
+import { startNodeProcess } from '../../../support/node-process.ts'
+import { createTopic } from '../../../support/topics.ts'
+import { until } from '../../../support/waiting.ts'
+import { Wire } from '../../../support/wire.ts'
+
+t.test('denied requests and changes are logged, but secrets are not', async (t) => {
+  let node = await startNodeProcess({
+    set: { 'authorizer.class.name': standardAuthorizer, 'allow.everyone.if.no.acl.found': true },
+  })
+  t.teardown(() => node.stop())
+  const lines = () =>
+    node.child
+      .stdout()
+      .split('\n')
+      .filter((line) => line.includes('"name":"audit"'))
+      .map(
+        (line) => JSON.parse(line) as { result: string; what: string; api: string; principal: string; remote: string },
+      )
+  const admin = await Wire.open(node.port)
+  t.teardown(() => admin.close())
+  const creations = [2, 4].map((resourceType) => ({
+    resourceType,
+    resourceName: resourceType === 4 ? 'kafka-cluster' : '*',
+    resourcePatternType: 3,
+    principal: 'User:ANONYMOUS',
+    host: '127.0.0.1',
+    operation: 2,
+    permissionType: 3,
+  }))
+  await admin.request(createAcls, 3, { creations })
+  const { topicId } = await createTopic(admin, 'orders', 1)
+  const configs = [{ name: 'retention.ms', configOperation: 0, value: '31415926' }]
+  const resources = [{ resourceType: 2, resourceName: 'orders', configs }]
+  await admin.request(incrementalAlterConfigs, 1, { resources, validateOnly: false })
+  const salt = Buffer.from('salt of this password')
+  const upsertions = [{ name: 'app', mechanism: 1, iterations: 4096, salt, saltedPassword: Buffer.alloc(32, 'x') }]
+  await admin.request(alterUserScramCredentials, 0, { deletions: [], upsertions })
+
+  const other = await Wire.open(node.port, '127.0.0.1', '127.0.0.2')
+  t.teardown(() => other.close())
+  await other.request(metadata, 12, { topics: null, allowAutoTopicCreation: false })
+  for (let i = 0; i < 8; i++) {
+    const { responses } = await other.request(deleteTopics, 5, { topicNames: ['orders'], timeoutMs: 1000 })
+    t.equal(responses[0]?.errorCode, errorCode('TOPIC_AUTHORIZATION_FAILED'))
+  }
+  await admin.request(deleteTopics, 6, { topics: [{ name: null, topicId }], timeoutMs: 10_000 })
+  await until('the last change is logged', () => lines().at(-1)?.result === 'allowed' && lines().length >= 10)
+  t.strictSame(
+    lines().map(({ result, api, what }) => `${result} ${api} ${what}`),
+    [
+      'allowed CreateAcls allow User:ANONYMOUS all topic *, allow User:ANONYMOUS all cluster kafka-cluster',
+      'allowed CreateTopics orders',
+      'allowed IncrementalAlterConfigs topic orders: retention.ms',
+      'allowed AlterUserScramCredentials set app',
+      ...Array<string>(5).fill('denied DeleteTopics describe topic orders'),
+      'allowed DeleteTopics orders',
+    ],
+    'filtered lists are not denials, similar denials are not repeated, and a topic deleted by id is logged by name',
+  )
+  assertMatch(t, lines()[4], { principal: 'User:ANONYMOUS', remote: /^127\.0\.0\.2:/ })
+  assertExcludes(t, node.child.stdout(), /31415926|c2FsdC|eHh4eHh4|salt of/)
+
+  const place = { id: 1, host: '127.0.0.1', port: node.port }
+  t.strictSame(await nodesIgnoringAcls([place], 5000), [])
+  await node.stop()
+  node = await node.restart({ set: {} })
+  assertMatch(t, node.child.stdout(), containing('authorizer.class.name is not set: ACLs have no effect on this node'))
+  t.strictSame(await nodesIgnoringAcls([place], 5000), [1])
+})
