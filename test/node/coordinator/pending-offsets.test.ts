@@ -184,8 +184,8 @@ const bugs: Readonly<Record<string, Edit>> = {
   },
   'one marker ends all transactions': {
     file: `${folder}/offsets/pending.ts`,
-    find: 'if (byProducer?.delete(producerId) === true && byProducer.size === 0) this.delete(place)',
-    replace: 'this.delete(place)',
+    find: 'if (byProducer?.delete(producerId) === true && byProducer.size === 0) this.delete(key)',
+    replace: 'this.delete(key)',
   },
 }
 

@@ -132,7 +132,7 @@ export class ShardWorld {
   }
 
   /** The response, if it has arrived. */
-  response<K extends RequestKind>(_kind: K, token: Token): GroupApis[K][1] | undefined {
+  answer<K extends RequestKind>(_kind: K, token: Token): GroupApis[K][1] | undefined {
     return this.#answers.get(token)
   }
 
@@ -154,7 +154,7 @@ export class ShardWorld {
 
   /** Sends a request and returns its immediate response. */
   request<K extends RequestKind>(kind: K, fields: Fields<K>, caller: Partial<Caller> = {}): GroupApis[K][1] {
-    const response = this.response(kind, this.send(kind, fields, caller))
+    const response = this.answer(kind, this.send(kind, fields, caller))
     assert(response !== undefined, `${kind} got no immediate response`)
     return response
   }

@@ -190,11 +190,11 @@ t.test('the partitions of all sessions together are limited', async (t) => {
     const context = sessions.begin(request(0, 0, partitions), now)
     return context.kind === 'full' ? context.session?.id : -1
   }
-  t.equal(open([want(0), want(1)]), 1)
-  t.equal(open([want(0), want(1)]), undefined, 'a client that does not fit gets no session')
-  t.equal(open([want(0, 0, 'x'.repeat(250))]), undefined, 'a name that no topic can have is not kept')
-  t.equal(sessions.begin(request(1, 1, [want(2)]), 0).kind, 'incremental')
-  t.strictSame(sessions.begin(request(1, 2, [want(3)]), 0), { kind: 'error', error: 'FETCH_SESSION_ID_NOT_FOUND' })
-  t.equal(open([want(0), want(1), want(2)]), 2, 'the partitions of the evicted session are free again')
-  t.equal(open([want(0)], 2000), 3, 'an idle session makes room')
+  t.equal(open([requested(0), requested(1)]), 1)
+  t.equal(open([requested(0), requested(1)]), undefined, 'a client that does not fit gets no session')
+  t.equal(open([requested(0, 0, 'x'.repeat(250))]), undefined, 'a name that no topic can have is not kept')
+  t.equal(sessions.begin(request(1, 1, [requested(2)]), 0).kind, 'incremental')
+  t.strictSame(sessions.begin(request(1, 2, [requested(3)]), 0), { kind: 'error', error: 'FETCH_SESSION_ID_NOT_FOUND' })
+  t.equal(open([requested(0), requested(1), requested(2)]), 2, 'the partitions of the evicted session are free again')
+  t.equal(open([requested(0)], 2000), 3, 'an idle session makes room')
 })
