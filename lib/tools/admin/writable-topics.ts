@@ -3,7 +3,9 @@ import type { Cluster, TopicInfo } from '../../client/cluster.ts'
 import { AnswerError, isTransient } from '../../client/errors.ts'
 import { exit, Failure } from '../common/failure.ts'
 
-/** Waits until a broker knows the topics with at least so many partitions, and every partition has a leader. */
+/**
+ * Waits until the metadata shows each topic with at least the given number of partitions, all of which have a leader.
+ */
 export async function untilWritable(
   cluster: Cluster,
   partitionCounts: ReadonlyMap<string, number>,

@@ -1,4 +1,4 @@
-/** The class of all commands, which commands/ declares: shared options, examples, and a handler that is loaded late. */
+/** The base class of all commands. It adds shared options, examples, and a handler that is imported on demand. */
 import type { InferArgument, InferOptions, Option as TypedOption } from '@commander-js/extra-typings'
 import { Command, type CommandOptions, Option as PlainOption } from 'commander'
 import { exit, exitCodeHelp } from '../common/failure.ts'
@@ -6,11 +6,11 @@ import { CliHelp, paragraph } from './help.ts'
 import { defaultDir, newClusterDir } from '../local-cluster/cluster-files.ts'
 import { positiveNumber } from './parsers.ts'
 
-/** A command while it is declared: each call adds to the types of its arguments and flags, which the handler gets. */
+/** A command builder. Each call extends the types of the arguments and flags that the handler receives. */
 export interface CliCommand<Args extends readonly unknown[] = [], Flags = object> {
-  /** Commander's object, to see what is declared. */
+  /** The underlying Commander command, for inspecting the declared options and subcommands. */
   readonly built: Command
-  /** Adds a command below this one. */
+  /** Adds a subcommand. */
   command(name: string, options?: CommandOptions): CliCommand
   summary(text: string): this
   description(text: string): this
@@ -45,19 +45,19 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
   addOption<Usage extends string, Preset, Default, Value, Mandatory extends boolean, Choices>(
     option: TypedOption<Usage, Preset, Default, Value, Mandatory, Choices>,
   ): CliCommand<Args, InferOptions<Flags, Usage, Default, Value, Mandatory, Preset, Choices>>
-  /** Adds the options that find a cluster and print the result. */
+  /** Adds the options for connecting to a cluster and for the output format. */
   clientOptions(): CliCommand<Args, Flags & ClientFlags>
-  /** Adds `--dry-run`, with which the command only looks and tells. */
+  /** Adds `--dry-run`, which makes the command report its changes without applying them. */
   dryRunOption(help?: string): CliCommand<Args, Flags & { readonly dryRun?: true }>
-  /** Adds the options for the directory of a cluster. Without a default, it is looked for. */
+  /** Adds `--dir` and the output options. Without `defaultValue`, the directory is searched for at run time. */
   dirOptions(defaultValue?: string): CliCommand<Args, Flags & DirFlags>
   /** Adds paragraphs below the help. */
   note(...paragraphs: readonly string[]): this
   /** Ends the help with examples and the exit codes. */
   examples(...lines: readonly string[]): this
   /**
-   * Sets the function that runs the command, and may return its exit code. `load` imports it when it is needed, since
-   * help must be fast. It gets `first`, if given, the arguments, and the flags.
+   * Sets the function that runs the command, which may return an exit code. `load` imports the function on demand, to
+   * keep `--help` fast. The function receives `first` (if given), the arguments, and the flags.
    */
   handler(load: () => Promise<(...args: [...Args, Flags]) => Promise<number | void>>): this
   handler<First>(
@@ -70,18 +70,18 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
 export type FlagsOf<Declare extends (...args: never[]) => unknown> =
   ReturnType<Declare> extends CliCommand<infer _, infer Flags> ? Flags : never
 
-/** An option that needs more than `option` takes. */
+/** Commander's option class with inferred types, for options with choices, implied values or hidden help. */
 export const Option: typeof TypedOption = PlainOption
 
-const defaultDirHelp = '(default: SAMSA_DIR, else .samsa here or above)'
+const defaultDirHelp = '(default: SAMSA_DIR, else the nearest .samsa)'
 
 const clientOptions = (command: CliCommand) =>
   command
     .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]… (default: SAMSA_BOOTSTRAP, else see --dir)')
     .addOption(new Option('--bootstrap-server <addresses>').hideHelp())
-    .option('--command-config <file>', "Kafka's client configs, to log in (default: SAMSA_COMMAND_CONFIG)")
-    .option('--dir <path>', `cluster of "samsa up" ${defaultDirHelp}`)
-    .option('--timeout <seconds>', 'how long to keep trying', positiveNumber, 15)
+    .option('--command-config <file>', 'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)')
+    .option('--dir <path>', `directory of a local cluster ${defaultDirHelp}`)
+    .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show the protocol error and the broker that sent it')
 
@@ -95,27 +95,27 @@ const dirOptions = (command: CliCommand, defaultValue?: string) =>
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
 
-/** Flags that `handler` sets. */
-interface FoundFlags {
+/** Flags that `handler` computes before the command runs. */
+interface ComputedFlags {
   readonly dir: string
-  /** For commands that change something. */
+  /** Set if the command modifies the cluster. */
   readonly isChange?: true
 }
 
 /** Flags of commands that talk to a cluster. */
-export type ClientFlags = FlagsOf<typeof clientOptions> & FoundFlags
+export type ClientFlags = FlagsOf<typeof clientOptions> & ComputedFlags
 
 /** Flags of commands that work on the directory of a cluster. */
-export type DirFlags = FlagsOf<typeof dirOptions> & FoundFlags
+export type DirFlags = FlagsOf<typeof dirOptions> & ComputedFlags
 
-/** Commands that change or delete, by their last word. */
+/** The names of the commands and subcommands that modify a cluster. */
 export const changing: ReadonlySet<string> = new Set([
   ...['create', 'alter', 'delete', 'empty', 'apply', 'set', 'unset', 'reset', 'delete-offsets', 'produce', 'restore'],
   ...['add', 'remove', 'allow', 'deny', 'password', 'execute', 'cancel', 'elect', 'unregister', 'abort'],
   ...['up', 'down', 'mirror'],
 ])
 
-/** What `CliCommand` declares. Subcommands made with `command` are of this class too. */
+/** Implements `CliCommand`. Subcommands created with `command` are also instances of this class. */
 export class SamsaCommand extends Command {
   override createCommand(name?: string): SamsaCommand {
     return new SamsaCommand(name)
@@ -139,7 +139,7 @@ export class SamsaCommand extends Command {
     return this
   }
 
-  /** This command, to declare what it takes. */
+  /** This command as a typed builder. */
   get declared(): CliCommand {
     return this as unknown as CliCommand
   }
@@ -164,7 +164,7 @@ export class SamsaCommand extends Command {
     }).hook('preAction', () => {
       if (changing.has(this.name())) this.setOptionValue('isChange', true)
       if (this.options.some(({ long }) => long === '--dir') && this.getOptionValue('dir') === undefined)
-        // What "down --wipe" deletes is here, or where --dir says.
+        // "down --wipe" never searches parent directories, so that it cannot delete another project's cluster.
         this.setOptionValue('dir', this.getOptionValue('wipe') === true ? newClusterDir() : defaultDir())
     })
   }

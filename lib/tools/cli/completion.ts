@@ -52,13 +52,13 @@ export async function completion(shell: string): Promise<void> {
 export async function complete(program: Command, words: readonly string[]): Promise<void> {
   const last = words.at(-1) ?? ''
   const { command, path, given, pending } = parse(program, words.slice(0, -1))
-  const found =
+  const suggestions =
     pending !== undefined
       ? await valuesOf(pending, last, words)
       : last.startsWith('-')
         ? optionsOf(command)
         : [...commandsOf(command), ...(await argumentsOf(path, given, words))]
-  for (const [word, description] of found) if (word.startsWith(last)) print(`${word}\t${description}`)
+  for (const [word, description] of suggestions) if (word.startsWith(last)) print(`${word}\t${description}`)
 }
 
 type Suggestion = readonly [word: string, description: string]
@@ -74,10 +74,10 @@ function parse(program: Command, words: readonly string[]) {
   for (const word of words) {
     if (pending !== undefined) pending = undefined
     else if (word.startsWith('-')) {
-      const option = command.options.find((each) => each.long === word || each.short === word)
+      const option = command.options.find((candidate) => candidate.long === word || candidate.short === word)
       pending = option?.required === true ? option : undefined
     } else {
-      const next = given.length === 0 ? command.commands.find((each) => each.name() === word) : undefined
+      const next = given.length === 0 ? command.commands.find((candidate) => candidate.name() === word) : undefined
       if (next === undefined) given.push(word)
       else {
         command = next
@@ -92,15 +92,15 @@ function commandsOf(command: Command): Suggestion[] {
   return command
     .createHelp()
     .visibleCommands(command)
-    .filter((each) => each.helpGroup() !== `${formerNames}:`)
-    .map((each) => [each.name(), each.summary() || each.description()])
+    .filter((subcommand) => subcommand.helpGroup() !== `${formerNames}:`)
+    .map((subcommand) => [subcommand.name(), subcommand.summary() || subcommand.description()])
 }
 
 function optionsOf(command: Command): Suggestion[] {
   return command
     .createHelp()
     .visibleOptions(command)
-    .map((each) => [each.long ?? each.short ?? '', each.description])
+    .map((option) => [option.long ?? option.short ?? '', option.description])
 }
 
 async function valuesOf(
@@ -109,7 +109,7 @@ async function valuesOf(
   words: readonly string[],
 ): Promise<readonly Suggestion[]> {
   if (argChoices !== undefined) return plain(argChoices)
-  // The shell suggests files.
+  // No suggestions are returned, so that the shell completes file names.
   if (flags.endsWith('<file>')) return []
   if (long === '--topic' || long === '--topics') return topicNames(words)
   if (long === '--group' || long === '--groups') return groupNames(words)
@@ -135,7 +135,7 @@ async function argumentsOf(
   return given[0] === 'topic' ? topicNames(words) : given[0] === 'group' ? groupNames(words) : []
 }
 
-/** Commands of `chaos` with fewer node arguments than any number. */
+/** The number of node arguments of the `chaos` subcommands that do not accept an unlimited number. */
 const chaosNodes: Readonly<Record<string, number>> = { run: 0, check: 0, split: 0, skew: 1 }
 
 function takesNodes([first = '', second]: readonly string[], givenCount: number): boolean {
@@ -155,7 +155,7 @@ function takesGroups([first, second]: readonly string[], given: number): boolean
   return given === 0 || (second !== 'reset' && second !== 'delete-offsets')
 }
 
-/** Kinds of faults for a list with commas. */
+/** Suggests fault kinds for the last item of a comma-separated list. */
 function faultWords(last: string): readonly Suggestion[] {
   const before = last.slice(0, last.lastIndexOf(',') + 1)
   return plain(runFaultKinds.filter((kind) => !before.split(',').includes(kind)).map((kind) => `${before}${kind}`))
@@ -179,11 +179,11 @@ async function groupNames(words: readonly string[]): Promise<readonly Suggestion
   return groups.map(({ groupId, type, state }) => [groupId, `${type} group, ${state}`])
 }
 
-/** The flags that say which cluster is meant. */
+/** Extracts the flags that select the cluster from a partial command line. */
 function flagsIn(words: readonly string[]): { readonly dir: string; readonly bootstrap?: string } {
   const after = (...names: readonly string[]): string | undefined => {
-    const at = words.findIndex((word) => names.includes(word))
-    return at < 0 ? undefined : words[at + 1]
+    const index = words.findIndex((word) => names.includes(word))
+    return index < 0 ? undefined : words[index + 1]
   }
   const bootstrap = after('-b', '--bootstrap')
   return { dir: after('--dir') ?? defaultDir(), ...(bootstrap === undefined ? {} : { bootstrap }) }

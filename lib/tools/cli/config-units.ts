@@ -1,4 +1,4 @@
-/** `--set` and `--config`: configs with durations and sizes as people write them. */
+/** Parses `--set` and `--config`, whose values may be durations and sizes with units, such as `7d` or `10MB`. */
 import { plainConfigValue } from '../../common/config-value.ts'
 import { keyValue } from './parsers.ts'
 

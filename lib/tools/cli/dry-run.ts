@@ -1,4 +1,4 @@
-/** `--dry-run`: what a command would change, and what only the change itself can show. */
+/** Output of `--dry-run`: the changes that a command would make, and the checks that a dry run cannot perform. */
 import type { ClientFlags } from './command.ts'
 import { usageFailure } from '../common/failure.ts'
 import { print, printJson, say } from './output.ts'
@@ -8,16 +8,16 @@ export interface DryRunFlags extends ClientFlags {
   readonly dryRun?: true
 }
 
-/** Kafka's protocol cannot ask this about most changes. */
+/** A `notChecked` entry. For most changes, the Kafka protocol cannot check permissions without applying the change. */
 export const permission = 'whether you may do this'
 
-/** What a command would change. */
+/** The changes that a command would make. */
 export interface Preview {
-  /** What the command itself prints with `--json`, for what would change. */
+  /** The document that the command would print with `--json`. */
   readonly json: object
-  /** Each completes "Would …". */
+  /** The changes. Each is printed after "Would ". */
   readonly would: readonly string[]
-  /** Each completes "Not checked: …"; empty if the cluster has checked the request itself. */
+  /** The skipped checks, printed after "Not checked: ". Empty if the cluster validated the request. */
   readonly notChecked: readonly string[]
 }
 
@@ -30,8 +30,8 @@ export function showPreview({ json, would, notChecked }: Preview, flags: Pick<Cl
   else say(`Nothing was changed. Not checked: ${notChecked.join(', and ')}.`)
 }
 
-/** For commands that only look and tell without `--execute`. Raises Failure. */
+/** Throws Failure if both `--dry-run` and `--execute` are given. */
 export function refuseBoth({ dryRun, execute }: { readonly dryRun?: true; readonly execute?: true }): void {
   if (execute === true && dryRun === true)
-    throw usageFailure('--dry-run and --execute exclude each other.', 'Without --execute nothing is changed.')
+    throw usageFailure('--dry-run and --execute cannot be used together.', 'Without --execute nothing is changed.')
 }

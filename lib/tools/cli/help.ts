@@ -1,6 +1,6 @@
 /**
- * Help pages. `samsa` alone, and `samsa --help` on a terminal, show a front page with the commands for every day.
- * `--all` lists the others too, and so does a pipe, since programs read the commands there.
+ * Formats help. `samsa`, and `samsa --help` on a terminal, show a short front page with the most common commands. All
+ * commands are listed with `--all`, and also when the output is piped, because scripts parse that list.
  */
 import { type Command, Help } from 'commander'
 import { exitCodeHelp } from '../common/failure.ts'
@@ -11,17 +11,19 @@ export interface HelpSection {
   readonly isOnFrontPage?: true
 }
 
-/** The heading of names that commands had before. They work, but are not suggested. */
-export const formerNames = 'Former names'
+/**
+ * The heading for the previous names of renamed commands. These names still work, but are not offered as completions.
+ */
+export const formerNames = 'Aliases'
 
-const widest = 120
-/** Where there is little room, the descriptions of longer terms begin in the next line. */
+const maxWidth = 120
+/** On a narrow terminal, the description of a long term starts on the next line. */
 const narrow = { columns: 80, term: 20 }
 
-/** The columns of the terminal, else those in COLUMNS. */
+/** Returns the width of the terminal, falling back to COLUMNS. */
 function helpWidth(): number {
   const columns = process.stdout.columns || Number(process.env['COLUMNS'])
-  return Math.min(columns > 0 ? columns : 100, widest)
+  return Math.min(columns > 0 ? columns : 100, maxWidth)
 }
 
 /** Formats the help of a command, also for narrow terminals. */
@@ -30,7 +32,7 @@ export class CliHelp extends Help {
   override minWidthToWrap = 20
   override showGlobalOptions = false
 
-  /** In the list of all commands, their arguments would take the room of the descriptions. */
+  /** Omits the arguments of top-level commands, to leave room for their descriptions. */
   override subcommandTerm(command: Command): string {
     const isFirst = command.parent?.parent === null
     return isFirst ? command.name() : super.subcommandTerm(command).replace(' [options]', '')
@@ -59,7 +61,7 @@ export class ProgramHelp extends CliHelp {
   }
 
   override prepareContext({ error }: { readonly error?: boolean }): void {
-    // After a command line without a command, help goes to stderr.
+    // Help is printed to stderr, with `error` set, if the command line has no command.
     this.#listsAll ||= error !== true && !process.stdout.isTTY
   }
 
@@ -72,12 +74,12 @@ export class ProgramHelp extends CliHelp {
   #frontPage(program: Command): string {
     const all = this.visibleCommands(program)
     const shown = this.#sections.flatMap(({ heading, isOnFrontPage }) => {
-      const own = all.filter((each) => each.helpGroup() === `${heading}:`)
-      return isOnFrontPage === true ? [{ heading, own }] : []
+      const commands = all.filter((command) => command.helpGroup() === `${heading}:`)
+      return isOnFrontPage === true ? [{ heading, own: commands }] : []
     })
-    const width = Math.max(...shown.flatMap(({ own }) => own.map((each) => each.name().length)))
-    const texts = shown.map(({ heading, own }) => {
-      const items = own.map((each) => this.formatItem(each.name(), width, this.subcommandDescription(each), this))
+    const width = Math.max(...shown.flatMap(({ own: commands }) => commands.map((command) => command.name().length)))
+    const texts = shown.map(({ heading, own: commands }) => {
+      const items = commands.map((command) => this.formatItem(command.name(), width, this.subcommandDescription(command), this))
       return `${heading}:\n${items.join('\n')}\n`
     })
     return [

@@ -1,4 +1,4 @@
-/** `samsa http`: the HTTP server of a node beside any cluster. */
+/** `samsa http`: runs a node's HTTP server as a standalone process for any Kafka cluster. */
 import type { HttpFlags } from './commands/http.ts'
 import { clientPorts } from '../../client/api/open-cluster.ts'
 import { formatAddress } from '../../common/address.ts'
@@ -17,7 +17,8 @@ export async function http(flags: HttpFlags): Promise<void> {
   const { addresses } = await bootstrapOf(flags)
   const bootstrap = parseAddresses(addresses)
   const logger = await createLogger({ level: 'warn', pretty: false, destination: process.stderr })
-  // Only by a file that is named: without --login, whoever reaches the page acts with its login.
+  // Credentials are used only if --command-config is given explicitly, because without --login every HTTP client acts
+  // with them.
   const client = flags.commandConfig === undefined ? clientPorts() : readClientConfig(flags.commandConfig)
   const options = {
     bootstrap: () => bootstrap,
@@ -26,15 +27,15 @@ export async function http(flags: HttpFlags): Promise<void> {
     node: undefined,
     ...(flags.login === true ? { logIn: clusterLogin(bootstrap, client) } : {}),
   }
-  const ports = { ...client, logger }
-  const listener = new HttpListener(async () => new HttpServer(options, ports), logger)
+  const deps = { ...client, logger }
+  const listener = new HttpListener(async () => new HttpServer(options, deps), logger)
   const { host } = flags
   const port = await listener.bind({ host, port: flags.port }).catch((error: unknown) => {
     throw listenFailure({ host, port: flags.port }, error)
   })
   const url = `http://${formatAddress({ host, port })}`
   if (flags.json === true) printJson({ url, bootstrap: addresses })
-  else print(`Page: ${url}`)
+  else print(`Web UI: ${url}`)
   await interruption()
   listener.stop()
 }

@@ -1,8 +1,8 @@
-/** What a running command gets from its user: files, standard input, and Ctrl-C. */
+/** Handles Ctrl-C and termination signals in long-running commands. */
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** Calls `stop` at the first of `signals`. A second one ends the process as usual. */
+/** Calls `stop` when one of `signals` arrives. A second signal terminates the process as usual. */
 export function onInterrupt(
   stop: () => void,
   signals: readonly NodeJS.Signals[] = ['SIGINT'],
@@ -25,7 +25,7 @@ export function interruption(): Promise<void> {
   return new Promise((resolve) => void onInterrupt(resolve, ['SIGINT', 'SIGTERM']))
 }
 
-/** What `read` returns, once every `intervalMs`, until Ctrl-C. */
+/** Yields the result of `read` every `intervalMs` until Ctrl-C. */
 export async function* readings<T extends object>(intervalMs: number, read: () => Promise<T>): AsyncGenerator<T> {
   const ended = new AbortController()
   const { signal } = ended
@@ -41,7 +41,7 @@ export async function* readings<T extends object>(intervalMs: number, read: () =
     }
   } finally {
     removeListeners()
-    // Otherwise the process would wait for the pause.
+    // Cancel the timer, which would otherwise keep the process alive.
     ended.abort()
   }
 }

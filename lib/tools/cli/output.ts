@@ -29,14 +29,14 @@ export function say(text: string): void {
 /** Formats rows as columns under a heading. Columns of numbers are aligned to the right. */
 export function table(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
   const width = (cell: string | number): number => stripVTControlCharacters(String(cell)).length
-  const columns = heading.map((name, at) => ({
-    width: Math.max(name.length, ...rows.map((row) => width(row[at] ?? ''))),
-    right: rows.length > 0 && rows.every((row) => typeof row[at] === 'number'),
+  const columns = heading.map((name, index) => ({
+    width: Math.max(name.length, ...rows.map((row) => width(row[index] ?? ''))),
+    right: rows.length > 0 && rows.every((row) => typeof row[index] === 'number'),
   }))
   const line = (cells: readonly (string | number)[]): string =>
     columns
-      .map((column, at) => {
-        const cell = String(cells[at] ?? '')
+      .map((column, index) => {
+        const cell = String(cells[index] ?? '')
         const blanks = ' '.repeat(column.width - width(cell))
         return column.right ? blanks + cell : cell + blanks
       })
@@ -45,7 +45,7 @@ export function table(heading: readonly string[], rows: readonly (readonly (stri
   return [styled(line(heading), 'bold'), ...rows.map(line)].join('\n')
 }
 
-/** Like `table`, but on a terminal without the columns in `spare`, from the first on, until it fits. */
+/** Like `table`, but drops the columns listed in `spare`, in order, until the table fits the terminal. */
 export function fittingTable(
   spare: readonly string[],
   heading: readonly string[],
@@ -53,41 +53,41 @@ export function fittingTable(
   width = terminalWidth(),
 ): string {
   const text = table(heading, rows)
-  const at = heading.indexOf(spare[0] ?? '')
-  if (at < 0 || text.split('\n').every((line) => stripVTControlCharacters(line).length <= width)) return text
-  const without = <T>(cells: readonly T[]): readonly T[] => cells.filter((_, index) => index !== at)
+  const dropped = heading.indexOf(spare[0] ?? '')
+  if (dropped < 0 || text.split('\n').every((line) => stripVTControlCharacters(line).length <= width)) return text
+  const without = <T>(cells: readonly T[]): readonly T[] => cells.filter((_, index) => index !== dropped)
   return fittingTable(spare.slice(1), without(heading), rows.map(without), width)
 }
 
-/** Columns of the terminal; without one, lines may have any length. */
+/** Returns the width of the terminal, or Infinity if stdout is not a terminal. */
 export function terminalWidth(): number {
   return process.stdout.isTTY ? process.stdout.columns || 80 : Infinity
 }
 
-/** Cuts a line off that would wrap. */
+/** Truncates a line that is wider than `width`. */
 export function cutOff(line: string, width: number): string {
   const plain = stripVTControlCharacters(line)
   return plain.length <= width ? line : `${plain.slice(0, width - 1)}…`
 }
 
-/** Replaces what the terminal shows, as far as it has room. */
+/** Redraws the screen with as many of the lines as fit. */
 export function redraw(lines: readonly string[]): void {
   const shown = lines.slice(0, Math.max(3, (process.stdout.rows || 24) - 1))
   process.stdout.write(`\x1b[H${shown.map((line) => `\x1b[2K${cutOff(line, terminalWidth())}\n`).join('')}\x1b[J`)
 }
 
-/** `1,234 records, 5.6 MB, 617 records/s, 2.8 MB/s` */
+/** Formats progress and throughput, such as `1,234 records, 5.6 MB, 617 records/s, 2.8 MB/s`. */
 export function progressText(done: { readonly records: number; readonly bytes: number }, ms: number): string {
   const perSecond = (value: number): number => (value / Math.max(ms, 1)) * 1000
   return `${plural(done.records, 'record')}, ${bytes(done.bytes)}, ${count(perSecond(done.records))} records/s, ${bytes(perSecond(done.bytes))}/s`
 }
 
-/** A line that is updated in place on a terminal; elsewhere nothing is shown. */
+/** A progress line that is updated in place. It is shown only if stderr is a terminal. */
 export class Progress {
   readonly #visible = process.stderr.isTTY
   #shownAt = 0
 
-  /** Shows a text, at most every 100 ms. */
+  /** Updates the line, at most once every 100 ms. */
   show(text: () => string): void {
     if (!this.#visible) return
     const now = performance.now()
@@ -103,46 +103,46 @@ export class Progress {
   }
 }
 
-/** Buffered output to stdout, or to whoever takes it. */
+/** An output buffer that is either flushed to stdout or drained with `take`. */
 export class ByteOutput {
   #buffer = Buffer.allocUnsafe(256 * 1024)
-  #at = 0
+  #length = 0
 
-  /** Adds bytes; false when it is time to `flush`. */
+  /** Appends bytes. Returns false if the caller should `flush`. */
   write(data: Uint8Array): boolean {
-    if (this.#at + data.length > this.#buffer.length) this.#grow(data.length)
-    this.#buffer.set(data, this.#at)
-    this.#at += data.length
-    return this.#at < 128 * 1024
+    if (this.#length + data.length > this.#buffer.length) this.#grow(data.length)
+    this.#buffer.set(data, this.#length)
+    this.#length += data.length
+    return this.#length < 128 * 1024
   }
 
-  /** Adds text as UTF-8; false when it is time to `flush`. */
+  /** Appends a string as UTF-8. Returns false if the caller should `flush`. */
   text(text: string): boolean {
     const size = 3 * text.length
-    if (this.#at + size > this.#buffer.length) this.#grow(size)
-    this.#at += this.#buffer.write(text, this.#at)
-    return this.#at < 128 * 1024
+    if (this.#length + size > this.#buffer.length) this.#grow(size)
+    this.#length += this.#buffer.write(text, this.#length)
+    return this.#length < 128 * 1024
   }
 
   /** Writes the buffer to stdout, and waits while the reader is slow. */
   async flush(): Promise<void> {
-    if (this.#at === 0 || process.stdout.write(this.take())) return
+    if (this.#length === 0 || process.stdout.write(this.take())) return
     await new Promise<void>((resolve) => process.stdout.once('drain', resolve))
   }
 
-  /** Empties the buffer, and returns what was in it. */
+  /** Returns the buffered bytes and empties the buffer. */
   take(): Buffer {
-    const full = this.#buffer.subarray(0, this.#at)
-    this.#at = 0
-    // A copy of little text costs less than another buffer.
+    const full = this.#buffer.subarray(0, this.#length)
+    this.#length = 0
+    // Copying a small amount is cheaper than allocating a new buffer.
     if (full.length < 16 * 1024) return Buffer.from(full)
     this.#buffer = Buffer.allocUnsafe(256 * 1024)
     return full
   }
 
   #grow(more: number): void {
-    const larger = Buffer.allocUnsafe(Math.max(2 * this.#buffer.length, this.#at + more))
-    this.#buffer.copy(larger, 0, 0, this.#at)
+    const larger = Buffer.allocUnsafe(Math.max(2 * this.#buffer.length, this.#length + more))
+    this.#buffer.copy(larger, 0, 0, this.#length)
     this.#buffer = larger
   }
 }

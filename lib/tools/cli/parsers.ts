@@ -1,4 +1,4 @@
-/** Parsers for arguments and option values. Each raises InvalidValue. */
+/** Parsers for arguments and option values. Each throws InvalidValue for invalid input. */
 import { integer, InvalidValue } from '../common/values.ts'
 
 /** Parses a whole number with an optional sign. */
@@ -15,7 +15,7 @@ export function positiveNumber(text: string): number {
   throw new InvalidValue('Expected a number greater than 0.')
 }
 
-/** Collects whole numbers from repeated options and from lists with commas. */
+/** Collects integers from repeated options and comma-separated lists. */
 export function integers(min: number): (text: string, previous?: readonly number[]) => readonly number[] {
   const parse = integer(min)
   return (text, previous = []) => [...previous, ...text.split(',').map((part) => parse(part.trim()))]
@@ -26,7 +26,7 @@ export function distinct(text: string, previous: readonly string[] = []): readon
   return previous.includes(text) ? previous : [...previous, text]
 }
 
-/** Collects names from repeated options and from lists with commas. */
+/** Collects names from repeated options and comma-separated lists. */
 export function names(text: string, previous: readonly string[] = []): readonly string[] {
   const more = text
     .split(',')
@@ -36,14 +36,14 @@ export function names(text: string, previous: readonly string[] = []): readonly 
   return [...previous, ...more]
 }
 
-/** Like `names`, for names out of `known`; case does not matter. */
+/** Like `names`, but accepts only the names in `allowed`, ignoring case. */
 export function namesAmong(
-  known: readonly string[],
+  allowed: readonly string[],
 ): (text: string, previous?: readonly string[]) => readonly string[] {
   return (text, previous) => {
     const all = names(text, previous)
-    const unknown = all.find((name) => !known.some((each) => each.toLowerCase() === name.toLowerCase()))
-    if (unknown !== undefined) throw new InvalidValue(`Expected ${known.join(', ')}, not "${unknown}".`)
+    const unknown = all.find((name) => !allowed.some((candidate) => candidate.toLowerCase() === name.toLowerCase()))
+    if (unknown !== undefined) throw new InvalidValue(`Expected ${allowed.join(', ')}, not "${unknown}".`)
     return all
   }
 }
@@ -68,7 +68,7 @@ export function topicPartition(text: string): { readonly topic: string; readonly
   return { topic: match[1], partition: Number(match[2]) }
 }
 
-/** Partitions of a topic; undefined for all of them. */
+/** A topic and some of its partitions. `partitions` is undefined if all are selected. */
 export interface TopicPartitions {
   readonly topic: string
   readonly partitions: readonly number[] | undefined
@@ -88,9 +88,9 @@ export function keyValue(
   text: string,
   previous: readonly (readonly [string, string])[] = [],
 ): readonly (readonly [string, string])[] {
-  const at = text.indexOf('=')
-  if (at <= 0) throw new InvalidValue('Expected KEY=VALUE.')
-  return [...previous, [text.slice(0, at).trim(), text.slice(at + 1)]]
+  const separator = text.indexOf('=')
+  if (separator <= 0) throw new InvalidValue('Expected KEY=VALUE.')
+  return [...previous, [text.slice(0, separator).trim(), text.slice(separator + 1)]]
 }
 
 /** Collects names of environment variables from repeated options. */

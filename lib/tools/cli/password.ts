@@ -1,16 +1,16 @@
-/** Passwords come from the terminal or from stdin: arguments are visible to everyone on the machine. */
+/** Reads passwords from the terminal or stdin, because command-line arguments are visible to other local users. */
 import type { ReadStream } from 'node:tty'
 import { usageFailure } from '../common/failure.ts'
 import { readText } from '../common/input.ts'
 
-/** The password that the user types twice, or the first line of stdin. Throws Failure if there is none. */
+/** Prompts for a password twice on a terminal, or reads the first line of stdin. Throws Failure if it is empty. */
 export async function readPassword(user: string): Promise<string> {
   const { stdin } = process
   const password = stdin.isTTY ? await typePassword(stdin, user) : firstLine(await readText('-'))
   if (password === '')
     throw usageFailure(
       'the password is empty.',
-      'It is the first line of standard input; --generate makes one instead.',
+      'Pass the password as the first line of standard input, or use --generate.',
     )
   return password
 }
@@ -20,12 +20,12 @@ function firstLine(text: string): string {
 }
 
 async function typePassword(stdin: ReadStream, user: string): Promise<string> {
-  const password = await typeHidden(stdin, `Password of ${user}: `)
-  if ((await typeHidden(stdin, 'Again: ')) !== password) throw usageFailure('the passwords differ.')
+  const password = await typeHidden(stdin, `Password for ${user}: `)
+  if ((await typeHidden(stdin, 'Repeat the password: ')) !== password) throw usageFailure('the passwords do not match.')
   return password
 }
 
-/** Reads a line without showing it. */
+/** Reads a line without echoing it. */
 function typeHidden(stdin: ReadStream, prompt: string): Promise<string> {
   process.stderr.write(prompt)
   return new Promise((resolve, reject) => {

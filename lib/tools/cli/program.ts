@@ -1,4 +1,7 @@
-/** The program `samsa`: its commands are declared in commands/, and their code is loaded when they run. */
+/**
+ * The root command `samsa`. Each command is registered in the `command.ts` of its folder, and its handler is imported
+ * on demand.
+ */
 import { type CliCommand, SamsaCommand } from './command.ts'
 import { addAcl } from './commands/acl.ts'
 import { addCert } from './commands/cert.ts'
@@ -45,7 +48,7 @@ interface Section extends HelpSection {
   readonly commands: readonly ((program: CliCommand) => void)[]
 }
 
-/** In the order of the help, whose list of commands programs read. */
+/** The commands in the order in which the help lists them. */
 const sections: readonly Section[] = [
   { heading: 'Run a cluster', commands: [addUp, addDown, addStatus, addLogs, addExec], isOnFrontPage: true },
   { heading: 'Use it', commands: [addTopic, addProduce, addConsume, addGroup, addSql], isOnFrontPage: true },
@@ -58,14 +61,14 @@ const sections: readonly Section[] = [
   { heading: 'Shell', commands: [addCompletion] },
 ]
 
-/** Makes the program; its commands set the exit code of the process. `listsAll` is about its help. */
+/** Creates the root command. Its handlers set `process.exitCode`. With `listsAll`, the help lists every command. */
 export function makeProgram(listsAll = false): SamsaCommand {
   const program = new SamsaCommand('samsa')
     .description('A Kafka-compatible, replicated log. Most commands work with any Kafka cluster.')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show help')
     .configureOutput({ outputError: (text, write) => write(visible(text.replace(/^error: /, 'samsa: '))) })
-    .showHelpAfterError('  "--help" shows the usage.')
+    .showHelpAfterError('  Run with --help for usage.')
     .exitOverride()
   program.createHelp = () => new ProgramHelp(sections, listsAll)
   for (const { heading, commands } of sections) {

@@ -21,7 +21,7 @@ export async function runCommandLine(words: readonly string[]): Promise<number> 
 
 async function run(words: readonly string[]): Promise<number> {
   const [, , flag, config, background, votersFlag, initialVoters] = words
-  // The form that "samsa up" uses: without commander, the node starts sooner.
+  // Fast path for the command line that "samsa up" uses: skipping Commander makes the node start faster.
   if (isNodeStart(words) && flag === '--config' && config !== undefined && background === '--background') {
     const { nodeStart } = await import('./local-cluster/node-start.ts')
     await nodeStart({
@@ -41,7 +41,7 @@ async function run(words: readonly string[]): Promise<number> {
   return Number(process.exitCode ?? exit.ok)
 }
 
-/** Whether commander has printed help or a usage error. Its class is not loaded here, but its codes are known. */
+/** Whether Commander has printed help or a usage error. Checks the error code, to avoid importing Commander here. */
 function isCommanderError(error: unknown): error is Error & { readonly exitCode: number } {
   return error instanceof Error && 'code' in error && String(error.code).startsWith('commander.') && 'exitCode' in error
 }
@@ -50,12 +50,12 @@ function isNodeStart([first, second]: readonly string[]): boolean {
   return first === 'node' && second === 'start'
 }
 
-/** A node keeps running when its log cannot be written: on a full disk, without a terminal or a reader. */
+/** Keeps a node running if its log cannot be written, for example because the disk is full or the pipe is closed. */
 function ignoreOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 }
 
-/** Ends a command quietly when its reader stops, as `head` does; other output errors are failures. */
+/** Exits silently if the reader closes the pipe, as `head` does. Any other output error is a failure. */
 function exitOnOutputError(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit(exit.ok)

@@ -1,6 +1,6 @@
 /**
- * Understands command lines as people type them: common options before the command, plain synonyms, and options of
- * Kafka's tools and kcat become the words that commands/ declares.
+ * Normalizes a command line before it is parsed. Common options may precede the command, and synonyms and the options
+ * of Kafka's tools and kcat are translated to the declared commands and options.
  */
 import type { Command } from 'commander'
 import { usageFailure } from '../common/failure.ts'
@@ -21,7 +21,7 @@ export const takesTopics: Readonly<Record<string, 'first' | 'all'>> = {
   'topic empty': 'all',
 }
 
-/** Other names of commands, also those of Kafka's tools without `kafka-`. */
+/** Aliases of commands, including the names of Kafka's tools without the `kafka-` prefix. */
 const synonyms: Readonly<Record<string, string>> = {
   topics: 'topic',
   groups: 'group',
@@ -36,14 +36,14 @@ const synonyms: Readonly<Record<string, string>> = {
   dashboard: 'page',
 }
 
-/** What people mean by these words alone. */
+/** The commands that these words stand for when no subcommand follows. */
 const alone: Readonly<Record<string, readonly string[]>> = {
   topics: ['topic', 'list'],
   groups: ['group', 'list'],
   log: ['logs'],
 }
 
-/** Other names of subcommands. The first one that the command has is meant. */
+/** Aliases of subcommands. The first candidate that the parent command declares is used. */
 const subcommandSynonyms: Readonly<Record<string, readonly string[]>> = {
   ls: ['list', 'describe'],
   list: ['describe'],
@@ -61,7 +61,7 @@ const subcommandSynonyms: Readonly<Record<string, readonly string[]>> = {
 
 const topicCommand = (name: string): string => `Use "samsa topic ${name}" for a topic.`
 
-/** What to use instead of words that could mean several commands. */
+/** Advice for ambiguous words that could mean several commands. */
 const advice: Readonly<Record<string, string>> = {
   ls: 'Use "samsa topic list", "samsa group list", or "samsa ps" for clusters.',
   list: 'Use "samsa topic list", "samsa group list", or "samsa ps" for clusters.',
@@ -79,7 +79,7 @@ const advice: Readonly<Record<string, string>> = {
 
 const bootstrap = ['--bootstrap']
 
-/** Options of other tools, where a command does not have them itself, and what they are here. */
+/** Options of other tools and their Samsa equivalents. They apply only if the command has no option of that name. */
 const foreignOptions: Readonly<Record<string, readonly string[]>> = {
   '--brokers': bootstrap,
   '--broker-list': bootstrap,
@@ -95,15 +95,15 @@ const foreignOptions: Readonly<Record<string, readonly string[]>> = {
   '--to-datetime': ['--to-time'],
 }
 
-/** Common options with a value. */
-const valued = ['-b', '--bootstrap', '--bootstrap-server', '--bootstrap-servers', '--brokers', '--dir', '--timeout']
+/** Common options that take a value. */
+const optionsWithValue = ['-b', '--bootstrap', '--bootstrap-server', '--bootstrap-servers', '--brokers', '--dir', '--timeout']
 
-/** `samsa --help --all`, or --all alone. Other commands have a --all of their own. */
+/** Whether the command line is `samsa --help --all` or `samsa --all`. Some commands have an unrelated --all option. */
 export function asksForAllCommands(typed: readonly string[]): boolean {
   return typed.includes('--all') && typed.every((word) => ['--all', 'help', '--help', '-h'].includes(word))
 }
 
-/** The words as the program declares them. Raises Failure for a command that could be several. */
+/** Translates a command line to the declared commands and options. Throws Failure if the command is ambiguous. */
 export function declaredWords(program: Command, typed: readonly string[]): readonly string[] {
   if (typed.length === 1 && (typed[0] === '-v' || typed[0] === 'version')) return ['--version']
   if (asksForAllCommands(typed)) return ['--help']
@@ -113,9 +113,9 @@ export function declaredWords(program: Command, typed: readonly string[]): reado
   const path: string[] = []
   let command = program
   let lastName = ''
-  let at = 0
-  for (; at < words.length && command.commands.length > 0; at++) {
-    const word = words[at] ?? ''
+  let index = 0
+  for (; index < words.length && command.commands.length > 0; index++) {
+    const word = words[index] ?? ''
     const next = subcommand(command, word)
     if (next !== undefined) {
       path.push(next.name())
@@ -123,13 +123,13 @@ export function declaredWords(program: Command, typed: readonly string[]): reado
       lastName = word
     } else if (/^--?[a-z]/.test(word) && !isHelpFlag(word)) {
       early.push(word)
-      if (valued.includes(word)) early.push(...words.slice(++at, at + 1))
+      if (optionsWithValue.includes(word)) early.push(...words.slice(++index, index + 1))
     } else break
   }
   if (isHelp) return [...path, '--help']
-  const rest = words.slice(at)
+  const rest = words.slice(index)
   const unknown = rest[0] ?? ''
-  // "log 2" and "log -f" are about messages.
+  // "log 2" and "log -f" mean "samsa logs".
   const isAlone = Object.hasOwn(alone, lastName) && (rest.length === 0 || /^\d/.test(unknown))
   if (isAlone) return [...(alone[lastName] ?? []), ...early, ...rest]
   if (path.length === 0 && Object.hasOwn(advice, unknown))
@@ -141,14 +141,14 @@ function isHelpFlag(word: string | undefined): boolean {
   return word === '-h' || word === '--help'
 }
 
-/** Kafka's tools have actions as options: `--list`, `--create`. */
+/** Finds the subcommand for a word. Kafka's tools write subcommands as options, such as `--list` and `--create`. */
 function subcommand(command: Command, word: string): Command | undefined {
   const isFirst = command.parent === null
   const name = isFirst ? word.replace(/^kafka-(.+?)(?:\.sh|\.bat)?$/, '$1') : word.replace(/^--/, '')
   const others = isFirst ? synonyms : subcommandSynonyms
   const names = [name, ...(Object.hasOwn(others, name) ? [others[name] ?? []] : [])].flat()
-  const [found] = names.flatMap((each) => command.commands.filter((declared) => declared.name() === each))
-  return found
+  const [match] = names.flatMap((candidate) => command.commands.filter((declared) => declared.name() === candidate))
+  return match
 }
 
 /** Replaces the options of other tools. */
@@ -156,17 +156,17 @@ function declaredOptions(command: Command, path: string, words: readonly string[
   const named: string[] = []
   const others: string[] = []
   const optionOf = (flag: string) => command.options.find(({ long, short }) => flag === long || flag === short)
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] ?? ''
-    if (word === '--') return [...named, ...others, ...words.slice(at)]
+  for (let index = 0; index < words.length; index++) {
+    const word = words[index] ?? ''
+    if (word === '--') return [...named, ...others, ...words.slice(index)]
     const [flag = '', ...value] = flagAndValue(word)
-    const known = optionOf(flag)
+    const declared = optionOf(flag)
     const foreign = Object.hasOwn(foreignOptions, flag) ? foreignOptions[flag] : undefined
-    if (known !== undefined) {
+    if (declared !== undefined) {
       others.push(word)
-      if (known.required && value.length === 0) others.push(...words.slice(++at, at + 1))
+      if (declared.required && value.length === 0) others.push(...words.slice(++index, index + 1))
     } else if (isNameOption(flag, path)) {
-      named.push(...(value.length === 0 ? words.slice(++at, at + 1) : value))
+      named.push(...(value.length === 0 ? words.slice(++index, index + 1) : value))
     } else if (foreign !== undefined && optionOf(foreign[0] ?? '') !== undefined) {
       others.push(...foreign, ...value)
     } else others.push(word)
@@ -174,14 +174,14 @@ function declaredOptions(command: Command, path: string, words: readonly string[
   return [...named, ...others]
 }
 
-/** Splits `--flag=value`, and `-K:` of kcat. */
+/** Splits `--flag=value`, or a kcat-style `-K:`, into the flag and its value. */
 function flagAndValue(word: string): readonly string[] {
   if (word.startsWith('--')) return word.split(/=(.*)/s, 2)
   const short = word.slice(0, 2)
   return word.length > 2 && Object.hasOwn(foreignOptions, short) ? [short, word.slice(2)] : [word]
 }
 
-/** Whether an option of Kafka's tools has the name that is an argument here. */
+/** Whether `flag` is an option of Kafka's tools, such as `--topic`, whose value is a positional argument in Samsa. */
 function isNameOption(flag: string, path: string): boolean {
   if (flag === '--group') return path.startsWith('group ') && path !== 'group list'
   return (flag === '-t' || flag === '--topic') && (path in takesTopics || path === 'topic create')

@@ -1,4 +1,4 @@
-/** Finds the cluster that a command is about, makes a client for it, and adds likely causes to failures. */
+/** Locates the cluster that a command targets, creates a client for it, and adds likely causes to failures. */
 import type { Address } from '../../common/address.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import { listGroups } from '../../client/admin/groups.ts'
@@ -43,16 +43,16 @@ export interface Bootstrap {
 
 const defaultAddress = `127.0.0.1:${defaultPort}`
 
-/** How long nodes may take to list their faults. */
+/** Timeout for querying the active faults of the nodes. */
 const faultsMs = 300
 
-/** How long commands wait for a broker before they say why. */
-const silentMs = 1000
+/** How long a command waits for a broker before it prints the reason for the delay. */
+const warnAfterMs = 1000
 
-/** The least time for the work of a command, if its cluster has just started. */
-const leastWorkMs = 2000
+/** The minimum timeout left for the command itself after it has waited for the cluster to start. */
+const minWorkMs = 2000
 
-/** How long brokers may take to say what is useful, but not needed. */
+/** Timeout for best-effort requests, such as those for suggestions. */
 const quickMs = 1000
 
 /** Errors that a full disk can cause, since its replicas leave the ISR. */
@@ -63,21 +63,21 @@ const fullDiskErrors: readonly ErrorName[] = [
 ]
 
 interface BootstrapFlags extends Pick<ClientFlags, 'bootstrap' | 'bootstrapServer' | 'commandConfig' | 'dir'> {
-  /** The flag that gave `bootstrap`, if it has another name. */
+  /** The name of the flag that supplied `bootstrap`, if it is not `--bootstrap`. */
   readonly addressFlag?: string
 }
 
 /**
- * The bootstrap list from the command line, the environment, or the cluster in `--dir`; without any, Kafka's default
- * port on this machine. Of the cluster in `--dir` only running nodes are listed, because a paused node accepts
- * connections but never answers. Nodes that are isolated by a fault come last.
+ * Returns the bootstrap list from the command line, the environment, or the cluster in `--dir`, falling back to Kafka's
+ * default port on localhost. For the cluster in `--dir`, only running nodes are listed, because a paused node accepts
+ * connections but never responds. Nodes that are isolated by a fault come last.
  */
 export async function bootstrapOf(flags: BootstrapFlags): Promise<Bootstrap> {
   const given = flags.bootstrap ?? flags.bootstrapServer
   if (given !== undefined) return { addresses: given, origin: `from ${flags.addressFlag ?? '--bootstrap'}` }
   const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
   const state = await readState(flags.dir)
-  // "samsa exec" sets both variables: the state says more about its cluster than the addresses.
+  // "samsa exec" sets both SAMSA_BOOTSTRAP and SAMSA_DIR. The state file is then preferred, because it has more detail.
   if (environment !== '' && environment !== state?.bootstrap)
     return { addresses: environment, origin: 'from SAMSA_BOOTSTRAP' }
   if (state === undefined)
@@ -85,7 +85,7 @@ export async function bootstrapOf(flags: BootstrapFlags): Promise<Bootstrap> {
   const running = await runningBrokers(state)
   const faults =
     running.length > 1 ? await activeFaults({ ...state, nodes: running }, faultsMs) : new Map<number, never>()
-  // Ports of stopped nodes are left out: another cluster may use them by now.
+  // Stopped nodes are omitted, because another cluster may be using their ports by now.
   const paused = (await downNodes(state)).filter((node) => node.state === 'paused').map(({ id }) => id)
   return {
     addresses:
@@ -96,7 +96,10 @@ export async function bootstrapOf(flags: BootstrapFlags): Promise<Bootstrap> {
   }
 }
 
-/** How to connect and log in: as a file says, or as the administrator of the cluster in `--dir`. Raises Failure. */
+/**
+ * Returns the TLS and SASL settings from the client config file, or the admin settings of the cluster in `--dir`.
+ * Throws Failure.
+ */
 export function portsOf({ commandConfig }: BootstrapFlags, state: ClusterState | undefined): ClientPorts {
   if (commandConfig !== undefined) return readClientConfig(commandConfig)
   if (state !== undefined) return localClientPorts(state.dir)
@@ -104,14 +107,14 @@ export function portsOf({ commandConfig }: BootstrapFlags, state: ClusterState |
   return environment === '' ? clientPorts() : readClientConfig(environment)
 }
 
-/** Addresses of brokers, separated by commas. Raises Failure. */
+/** Parses comma-separated broker addresses. Throws Failure. */
 export function parseAddresses(text: string): readonly Address[] {
   const parsed = parseBootstrap(text)
   if (typeof parsed === 'string') throw usageFailure(parsed)
   return parsed
 }
 
-/** Runs `work` with a client, and closes it. Raises Failure. */
+/** Runs `work` with a client, and closes it. Throws Failure. */
 export async function withCluster<T>(
   flags: ClientFlags,
   work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
@@ -123,13 +126,13 @@ export async function withCluster<T>(
     flags.isChange === true &&
     origin.startsWith('the default')
   )
-    await sayWhichCluster()
+    await warnAboutDefaultCluster()
   if (state !== undefined && addresses === '')
     throw await withLikelyCause(
       new Failure(exit.unreachable, `no broker of the cluster in ${flags.dir} is running.`),
       flags,
     )
-  // Whole milliseconds, as requests need them.
+  // Request timeouts must be whole milliseconds.
   const timeoutMs = Math.ceil(flags.timeout * 1000)
   const options = {
     bootstrap: parseAddresses(addresses),
@@ -150,38 +153,38 @@ export async function withCluster<T>(
   }
 }
 
-/** A command without a cluster in its folder may change that of another one. */
-async function sayWhichCluster(): Promise<void> {
+/** Warns that the command is about to modify the cluster on the default port, which may belong to another project. */
+async function warnAboutDefaultCluster(): Promise<void> {
   const owner = await ownerOfPort(defaultPort)
   if (owner === undefined) return
   const node = await nodeOf(owner.pid)
-  say(`samsa: no cluster in this folder: using ${defaultAddress}${node === undefined ? '' : `, of ${node.dir}`}.`)
+  say(`samsa: no cluster in this folder: using ${defaultAddress}${node === undefined ? '' : `, the cluster in ${node.dir}`}.`)
 }
 
 /** Waits for a broker, since the cluster may be starting. Returns the remaining time. Throws ClientError. */
 async function untilConnected(cluster: Cluster, timeoutMs: number): Promise<number> {
   const startedAt = performance.now()
   const elapsedMs = (): number => performance.now() - startedAt
-  let hasTold = false
+  let hasWarned = false
   await cluster.retry(
     timeoutMs,
     () => cluster.anyBroker(),
     (error) => {
       if (!isTransient(error)) return false
-      if (!hasTold && elapsedMs() >= silentMs) {
+      if (!hasWarned && elapsedMs() >= warnAfterMs) {
         const failure = failureOf(error)
         const reasons = failure.advice?.split('\n').filter((line) => line !== startAdvice) ?? []
-        const advice = [...reasons, `Trying again for up to ${timeoutMs / 1000} s (--timeout).`].join('\n')
+        const advice = [...reasons, `Retrying for up to ${timeoutMs / 1000} s (--timeout).`].join('\n')
         process.stderr.write(failureText(failure.with({ advice }), false))
-        hasTold = true
+        hasWarned = true
       }
       return true
     },
   )
-  return Math.max(timeoutMs - Math.floor(elapsedMs()), Math.min(timeoutMs, leastWorkMs))
+  return Math.max(timeoutMs - Math.floor(elapsedMs()), Math.min(timeoutMs, minWorkMs))
 }
 
-/** Asks the cluster something that is not worth waiting for; undefined if it does not answer soon. */
+/** Runs a best-effort request. Returns undefined if it fails or the cluster does not respond quickly. */
 export async function quickAnswer<T>(
   flags: BootstrapFlags,
   request: (cluster: Cluster, timeoutMs: number) => Promise<T>,
@@ -203,7 +206,7 @@ export async function quickAnswer<T>(
 }
 
 /**
- * Adds what probably led to a failure: a misspelt name, a full disk, or nodes of the cluster in `--dir` that are down.
+ * Adds the likely cause to a failure: a misspelled name, a full disk, or nodes of the cluster in `--dir` that are down.
  */
 export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): Promise<Failure> {
   const { exitCode, advice, cause, missing, message } = failure
@@ -227,7 +230,7 @@ export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): 
       full,
       down.map(({ id }) => id),
     ) ?? [],
-    ...down.map((each) => describeDownNode(each, flags.dir)),
+    ...down.map((node) => describeDownNode(node, flags.dir)),
   ].flat()
   if (causes.length === 0) return failure
   const others = advice?.split('\n').filter((line) => line !== startAdvice) ?? []
@@ -240,7 +243,7 @@ async function namesOf({ kind }: MissingName, cluster: Cluster, timeoutMs: numbe
     : (await listGroups(cluster, timeoutMs)).map(({ groupId }) => groupId)
 }
 
-/** The nodes whose disk is full, except by a fault of `samsa chaos`. Does not wait long for nodes that are silent. */
+/** Returns the nodes whose disk is full, ignoring faults injected by `samsa chaos`. Unresponsive nodes are skipped. */
 export async function nodesWithFullDisk(flags: BootstrapFlags): Promise<readonly number[]> {
   const { state } = await bootstrapOf(flags)
   if (state === undefined) return (await quickAnswer(flags, fullDisks)) ?? []

@@ -1,4 +1,4 @@
-/** Client configs with Kafka's keys, as `--command-config` names them: how to connect and log in. */
+/** Reads the Kafka client properties file given with `--command-config`, which holds TLS and SASL settings. */
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { SaslOptions, TlsOptions } from '../../client/api/client-options.ts'
@@ -10,10 +10,12 @@ import { securityProtocols } from '../../config/listener-configs.ts'
 import { parseProperties } from '../../config/parse.ts'
 import { readFailure, usageFailure } from './failure.ts'
 
-/** Text of a key, or undefined. */
+/** Looks up the value of a property. */
 type Values = (key: string) => string | undefined
 
-/** Raises Failure if the file cannot be read, or asks for what this client does not have. */
+/**
+ * Reads a client config. Throws Failure if the file cannot be read or uses a feature that this client does not support.
+ */
 export function readClientConfig(path: string): ClientPorts {
   return parseClientConfig(path, read(path))
 }
@@ -26,7 +28,7 @@ function read(path: string): Buffer {
   }
 }
 
-/** Parses such a config, which came from `path`. Raises Failure. */
+/** Parses a client config. `path` is used in error messages. Throws Failure. */
 export function parseClientConfig(path: string, bytes: Buffer): ClientPorts {
   const { entries, problems } = parseProperties(basename(path), decodeTextFile(bytes).text)
   if (problems.length > 0) throw usageFailure(`invalid client config ${path}:`, problems.join('\n'))
@@ -42,7 +44,7 @@ function securityOptions(value: Values): SecurityOptions {
   const name = value('security.protocol') ?? 'PLAINTEXT'
   const protocol = securityProtocols[name.toUpperCase()]
   if (protocol === undefined)
-    throw usageFailure(`"${name}" is not a security.protocol.`, `Use ${Object.keys(securityProtocols).join(', ')}.`)
+    throw usageFailure(`"${name}" is not a valid security.protocol.`, `Use ${Object.keys(securityProtocols).join(', ')}.`)
   return { ssl: protocol.tls ? tlsOptions(value) : false, ...(protocol.sasl ? { sasl: saslOptions(value) } : {}) }
 }
 
@@ -55,7 +57,7 @@ function tlsOptions(value: Values): TlsOptions {
     ...(ca === undefined ? {} : { ca }),
     ...keyOptions(value),
     ...(passphrase === undefined ? {} : { passphrase }),
-    // Kafka's way to accept certificates for any host.
+    // In Kafka, an empty value disables host name verification.
     ...(value('ssl.endpoint.identification.algorithm') === '' ? { checkServerIdentity: () => undefined } : {}),
   }
 }
@@ -70,13 +72,13 @@ function keyOptions(value: Values): TlsOptions {
   return { key: text, cert: text }
 }
 
-/** Raises Failure for other formats, with the command that converts them. */
+/** Reads a PEM file. For any other format, throws a Failure that shows the command to convert it. */
 function pem(value: Values, store: 'truststore' | 'keystore', path: string): string {
   const text = read(path).toString('latin1')
   if (text.includes('-----BEGIN ')) return text
   const password = value(`ssl.${store}.password`) === undefined ? '' : ' -storepass PASSWORD'
   throw usageFailure(
-    `${path} is not in PEM.`,
+    `${path} is not in PEM format.`,
     store === 'truststore'
       ? `Convert it with "keytool -exportcert -rfc -keystore ${path}${password} -alias NAME > ca.pem".`
       : `Convert it with "keytool -importkeystore -srckeystore ${path} -destkeystore client.p12 -deststoretype PKCS12".`,
@@ -92,12 +94,12 @@ function saslOptions(value: Values): SaslOptions {
   if (username === undefined || password === undefined)
     throw usageFailure(
       `sasl.jaas.config has no ${username === undefined ? 'username' : 'password'}.`,
-      'Write it as Kafka does: org.apache.kafka.common.security.scram.ScramLoginModule required username="app" password="…";',
+      'Use Kafka\'s format: org.apache.kafka.common.security.scram.ScramLoginModule required username="app" password="…";',
     )
   return { mechanism, username, password }
 }
 
-/** An option of a login module in `sasl.jaas.config`. */
+/** Extracts an option of the login module from a `sasl.jaas.config` value. */
 export function jaasOption(text: string, name: string): string | undefined {
   const match = new RegExp(`\\s${name}\\s*=\\s*(?:"((?:[^"\\\\]|\\\\.)*)"|([^\\s;"]+))`, 's').exec(text)
   return match?.[1]?.replace(/\\(.)/gs, '$1') ?? match?.[2]

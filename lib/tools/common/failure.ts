@@ -1,4 +1,4 @@
-/** Exit codes, and errors as messages for users: what happened, then what to do. */
+/** Defines the exit codes, and converts errors to user-facing messages that state what failed and how to fix it. */
 import { type Address, formatAddress } from '../../common/address.ts'
 import { errorCode, type ErrorName, messageOf } from '../../common/errors.ts'
 import { errorText } from '../../client/error-messages.ts'
@@ -19,18 +19,18 @@ export const exit = {
   interrupted: 130,
 } as const
 
-/** The exit codes in `--help`. */
+/** The description of the exit codes that `--help` shows. */
 export const exitCodeHelp =
-  'Exit codes: 0 done; 1 failed; 2 wrong usage; 3 no connection, or no answer; 4 not allowed; 5 not found; 6 exists, or conflicts; 130 interrupted.'
+  'Exit codes: 0 success; 1 failure; 2 usage error; 3 unreachable or timed out; 4 permission denied; 5 not found; 6 already exists or conflict; 130 interrupted.'
 
-/** Additions to a failure's message. */
+/** Optional information that accompanies a failure's message. */
 export interface FailureNotes {
-  /** What to do; one or more lines. */
+  /** How to fix the problem, in one or more lines. */
   readonly advice?: string | undefined
   /** Shown with `--verbose`. */
   readonly detail?: string | undefined
   readonly cause?: unknown
-  /** What does not exist, for a suggestion of a similar name. */
+  /** The resource that was not found. Used to suggest a similar name. */
   readonly missing?: MissingName | undefined
 }
 
@@ -56,18 +56,18 @@ export class Failure extends Error {
     this.missing = notes.missing
   }
 
-  /** The same failure with another message or other notes. */
+  /** Returns a copy with a different message or notes. */
   with({ message = this.message, ...notes }: FailureNotes & { readonly message?: string }): Failure {
     return new Failure(this.exitCode, message, { ...this, cause: this.cause, ...notes })
   }
 }
 
-/** A mistake on the command line. */
+/** Creates the failure for an invalid command line. */
 export function usageFailure(message: string, advice?: string): Failure {
   return new Failure(exit.usage, message, { advice })
 }
 
-/** A topic that does not exist. */
+/** Creates the failure for a topic that does not exist. */
 export function noSuchTopic(topic: string, notes: FailureNotes = {}): Failure {
   const wrong = invalidInTopic(topic)
   const message = `topic "${topic}" does not exist${wrong === undefined ? '' : `: ${wrong}`}.`
@@ -75,31 +75,31 @@ export function noSuchTopic(topic: string, notes: FailureNotes = {}): Failure {
   return new Failure(exit.notFound, message, { advice, ...notes, missing: { kind: 'topic', name: topic } })
 }
 
-/** Suggests one of `names` instead of one that does not exist; undefined if none is similar. */
+/** Returns a "Did you mean" suggestion from `names`, or undefined if none is similar to `name`. */
 export function similarName(name: string, names: readonly string[]): string | undefined {
-  // Short names are all similar: one typing error for three letters.
+  // Allow one typo per three characters. With a fixed limit, all short names would count as similar.
   const similar = nearest(name, names, Math.floor(name.length / 3))
   return similar === undefined ? undefined : `Did you mean "${similar}"?`
 }
 
-/** A partition beyond the last one of its topic. */
+/** Creates the failure for a partition number that is out of range. */
 export function noSuchPartition(topic: string, partition: number, partitions: number): Failure {
   const range = partitions === 1 ? 'its only partition is 0' : `its partitions are 0 to ${partitions - 1}`
   return new Failure(exit.notFound, `topic "${topic}" has no partition ${partition}: ${range}.`)
 }
 
-/** The system's code of an error, such as ENOENT. */
+/** Returns the system error code, such as ENOENT. */
 export function systemCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? String(error.code) : undefined
 }
 
-/** Whether an error says that a file or folder does not exist. */
+/** Whether an error means that a file or directory does not exist. */
 export function isMissing(error: unknown): boolean {
   const code = systemCode(error)
   return code === 'ENOENT' || code === 'ENOTDIR'
 }
 
-/** A server cannot listen on the address that the user named, or that is its default. */
+/** Creates the failure for a server that cannot listen on its address. */
 export function listenFailure(address: Address, error: unknown): Failure {
   const reason = systemCode(error) ?? String(error)
   return new Failure(exit.failed, `cannot listen on ${formatAddress(address)}: ${reason}.`, {
@@ -107,7 +107,7 @@ export function listenFailure(address: Address, error: unknown): Failure {
   })
 }
 
-/** A file that the user named cannot be read. */
+/** Creates the failure for an input file that cannot be read. */
 export function readFailure(file: string, error: unknown): Failure {
   const code = systemCode(error)
   if (code === 'ENOENT') return new Failure(exit.notFound, `file "${file}" does not exist.`, { cause: error })
@@ -117,11 +117,11 @@ export function readFailure(file: string, error: unknown): Failure {
   return new Failure(exit.failed, `cannot read "${file}": ${reason}.`, { cause: error })
 }
 
-/** A file of a cluster cannot be written. */
+/** Creates the failure for a cluster file that cannot be written. */
 export function writeFailure(path: string, error: unknown): Failure {
   const code = systemCode(error)
   if (code === 'EACCES' || code === 'EPERM') {
-    // The error of a link names its target instead of itself.
+    // A symlink error reports the link's target as its path, so the error is rebuilt with the right path.
     const refusal = systemRefusal(Object.assign(new Error(code), { code, path, syscall: 'open' }))
     const message = refusal?.message ?? `cannot write ${path}: permission denied.`
     return new Failure(exit.denied, message, { advice: refusal?.advice, cause: error, detail: code })
@@ -136,15 +136,15 @@ export function writeFailure(path: string, error: unknown): Failure {
   return new Failure(exit.failed, `cannot write ${path}: ${reason}.`, { cause: error, detail: code })
 }
 
-/** Advice for an address without a broker. */
-export const startAdvice = 'Start a cluster with "samsa up", or name a running one with --bootstrap HOST:PORT.'
+/** Advice for when no broker is listening at the bootstrap address. */
+export const startAdvice = 'Start a cluster with "samsa up", or connect to a running one with --bootstrap HOST:PORT.'
 
-/** Any error as a failure. `topic` is the topic that the command worked on. */
+/** Converts any error to a Failure. `topic` is the topic that the command was operating on. */
 export function failureOf(error: unknown, topic?: string): Failure {
   if (error instanceof Failure) return error
   if (error instanceof AnswerError) return answerFailure(error, topic)
   if (error instanceof ClientError) return clientFailure(error)
-  // Such as TransactionError, whose cause says what failed.
+  // Wrapper errors such as TransactionError carry the actual reason as their cause.
   if (error instanceof KafkaError)
     return error.cause instanceof KafkaError
       ? failureOf(error.cause, topic)
@@ -157,24 +157,24 @@ export function failureOf(error: unknown, topic?: string): Failure {
   const isSystem = error instanceof Error && 'syscall' in error
   return new Failure(exit.failed, isSystem ? message : `this is a bug, please report it: ${message}`, {
     detail,
-    advice: isSystem ? undefined : '--verbose shows where it happened.',
+    advice: isSystem ? undefined : 'Run with --verbose to see the stack trace.',
     cause: error,
   })
 }
 
-/** An error whose further lines say what to do. */
+/** Converts a multi-line error. The first line becomes the message, and the remaining lines become the advice. */
 export function failureOfLines(exitCode: number, error: unknown, more: FailureNotes = {}): Failure {
   const [message = '', ...lines] = messageOf(error).split('\n')
   const advice = [...lines.map((line) => line.trim()), more.advice ?? []].flat().join('\n') || undefined
   return new Failure(exitCode, message, { cause: error, ...more, advice })
 }
 
-const configAdvice = '--command-config says how to connect and log in; see docs/security.md.'
+const configAdvice = 'Use --command-config to configure TLS and authentication; see docs/security.md.'
 
 function clientFailure(error: ClientError): Failure {
-  const isAnswered = error.kind === 'corrupt' || error.kind === 'unsupported' || error.kind === 'stopped'
+  const wasReachable = error.kind === 'corrupt' || error.kind === 'unsupported' || error.kind === 'stopped'
   const needsConfig = error.kind === 'handshake' || error.message.includes('; it may expect ')
-  return failureOfLines(isAnswered ? exit.failed : exit.unreachable, error, {
+  return failureOfLines(wasReachable ? exit.failed : exit.unreachable, error, {
     advice: needsConfig ? configAdvice : error.kind === 'connect' ? startAdvice : undefined,
     detail: [error.kind, error.cause instanceof Error ? String(error.cause) : '']
       .filter((part) => part !== '')
@@ -184,7 +184,7 @@ function clientFailure(error: ClientError): Failure {
 
 interface Explanation {
   readonly exitCode: number
-  /** By default that of the client. `detail` is the broker's own message, or the name of the error. */
+  /** Formats the message, replacing the client's. `detail` is the broker's error message, or the error name. */
   readonly message?: (detail: string, topic: string) => string
   readonly advice?: string
 }
@@ -193,7 +193,7 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   UNKNOWN_TOPIC_ID: { exitCode: exit.notFound },
   TOPIC_ALREADY_EXISTS: {
     exitCode: exit.conflict,
-    advice: '--if-not-exists accepts that.',
+    advice: 'Use --if-not-exists to ignore existing topics.',
   },
   INVALID_TOPIC_EXCEPTION: {
     exitCode: exit.failed,
@@ -203,12 +203,12 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   INVALID_CONFIG: { exitCode: exit.failed, message: (detail) => `invalid config: ${detail}` },
   OFFSET_OUT_OF_RANGE: {
     exitCode: exit.failed,
-    message: (detail, topic) => `topic "${topic}" does not hold the requested offset: ${detail}`,
+    message: (detail, topic) => `topic "${topic}" does not contain the requested offset: ${detail}`,
     advice: '"samsa topic describe" shows the first and last offset of each partition.',
   },
   MESSAGE_TOO_LARGE: {
     exitCode: exit.failed,
-    advice: 'Raise it with "samsa config set topic NAME max.message.bytes=BYTES", or compress with --codec.',
+    advice: 'Raise the limit with "samsa config set topic NAME max.message.bytes=BYTES", or compress with --codec.',
   },
   SASL_AUTHENTICATION_FAILED: {
     exitCode: exit.denied,
@@ -217,13 +217,13 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   SECURITY_DISABLED: {
     exitCode: exit.conflict,
-    message: () => 'ACLs are off on this cluster: everyone may do everything.',
-    advice: 'authorizer.class.name in the config of every node turns them on; see docs/security.md.',
+    message: () => 'ACLs are disabled on this cluster, so all requests are allowed.',
+    advice: 'To enable ACLs, set authorizer.class.name on every node; see docs/security.md.',
   },
   REQUEST_TIMED_OUT: {
     exitCode: exit.unreachable,
     message: (detail) => (detail.startsWith('no majority') ? detail : `the cluster did not finish in time: ${detail}`),
-    advice: 'It may have been done all the same: check before you try again.',
+    advice: 'The operation may still have succeeded. Check before you retry.',
   },
   KAFKA_STORAGE_ERROR: {
     exitCode: exit.failed,
@@ -241,26 +241,26 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   LEADER_NOT_AVAILABLE: {
     exitCode: exit.unreachable,
-    advice: '"samsa explain TOPIC" shows which one, and what to do.',
+    advice: '"samsa explain TOPIC" shows which partition has no leader, and what to do.',
   },
   NOT_ENOUGH_REPLICAS: {
     exitCode: exit.failed,
-    advice: '"samsa explain TOPIC" shows why, and what to do. --acks 1 writes without them.',
+    advice: '"samsa explain TOPIC" shows why, and what to do. With --acks 1, only the leader must acknowledge a write.',
   },
   NOT_LEADER_OR_FOLLOWER: {
     exitCode: exit.unreachable,
-    advice: '"samsa status" shows which nodes are missing, "samsa explain TOPIC" the last known leader.',
+    advice: '"samsa status" shows which nodes are down, and "samsa explain TOPIC" shows the last known leader.',
   },
   OUT_OF_ORDER_SEQUENCE_NUMBER: {
     exitCode: exit.failed,
-    advice: '"samsa explain TOPIC" shows whether there was one.',
+    advice: '"samsa explain TOPIC" shows whether there was an unclean leader election.',
   },
   BROKER_ID_NOT_REGISTERED: {
     exitCode: exit.notFound,
     message: (detail) => detail,
     advice: '"samsa cluster describe" lists the brokers.',
   },
-  POLICY_VIOLATION: { exitCode: exit.denied, message: (detail) => `forbidden by a policy of the cluster: ${detail}` },
+  POLICY_VIOLATION: { exitCode: exit.denied, message: (detail) => `forbidden by a cluster policy: ${detail}` },
 }
 
 function answerFailure(error: AnswerError, topic = error.about.topic): Failure {
@@ -270,32 +270,32 @@ function answerFailure(error: AnswerError, topic = error.about.topic): Failure {
     return topic === undefined || text.includes(' has no partition ')
       ? new Failure(exit.notFound, text, notes)
       : noSuchTopic(topic, notes)
-  const known = explanations[error.error]
-  if (known !== undefined) {
+  const explanation = explanations[error.error]
+  if (explanation !== undefined) {
     const message =
-      known.message?.(text, topic ?? '?') ?? errorText(error.error, { ...error.about, topic: topic ?? '?' })
-    return new Failure(known.exitCode, message ?? text, { ...notes, advice: known.advice })
+      explanation.message?.(text, topic ?? '?') ?? errorText(error.error, { ...error.about, topic: topic ?? '?' })
+    return new Failure(explanation.exitCode, message ?? text, { ...notes, advice: explanation.advice })
   }
   const denied = aclRefusal(error, topic)
   if (denied !== undefined)
     return new Failure(exit.denied, denied.text ?? text, {
       ...notes,
-      advice: `An administrator allows it with: ${denied.command ?? 'samsa acl allow'}`,
+      advice: `An administrator can grant the permission with: ${denied.command ?? 'samsa acl allow'}`,
     })
   const what = topic === undefined ? text : `topic "${topic}": ${text}`
   return error.error.endsWith('AUTHORIZATION_FAILED')
     ? new Failure(exit.denied, `not allowed: ${what}`, notes)
-    : new Failure(exit.failed, `the cluster refused: ${what}`, notes)
+    : new Failure(exit.failed, `the cluster rejected the request: ${what}`, notes)
 }
 
-/** The protocol error for `--verbose`: `INVALID_CONFIG 40 from 127.0.0.1:9092`. */
+/** Formats the protocol error for `--verbose`, such as `INVALID_CONFIG 40 from 127.0.0.1:9092`. */
 export function protocolError({ error, broker }: AnswerError): string {
   return `${error} ${errorCode(error)}${broker === '' ? '' : ` from ${broker}`}`
 }
 
-/** A failure as it is printed. */
+/** Formats a failure for stderr. */
 export function failureText(failure: Failure, verbose: boolean): string {
-  // Messages of brokers begin with a capital letter.
+  // Broker messages start with a capital letter, which is lowercased after "samsa: ".
   const first =
     /^[A-Z][a-z]+ /.test(failure.message) && !/^(Kafka|Samsa) /.test(failure.message)
       ? failure.message[0]?.toLowerCase() + failure.message.slice(1)

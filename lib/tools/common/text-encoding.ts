@@ -1,6 +1,7 @@
 /**
- * Refuses text in encodings that lib/common/text-file.ts does not recognize, with the line: a wrong guess would change
- * names and data silently. Records are bytes, so that only a byte-order mark makes them UTF-16.
+ * Rejects text in encodings that lib/common/text-file.ts does not recognize, and reports the line, because guessing
+ * wrongly would silently corrupt names and data. Record input is arbitrary bytes, so it is treated as UTF-16 only if it
+ * has a byte-order mark.
  */
 import { isUtf8 } from 'node:buffer'
 import { TextDecoder } from 'node:util'
@@ -10,25 +11,25 @@ import { type Failure, usageFailure } from './failure.ts'
 /** Advice for text in an unknown encoding. */
 export const encodingAdvice = 'Save it as UTF-8, or convert it, for example with "iconv -f WINDOWS-1252 -t UTF-8".'
 
-/** What NUL characters in a text mean. */
-export const nulProblem = 'has a NUL character, as UTF-16 without a byte-order mark'
+/** The error text for a NUL character, which usually indicates UTF-16. */
+export const nulProblem = 'has a NUL character; it may be UTF-16 without a byte-order mark'
 
-/** What decoders put in the place of invalid bytes. */
+/** The character that decoders substitute for invalid bytes. */
 const replacement = '\uFFFD'
 
-/** Decodes a text file. Raises Failure. */
+/** Decodes a text file. Throws Failure. */
 export function decodeText(bytes: Buffer, file: string): string {
   const { text, encoding } = decodeTextFile(bytes)
   const problem = encoding === 'utf-8' ? utf8Problem(bytes) : undefined
   if (problem !== undefined) throw encodingFailure(`${file}: line ${problem.line} ${problem.text}.`)
   if (encoding !== 'utf-8' && text.includes(replacement))
-    throw encodingFailure(`${file}: the text is not UTF-16, though it begins like that.`)
+    throw encodingFailure(`${file}: the text starts like UTF-16, but is not valid UTF-16.`)
   const nul = text.indexOf('\0')
   if (nul >= 0) throw encodingFailure(`${file}: line ${1 + lineFeeds(text.slice(0, nul))} ${nulProblem}.`)
   return text
 }
 
-/** Converts a stream in UTF-16 with a byte-order mark to UTF-8. Others pass unchanged. Raises Failure. */
+/** Converts a UTF-16 stream with a byte-order mark to UTF-8, and passes other streams through. Throws Failure. */
 export async function* utf16ToUtf8(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let decoder: TextDecoder | undefined
   let isStart = true
@@ -56,7 +57,7 @@ function decodeUtf16(decoder: TextDecoder, bytes: Buffer, what: string, stream =
   try {
     return decoder.decode(bytes, { stream })
   } catch {
-    throw encodingFailure(`${what} is not UTF-16, though it begins with its byte-order mark.`)
+    throw encodingFailure(`${what} is not valid UTF-16, although the input starts with a UTF-16 byte-order mark.`)
   }
 }
 
@@ -64,14 +65,14 @@ function encodingFailure(message: string): Failure {
   return usageFailure(message, encodingAdvice)
 }
 
-/** The first line that is not UTF-8, and what is wrong: `is not UTF-8: byte E9 after "Am"`. */
+/** Finds the first line that is not valid UTF-8, with a description such as `is not UTF-8: byte E9 after "Am"`. */
 export function utf8Problem(bytes: Buffer): { readonly line: number; readonly text: string } | undefined {
   if (isUtf8(bytes)) return undefined
   let end = 0
   for (const part of new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes).split(replacement)) {
     end += Buffer.byteLength(part)
     if (bytes.toString('utf8', end, end + 3) !== replacement || !isUtf8(bytes.subarray(end, end + 3))) break
-    end += 3 // The text has this character itself.
+    end += 3 // The input contains a literal U+FFFD, which is valid.
   }
   const valid = bytes.toString('utf8', 0, end)
   const before = valid.slice(valid.lastIndexOf('\n') + 1).slice(-20)

@@ -1,16 +1,18 @@
-/** Numbers, sizes and durations as people type them, in flags and files. */
+/** Parses the numbers, sizes and durations that users write in flags and files. */
 import { byteNumber } from '../../common/config-value.ts'
 import { longDurationMs } from '../../common/time-text.ts'
 
-/** Text that is no such value. The message says what is expected. */
+/** Thrown for a string that cannot be parsed. The message describes the expected format. */
 export class InvalidValue extends Error {
   override readonly name = 'InvalidValue'
-  // By these, commander tells a mistake of the user from a bug.
+  // Commander uses these fields to recognize a usage error.
   readonly code = 'commander.invalidArgument'
   readonly exitCode = 1
 }
 
-/** Converts the duration or size of a config to a number. Throws InvalidValue for text that is neither. */
+/**
+ * Parses a `.ms` or `.bytes` config value that has a unit, and returns undefined for any other. Throws InvalidValue.
+ */
 export function configNumber(name: string, text: string): number | undefined {
   const isPlain = /^-?\d+$/.test(text)
   if (!isPlain && name.endsWith('.ms')) return durationMs(text.replace(' ', ''))

@@ -1,4 +1,4 @@
-/** Makes invisible and look-alike characters of names visible, such as no-break spaces and `\r`. */
+/** Reveals invisible and look-alike characters in names, such as no-break spaces and `\r`. */
 
 const escapes: Readonly<Record<string, string>> = { '\t': '\\t', '\r': '\\r' }
 
@@ -10,14 +10,14 @@ export function visible(text: string): string {
   )
 }
 
-/** Names the first character that a topic cannot have in its name; undefined if all are allowed. */
+/** Describes the first character that is not allowed in a topic name. Returns undefined if there is none. */
 export function invalidInTopic(name: string): string | undefined {
   const characters = [...name]
-  const at = characters.findIndex((character) => !/[\w.-]/.test(character))
-  const wrong = characters[at]
+  const index = characters.findIndex((character) => !/[\w.-]/.test(character))
+  const wrong = characters[index]
   return wrong === undefined
     ? undefined
-    : `character ${at + 1} is "${visible(wrong)}" (U+${code(wrong)}), not a letter from a to z, a digit, ".", "_" or "-"`
+    : `character ${index + 1} is "${visible(wrong)}" (U+${code(wrong)}), not a letter from a to z, a digit, ".", "_" or "-"`
 }
 
 function code(character: string): string {

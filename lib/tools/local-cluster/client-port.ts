@@ -1,13 +1,13 @@
-/** `--port`: another port for clients, also where `advertised.listeners` tells it to them. */
+/** Implements `--port`, which changes the client port in both `listeners` and `advertised.listeners`. */
 import { splitList } from '../../config/define.ts'
 import type { ConfigEntry } from '../../config/parse.ts'
 
-/** Listeners on another port, where they have the port `from`. */
+/** Replaces the port `from` with `to` in a list of listeners. */
 export function movePort(listeners: string, from: number, to: number): string {
   return listeners.replace(new RegExp(`:${from}(?=/?(?:,|$))`, 'g'), `:${to}`)
 }
 
-/** The listeners of a config file with another port for the first client listener. */
+/** Returns the listener configs of a file with the port of the first client listener replaced. */
 export function withClientPort(file: ReadonlyMap<string, ConfigEntry>, port: number): ReadonlyMap<string, ConfigEntry> {
   const textOf = (key: string): string | undefined => file.get(key)?.value
   const listeners = textOf('listeners') ?? 'PLAINTEXT://127.0.0.1:9092'
@@ -17,7 +17,7 @@ export function withClientPort(file: ReadonlyMap<string, ConfigEntry>, port: num
   const before = Number(/:(\d+)\/?$/.exec(client)?.[1])
   const moved = (texts: string): ConfigEntry => ({
     value: splitList(texts)
-      // An advertised port that differs belongs to a port mapping or a load balancer, and stays.
+      // A different advertised port belongs to a port mapping or a load balancer, so it is left unchanged.
       .map((text) => (nameOf(text) === nameOf(client) ? movePort(text, before, port) : text))
       .join(','),
     where: '--port',

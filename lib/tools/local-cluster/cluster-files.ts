@@ -12,12 +12,12 @@ export function dataPath(dir: string, nodeId: number): string {
   return join(resolve(dir), `node-${nodeId}`)
 }
 
-/** Absolute path of a node's log messages. */
+/** Absolute path of a node's log file. */
 export function logPath(dir: string, nodeId: number): string {
   return join(resolve(dir), `node-${nodeId}.log`)
 }
 
-/** Size at which a node starts a new log file. */
+/** Size at which a node rotates its log file. */
 export const maxLogBytes = 10 << 20
 
 /** Absolute path of the previous log file. */
@@ -30,7 +30,7 @@ export function configPath(dir: string, nodeId: number): string {
   return join(resolve(dir), `node-${nodeId}.properties`)
 }
 
-/** Absolute path of the certificates, keys and passwords of a cluster of `samsa up --secure`. */
+/** Absolute path of the directory that holds the certificates, keys and passwords of a secure cluster. */
 export function securityPath(dir: string): string {
   return join(resolve(dir), 'security')
 }
@@ -40,12 +40,12 @@ export function clientConfigPath(dir: string, user: string): string {
   return join(securityPath(dir), `${user}.properties`)
 }
 
-/** Where `samsa up` makes a cluster without `--dir`. */
+/** Returns the directory in which `samsa up` creates a cluster if `--dir` is not given. */
 export function newClusterDir(): string {
   return process.env['SAMSA_DIR'] || '.samsa'
 }
 
-/** The cluster of other commands without `--dir`: as git does, they also look in the folders above. */
+/** Returns the cluster directory to use if `--dir` is not given. Like git, it also searches parent directories. */
 export function defaultDir(): string {
   const here = newClusterDir()
   if (process.env['SAMSA_DIR']) return here
@@ -56,8 +56,8 @@ export function defaultDir(): string {
 }
 
 /**
- * The flag to add to a suggested command about the cluster in `dir`, quoted for a shell. The cluster of a folder above
- * gets one too, since `samsa up` and `down --wipe` do not look there.
+ * Returns the shell-quoted `--dir` flag to append to a suggested command, or an empty string if none is needed. A
+ * cluster in a parent directory needs the flag too, because `samsa up` and `down --wipe` do not search there.
  */
 export function dirFlag(dir: string): string {
   if (resolve(dir) === resolve(newClusterDir())) return ''

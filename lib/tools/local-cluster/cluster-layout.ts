@@ -1,6 +1,6 @@
 /** Plans the nodes of a local cluster and their roles. */
 
-/** A planned node. */
+/** The id and roles of a node that has not been created yet. */
 export interface PlannedNode {
   readonly id: number
   readonly roles: readonly ('broker' | 'controller')[]
@@ -11,17 +11,17 @@ export interface PlannedNode {
 const defaultVoters = 3
 
 /**
- * The nodes of a new cluster, with ids from 1. Without `controllers` every node has both roles, and the first three are
- * voters; with fewer than three nodes only the first is, since two voters survive no more failures than one. With
- * `controllers`, that many separate controllers follow the brokers.
+ * Plans the nodes of a new cluster, numbered from 1. Without `controllers`, every node has both roles and the first
+ * three are voters. With fewer than three nodes only the first is a voter, because two voters tolerate no more failures
+ * than one. With `controllers`, that many dedicated controllers are numbered after the brokers.
  */
 export function planCluster(nodes: number, controllers: number | undefined): readonly PlannedNode[] {
   if (controllers === undefined)
-    return Array.from({ length: nodes }, (_, at) => combined(at + 1, at < (nodes < defaultVoters ? 1 : defaultVoters)))
+    return Array.from({ length: nodes }, (_, index) => combined(index + 1, index < (nodes < defaultVoters ? 1 : defaultVoters)))
   return [
-    ...Array.from({ length: nodes }, (_, at): PlannedNode => ({ id: at + 1, roles: ['broker'], firstVoter: false })),
-    ...Array.from({ length: controllers }, (_, at): PlannedNode => ({
-      id: nodes + at + 1,
+    ...Array.from({ length: nodes }, (_, index): PlannedNode => ({ id: index + 1, roles: ['broker'], firstVoter: false })),
+    ...Array.from({ length: controllers }, (_, index): PlannedNode => ({
+      id: nodes + index + 1,
       roles: ['controller'],
       firstVoter: true,
     })),
@@ -34,8 +34,8 @@ export function planAdditions(
   count: number,
   hasSeparateControllers: boolean,
 ): readonly PlannedNode[] {
-  return Array.from({ length: count }, (_, at): PlannedNode => {
-    const id = highestId + at + 1
+  return Array.from({ length: count }, (_, index): PlannedNode => {
+    const id = highestId + index + 1
     return hasSeparateControllers ? { id, roles: ['broker'], firstVoter: false } : combined(id, false)
   })
 }

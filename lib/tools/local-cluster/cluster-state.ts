@@ -11,13 +11,13 @@ import { runningNodesIn } from './processes.ts'
 export interface NodeEntry {
   readonly id: number
   readonly host: string
-  /** For clients; null for a node that is a controller only. */
+  /** The client port, or null for a dedicated controller. */
   readonly port: number | null
   readonly peerPort: number
   readonly httpPort: number | null
-  /** Process id since the last start; null before the first. */
+  /** The pid of the last start, or null if the node has never been started. */
   readonly pid: number | null
-  /** Absolute. */
+  /** An absolute path. */
   readonly dataDir: string
   readonly roles: readonly string[]
 }
@@ -25,7 +25,7 @@ export interface NodeEntry {
 /** A cluster, as `--json` prints it. */
 export interface ClusterEntry {
   readonly bootstrap: string
-  /** Absolute. */
+  /** An absolute path. */
   readonly dir: string
   readonly nodes: readonly NodeEntry[]
 }
@@ -34,13 +34,13 @@ export interface ClusterEntry {
 export interface NodeState extends NodeEntry {
   /** Directory id of an initial voter, chosen before its directory is formatted; null for nodes that join later. */
   readonly directoryId: string | null
-  /** Whether the node should be a voter. If so, it joins the voters again after the loss of its data. */
+  /** Whether the node should be a voter. If so, it rejoins the quorum automatically after losing its data. */
   readonly votes: boolean
-  /** Whether the node was ever ready. If so, an empty data directory means lost data: it joins as a new replica. */
+  /** Whether the node was ever ready. If so, an empty data directory means data loss, and it joins as a new replica. */
   readonly wasReady: boolean
   /** Whether the node was stopped on purpose. Otherwise a node without a process is dead. */
   readonly stopped: boolean
-  /** Time of the last start, in milliseconds since 1970; null before the first. */
+  /** Time of the last start in milliseconds since the epoch, or null if the node has never been started. */
   readonly startedAt: number | null
 }
 
@@ -53,16 +53,16 @@ export interface ClusterState extends ClusterEntry {
   readonly settings: readonly string[]
   /** `--host`, kept for later starts. */
   readonly host?: string | undefined
-  /** Whether clients log in over TLS, as `--secure` asks. */
+  /** Set by `--secure`: clients must use TLS and authenticate. */
   readonly secure?: true
-  /** The folder of the cluster. In any other folder, this file is a copy. */
+  /** The identity of the cluster's directory. If this file is found in any other directory, the cluster is a copy. */
   readonly folder: FolderIdentity
 }
 
 /** A cluster whose folder may not exist yet. */
 export type LaidOutCluster = Omit<ClusterState, 'folder'>
 
-/** Reads the state, or returns undefined if there is none. Raises Failure for an invalid file. */
+/** Reads the state, or returns undefined if there is none. Throws Failure for an invalid file. */
 export async function readState(dir: string): Promise<ClusterState | undefined> {
   let text: string
   try {
@@ -78,17 +78,17 @@ export async function readState(dir: string): Promise<ClusterState | undefined> 
     // Not JSON: reported below.
   }
   throw new Failure(exit.failed, `${statePath(dir)} is not a valid cluster state.`, {
-    advice: 'Another release may have written it. Remove it if none of its nodes is running, or use another --dir.',
+    advice: 'It may have been written by another release. Remove it if none of its nodes is running, or use another --dir.',
   })
 }
 
-/** Replaces the paths in the file, which are outdated when the folder has been moved. */
+/** Rebases the stored paths on `dir`, because the directory may have been moved. */
 function locatedIn(dir: string, state: ClusterState & { readonly folder?: FolderIdentity }): ClusterState {
   const nodes = state.nodes.map((node) => ({ ...node, dataDir: dataPath(dir, node.id) }))
   return { ...state, dir, nodes, folder: state.folder ?? { path: state.dir, id: null } }
 }
 
-/** Finds nodes that have started, but whose pids were not written, as after a Ctrl-C at that moment. */
+/** Fills in the pids of nodes that started but were not recorded, as happens if `samsa up` is interrupted. */
 async function withMissingPids(state: ClusterState): Promise<ClusterState> {
   const isMissing = ({ pid, stopped }: NodeState): boolean => pid === null && !stopped
   if (!state.nodes.some(isMissing)) return state
@@ -99,33 +99,33 @@ async function withMissingPids(state: ClusterState): Promise<ClusterState> {
   }
 }
 
-/** Reads the state. Raises Failure if there is none. */
+/** Reads the state. Throws Failure if there is none. */
 export async function requireState(dir: string): Promise<ClusterState> {
   const state = await readState(dir)
   if (state === undefined)
     throw new Failure(exit.notFound, `there is no cluster in ${dir}.`, {
-      advice: 'Start one with "samsa up", or name its directory with --dir; "samsa ps" lists running clusters.',
+      advice: 'Start one with "samsa up", or specify its directory with --dir; "samsa ps" lists running clusters.',
     })
   return state
 }
 
-/** The node with that id. Raises Failure if there is none. */
+/** Returns the node with this id. Throws Failure if there is none. */
 export function requireNode({ dir, nodes }: ClusterState, id: number): NodeState {
-  const node = nodes.find((each) => each.id === id)
+  const node = nodes.find((candidate) => candidate.id === id)
   if (node !== undefined) return node
-  const ids = nodes.map((each) => each.id).join(', ')
+  const ids = nodes.map((candidate) => candidate.id).join(', ')
   throw new Failure(exit.notFound, `there is no node ${id} in ${dir}: its nodes are ${ids}.`, {
     advice: `"samsa status${dirFlag(dir)}" shows them.`,
   })
 }
 
-/** Writes the state. The caller holds the directory lock. Raises Failure. */
+/** Writes the state. The caller holds the directory lock. Throws Failure. */
 export async function writeState(state: ClusterState): Promise<void> {
   await mkdir(state.dir, { recursive: true })
   await writeAtomically(statePath(state.dir), `${JSON.stringify(state, undefined, 2)}\n`)
 }
 
-/** Replaces a file as a whole. Hard links to the old one, as in a backup, keep the old content. Raises Failure. */
+/** Replaces a file atomically. Hard links to the old file, as in a backup, keep the old content. Throws Failure. */
 export async function writeAtomically(path: string, text: string, mode = 0o666): Promise<void> {
   try {
     await writeFile(`${path}.new`, text, { mode })
@@ -136,12 +136,12 @@ export async function writeAtomically(path: string, text: string, mode = 0o666):
   }
 }
 
-/** Removes the state. */
+/** Deletes the state file. */
 export async function removeState(dir: string): Promise<void> {
   await rm(statePath(dir), { force: true })
 }
 
-/** The state with some nodes changed. */
+/** Returns a copy of the state in which `change` has been applied to the given nodes. */
 export function withNodes(
   state: ClusterState,
   ids: readonly number[],
@@ -150,12 +150,12 @@ export function withNodes(
   return { ...state, nodes: state.nodes.map((node) => (ids.includes(node.id) ? { ...node, ...change(node) } : node)) }
 }
 
-/** The client addresses of the nodes. */
+/** Returns the client addresses of the nodes as a bootstrap list. */
 export function bootstrapText(nodes: readonly Pick<NodeState, 'host' | 'port'>[]): string {
   return nodes.flatMap(({ host, port }) => (port === null ? [] : [formatAddress({ host, port })])).join(',')
 }
 
-/** The address of the page of the first of these nodes that serves it; undefined if none does. */
+/** Returns the web UI URL of the first node that serves HTTP, or undefined if none does. */
 export function pageAddress(nodes: readonly NodeEntry[]): string | undefined {
   const node = nodes.find(({ httpPort }) => httpPort !== null)
   return node === undefined ? undefined : `http://${node.host}:${node.httpPort}`

@@ -1,4 +1,4 @@
-/** Locks the directory of a cluster: two commands must neither start a node twice nor overwrite each other's state. */
+/** Locks a cluster directory, so that concurrent commands cannot start a node twice or overwrite the state. */
 import { mkdir, readFile, readlink, rm, rmdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -12,7 +12,7 @@ export function lockPath(dir: string): string {
   return join(dir, 'up.lock')
 }
 
-/** Runs `work` with the lock on `dir`, an absolute path. Raises Failure if another command holds it for too long. */
+/** Runs `work` with the lock on `dir`, an absolute path. Throws Failure if another command holds it for too long. */
 export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>): Promise<T> {
   const path = lockPath(dir)
   const created = await mkdir(dir, { recursive: true }).catch((error: unknown) => {
@@ -23,26 +23,27 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
   })
   for (let attempt = 0; ; attempt++) {
     try {
-      // A dangling link with the pid as its target needs no space: nodes must be stoppable on a full disk.
+      // The lock is a dangling symlink whose target is the pid. A symlink needs no data block, so nodes can still be
+      // stopped when the disk is full.
       await symlink(String(process.pid), path)
       break
     } catch (error) {
       const code = systemCode(error)
-      // On a read-only file system there is nothing to protect, but nodes must be stoppable.
+      // A read-only file system needs no lock, and it must still be possible to stop the nodes.
       if (code === 'EROFS') return work()
       if (code !== 'EEXIST') throw writeFailure(path, error)
       const text = await readlink(path)
         .catch(() => readFile(path, 'utf8'))
         .catch(() => undefined)
-      // It was released meanwhile. To remove it now could remove the lock of the next holder.
+      // The lock was just released. Removing it now could remove the next holder's lock.
       if (text === undefined) continue
       const holder = Number(text)
       const alive = holder > 0 && processExists(holder)
-      // Earlier releases write a file, which is empty at first.
+      // Earlier releases use a regular file that is briefly empty, so wait a few attempts before breaking the lock.
       if (!alive && attempt > 3) await rm(path, { force: true })
       else if (attempt > 1200)
         throw new Failure(exit.conflict, `another "samsa" command (pid ${holder}) is working on ${dir}.`, {
-          advice: `If it is not, remove ${path}.`,
+          advice: `If that process is no longer running, remove ${path}.`,
         })
       await delay(25)
     }
@@ -51,7 +52,7 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
     return await work()
   } finally {
     await rm(path, { force: true })
-    // A cluster that could not be made leaves no folder: only an empty one can be removed like this.
+    // Do not leave a new directory behind if no cluster was created. rmdir fails unless it is empty.
     if (created !== undefined) await rmdir(dir).catch(() => undefined)
   }
 }

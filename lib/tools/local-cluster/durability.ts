@@ -1,22 +1,22 @@
-/** What an acknowledgement guarantees on a cluster. */
+/** Describes the durability that a cluster guarantees for acknowledged records. */
 import { describeConfigs } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { ClusterState } from './cluster-state.ts'
 import { askNodes } from './node-client.ts'
 
-/** The guarantee as a sentence. Raises AnswerError, ClientError. */
+/** Describes the guarantee in a sentence. Throws AnswerError or ClientError. */
 export async function describeDurability(state: ClusterState): Promise<string> {
   const node = state.nodes.find(({ port }) => port !== null)
   return durabilityText(await askNodes(state.nodes, 5000, (cluster) => durabilityLevel(cluster, node?.id ?? 0, 5000)))
 }
 
-/** Where acknowledged records (acks=all) are on every in-sync replica, and how many replicas must be in sync. */
+/** Where each in-sync replica stores a record before it is acknowledged (acks=all), and the minimum ISR size. */
 export interface DurabilityLevel {
   readonly level: 'pageCache' | 'flushed'
   readonly minInsyncReplicas: number
 }
 
-/** The level of a broker. All nodes of a cluster should have the same. Raises AnswerError, ClientError. */
+/** Reads the durability settings of one broker; all brokers should agree. Throws AnswerError or ClientError. */
 export async function durabilityLevel(cluster: Cluster, brokerId: number, timeoutMs: number): Promise<DurabilityLevel> {
   const configs = await describeConfigs(cluster, { type: 'broker', name: String(brokerId) }, timeoutMs, [
     flushKey,
@@ -38,11 +38,11 @@ function durabilityText({ level, minInsyncReplicas }: DurabilityLevel): string {
   const many = minInsyncReplicas > 1
   if (level === 'flushed') {
     return many
-      ? `acknowledged records are flushed to disk on all in-sync\n  replicas, at least ${minInsyncReplicas}. They survive a power cut of all machines at once.`
-      : 'acknowledged records are flushed to disk, and survive a power cut.'
+      ? `acknowledged records are flushed to disk on all in-sync\n  replicas, at least ${minInsyncReplicas}. They survive a power failure on all machines at once.`
+      : 'acknowledged records are flushed to disk, and survive a power failure.'
   }
   const what = many
-    ? `acknowledged records are in the page cache of all in-sync\n  replicas, at least ${minInsyncReplicas}. As with Kafka, they survive the death of a node, or of\n  all processes, but not a power cut of all machines at once.`
-    : 'acknowledged records are in the page cache.\n  As with Kafka, they survive a crash of the process, but not a power cut.'
+    ? `acknowledged records are in the page cache of all in-sync\n  replicas, at least ${minInsyncReplicas}. As with Kafka, they survive the crash of a node, or of\n  all processes, but not a power failure on all machines at once.`
+    : 'acknowledged records are in the page cache.\n  As with Kafka, they survive a crash of the process, but not a power failure.'
   return `${what}\n  --set log.flush.before.ack=true flushes them to disk first.`
 }

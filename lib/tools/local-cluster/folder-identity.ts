@@ -1,11 +1,11 @@
-/** Tells the folder of a cluster from a copy of it. */
+/** Distinguishes a cluster's original directory from a copy of it. */
 import { realpath, stat } from 'node:fs/promises'
 
-/** Identifies a folder in the state of its cluster. */
+/** The identity of a directory, as stored in the cluster state. */
 export interface FolderIdentity {
   /** Absolute path when the state was written. */
   readonly path: string
-  /** Stays the same when the folder is renamed or mounted elsewhere; null in states of earlier releases. */
+  /** An id that survives renaming or remounting the directory. Null in state files of earlier releases. */
   readonly id: string | null
 }
 
@@ -32,7 +32,7 @@ export async function isSameFolder(one: string, other: string): Promise<boolean>
   return a !== undefined && a.ino === b?.ino && a.dev === b.dev
 }
 
-/** Whether `path` lies in `folder` after symbolic links are resolved. */
+/** Whether `path` is inside `folder` after symbolic links are resolved. */
 export async function isInside(folder: string, path: string): Promise<boolean> {
   const [outer, inner] = await Promise.all([realpath(folder), realpath(path)])
   return inner.startsWith(`${outer}/`)

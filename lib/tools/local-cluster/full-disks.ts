@@ -6,12 +6,12 @@ import { nodeNames } from '../../common/enumeration.ts'
 import type { NodeState } from './cluster-state.ts'
 import { askNodes } from './node-client.ts'
 
-/** Whether the disk of each node is full, by node id. Asks the file system for nodes that do not answer. */
+/** Checks whether each node's disk is full, keyed by node id. Falls back to statfs if a node does not respond. */
 export async function askFullDisks(
   nodes: readonly NodeState[],
   timeoutMs: number,
 ): Promise<ReadonlyMap<number, boolean>> {
-  const found = await Promise.all(
+  const results = await Promise.all(
     nodes.map(async (node) => {
       const isFull =
         node.port === null
@@ -23,24 +23,24 @@ export async function askFullDisks(
       return [node.id, isFull ?? (free === undefined ? undefined : free.bavail === 0)] as const
     }),
   )
-  return new Map(found.flatMap(([id, isFull]) => (isFull === undefined ? [] : [[id, isFull] as const])))
+  return new Map(results.flatMap(([id, isFull]) => (isFull === undefined ? [] : [[id, isFull] as const])))
 }
 
-/** Whether the full disk is a fault of "samsa chaos", which freeing space does not end. */
+/** Whether "samsa chaos" is simulating the full disk, in which case freeing space does not help. */
 export function hasDiskFullFault(faults: readonly Fault[] | null | undefined): boolean {
   return faults?.some(({ kind }) => kind === 'diskFull') === true
 }
 
-/** Names the nodes with full disks, and what to do; undefined if there are none. Nodes in `down` need a restart. */
+/** Describes the nodes with full disks and what to do, if there are any. Nodes in `down` need a restart. */
 export function describeFullDisks(ids: readonly number[], down: readonly number[]): string | undefined {
   if (ids.length === 0) return undefined
   const next = down.some((id) => ids.includes(id))
-    ? 'Free some space before you start it again'
-    : `Free some space, and ${ids.length === 1 ? 'the node continues' : 'the nodes continue'}`
+    ? 'Free some space before you restart it'
+    : `Free some space, and ${ids.length === 1 ? 'the node' : 'the nodes'} will resume`
   return `The disk of ${nodeNames(ids)} is full. ${next}.`
 }
 
-/** A note after deletions, which may be meant to free space. */
+/** Returns the note to print after a deletion while a disk is full, because the user may be trying to free space. */
 export function describeSpaceAfterDeletion(ids: readonly number[]): string | undefined {
   return ids.length === 0
     ? undefined

@@ -1,14 +1,14 @@
-/** Keeps the data of a cluster out of git: its folder has a .gitignore for everything in it. */
+/** Keeps cluster data out of git by writing a .gitignore that ignores the whole directory. */
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
 const content = '# Written by "samsa up".\n*\n'
 const pathIn = (dir: string): string => join(dir, '.gitignore')
 
-/** Writes the file, unless the folder of a new cluster holds other files: those belong to the user. */
+/** Writes the file, unless the directory already contains other files, which belong to the user. */
 export async function writeGitignore(dir: string): Promise<void> {
   const others = (await readdir(dir)).filter((name) => name !== 'up.lock' && name !== 'saved')
-  // Without the file, the cluster works too.
+  // Errors are ignored, because the cluster works without the file.
   if (others.length === 0) await writeFile(pathIn(dir), content).catch(() => undefined)
 }
 

@@ -16,14 +16,14 @@ import { plural } from '../../common/quantities.ts'
 /** An internal topic with too few replicas, or with too few brokers to be created. */
 export interface LackingTopic {
   readonly name: ManagedTopic
-  /** Lowest number of any partition; 0 if the topic cannot be created yet. */
+  /** The lowest replica count of any partition, or 0 if the topic cannot be created yet. */
   readonly replicas: number
   readonly wantedReplicas: number
-  /** Partitions with too few replicas. */
+  /** The number of partitions with too few replicas. */
   readonly partitions: number
-  /** Live brokers; registered ones for a topic that cannot be created yet. */
+  /** The number of live brokers, or of registered brokers if the topic cannot be created yet. */
   readonly brokers: number
-  /** Whether the cluster adds replicas by itself; false if their number was chosen by hand. */
+  /** Whether the cluster adds replicas automatically. False if the replicas were assigned manually. */
   readonly isRaised: boolean
 }
 
@@ -32,7 +32,10 @@ interface KnownBroker {
   readonly fenced: boolean
 }
 
-/** Finds the topics. `configBroker` has the config of topics without a leader. Raises AnswerError, ClientError. */
+/**
+ * Finds the internal topics with too few replicas. For a topic that does not exist yet, the settings are read from
+ * `configBroker`. Throws AnswerError or ClientError.
+ */
 export async function lackingTopics(
   cluster: Cluster,
   topics: readonly TopicInfo[],
@@ -40,25 +43,25 @@ export async function lackingTopics(
   configBroker: number,
   timeoutMs: number,
 ): Promise<readonly LackingTopic[]> {
-  const found = await Promise.all(
+  const results = await Promise.all(
     managedTopics.map((name) => {
-      const topic = topics.find((each) => each.name === name)
+      const topic = topics.find((candidate) => candidate.name === name)
       return topic === undefined
         ? notCreated(cluster, name, brokers, configBroker, timeoutMs)
         : tooFewReplicas(cluster, name, topic, brokers, timeoutMs)
     }),
   )
-  return found.flatMap((topic) => topic ?? [])
+  return results.flatMap((topic) => topic ?? [])
 }
 
-/** What keeps transactions from starting; undefined if their log exists or can be created. */
+/** Explains why transactions cannot start. Returns undefined if the transaction log exists or can be created. */
 export async function missingTransactionLog(cluster: Cluster, timeoutMs: number): Promise<string | undefined> {
   const [{ topics }, { brokers }] = await Promise.all([cluster.metadata(null), describeCluster(cluster, timeoutMs)])
   const topic = await notCreated(cluster, '__transaction_state', brokers, brokers[0]?.id ?? 0, timeoutMs)
   return topic === undefined || topics.some(({ name }) => name === topic.name) ? undefined : describeUncreated(topic)
 }
 
-/** The topic, if there are too few brokers to create it. */
+/** Returns the topic if there are too few brokers to create it. */
 async function notCreated(
   cluster: Cluster,
   name: ManagedTopic,
@@ -85,7 +88,7 @@ async function tooFewReplicas(
     replicasFor(cluster, name, leader, alive.length, timeoutMs),
     listReassignments(cluster, timeoutMs),
   ])
-  const adding = new Map(reassignments.map((each) => [partitionKey(each), each.adding.length]))
+  const adding = new Map(reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.adding.length]))
   const counts = partitions.map(
     ({ partition, replicas }) => replicas.length - (adding.get(partitionKey({ topic: name, partition })) ?? 0),
   )
@@ -122,14 +125,14 @@ function describeUncreated({ name, wantedReplicas, brokers }: LackingTopic): str
   return `${what} cannot start: ${name} needs ${target}, but there ${are} only ${plural(brokers, 'broker')}. Start more nodes.`
 }
 
-/** What is missing, and what to do. */
+/** Describes the missing replicas and what to do about them. */
 export function describeLackingTopic(topic: LackingTopic, dir: string): string {
   const { name, replicas, wantedReplicas: required, partitions, brokers, isRaised } = topic
   if (replicas === 0) return describeUncreated(topic)
   const target = `${plural(required, 'replica')} (${replicasSetting(name)})`
   const has = `${name} has only ${plural(replicas, 'replica')} in ${plural(partitions, 'partition')}, but should have ${target}`
   if (!isRaised)
-    return `${has}. Its replicas were chosen by hand; to add more: "samsa config set topic ${name} samsa.raise.replicas=true${dirFlag(dir)}".`
+    return `${has}. Its replicas were assigned manually. To add more, run "samsa config set topic ${name} samsa.raise.replicas=true${dirFlag(dir)}".`
   return brokers < required
     ? `${has}. More are added when ${required} brokers are alive (now ${brokers}).`
     : `${has}. More are being added.`

@@ -11,12 +11,12 @@ import { initialVotersText, propertiesOf } from './node-config.ts'
 import { findProcess, hasEnded, signal, untilKilledAreGone } from './processes.ts'
 import { wasEverReady } from './ready-mark.ts'
 
-/** Starts these nodes at once, and writes their pids to the cluster state. The caller holds the directory lock. */
+/** Starts the nodes concurrently, and records their pids in the cluster state. The caller holds the directory lock. */
 export async function startNodes(state: ClusterState, ids: readonly number[]): Promise<ClusterState> {
   if (!(await isOriginalFolder(state.folder, state.dir))) {
     throw new Failure(
       exit.conflict,
-      `${state.dir} is a copy of another cluster, and must become a separate one first.`,
+      `${state.dir} is a copy of another cluster, and must first be given its own identity.`,
       { advice: `"samsa up${dirFlag(state.dir)}" does that.` },
     )
   }
@@ -27,7 +27,7 @@ export async function startNodes(state: ClusterState, ids: readonly number[]): P
   }
   await writeState(before)
   const starting = before.nodes.filter(({ id }) => ids.includes(id))
-  // Configs of secure clusters have credentials.
+  // The configs of a secure cluster contain credentials.
   const mode = state.secure === true ? 0o600 : undefined
   await Promise.all(
     starting.map((node) => writeAtomically(configPath(state.dir, node.id), propertiesOf(before, node), mode)),
@@ -40,10 +40,10 @@ export async function startNodes(state: ClusterState, ids: readonly number[]): P
   return after
 }
 
-/** The state with `wasReady` from the ready marks of these nodes. Creates missing marks, so call it before a start. */
+/** Updates `wasReady` from the nodes' ready marks. It creates missing marks, so it must be called before a start. */
 export async function withReadiness(state: ClusterState, ids: readonly number[]): Promise<ClusterState> {
-  const found = await Promise.all(ids.map(async (id) => ((await wasEverReady(state.dir, id)) ? [id] : [])))
-  return withNodes(state, found.flat(), () => ({ wasReady: true }))
+  const readyIds = await Promise.all(ids.map(async (id) => ((await wasEverReady(state.dir, id)) ? [id] : [])))
+  return withNodes(state, readyIds.flat(), () => ({ wasReady: true }))
 }
 
 async function spawnNode(state: ClusterState, node: NodeState): Promise<number> {
@@ -80,34 +80,34 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
   }
 }
 
-/** Opens the log of a node to append to it. Renames one that is too large, as earlier releases left them. */
+/** Opens a node's log file for appending. An oversized file, as earlier releases could leave, is rotated first. */
 function openLog(dir: string, nodeId: number): number {
   const path = logPath(dir, nodeId)
   if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) >= maxLogBytes) renameSync(path, olderLogPath(dir, nodeId))
   return openSync(path, 'a')
 }
 
-/** Where the output of each node that this process started begins in its log. */
+/** The log file position at which the output starts, for each node that this process started. */
 const logStarts = new Map<string, number>()
 
-/** Why a node failed to start, from its log. */
+/** Reads the reason for a failed start from the node's log file. */
 export async function startFailure(dir: string, node: Pick<NodeState, 'id' | 'pid'>): Promise<Failure> {
   await hasEnded({ dir, ...node }, 1000)
   const path = logPath(dir, node.id)
   const bytes = await readFile(path)
   const start = logStarts.get(`${dir} ${node.id}`) ?? 0
-  // The log is shorter if the node has started a new file since.
+  // The file is shorter than `start` if the node has rotated it since.
   const text = bytes.subarray(start <= bytes.length ? start : 0).toString('utf8')
   const lines = text.trimEnd().split('\n')
-  const at = lines.findLastIndex((line) => line.startsWith('samsa: '))
-  if (at < 0) {
+  const index = lines.findLastIndex((line) => line.startsWith('samsa: '))
+  if (index < 0) {
     const thrown = lines.findLast((line) => /^\w*Error\b/.test(line))
     const last = thrown === undefined ? lines.slice(-5) : [thrown]
-    return new Failure(exit.failed, `node ${node.id} crashed at its start.`, {
+    return new Failure(exit.failed, `node ${node.id} crashed during startup.`, {
       advice: [...last, `Its log is ${path}.`].join('\n'),
     })
   }
-  const message = lines.slice(at)
+  const message = lines.slice(index)
   const advice = [...message.slice(1).map((line) => line.trim()), `(from ${path})`].join('\n')
   return new Failure(exit.failed, `node ${node.id}: ${(message[0] ?? '').replace(/^samsa: /, '')}`, { advice })
 }
@@ -115,27 +115,27 @@ export async function startFailure(dir: string, node: Pick<NodeState, 'id' | 'pi
 /** How a node was stopped. */
 export type StopOutcome = 'stopped' | 'killed' | 'was not running'
 
-/** Stops a node, by force after `graceMs`. A paused node is resumed for it. */
+/** Stops a node gracefully, and kills it after `graceMs`. A paused node is resumed so that it can shut down. */
 export async function stopNode(
   dir: string,
   node: Pick<NodeState, 'id' | 'pid'>,
   graceMs: number,
 ): Promise<StopOutcome> {
-  const found = await findProcess({ dir, ...node })
-  if (found === undefined) return 'was not running'
-  signal(found.pid, 'SIGTERM')
-  if (found.paused) signal(found.pid, 'SIGCONT')
+  const running = await findProcess({ dir, ...node })
+  if (running === undefined) return 'was not running'
+  signal(running.pid, 'SIGTERM')
+  if (running.paused) signal(running.pid, 'SIGCONT')
   if (await hasEnded({ dir, ...node }, graceMs)) return 'stopped'
   return (await killNode(dir, node)) ? 'killed' : 'stopped'
 }
 
-/** Kills a node; false if it was not running. Raises Failure. */
+/** Kills a node. Returns false if it was not running. Throws Failure. */
 export async function killNode(dir: string, node: Pick<NodeState, 'id' | 'pid'>): Promise<boolean> {
-  const found = await findProcess({ dir, ...node })
-  if (found === undefined) return false
-  signal(found.pid, 'SIGKILL')
+  const running = await findProcess({ dir, ...node })
+  if (running === undefined) return false
+  signal(running.pid, 'SIGKILL')
   if (await hasEnded({ dir, ...node }, 10_000)) return true
-  throw new Failure(exit.failed, `node ${node.id} (pid ${found.pid}) does not end after SIGKILL.`, {
+  throw new Failure(exit.failed, `node ${node.id} (pid ${running.pid}) did not exit after SIGKILL.`, {
     advice: 'It may be waiting for a disk that does not respond.',
   })
 }

@@ -1,4 +1,4 @@
-/** Clients for nodes of local clusters, with the login of their administrator if they need one. */
+/** Creates clients for the nodes of a local cluster. On a secure cluster, they authenticate as the admin user. */
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { clientPorts } from '../../client/api/open-cluster.ts'
@@ -9,19 +9,19 @@ import { isMissing, readFailure } from '../common/failure.ts'
 import { clientConfigPath } from './cluster-files.ts'
 import type { NodeState } from './cluster-state.ts'
 
-/** Where a node listens for clients, and its data if it belongs to a cluster of `samsa up`. */
+/** A node's client address, and its data directory if it belongs to a local cluster. */
 export type NodePlace = Pick<NodeState, 'host' | 'port'> & Partial<Pick<NodeState, 'dataDir'>>
 
-/** A client for the cluster of these nodes. */
+/** Creates a client that bootstraps from these nodes. The caller must close it. */
 export function clientOf(nodes: readonly NodePlace[], timeoutMs: number): Cluster {
   const dataDir = nodes.find((node) => node.dataDir !== undefined)?.dataDir
-  const ports = dataDir === undefined ? clientPorts() : localClientPorts(dirname(dataDir))
+  const deps = dataDir === undefined ? clientPorts() : localClientPorts(dirname(dataDir))
   const bootstrap = nodes.flatMap(({ host, port }) => (port === null ? [] : [{ host, port }]))
   const options = { clientId: 'samsa-cli', connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
-  return new Cluster({ ...options, bootstrap }, ports)
+  return new Cluster({ ...options, bootstrap }, deps)
 }
 
-/** Asks the cluster of these nodes something. */
+/** Runs `request` with a temporary client for these nodes. */
 export async function askNodes<T>(
   nodes: readonly NodePlace[],
   timeoutMs: number,
@@ -35,7 +35,7 @@ export async function askNodes<T>(
   }
 }
 
-/** The login of the administrator of the cluster in `dir`, if it is one of `samsa up --secure`. */
+/** Returns the connection settings for the cluster in `dir`, with the admin credentials if it is a secure cluster. */
 export function localClientPorts(dir: string): ClientPorts {
   const path = clientConfigPath(dir, 'admin')
   let text: Buffer
@@ -45,9 +45,9 @@ export function localClientPorts(dir: string): ClientPorts {
     if (isMissing(error)) return clientPorts()
     throw readFailure(path, error)
   }
-  if (local?.path !== path || !local.text.equals(text)) local = { path, text, ports: parseClientConfig(path, text) }
-  return local.ports
+  if (cachedConfig?.path !== path || !cachedConfig.text.equals(text)) cachedConfig = { path, text, deps: parseClientConfig(path, text) }
+  return cachedConfig.deps
 }
 
-/** Kept, since salting a password takes time, and commands ask nodes again and again. */
-let local: { readonly path: string; readonly text: Buffer; readonly ports: ClientPorts } | undefined
+/** The last parsed admin config. It is cached because SCRAM key derivation is slow and commands connect repeatedly. */
+let cachedConfig: { readonly path: string; readonly text: Buffer; readonly deps: ClientPorts } | undefined

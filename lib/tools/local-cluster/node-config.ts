@@ -9,7 +9,7 @@ import { hostListeners } from './host-listeners.ts'
 
 type InitialVoter = NonNullable<NodeOptions['initialVoters']>[number]
 
-/** Name of the listener for other nodes. */
+/** Name of the listener for traffic between nodes. */
 export const peerListener = 'CONTROLLER'
 
 /** Keys that `samsa up` sets itself. */
@@ -26,50 +26,51 @@ const reservedKeys: ReadonlySet<string> = new Set([
   'log.dirs',
 ])
 
-/** Settings for a cluster that lives only for a test. */
+/** Settings for a temporary test cluster. */
 export const testSettings: readonly (readonly [key: string, value: string])[] = [
-  // Tests may choose short timeouts, so that they need not wait long for a dead member of a group.
+  // Allow short session timeouts, so that tests need not wait long for a dead group member to be removed.
   ['group.min.session.timeout.ms', '1'],
   ['group.consumer.min.session.timeout.ms', '1'],
   ['group.consumer.min.heartbeat.interval.ms', '1'],
-  // Members learn of changes in their group with the next heartbeat.
+  // Members learn of a rebalance from their next heartbeat, so short intervals make rebalances fast.
   ['group.consumer.heartbeat.interval.ms', '20'],
   ['group.consumer.assignment.interval.ms', '0'],
-  // Connections on one machine close only when a node dies.
+  // On a single machine, a connection closes only when a node dies.
   ['samsa.broker.disconnect.grace.ms', '10'],
-  // Nothing needs to survive a full disk, and the reserve would be written at every start.
+  // A test cluster need not survive a full disk, and writing the reserve file would slow down every start.
   ['samsa.disk.reserve.bytes', '0'],
 ]
 
-/** Refuses reserved keys in `--set`. Raises Failure. */
+/** Throws Failure if `--set` contains a reserved key. */
 export function refuseReservedKeys(settings: readonly (readonly [string, string])[]): void {
   for (const [key] of settings) {
     if (reservedKeys.has(key))
       throw usageFailure(
-        `Samsa sets ${key} itself.`,
+        `${key} is managed by Samsa, and cannot be set here.`,
         key === 'listeners'
           ? 'For clients on other machines or in containers, use --host ADDRESS.'
-          : 'To choose it, write a config file and run "samsa node start --config FILE".',
+          : 'To set it, write a config file and run "samsa node start --config FILE".',
       )
   }
 }
 
-/** The address of a node for other nodes. */
+/** Returns the address at which other nodes reach this node. */
 export function peerAddress({ host, peerPort }: Pick<NodeState, 'host' | 'peerPort'>): string {
   return formatAddress({ host, port: peerPort })
 }
 
 const defaultReplicas = 3
 
-/** What the config of a node depends on. */
+/** The parts of the cluster state from which node configs are generated. */
 export type PlannedCluster = Pick<ClusterState, 'clusterId' | 'host' | 'nodes' | 'secure' | 'settings'>
 
-/** The config of a node. */
+/** Generates the configs of a node. */
 export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<string, string> {
   const voters = state.nodes.filter(({ votes }) => votes)
   const brokers = state.nodes.filter(({ port }) => port !== null).length
   const replicas = String(Math.min(defaultReplicas, brokers))
-  // With two of three, a record survives the loss of any node, and one node may be down.
+  // With min.insync.replicas=2 of three replicas, a record survives the loss of any node, and writes continue with one
+  // node down.
   const inSync = brokers < defaultReplicas ? '1' : '2'
   const protocol = state.secure === true ? 'SASL_SSL' : 'PLAINTEXT'
   const client = node.port === null ? [] : [`${protocol}://${formatAddress({ host: node.host, port: node.port })}`]
@@ -97,7 +98,7 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
     ['offsets.topic.replication.factor', replicas],
     ['transaction.state.log.replication.factor', replicas],
     ['transaction.state.log.min.isr', inSync],
-    // Kafka waits 3 s for more members, which makes every first read of a group slow.
+    // Kafka's default waits 3 s for more members, which would delay the first read of every group.
     ['group.initial.rebalance.delay.ms', '0'],
     ['chaos.enabled', 'true'],
     ...(node.httpPort === null
@@ -105,15 +106,15 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
       : [['samsa.http.listener', `http://${formatAddress({ host: node.host, port: node.httpPort })}`] as const]),
   ])
   for (const setting of state.settings) {
-    const at = setting.indexOf('=')
-    entries.set(setting.slice(0, at), setting.slice(at + 1))
+    const separator = setting.indexOf('=')
+    entries.set(setting.slice(0, separator), setting.slice(separator + 1))
   }
   return entries
 }
 
-/** The server.properties of a node. */
+/** Generates the server.properties file of a node. */
 export function propertiesOf(state: LaidOutCluster, node: NodeState): string {
-  // Settings of the user override those of --secure.
+  // The user's settings override the settings that --secure adds.
   const security = state.secure === true ? securityConfigs(state.dir, node) : []
   const lines = [...new Map([...security, ...configsOf(state, node)])].map(
     ([key, value]) => `${escaped(key)}=${escaped(value)}`,
@@ -121,7 +122,7 @@ export function propertiesOf(state: LaidOutCluster, node: NodeState): string {
   return `# Written by "samsa up" at every start of the node.\n${lines.join('\n')}\n`
 }
 
-/** Refuses invalid configs before they are stored. Raises Failure. */
+/** Validates the configs of all nodes before they are stored. Throws Failure. */
 export async function validateConfigs(state: LaidOutCluster): Promise<void> {
   const [{ parseProperties }, { ConfigError, resolveConfig }, { auditConfig }] = await Promise.all([
     import('../../config/parse.ts'),
@@ -132,7 +133,7 @@ export async function validateConfigs(state: LaidOutCluster): Promise<void> {
   if (brokers.length > 1 && state.settings.some((setting) => setting.startsWith('advertised.listeners=')))
     throw usageFailure(
       `advertised.listeners would send clients of all ${brokers.length} brokers to the same address.`,
-      'Use --host ADDRESS, which gives each broker a port of its own, or a single node.',
+      'Use --host ADDRESS, which gives each broker its own port, or run a single node.',
     )
   try {
     for (const node of state.nodes) {
@@ -156,7 +157,7 @@ function escaped(text: string): string {
     .replace(/^[ \t\f]/, '\\$&')
 }
 
-/** The initial voters for the command line: ID@HOST:PORT:DIRECTORY, separated by commas. */
+/** Formats the value of `--initial-voters`: a comma-separated list of ID@HOST:PORT:DIRECTORY. */
 export function initialVotersText(state: ClusterState): string {
   return state.nodes
     .flatMap((node) => (node.directoryId === null ? [] : [`${node.id}@${peerAddress(node)}:${node.directoryId}`]))
@@ -165,24 +166,24 @@ export function initialVotersText(state: ClusterState): string {
 
 /** Parses ID@HOST:PORT:DIRECTORY; undefined if it is invalid. */
 export function parseVoter(text: string): NewVoter | undefined {
-  const [, id = '', at = '', directoryId = ''] = /^(\d{1,10})@(.+):([A-Za-z0-9_-]{22})$/.exec(text.trim()) ?? []
-  const address = parseAddress(at)
+  const [, id = '', hostPort = '', directoryId = ''] = /^(\d{1,10})@(.+):([A-Za-z0-9_-]{22})$/.exec(text.trim()) ?? []
+  const address = parseAddress(hostPort)
   return address === undefined || Number(id) > 0x7fffffff ? undefined : { id: Number(id), directoryId, address }
 }
 
-/** Parses `--initial-voters`. Raises Failure. */
+/** Parses `--initial-voters`. Throws Failure. */
 export function parseInitialVoters(text: string): readonly InitialVoter[] {
   const voters = text.split(',').map((part) => {
     const voter = parseVoter(part)
     if (voter !== undefined) return { ...voter, address: formatAddress(voter.address) }
     throw usageFailure(
       `"${part}" in --initial-voters is not a valid voter.`,
-      'Use ID@HOST:PORT:DIRECTORY, with the peer address and the directory id of 22 characters.',
+      'Use ID@HOST:PORT:DIRECTORY, with the peer address and the 22-character directory id.',
     )
   })
-  for (const [at, voter] of voters.entries()) {
-    if (voters.slice(0, at).some(({ id }) => id === voter.id))
-      throw usageFailure(`--initial-voters names node ${voter.id} twice.`)
+  for (const [index, voter] of voters.entries()) {
+    if (voters.slice(0, index).some(({ id }) => id === voter.id))
+      throw usageFailure(`--initial-voters lists node ${voter.id} twice.`)
   }
   return voters
 }

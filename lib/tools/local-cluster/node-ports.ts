@@ -1,4 +1,4 @@
-/** Gives the nodes of a local cluster their ports. */
+/** Assigns ports to the nodes of a local cluster. */
 import { systemRandom } from '../../common/system-ports.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { dataPath, dirFlag } from './cluster-files.ts'
@@ -6,28 +6,28 @@ import type { PlannedNode } from './cluster-layout.ts'
 import type { NodeState } from './cluster-state.ts'
 import { defaultPort, findFreePorts, host, peerPortDistance, PortSearch } from './port-search.ts'
 
-/** Assigns ports to planned nodes: consecutive client ports from `first` on, or any free ones for 0. */
+/** Assigns ports to planned nodes. Client ports are consecutive from `first`, or arbitrary free ports if it is 0. */
 export async function withPorts(
   dir: string,
   plan: readonly PlannedNode[],
   first: number,
-  ports: PortSearch,
+  search: PortSearch,
 ): Promise<readonly NodeState[]> {
   const nodes: NodeState[] = []
   let next = first
   for (const { id, roles } of plan) {
     if (!roles.includes('broker')) continue
     if (next > 65_535)
-      throw usageFailure(`node ${id} would need port ${next}, which does not exist.`, 'Choose a lower --port.')
-    const port = await ports.take(next, id, 'client').catch((error: unknown) => suggestPorts(error, dir, first, plan))
+      throw usageFailure(`node ${id} would need port ${next}, which is out of range.`, 'Choose a lower --port.')
+    const port = await search.take(next, id, 'client').catch((error: unknown) => suggestPorts(error, dir, first, plan))
     nodes.push(newNode(dir, plan, id, port, 0))
     if (first !== 0) next++
   }
   for (const { id, roles } of plan) if (!roles.includes('broker')) nodes.push(newNode(dir, plan, id, null, 0))
   const lowest = nodes.find(({ port }) => port !== null)?.port ?? defaultPort
-  for (const [at, node] of nodes.entries()) {
-    const base = node.port ?? lowest + at
-    nodes[at] = { ...node, peerPort: await ports.takeNear(first === 0 ? 0 : base + peerPortDistance) }
+  for (const [index, node] of nodes.entries()) {
+    const base = node.port ?? lowest + index
+    nodes[index] = { ...node, peerPort: await search.takeNear(first === 0 ? 0 : base + peerPortDistance) }
   }
   return nodes
 }
@@ -39,7 +39,7 @@ function newNode(
   port: number | null,
   peerPort: number,
 ): NodeState {
-  const planned = plan.find((each) => each.id === id)
+  const planned = plan.find((candidate) => candidate.id === id)
   const directoryId = planned?.firstVoter === true ? systemRandom.uuid() : null
   const roles = planned?.roles ?? []
   const votes = directoryId !== null
@@ -61,21 +61,21 @@ function newNode(
   }
 }
 
-/** Adds free ports to the failure for a port in use, and raises it. */
+/** Rethrows a port conflict with a suggestion of free ports. */
 async function suggestPorts(error: unknown, dir: string, first: number, plan: readonly PlannedNode[]): Promise<never> {
   if (!(error instanceof Failure) || error.exitCode !== exit.conflict) throw error
   const free = await findFreePorts(first + 10, plan.filter(({ roles }) => roles.includes('broker')).length)
-  const ports =
+  const suggestion =
     free === undefined ? 'Choose another port with --port.' : `Use free ports: --port ${free}${dirFlag(dir)}.`
-  throw error.with({ advice: error.advice === undefined ? ports : `${error.advice}\n${ports}` })
+  throw error.with({ advice: error.advice === undefined ? suggestion : `${error.advice}\n${suggestion}` })
 }
 
-/** The plan of existing nodes, as far as `withPorts` needs it. */
+/** Converts existing nodes to the minimal plan that `withPorts` needs. */
 export function planOf(nodes: readonly NodeState[]): readonly PlannedNode[] {
   return nodes.map(({ id, port }) => ({ id, roles: port === null ? ['controller'] : ['broker'], firstVoter: false }))
 }
 
-/** Stopped nodes with client ports from `first` on, or any free ones for 0. */
+/** Reassigns the ports of stopped nodes, starting at `first`, or using arbitrary free ports if it is 0. */
 export async function onOtherPorts(
   dir: string,
   nodes: readonly NodeState[],
@@ -83,7 +83,7 @@ export async function onOtherPorts(
 ): Promise<readonly NodeState[]> {
   const placed = await withPorts(dir, planOf(nodes), first, new PortSearch())
   return nodes.map((node) => {
-    const found = placed.find(({ id }) => id === node.id)
-    return found === undefined ? node : { ...node, port: found.port, peerPort: found.peerPort }
+    const moved = placed.find(({ id }) => id === node.id)
+    return moved === undefined ? node : { ...node, port: moved.port, peerPort: moved.peerPort }
   })
 }

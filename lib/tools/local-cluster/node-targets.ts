@@ -7,10 +7,10 @@ import { exit, Failure, failureOf, noSuchPartition, similarName, usageFailure } 
 import { findProcesses } from './processes.ts'
 import { clientOf } from './node-client.ts'
 
-/** Names other than ids, with descriptions for completion. */
+/** The node selectors other than ids, with descriptions for shell completion. */
 export const targetWords: Readonly<Record<string, string>> = {
   controller: 'the active controller',
-  random: 'any node that the action fits',
+  random: 'a random node to which the action applies',
   'leader:': 'the leader of TOPIC/PARTITION',
   all: 'every node',
 }
@@ -18,10 +18,10 @@ export const targetWords: Readonly<Record<string, string>> = {
 /** The nodes that `random` chooses from. */
 export type RandomCandidates = 'running' | 'runningBroker' | 'paused' | 'down'
 
-/** How long to wait for more answers after the first: a node that is cut off may name an old leader. */
-const moreAnswersMs = 500
+/** How long to wait for more responses after the first, because a partitioned node may report a stale leader. */
+const moreResponsesMs = 500
 
-/** The nodes that these words name, without duplicates, sorted by id. Raises Failure. */
+/** Resolves selectors to nodes, without duplicates and sorted by id. Throws Failure. */
 export async function targetNodes(
   words: readonly string[],
   state: ClusterState,
@@ -55,22 +55,22 @@ export async function targetNodes(
   return state.nodes.filter(({ id }) => ids.has(id))
 }
 
-/** The id of the active controller. Raises Failure if it is unknown. */
+/** The id of the active controller. Throws Failure if it is unknown. */
 export async function activeController(state: ClusterState, timeoutMs: number): Promise<number> {
-  const result = await askBrokers(state, timeoutMs, async (cluster) => {
+  const result = await queryBrokers(state, timeoutMs, async (cluster) => {
     const { leaderId, leaderEpoch } = await describeQuorum(cluster, timeoutMs)
     if (leaderId < 0) throw new Error('no leader')
     return { id: leaderId, epoch: leaderEpoch }
   })
-  const newest = newestOf(result.answers)
+  const newest = newestOf(result.responses)
   if (newest !== undefined) return newest.id
   throw new Failure(exit.unreachable, 'no broker knows an active controller.', {
-    advice: '"samsa status" shows why. You can name a node by its id.',
+    advice: '"samsa status" shows why. You can select a node by its id.',
     cause: result.error,
   })
 }
 
-/** The leader of a partition. The partition can be left out if the topic has only one. */
+/** Returns the leader of a partition. The partition number may be omitted if the topic has only one. */
 async function partitionLeader(
   state: ClusterState,
   topic: string,
@@ -78,42 +78,42 @@ async function partitionLeader(
   timeoutMs: number,
 ): Promise<number> {
   const partition = requested ?? 0
-  const result = await askBrokers(state, timeoutMs, async (cluster) => {
+  const result = await queryBrokers(state, timeoutMs, async (cluster) => {
     const { partitions } = await cluster.topic(topic)
     if (requested === undefined && partitions.length > 1)
       throw usageFailure(
         `topic "${topic}" has ${partitions.length} partitions.`,
-        `Name one, such as leader:${topic}/0.`,
+        `Specify one, such as leader:${topic}/0.`,
       )
-    const found = partitions[partition]
-    if (found === undefined) throw noSuchPartition(topic, partition, partitions.length)
-    return { id: found.leader, epoch: found.leaderEpoch }
+    const info = partitions[partition]
+    if (info === undefined) throw noSuchPartition(topic, partition, partitions.length)
+    return { id: info.leader, epoch: info.leaderEpoch }
   })
-  const newest = newestOf(result.answers)
+  const newest = newestOf(result.responses)
   if (newest === undefined) throw await withSimilarTopic(failureOf(result.error, topic), state, timeoutMs)
   if (newest.id >= 0) return requireNode(state, newest.id).id
   throw new Failure(exit.unreachable, `partition ${partition} of topic "${topic}" has no leader at the moment.`, {
-    advice: 'You can name a node by its id.',
+    advice: 'You can select a node by its id.',
   })
 }
 
 async function withSimilarTopic(failure: Failure, state: ClusterState, timeoutMs: number): Promise<Failure> {
   const { missing, advice } = failure
   if (missing === undefined) return failure
-  const { answers } = await askBrokers(state, timeoutMs, (cluster) => cluster.metadata(null))
-  const names = answers[0]?.topics.map(({ name }) => name) ?? []
+  const { responses } = await queryBrokers(state, timeoutMs, (cluster) => cluster.metadata(null))
+  const names = responses[0]?.topics.map(({ name }) => name) ?? []
   return failure.with({ advice: similarName(missing.name, names) ?? advice })
 }
 
 async function randomNode(state: ClusterState, candidates: RandomCandidates): Promise<number> {
   const processes = await findProcesses(state)
-  const fitting = state.nodes.filter(({ id, port }) => {
+  const eligible = state.nodes.filter(({ id, port }) => {
     const process = processes.get(id)
     if (candidates === 'down') return process === undefined
     if (candidates === 'paused') return process?.paused === true
     return process?.paused === false && (candidates === 'running' || port !== null)
   })
-  const chosen = fitting.length === 0 ? undefined : fitting[randomInt(fitting.length)]
+  const chosen = eligible.length === 0 ? undefined : eligible[randomInt(eligible.length)]
   if (chosen !== undefined) return chosen.id
   const kind = {
     running: 'node is running',
@@ -129,21 +129,21 @@ interface Leader {
   readonly epoch: number
 }
 
-function newestOf(answers: readonly Leader[]): Leader | undefined {
-  return answers.reduce<Leader | undefined>(
-    (newest, each) => (newest === undefined || each.epoch > newest.epoch ? each : newest),
+function newestOf(leaders: readonly Leader[]): Leader | undefined {
+  return leaders.reduce<Leader | undefined>(
+    (newest, leader) => (newest === undefined || leader.epoch > newest.epoch ? leader : newest),
     undefined,
   )
 }
 
-/** Asks every running broker separately. Resolves when all have answered, or shortly after the first answer. */
-async function askBrokers<T>(
+/** Queries every running broker separately. Resolves when all have responded, or shortly after the first response. */
+async function queryBrokers<T>(
   state: ClusterState,
   timeoutMs: number,
   request: (cluster: Cluster) => Promise<T>,
-): Promise<{ readonly answers: readonly T[]; readonly error: unknown }> {
+): Promise<{ readonly responses: readonly T[]; readonly error: unknown }> {
   const brokers = await runningBrokers(state)
-  const answers: T[] = []
+  const responses: T[] = []
   let error: unknown = new Failure(exit.unreachable, 'no broker is running.', {
     advice: '"samsa status" shows the nodes.',
   })
@@ -160,9 +160,9 @@ async function askBrokers<T>(
     for (const cluster of clusters) {
       request(cluster)
         .then(
-          (answer) => {
-            answers.push(answer)
-            timer ??= setTimeout(resolve, moreAnswersMs)
+          (response) => {
+            responses.push(response)
+            timer ??= setTimeout(resolve, moreResponsesMs)
           },
           (failure: unknown) => {
             error = failure
@@ -172,7 +172,7 @@ async function askBrokers<T>(
     }
   })
   for (const cluster of clusters) cluster.close()
-  return { answers, error }
+  return { responses, error }
 }
 
 /** The brokers whose processes are running and not paused. */

@@ -11,7 +11,7 @@ export const host = '127.0.0.1'
 export const defaultPort = 9092
 /** Preferred distance between the client port and the peer port of a node. */
 export const peerPortDistance = 1000
-/** The same for its HTTP port. */
+/** Preferred distance between the client port and the HTTP port of a node. */
 export const httpPortDistance = 500
 const highestPort = 65_535
 
@@ -28,15 +28,15 @@ export function tryListen(port: number, address = host): Promise<number | string
 }
 
 /**
- * Below the ephemeral ports, which the system assigns to outgoing connections: one of those may be taken before a node
- * listens on it.
+ * The range to search. It is below the ephemeral range, where the kernel could assign a port to an outgoing connection
+ * before the node listens on it.
  */
 const [lowestFree, highestFree] = [10_000, 32_767]
-/** Processes search from different ports on, so that two of them rarely find the same one before its node listens. */
+/** Each process starts its search at a different port, so that concurrent processes rarely choose the same one. */
 const portsPerProcess = 97
 let nextFree = lowestFree + ((process.pid * portsPerProcess) % (highestFree + 1 - lowestFree))
 
-/** Any free port, each only once. It should stay free until a node listens on it. */
+/** Returns the next free port of the search range. The port is not reserved. */
 export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < 1000; attempt++) {
     const port = nextFree
@@ -48,11 +48,11 @@ export async function freePort(): Promise<number> {
   throw new Failure(exit.failed, `cannot listen on ${host}: ${port}.`)
 }
 
-/** Finds free ports, each only once. */
+/** Finds free ports, and never returns the same port twice. */
 export class PortSearch {
   readonly #taken = new Set<number>()
 
-  /** Takes `port`, or any free one for 0. Raises Failure, with its owner, if it is in use. */
+  /** Takes `port`, or any free port if it is 0. If the port is in use, throws a Failure that identifies its owner. */
   async take(port: number, nodeId: number, what: 'client' | 'peer'): Promise<number> {
     if (port === 0) return this.#any()
     const got = this.#taken.has(port) ? 'EADDRINUSE' : await tryListen(port)
@@ -60,7 +60,7 @@ export class PortSearch {
     throw await this.#portFailure(port, nodeId, what, got)
   }
 
-  /** Takes the first free port from `preferred` on, or any for 0. */
+  /** Takes the first free port at or after `preferred`, or any free port if it is 0. */
   async takeNear(preferred: number): Promise<number> {
     if (preferred === 0 || preferred > highestPort) return this.#any()
     for (let port = preferred; port <= Math.min(preferred + 200, highestPort); port++) {
@@ -81,28 +81,28 @@ export class PortSearch {
   }
 
   async #portFailure(port: number, nodeId: number, what: 'client' | 'peer', code: string): Promise<Failure> {
-    const its = `${what} port ${port} of node ${nodeId}`
+    const subject = `${what} port ${port} of node ${nodeId}`
     if (code !== 'EADDRINUSE')
-      return new Failure(exit.failed, `cannot listen on ${its}: ${code}.`, {
+      return new Failure(exit.failed, `cannot listen on ${subject}: ${code}.`, {
         advice: 'Choose another port with --port.',
       })
     const owner = await ownerOfPort(port)
     const node = owner === undefined ? undefined : await nodeOf(owner.pid)
     if (node !== undefined)
-      return new Failure(exit.conflict, `${its} is in use by the Samsa cluster in ${node.dir}.`, {
+      return new Failure(exit.conflict, `${subject} is in use by the Samsa cluster in ${node.dir}.`, {
         advice: `Stop it with "samsa down${dirFlag(node.dir)}".`,
         detail: code,
       })
     const by = owner === undefined ? 'another program' : `pid ${owner.pid} (${owner.command})`
     const note = port === defaultPort ? " It is Kafka's default port: Kafka may be running." : ''
-    return new Failure(exit.conflict, `${its} is in use by ${by}.${note}`, { detail: code })
+    return new Failure(exit.conflict, `${subject} is in use by ${by}.${note}`, { detail: code })
   }
 }
 
-/** The first of `count` consecutive free ports, searched in steps of ten; undefined if there are none. */
+/** Returns the first of `count` consecutive free ports, searching in steps of ten, or undefined if there are none. */
 export async function findFreePorts(from: number, count: number): Promise<number | undefined> {
   for (let first = from; first + count - 1 <= highestPort; first += 10) {
-    const all = await Promise.all(Array.from({ length: count }, (_, at) => tryListen(first + at)))
+    const all = await Promise.all(Array.from({ length: count }, (_, index) => tryListen(first + index)))
     if (all.every((port) => typeof port === 'number')) return first
   }
   return undefined

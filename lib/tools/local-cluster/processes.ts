@@ -1,4 +1,4 @@
-/** Finds the processes of nodes by pid, checks that they still are those nodes, and signals them. */
+/** Finds node processes by pid, verifies that the pid has not been reused, and sends signals. */
 import { execFile } from 'node:child_process'
 import { readdir, readFile, readlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -25,13 +25,13 @@ export interface ProcessInfo {
   readonly residentBytes: number | null
 }
 
-/** The process of a node; undefined if it has ended, even if another program has its pid now. */
+/** Finds the process of a node. Returns undefined if it has exited, even if its pid has been reused. */
 export async function findProcess({ dir, id, pid }: NodeRef): Promise<ProcessInfo | undefined> {
   if (pid === null || !processExists(pid)) return undefined
   return process.platform === 'linux' ? fromProc(pid, id, dir) : fromPs(pid, configPath(dir, id))
 }
 
-/** The processes of these nodes, by node id; nodes without one are left out. */
+/** Finds the processes of these nodes, keyed by node id. Nodes that are not running are omitted. */
 export async function findProcesses({
   dir,
   nodes,
@@ -39,8 +39,8 @@ export async function findProcesses({
   readonly dir: string
   readonly nodes: readonly Omit<NodeRef, 'dir'>[]
 }): Promise<ReadonlyMap<number, ProcessInfo>> {
-  const found = await Promise.all(nodes.map(async (node) => [node.id, await findProcess({ dir, ...node })] as const))
-  return new Map(found.flatMap(([id, info]) => (info === undefined ? [] : [[id, info] as const])))
+  const entries = await Promise.all(nodes.map(async (node) => [node.id, await findProcess({ dir, ...node })] as const))
+  return new Map(entries.flatMap(([id, info]) => (info === undefined ? [] : [[id, info] as const])))
 }
 
 /** A process that runs a node of `samsa up`. */
@@ -60,8 +60,8 @@ export async function nodeIdOf(pid: number, dir: string): Promise<number | undef
 }
 
 /**
- * The node that a process runs. Linux only. The working directory tells its cluster, since the folder may have been
- * renamed after the start.
+ * Identifies the node that a process runs. Linux only. The cluster is identified by the working directory, because the
+ * directory may have been renamed since the node started.
  */
 export async function nodeOf(pid: number): Promise<RunningNode | undefined> {
   const words = (await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')).split('\0')
@@ -87,7 +87,7 @@ export async function runningNodes(): Promise<readonly RunningNode[]> {
 export async function runningNodesIn(dir: string): Promise<readonly RunningNode[]> {
   const nodes = await runningNodes()
   const isOwn = await Promise.all(nodes.map(({ folder }) => isSameFolder(folder, dir)))
-  return nodes.filter((_, at) => isOwn[at])
+  return nodes.filter((_, index) => isOwn[index])
 }
 
 async function runningInPs(): Promise<readonly RunningNode[]> {
@@ -101,7 +101,7 @@ async function runningInPs(): Promise<readonly RunningNode[]> {
 
 /** Whether a process with that pid exists. */
 export function processExists(pid: number): boolean {
-  // Numbers up to 0 mean process groups.
+  // kill(2) interprets zero and negative numbers as process groups.
   if (pid <= 0) return false
   try {
     process.kill(pid, 0)
@@ -112,13 +112,13 @@ export function processExists(pid: number): boolean {
 }
 
 async function fromProc(pid: number, id: number, dir: string): Promise<ProcessInfo | undefined> {
-  const [found, status] = await Promise.all([
+  const [nodeId, status] = await Promise.all([
     nodeIdOf(pid, dir),
     readFile(`/proc/${pid}/status`, 'utf8').catch(() => ''),
   ])
   const state = /^State:\s+(\w)/m.exec(status)?.[1]
-  // Zombies (Z) have ended too.
-  if (state === undefined || state === 'Z' || state === 'X' || found !== id || isKilled(status)) return undefined
+  // A zombie (Z) has already exited.
+  if (state === undefined || state === 'Z' || state === 'X' || nodeId !== id || isKilled(status)) return undefined
   const resident = /^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]
   return { pid, paused: state === 'T', residentBytes: resident === undefined ? null : Number(resident) * 1024 }
 }
@@ -134,12 +134,12 @@ async function fromPs(pid: number, mark: string): Promise<ProcessInfo | undefine
   }
 }
 
-/** Waits until the process has ended, for `timeoutMs` at most; returns whether it has. */
+/** Waits up to `timeoutMs` for the process to exit, and returns whether it did. */
 export async function hasEnded(node: NodeRef, timeoutMs: number): Promise<boolean> {
   return waitUntil(timeoutMs, async () => (await findProcess(node)) === undefined && !(await isExiting(node.pid)))
 }
 
-/** Whether /proc/PID/status shows SIGKILL. On a busy machine the process may exist for a while after it. */
+/** Whether /proc/PID/status shows a pending SIGKILL. On a busy machine, a killed process can linger. */
 function isKilled(status: string): boolean {
   const pending = /^ShdPnd:\s+([0-9a-f]+)/m.exec(status)?.[1] ?? '0'
   return (BigInt(`0x${pending}`) & killBit) !== 0n
@@ -148,40 +148,41 @@ function isKilled(status: string): boolean {
 /** SIGKILL is signal 9, and the lowest bit stands for signal 1. */
 const killBit = 1n << 8n
 
-/** Waits for nodes that were killed a moment ago: until they are gone they hold their ports and files. */
+/** Waits for recently killed nodes to exit, because they hold their ports and file locks until then. */
 export async function untilKilledAreGone(nodes: readonly Pick<NodeRef, 'pid'>[]): Promise<void> {
   await Promise.all(nodes.map(({ pid }) => waitUntil(10_000, async () => !(await isExiting(pid)))))
 }
 
-/** PF_EXITING of Linux: the process has no command line any more, but may still hold files and ports. */
+/** Linux's PF_EXITING flag: the process has lost its command line, but may still hold files and ports. */
 const exitingFlag = 0x4
 
-/** Whether a process that `findProcess` no longer finds is still exiting. Its threads may end later than itself. */
+/** Whether a process that `findProcess` no longer finds is still exiting. Other threads can outlive the main one. */
 async function isExiting(pid: number | null): Promise<boolean> {
   if (pid === null || process.platform !== 'linux') return false
   const [stat = '', status = ''] = await Promise.all(
     ['stat', 'status'].map((name) => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => '')),
   )
-  // After the name, which is in brackets and may contain anything: state, five ids, flags … number of threads.
+  // The command name is in parentheses and may contain anything. It is followed by the state (0), the flags (6) and the
+  // thread count (17).
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   const [state, flags, threads] = [fields[0], Number(fields[6] ?? 0), Number(fields[17] ?? 0)]
   return state === 'Z' || state === 'X' ? threads > 1 : (flags & exitingFlag) !== 0 || isKilled(status)
 }
 
-/** Polls `condition`, for `timeoutMs` at most; returns whether it came true. */
+/** Polls `condition` for up to `timeoutMs`, and returns whether it became true. */
 export async function waitUntil(timeoutMs: number, condition: () => Promise<boolean>): Promise<boolean> {
   const deadline = performance.now() + timeoutMs
-  for (let pause = 2; ; pause = Math.min(2 * pause, 50)) {
+  for (let backoffMs = 2; ; backoffMs = Math.min(2 * backoffMs, 50)) {
     if (await condition()) return true
     if (performance.now() > deadline) return false
-    await delay(pause)
+    await delay(backoffMs)
   }
 }
 
-/** Signals for nodes. */
+/** The signals that commands send to nodes. */
 export type NodeSignal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'
 
-/** Sends a signal. Ignores processes that have ended. Raises Failure for those of other users. */
+/** Sends a signal, ignoring a process that has exited. Throws Failure if the process belongs to another user. */
 export function signal(pid: number, name: NodeSignal): void {
   try {
     process.kill(pid, name)

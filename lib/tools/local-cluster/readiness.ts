@@ -1,4 +1,6 @@
-/** Checks whether nodes are ready: brokers answer clients and know each other, controllers accept connections. */
+/**
+ * Checks node readiness: a broker must serve metadata that lists its peers, and a controller must accept connections.
+ */
 import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { MetadataView } from '../../client/cluster.ts'
@@ -11,7 +13,7 @@ import { duration } from '../../common/quantities.ts'
 import { askNodes, type NodePlace } from './node-client.ts'
 import { findProcess, findProcesses, type ProcessInfo, waitUntil } from './processes.ts'
 
-/** The Metadata answer of a broker; undefined if there is none. */
+/** Fetches the metadata from one broker. Returns undefined if the request fails. */
 export function metadataOf(node: NodePlace, timeoutMs: number): Promise<MetadataView | undefined> {
   return askNodes([node], timeoutMs, (cluster) => cluster.metadata([])).catch(() => undefined)
 }
@@ -31,8 +33,8 @@ export function acceptsConnections(host: string, port: number, timeoutMs: number
 }
 
 /**
- * Waits until a majority of the voters is running, for `timeoutMs` at most: other commands may be starting some. Raises
- * Failure if these nodes would have to wait longer.
+ * Waits up to `timeoutMs` for a majority of the voters to be running, because concurrent commands may still be starting
+ * some. Throws Failure on timeout.
  */
 export async function waitForMajority(state: ClusterState, ids: readonly number[], timeoutMs: number): Promise<void> {
   let down: readonly DownNode[] = []
@@ -47,13 +49,13 @@ export async function waitForMajority(state: ClusterState, ids: readonly number[
     if (ids.includes(node.id) && (await findProcess({ dir: state.dir, ...node })) === undefined)
       throw await startFailure(state.dir, node)
   }
-  const [are, wait] = ids.length === 1 ? ['is', 'waits'] : ['are', 'wait']
+  const [are, wait] = ids.length === 1 ? ['is', 'is waiting'] : ['are', 'are waiting']
   throw new Failure(exit.unreachable, `${nodeNames(ids)} ${are} running, and ${wait} for a majority of the voters.`, {
-    advice: down.map((each) => describeDownNode(each, state.dir)).join('\n'),
+    advice: down.map((downNode) => describeDownNode(downNode, state.dir)).join('\n'),
   })
 }
 
-/** Waits until these nodes are ready, and their brokers know all of `peers`. Raises Failure. */
+/** Waits until these nodes are ready, and their brokers know all of `peers`. Throws Failure. */
 export async function waitUntilReady(
   state: ClusterState,
   ids: readonly number[],
@@ -66,16 +68,16 @@ export async function waitUntilReady(
     state.nodes
       .filter(({ id }) => ids.includes(id))
       .map(async (node) => {
-        for (let pause = 10; !(await isReady(state, node, peers)); pause = Math.min(pause + 5, 100)) {
-          const found = await findProcess({ dir: state.dir, ...node })
-          if (found === undefined) throw await startFailure(state.dir, node)
-          if (found.paused) {
-            throw new Failure(exit.unreachable, `node ${node.id} is paused (pid ${found.pid}).`, {
+        for (let backoffMs = 10; !(await isReady(state, node, peers)); backoffMs = Math.min(backoffMs + 5, 100)) {
+          const running = await findProcess({ dir: state.dir, ...node })
+          if (running === undefined) throw await startFailure(state.dir, node)
+          if (running.paused) {
+            throw new Failure(exit.unreachable, `node ${node.id} is paused (pid ${running.pid}).`, {
               advice: `Resume it with "samsa chaos resume ${node.id}${dirFlag(state.dir)}".`,
             })
           }
           if (performance.now() > deadline) throw await timeoutFailure(state, node, [...waiting], timeoutMs)
-          await delay(pause)
+          await delay(backoffMs)
         }
         waiting.delete(node.id)
       }),
@@ -103,7 +105,7 @@ async function timeoutFailure(
       ? `${nodeNames(waiting)} are running, but`
       : `node ${node.id} is running (pid ${node.pid ?? '?'}), but`
   const advice = [
-    ...down.map((each) => describeDownNode(each, state.dir)),
+    ...down.map((downNode) => describeDownNode(downNode, state.dir)),
     `See ${logPath(state.dir, node.id)}, or wait longer with --timeout.`,
   ]
   return new Failure(exit.unreachable, `${subject} not ready after ${duration(timeoutMs)}.`, {
@@ -126,16 +128,16 @@ export async function downNodes(state: ClusterState): Promise<readonly DownNode[
   })
 }
 
-/** How a node with this process is down; undefined if it is not. */
+/** Classifies a node as paused, stopped or dead. Returns undefined if it is running. */
 export function downState(
   { stopped, pid }: Pick<NodeState, 'stopped' | 'pid'>,
-  found: ProcessInfo | undefined,
+  running: ProcessInfo | undefined,
 ): DownNode['state'] | undefined {
-  if (found === undefined) return stopped || pid === null ? 'stopped' : 'dead'
-  return found.paused ? 'paused' : undefined
+  if (running === undefined) return stopped || pid === null ? 'stopped' : 'dead'
+  return running.paused ? 'paused' : undefined
 }
 
-/** One line: the state of the node, and the command that starts or resumes it. */
+/** Describes a node that is down in one line, with the command that starts or resumes it. */
 export function describeDownNode({ id, state }: DownNode, dir: string): string {
   const what = { paused: 'is paused', stopped: 'is stopped', dead: 'is dead' }[state]
   return `Node ${id} ${what}: "samsa chaos ${state === 'paused' ? 'resume' : 'start'} ${id}${dirFlag(dir)}".`

@@ -1,7 +1,7 @@
 /**
- * Records whether a background node was ever ready, which decides how its empty data directory is formatted. The mark
- * is a file beside that directory, so that it survives the loss of the data. It is created before the first start and
- * renamed when the node is ready, because a rename works on a full disk.
+ * Records whether a background node was ever ready, which determines how an empty data directory is formatted. The mark
+ * is a file next to the data directory, so that it survives data loss. It is created before the first start and renamed
+ * when the node is ready, because a rename succeeds even on a full disk.
  */
 import { createReadStream, existsSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
@@ -19,7 +19,7 @@ function readyPath(dir: string, nodeId: number): string {
   return join(dir, `node-${nodeId}.ready`)
 }
 
-/** Both possible paths. */
+/** Returns both possible paths of a node's mark. */
 export function readyMarkPaths(dir: string, nodeId: number): readonly string[] {
   return [startingPath(dir, nodeId), readyPath(dir, nodeId)]
 }
@@ -28,7 +28,7 @@ export function readyMarkPaths(dir: string, nodeId: number): readonly string[] {
 export async function wasEverReady(dir: string, nodeId: number): Promise<boolean> {
   if (existsSync(readyPath(dir, nodeId))) return true
   if (existsSync(startingPath(dir, nodeId))) return false
-  // A new node, or one from an earlier release, which recorded this only in the log.
+  // The node is new, or was created by an earlier release, which recorded readiness only in the log file.
   const isReady = await isInLog(logPath(dir, nodeId), '"node is ready"')
   await writeFile(isReady ? readyPath(dir, nodeId) : startingPath(dir, nodeId), '')
   return isReady
@@ -39,7 +39,7 @@ export async function markReady(dir: string, nodeId: number): Promise<void> {
   try {
     await rename(startingPath(dir, nodeId), readyPath(dir, nodeId))
   } catch (error) {
-    // Without the file, the node was already marked.
+    // If the file is missing, the node has already been marked as ready.
     if (!isMissing(error)) throw error
   }
 }

@@ -1,4 +1,4 @@
-/** The files of `samsa up --secure`, which only their owner may read, and what nodes are told about them. */
+/** The files of a secure cluster, which only their owner can read, and the node configs that refer to them. */
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,22 +6,22 @@ import { systemCode } from '../common/failure.ts'
 import { securityPath } from './cluster-files.ts'
 import type { NodeState } from './cluster-state.ts'
 
-/** The user of `samsa` itself, who may do everything. */
+/** The superuser that `samsa` commands authenticate as. */
 export const adminUser = 'admin'
 /** The user for applications. */
 export const appUser = 'app'
 
-/** The subject of the certificates of all nodes, by which they know each other. */
+/** The subject of every node certificate. Nodes use it to authenticate each other. */
 export const nodeSubject = 'CN=samsa-node'
 
-/** Certificates that are valid for less than this should be renewed. */
+/** A certificate that expires in fewer days than this should be renewed. */
 export const renewalDays = 30
 
-/** The certificate of the authority, which clients must trust. */
+/** Path of the CA certificate, which clients must trust. */
 export const authorityPath = (dir: string): string => join(securityPath(dir), 'ca.pem')
-/** Certificate and key of a node. */
+/** Path of a node's certificate and private key. */
 export const nodeKeyPath = (dir: string, id: number): string => join(securityPath(dir), `node-${id}.pem`)
-/** Users and ACLs of a new cluster. */
+/** Path of the initial users and ACLs of a new cluster. */
 export const initialRecordsPath = (dir: string): string => join(securityPath(dir), 'initial-records.json')
 
 /** The certificate of a node; undefined if there is none. */
@@ -33,18 +33,18 @@ export function certificateOf(dir: string, id: number): X509Certificate | undefi
   }
 }
 
-/** Days until the certificate of a node ends; null if there is none. */
+/** Returns the days until a node's certificate expires, or null if it has no certificate. */
 export function certificateDays(dir: string, id: number): number | null {
   const certificate = certificateOf(dir, id)
   return certificate === undefined ? null : daysLeft(certificate)
 }
 
-/** Days until the certificate ends; negative afterwards. */
+/** Returns the days until the certificate expires. The result is negative if it has expired. */
 export function daysLeft(certificate: X509Certificate): number {
   return Math.floor((Date.parse(certificate.validTo) - Date.now()) / (24 * 60 * 60 * 1000))
 }
 
-/** The configs of a node, beside its listeners. */
+/** Returns the security configs of a node, except for its listeners. */
 export function securityConfigs(dir: string, node: NodeState): readonly (readonly [string, string])[] {
   const initial = node.wasReady ? undefined : readSyncIfExists(initialRecordsPath(dir))
   return [

@@ -3,7 +3,7 @@
  * balancing moves replicas that could stay. Pure and deterministic.
  */
 
-/** A broker that can have replicas. */
+/** A broker that can host replicas. */
 export interface PlanBroker {
   readonly id: number
   readonly rack: string | null
@@ -18,26 +18,26 @@ export interface Assignment {
 
 /** The requirements of a plan. */
 export interface PlanGoal {
-  /** Replicas on other brokers move. There must be at least as many brokers as replicas of a partition. */
+  /** The target brokers. Replicas on any other broker are moved. Must number at least the replication factor. */
   readonly brokers: readonly PlanBroker[]
-  /** undefined keeps the number of each partition. */
+  /** The new replication factor, or undefined to keep each partition's current one. */
   readonly replicationFactor: number | undefined
-  /** Also balance replicas and preferred leaders over the brokers, and spread each partition over racks. */
+  /** Whether to also balance replicas and preferred leaders across brokers, and spread each partition across racks. */
   readonly isBalanced: boolean
 }
 
-/** A partition whose replicas change, if only in their order. */
+/** A partition whose replica list changes, including changes to the order only. */
 export interface Move extends Assignment {
   readonly before: readonly number[]
 }
 
-/** The partitions that change, in the given order. */
+/** Returns the partitions whose replicas must change, in input order. */
 export function planMoves(partitions: readonly Assignment[], goal: PlanGoal): readonly Move[] {
   const loads = new Map(goal.brokers.map(({ id, rack }) => [id, { id, rack, replicas: 0, leads: 0 }]))
-  const drafts = partitions.map((each): Draft => ({
-    ...each,
-    before: each.replicas,
-    replicas: each.replicas.filter((id) => loads.has(id)),
+  const drafts = partitions.map((assignment): Draft => ({
+    ...assignment,
+    before: assignment.replicas,
+    replicas: assignment.replicas.filter((id) => loads.has(id)),
   }))
   const placement = new Placement(loads, drafts)
   for (const draft of drafts) placement.fit(draft, goal.replicationFactor ?? draft.before.length)
@@ -108,7 +108,7 @@ class Placement {
     }
   }
 
-  /** Moves a replica to a broker with at least two fewer. Returns false if there is no such move. */
+  /** Moves one replica to a broker that has at least two fewer replicas. Returns false if no such move exists. */
   #moveReplica(): boolean {
     const byLoad = [...this.#loads.values()].sort((a, b) => b.replicas - a.replicas || a.id - b.id)
     for (const from of byLoad) {
@@ -120,11 +120,11 @@ class Placement {
             !draft.replicas.includes(to.id) &&
             this.#rackMates(draft, to.id, from.id) <= this.#rackMates(draft, from.id),
         )
-        // Prefers replicas that move anyway, then followers.
+        // Prefer replicas that are already being moved, then followers.
         const draft =
           movable.length === 0
             ? undefined
-            : lowest(movable, (each) => [each.before.includes(from.id) ? 1 : 0, each.replicas[0] === from.id ? 1 : 0])
+            : lowest(movable, (candidate) => [candidate.before.includes(from.id) ? 1 : 0, candidate.replicas[0] === from.id ? 1 : 0])
         if (draft === undefined) continue
         this.#replace(draft, from.id, to.id)
         return true
@@ -153,7 +153,7 @@ class Placement {
     this.#count(draft, 1)
   }
 
-  /** The best broker for another replica, or for one that replaces `replaced`. */
+  /** Selects the best broker for an additional replica, or for the replacement of `replaced`. */
   #bestNewBroker(draft: Draft, replaced: number | undefined): Load {
     const candidates = [...this.#loads.values()].filter(({ id }) => !draft.replicas.includes(id))
     return lowest(candidates, ({ id, replicas }) => [
@@ -164,7 +164,7 @@ class Placement {
     ])
   }
 
-  /** Other replicas of the partition in the broker's rack, except one that is leaving. */
+  /** Counts the partition's other replicas in the broker's rack, excluding `leaving`. */
   #rackMates({ replicas }: Draft, broker: number, leaving?: number): number {
     const { rack } = this.#load(broker)
     return rack === null
@@ -173,10 +173,10 @@ class Placement {
   }
 
   #count({ replicas }: Draft, sign: 1 | -1): void {
-    for (const [at, id] of replicas.entries()) {
+    for (const [index, id] of replicas.entries()) {
       const load = this.#load(id)
       load.replicas += sign
-      if (at === 0) load.leads += sign
+      if (index === 0) load.leads += sign
     }
   }
 
@@ -188,10 +188,10 @@ class Placement {
 }
 
 function makePreferred(draft: Draft, id: number): void {
-  draft.replicas = [id, ...draft.replicas.filter((each) => each !== id)]
+  draft.replicas = [id, ...draft.replicas.filter((replica) => replica !== id)]
 }
 
-/** The value with the lowest rank, compared number by number. `values` must not be empty. */
+/** Returns the value with the lowest rank, comparing ranks lexicographically. `values` must not be empty. */
 function lowest<T>(values: readonly T[], rankOf: (value: T) => readonly number[]): T {
   const ranked = values.map((value) => ({ value, rank: rankOf(value) }))
   const best = ranked.reduce((a, b) => (isLess(b.rank, a.rank) ? b : a))
@@ -199,6 +199,6 @@ function lowest<T>(values: readonly T[], rankOf: (value: T) => readonly number[]
 }
 
 function isLess(a: readonly number[], b: readonly number[]): boolean {
-  const at = a.findIndex((value, i) => value !== b[i])
-  return at >= 0 && (a[at] ?? 0) < (b[at] ?? 0)
+  const index = a.findIndex((value, i) => value !== b[i])
+  return index >= 0 && (a[index] ?? 0) < (b[index] ?? 0)
 }

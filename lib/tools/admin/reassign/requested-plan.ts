@@ -1,4 +1,4 @@
-/** Makes the plan that the flags request, and checks them against the cluster. */
+/** Builds a reassignment plan from command-line flags, and validates the flags against the cluster. */
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { existingTopics } from '../existing-topics.ts'
@@ -21,7 +21,7 @@ export function requestsPlan({ topics, brokers, drain, replicationFactor }: Plan
   return [topics, brokers, drain, replicationFactor].some((flag) => flag !== undefined)
 }
 
-/** The moves that fulfil the flags. Raises Failure. */
+/** Returns the moves that satisfy the flags. Throws Failure. */
 export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeoutMs: number): Promise<readonly Move[]> {
   const { topics: names, drain = [], replicationFactor } = flags
   const partitions = await assignmentsOf(cluster, names ?? null, timeoutMs)
@@ -50,7 +50,7 @@ function describeBrokers(brokers: readonly PlanBroker[]): string {
     : `only ${plural(brokers.length, 'broker')} ${brokers.length === 1 ? 'is' : 'are'} available (${brokers.map(({ id }) => id).join(', ')})`
 }
 
-/** The partitions of some or all topics, without replicas that a reassignment in progress is adding. */
+/** Returns the current assignments of the named topics (or all), excluding replicas that a reassignment is adding. */
 export async function assignmentsOf(
   cluster: Cluster,
   names: readonly string[] | null,
@@ -58,7 +58,7 @@ export async function assignmentsOf(
 ): Promise<readonly Assignment[]> {
   const topics = await existingTopics(cluster, names, timeoutMs)
   const adding = new Map(
-    (await reassignmentsIfSupported(cluster, timeoutMs)).map((each) => [partitionKey(each), each.adding]),
+    (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [partitionKey(reassignment), reassignment.adding]),
   )
   return [...topics]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -81,10 +81,10 @@ async function targetBrokers(
   const ids = alive.map(({ id }) => id)
   const absent = selected?.find((id) => !ids.includes(id))
   if (absent !== undefined) {
-    const known = all.some(({ id }) => id === absent)
+    const problem = all.some(({ id }) => id === absent)
       ? `broker ${absent} is not alive`
       : `broker ${absent} does not exist`
-    throw new Failure(exit.notFound, `${known}. Live brokers: ${ids.join(', ')}.`)
+    throw new Failure(exit.notFound, `${problem}. Live brokers: ${ids.join(', ')}.`)
   }
   // An unregistered broker can still be listed as a replica.
   const unknown = drain.find(

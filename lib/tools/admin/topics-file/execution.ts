@@ -1,4 +1,4 @@
-/** Carries out the steps of a plan. */
+/** Executes the steps of a plan against a cluster. */
 import { alterConfigs } from '../../../client/admin/configs.ts'
 import { createPartitions, createTopics, deleteTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -15,17 +15,17 @@ export interface FailedStep {
   readonly failure: Failure
 }
 
-/** Topics per request. */
+/** The maximum number of topics per request. */
 const batchSize = 100
 
-/** Topics whose configs are changed at the same time. */
+/** The maximum number of topics whose configs are altered concurrently. */
 const parallelTopics = 20
 
 type StepOf<Kind extends Step['kind']> = Extract<Step, { readonly kind: Kind }>
 
 /**
- * Carries out all steps, and waits until every partition has a leader. With `validateOnly` the cluster checks them, as
- * far as Kafka can, and changes nothing.
+ * Executes all steps, and waits until every partition has a leader. With `validateOnly`, the cluster only validates the
+ * steps, as far as the Kafka protocol allows.
  */
 export async function carryOut(
   cluster: Cluster,
@@ -40,7 +40,7 @@ export async function carryOut(
   await execution.create(of('create'))
   await execution.addPartitions(of('partitions'))
   await execution.changeConfigs(of('config'))
-  // Last, so that new partitions get the new number of replicas too.
+  // This comes last, so that the new replication factor also applies to new partitions.
   await execution.changeReplicas(of('replicas'))
   return execution.failed
 }
@@ -132,5 +132,5 @@ class Execution {
 }
 
 function* batches<T>(all: readonly T[], size: number): Generator<readonly T[]> {
-  for (let at = 0; at < all.length; at += size) yield all.slice(at, at + size)
+  for (let index = 0; index < all.length; index += size) yield all.slice(index, index + size)
 }

@@ -1,6 +1,6 @@
 /**
- * Parses topics files. A document has `topics`, a map of settings by name, and maybe `defaults` for them; or it is a
- * KafkaTopic of Strimzi. docs/topics-file.md describes the format.
+ * Parses topics files. A document either has `topics` (settings keyed by topic name) and optional `defaults`, or is a
+ * Strimzi KafkaTopic resource. docs/topics-file.md describes the format.
  */
 import { nearest } from '../../../common/nearest.ts'
 import { topicNameProblem } from '../../../common/topic-names.ts'
@@ -9,11 +9,11 @@ import { integer } from '../../common/values.ts'
 import { configNameProblem, configText, type Read, readWith } from './config-values.ts'
 import { type Mistake, parseYamlTree, type YamlMap, type YamlValue } from './yaml-tree.ts'
 
-/** Settings of a topic. What is undefined is the cluster's default for a new topic, and is left alone otherwise. */
+/** Settings of a topic. An undefined setting uses the cluster default for a new topic, and is otherwise unchanged. */
 interface Settings {
   readonly partitions: number | undefined
   readonly replicas: number | undefined
-  /** Kafka's texts by name. */
+  /** Config values in Kafka's format, keyed by config name. */
   readonly configs: Readonly<Record<string, string>>
 }
 
@@ -25,7 +25,7 @@ export interface WantedTopic extends Settings {
   readonly isAbsent: boolean
 }
 
-/** The topics of a file, and its mistakes. */
+/** The topics of a file, and the errors in it. */
 export interface ParsedTopics {
   readonly topics: readonly WantedTopic[]
   readonly mistakes: readonly Mistake[]
@@ -33,7 +33,7 @@ export interface ParsedTopics {
 
 const noSettings: Settings = { partitions: undefined, replicas: undefined, configs: {} }
 
-/** Parses a file. */
+/** Parses the contents of a topics file, collecting all errors. */
 export function parseTopics(text: string): ParsedTopics {
   const { documents, mistakes } = parseYamlTree(text)
   const reader = new TopicsReader([...mistakes])
@@ -56,7 +56,7 @@ class TopicsReader implements ParsedTopics {
     const map = this.#mapOf(document, 'a topics file', 'topics:')
     if (map === undefined) return
     if (map.entries.has('kind')) return this.#readManifest(map)
-    this.#refuseUnknown(map, 'a topics file', ['defaults', 'topics'])
+    this.#rejectUnknownKeys(map, 'a topics file', ['defaults', 'topics'])
     const defaults = map.entries.get('defaults')?.value
     const shared = defaults === undefined ? noSettings : this.#settingsOf(defaults, 'defaults', noSettings, [])
     const topics = map.entries.get('topics')
@@ -69,7 +69,7 @@ class TopicsReader implements ParsedTopics {
       })
   }
 
-  /** Reads a document of Kubernetes. Kinds other than KafkaTopic, and topics that Strimzi ignores, are skipped. */
+  /** Reads a Kubernetes resource. Kinds other than KafkaTopic, and topics that Strimzi does not manage, are skipped. */
   #readManifest(map: YamlMap): void {
     const kind = textOf(map.entries.get('kind')?.value)
     const items = map.entries.get('items')?.value
@@ -83,7 +83,7 @@ class TopicsReader implements ParsedTopics {
     const name = entriesOf(spec?.value)?.get('topicName') ?? metadata?.get('name')
     const text = textOf(name?.value)
     if (name === undefined || text === undefined) {
-      this.#complain(map.line, 'this KafkaTopic has no name; write "metadata: { name: NAME }".')
+      this.#addError(map.line, 'this KafkaTopic has no name; write "metadata: { name: NAME }".')
       return
     }
     const settings = spec === undefined ? noSettings : this.#settingsOf(spec.value, text, noSettings, ['topicName'])
@@ -92,15 +92,15 @@ class TopicsReader implements ParsedTopics {
 
   #add(name: string, line: number, rest: Omit<WantedTopic, 'name' | 'line'>): void {
     const problem = topicNameProblem(name)?.replace('Topic name is invalid: ', '')
-    if (problem !== undefined) this.#complain(line, `"${name}" cannot be the name of a topic: ${problem}.`)
+    if (problem !== undefined) this.#addError(line, `"${name}" is not a valid topic name: ${problem}.`)
     this.topics.push({ name, line, ...rest })
   }
 
-  /** `more` are the keys that this map has besides the settings. */
+  /** Reads the settings of a topic or of `defaults`. `more` lists additional keys that are allowed in this map. */
   #settingsOf(value: YamlValue, owner: string, defaults: Settings, more: readonly string[]): Settings {
     const map = this.#mapOf(value, owner, 'partitions: 6')
     if (map === undefined) return defaults
-    this.#refuseUnknown(map, owner, ['partitions', 'replicas', 'config', ...more])
+    this.#rejectUnknownKeys(map, owner, ['partitions', 'replicas', 'config', ...more])
     return {
       partitions: this.#numberOf(map, owner, 'partitions', 0x7fffffff) ?? defaults.partitions,
       replicas: this.#numberOf(map, owner, 'replicas', 32767) ?? defaults.replicas,
@@ -112,7 +112,7 @@ class TopicsReader implements ParsedTopics {
     const entry = map.entries.get(name)
     if (entry === undefined) return undefined
     const text = textOf(entry.value)?.trim().replaceAll('_', '')
-    return this.#valueOf(entry.line, `${owner}: ${name}`, text ?? '', (each) => readWith(integer(1, max), each))
+    return this.#valueOf(entry.line, `${owner}: ${name}`, text ?? '', (raw) => readWith(integer(1, max), raw))
   }
 
   #configsOf(value: YamlValue | undefined, owner: string): Readonly<Record<string, string>> {
@@ -122,10 +122,10 @@ class TopicsReader implements ParsedTopics {
       const what = `${owner}: ${name}`
       const problem = configNameProblem(name)
       const text = textOf(entry.value)
-      if (problem !== undefined) this.#complain(entry.line, `${owner}: ${problem}`)
+      if (problem !== undefined) this.#addError(entry.line, `${owner}: ${problem}`)
       else if (text === undefined)
-        this.#complain(entry.line, `${what} has no value; write one, or remove the line to leave the config as it is.`)
-      else configs[name] = this.#valueOf(entry.line, what, text, (each) => configText(name, each)) ?? ''
+        this.#addError(entry.line, `${what} has no value; write one, or remove the line to leave the config as it is.`)
+      else configs[name] = this.#valueOf(entry.line, what, text, (raw) => configText(name, raw)) ?? ''
     }
     return configs
   }
@@ -134,9 +134,9 @@ class TopicsReader implements ParsedTopics {
     const state = entriesOf(value)?.get('state')
     const text = textOf(state?.value)
     if (state !== undefined && text !== 'absent' && text !== 'present')
-      this.#complain(
+      this.#addError(
         state.line,
-        `${owner}: state: "${text ?? ''}" does not fit. Write "absent" to delete the topic, or "present".`,
+        `${owner}: state: "${text ?? ''}" is not valid. Write "absent" to delete the topic, or "present".`,
       )
     return text === 'absent'
   }
@@ -144,35 +144,35 @@ class TopicsReader implements ParsedTopics {
   #valueOf<T>(line: number, what: string, text: string, read: (text: string) => Read<T>): T | undefined {
     const result = read(text)
     if (result.problem === undefined) return result.value
-    this.#complain(line, `${what}: ${result.problem}`)
+    this.#addError(line, `${what}: ${result.problem}`)
     return undefined
   }
 
-  /** A map, or one without entries where nothing is written. */
+  /** Returns the value if it is a map. Any other value is reported as an error, unless it is empty. */
   #mapOf(value: YamlValue, what: string, example: string): YamlMap | undefined {
     if (value.kind === 'map') return value
     if (value.kind !== 'none')
-      this.#complain(value.line, `${what} must be followed by names with their values, such as "${example}".`)
+      this.#addError(value.line, `${what} must be followed by key-value pairs, such as "${example}".`)
     return undefined
   }
 
-  #refuseUnknown(map: YamlMap, owner: string, known: readonly string[]): void {
+  #rejectUnknownKeys(map: YamlMap, owner: string, allowedKeys: readonly string[]): void {
     for (const [name, { line }] of map.entries) {
-      if (known.includes(name)) continue
-      const parent = known.includes('topics') ? 'topics' : name.includes('.') ? 'config' : undefined
+      if (allowedKeys.includes(name)) continue
+      const parent = allowedKeys.includes('topics') ? 'topics' : name.includes('.') ? 'config' : undefined
       // Other tools call the replicas "replication" or "replicationFactor".
-      const near = /^replication/i.test(name) ? 'replicas' : nearest(name, known)
+      const near = /^replication/i.test(name) ? 'replicas' : nearest(name, allowedKeys)
       const advice =
         near !== undefined
           ? `write "${near}"`
           : parent !== undefined
             ? `put it below "${parent}:"`
-            : `it can have ${enumeration(known)}`
-      this.#complain(line, `${owner} has no "${name}"; ${advice}.`)
+            : `the allowed keys are ${enumeration(allowedKeys)}`
+      this.#addError(line, `unknown key "${name}" in ${owner}; ${advice}.`)
     }
   }
 
-  #complain(line: number, text: string): void {
+  #addError(line: number, text: string): void {
     this.mistakes.push({ line, text })
   }
 }
@@ -181,7 +181,7 @@ function entriesOf(value: YamlValue | undefined): YamlMap['entries'] | undefined
   return value?.kind === 'map' ? value.entries : undefined
 }
 
-/** A plain value, or the members of a list with commas, as Kafka takes lists. */
+/** Returns a scalar as a string, or a list as a comma-separated string, which is how Kafka represents lists. */
 function textOf(value: YamlValue | undefined): string | undefined {
   if (value?.kind === 'text') return value.text
   if (value?.kind !== 'list') return undefined

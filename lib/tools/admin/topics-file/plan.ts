@@ -1,10 +1,10 @@
-/** Compares the topics of files with those of a cluster, and plans the changes. Pure. */
+/** Compares the declared topics with the topics in a cluster, and plans the changes. Performs no I/O. */
 import type { ConfigEntry } from '../../../client/admin/configs.ts'
 import { splitList } from '../../../config/define.ts'
 import { isSameValue } from './config-values.ts'
 import type { WantedTopic } from './parse.ts'
 
-/** A topic of the cluster. */
+/** The current state of a topic in the cluster. */
 export interface TopicState {
   readonly name: string
   /** The number of replicas of each partition, once reassignments in progress are done. */
@@ -18,7 +18,7 @@ export type Step =
   | {
       readonly kind: 'create'
       readonly topic: string
-      /** null: the cluster's default. */
+      /** Null selects the cluster default. */
       readonly partitions: number | null
       readonly replicas: number | null
       readonly configs: Readonly<Record<string, string>>
@@ -28,14 +28,14 @@ export type Step =
       readonly kind: 'config'
       readonly topic: string
       readonly name: string
-      /** null: no value. */
+      /** The current value, or null if the config has none. */
       readonly from: string | null
-      /** null: the default. */
+      /** The new value, or null to reset the config to its default. */
       readonly to: string | null
     }
   | { readonly kind: 'delete'; readonly topic: string }
 
-/** A topic that cannot become what its file says; nothing is done to it. */
+/** A topic that cannot be changed to match its declaration. The plan has no steps for it. */
 export interface Refusal {
   readonly topic: string
   readonly message: string
@@ -46,28 +46,28 @@ export interface Refusal {
 export interface Plan {
   readonly steps: readonly Step[]
   readonly refusals: readonly Refusal[]
-  /** Compacted topics that get more partitions, so that keys move. */
+  /** Compacted topics that gain partitions, which changes the partition that a key maps to. */
   readonly movedKeys: readonly string[]
 }
 
-/** What a plan is made for. */
+/** Options of `planTopics`. */
 export interface PlanOptions {
-  /** Live brokers. */
+  /** The number of live brokers. */
   readonly brokers: number
-  /** Also reset configs that the file lacks. */
+  /** Whether to reset configs that the file does not set. */
   readonly prune: boolean
 }
 
-/** Plans the changes. */
+/** Returns the steps that make the existing topics match the declared ones. */
 export function planTopics(
-  wanted: readonly WantedTopic[],
+  declared: readonly WantedTopic[],
   existing: ReadonlyMap<string, TopicState>,
   options: PlanOptions,
 ): Plan {
   const steps: Step[] = []
   const refusals: Refusal[] = []
   const movedKeys: string[] = []
-  for (const topic of wanted) {
+  for (const topic of declared) {
     const state = existing.get(topic.name)
     const refusal = topic.isAbsent ? undefined : refusalOf(topic, state, options.brokers)
     if (refusal !== undefined) refusals.push({ topic: topic.name, ...refusal })
@@ -118,7 +118,10 @@ function sizeSteps({ name, partitions, replicas }: WantedTopic, state: TopicStat
   ]
 }
 
-/** An inherited value is enough if it is the right one: some clusters never report such a value as the topic's own. */
+/**
+ * Plans config changes. A matching inherited value needs no change, because some clusters never report such a value as
+ * set on the topic.
+ */
 function configSteps({ name: topic, configs }: WantedTopic, state: TopicState, prune: boolean): readonly Step[] {
   const now = new Map(state.configs.map((entry) => [entry.name, entry.value]))
   const changed = Object.entries(configs).flatMap(([name, to]): Step[] => {
@@ -132,7 +135,7 @@ function configSteps({ name: topic, configs }: WantedTopic, state: TopicState, p
   ]
 }
 
-/** Configs that belong to a reassignment or to the cluster itself, not to the topic's design. */
+/** Configs that reassignments or the cluster manage. They are neither exported nor pruned. */
 const operational = [
   'leader.replication.throttled.replicas',
   'follower.replication.throttled.replicas',

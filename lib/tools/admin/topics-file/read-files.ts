@@ -9,26 +9,26 @@ export interface DeclaredTopic extends WantedTopic {
   readonly where: string
 }
 
-/** Reads the topics of all files. Raises Failure with all mistakes. */
+/** Reads the topics of all files. Throws a Failure that lists every error. */
 export async function readTopicsFiles(files: readonly string[]): Promise<readonly DeclaredTopic[]> {
   const topics = new Map<string, DeclaredTopic>()
   const mistakes: string[] = []
   for (const file of files) {
     const name = inputName(file)
     const parsed = parseTopics(await readText(file))
-    const found = parsed.mistakes.map(({ line, text }) => ({ line, text }))
+    const errors = parsed.mistakes.map(({ line, text }) => ({ line, text }))
     for (const topic of parsed.topics) {
       const earlier = topics.get(topic.name)
       if (earlier === undefined) topics.set(topic.name, { ...topic, where: `${name}:${topic.line}` })
-      else found.push({ line: topic.line, text: `topic "${topic.name}" is already at ${earlier.where}; remove one.` })
+      else errors.push({ line: topic.line, text: `topic "${topic.name}" is already declared at ${earlier.where}; remove one.` })
     }
-    found.sort((a, b) => a.line - b.line)
-    mistakes.push(...found.map(({ line, text }) => `${name}:${line}: ${text}`))
+    errors.sort((a, b) => a.line - b.line)
+    mistakes.push(...errors.map(({ line, text }) => `${name}:${line}: ${text}`))
   }
   if (mistakes.length > 0) throw mistakesFailure(mistakes)
   return [...topics.values()]
 }
 
 function mistakesFailure(mistakes: readonly string[]): Failure {
-  return usageFailure(`${plural(mistakes.length, 'mistake')}, so that no topic is changed:`, mistakes.join('\n'))
+  return usageFailure(`found ${plural(mistakes.length, 'error')}; no topics were changed:`, mistakes.join('\n'))
 }

@@ -1,4 +1,4 @@
-/** Reads the topics of a cluster, as plans and exports need them. */
+/** Reads the current state of a cluster's topics for `topic apply` and `topic export`. */
 import { describeConfigs, describeTopicsConfigs } from '../../../client/admin/configs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { AnswerError } from '../../../client/errors.ts'
@@ -7,7 +7,7 @@ import { failureOf } from '../../common/failure.ts'
 import { reassignmentsIfSupported } from '../../../client/admin/reassignments.ts'
 import type { TopicState } from './plan.ts'
 
-/** The named topics that exist, or all but internal ones if `names` is null. Raises Failure. */
+/** Returns the named topics that exist, or all non-internal topics if `names` is null. Throws Failure. */
 export async function readTopicStates(
   cluster: Cluster,
   names: readonly string[] | null,
@@ -17,8 +17,8 @@ export async function readTopicStates(
   const existing = topics.filter(
     ({ error, internal }) => error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !internal),
   )
-  const refused = existing.find(({ error }) => error !== 'NONE')
-  if (refused !== undefined) throw failureOf(new AnswerError(refused.error, answeredBy), refused.name)
+  const failed = existing.find(({ error }) => error !== 'NONE')
+  if (failed !== undefined) throw failureOf(new AnswerError(failed.error, answeredBy), failed.name)
   const [configs, reassignments] = await Promise.all([
     describeTopicsConfigs(
       cluster,
@@ -28,7 +28,7 @@ export async function readTopicStates(
     ),
     reassignmentsIfSupported(cluster, timeoutMs),
   ])
-  const leaving = new Map(reassignments.map((each) => [partitionKey(each), each.removing.length]))
+  const leaving = new Map(reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.removing.length]))
   const states = new Map<string, TopicState>()
   for (const { name, partitions } of existing) {
     states.set(name, {
@@ -36,7 +36,7 @@ export async function readTopicStates(
       replicas: partitions.map(
         ({ partition, replicas }) => replicas.length - (leaving.get(partitionKey({ topic: name, partition })) ?? 0),
       ),
-      // Asked alone, a topic that was left out gives the reason.
+      // If the batch response omitted this topic, requesting it separately throws the specific error.
       configs: configs.get(name) ?? (await describeConfigs(cluster, { type: 'topic', name }, timeoutMs)),
     })
   }

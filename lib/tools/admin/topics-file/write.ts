@@ -2,7 +2,7 @@
 import { stringify } from 'yaml'
 import { ownConfigs, type TopicState } from './plan.ts'
 
-/** The topics as a file holds them: their sizes, and the configs that are set on the topics themselves. */
+/** Builds a topics file with each topic's partition count, replication factor and config overrides. */
 export function topicsFile(states: Iterable<TopicState>) {
   const topics = [...states].sort((a, b) => (a.name < b.name ? -1 : 1)).map((state) => [state.name, declaration(state)])
   return { topics: Object.fromEntries(topics) as Readonly<Record<string, ReturnType<typeof declaration>>> }
@@ -15,20 +15,20 @@ function declaration(state: TopicState) {
     .sort(([a], [b]) => (a < b ? -1 : 1))
   return {
     partitions: replicas.length,
-    // Left out if the partitions differ: no number is right for all.
+    // The replication factor is omitted if it differs between partitions.
     ...(new Set(replicas).size === 1 ? { replicas: replicas[0] } : {}),
     ...(configs.length > 0 ? { config: Object.fromEntries(configs) } : {}),
   }
 }
 
-/** The file as YAML. */
+/** Serializes a topics file as YAML. */
 export function topicsYaml(file: ReturnType<typeof topicsFile>): string {
   return stringify(file, (_, value: unknown) => (typeof value === 'string' ? plainValue(value) : value), {
     lineWidth: 0,
   })
 }
 
-/** Numbers and booleans without quotes, if none of their digits would change. */
+/** Converts a string to a number or boolean, so that it is written without quotes, if no digits would change. */
 function plainValue(text: string): string | number | bigint | boolean {
   if (text === 'true' || text === 'false') return text === 'true'
   if (/^-?\d+$/.test(text) && String(BigInt(text)) === text) return BigInt(text)

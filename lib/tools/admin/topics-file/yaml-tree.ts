@@ -1,4 +1,4 @@
-/** Reads YAML, and so JSON, into values that know their lines. Aliases and merge keys (`<<`) are resolved. */
+/** Parses YAML (and therefore JSON) into values with line numbers. Aliases and merge keys (`<<`) are resolved. */
 import {
   type Document,
   isAlias,
@@ -11,20 +11,20 @@ import {
   type YAMLError,
 } from 'yaml'
 
-/** A mistake in a file, and what to write instead. */
+/** An error in a file. The text includes the suggested fix. */
 export interface Mistake {
   readonly line: number
   readonly text: string
 }
 
-/** A value. Numbers and booleans stay text, so that none loses digits. */
+/** A YAML value. Numbers and booleans are kept as strings, so that no precision is lost. */
 export type YamlValue =
   | { readonly kind: 'none'; readonly line: number }
   | { readonly kind: 'text'; readonly line: number; readonly text: string }
   | { readonly kind: 'list'; readonly line: number; readonly items: readonly YamlValue[] }
   | YamlMap
 
-/** A map. */
+/** A YAML mapping, with the line on which it starts. */
 export interface YamlMap {
   readonly kind: 'map'
   readonly line: number
@@ -37,7 +37,7 @@ export interface YamlEntry {
   readonly value: YamlValue
 }
 
-/** The documents of a file that are not empty. With mistakes in the syntax there are none. */
+/** Returns the non-empty documents of a file, or no documents if the file has syntax errors. */
 export function parseYamlTree(text: string): {
   readonly documents: readonly YamlValue[]
   readonly mistakes: readonly Mistake[]
@@ -55,10 +55,10 @@ export function parseYamlTree(text: string): {
 }
 
 function syntaxText({ code, message }: YAMLError): string {
-  if (code === 'TAB_AS_INDENT') return 'a tab indents this line; write spaces.'
-  if (/quote/.test(message)) return 'a quote is not closed; write it at the end of the text.'
+  if (code === 'TAB_AS_INDENT') return 'this line is indented with a tab; use spaces.'
+  if (/quote/.test(message)) return 'a quoted string is not closed; add the closing quote.'
   if (['BAD_INDENT', 'BLOCK_AS_IMPLICIT_KEY', 'MISSING_CHAR', 'MULTILINE_IMPLICIT_KEY'].includes(code))
-    return 'this does not fit the lines around it; write "name: value", indented like its neighbours.'
+    return 'invalid syntax or indentation; write "name: value", indented like the surrounding lines.'
   return `${message.split('\n')[0]?.replace(/ at line \d+.*/, '') ?? code}.`
 }
 
@@ -66,7 +66,10 @@ class TreeReader {
   readonly #document: Document
   readonly #lineAt: (offset: number) => number
   readonly #mistakes: Mistake[]
-  /** By node; a node that contains itself has no value while it is read. */
+  /**
+   * Values that were already converted, keyed by node. A node has an empty value while it is being read, which breaks
+   * cycles.
+   */
   readonly #read = new Map<unknown, YamlValue>()
 
   constructor(document: Document, lineAt: (offset: number) => number, mistakes: Mistake[]) {
@@ -75,11 +78,11 @@ class TreeReader {
     this.#mistakes = mistakes
   }
 
-  /** `line` is that of a missing value. */
+  /** Converts a node. `line` is reported if the value is missing. */
   read(node: unknown, line: number): YamlValue {
     if (!isNode(node)) return { kind: 'none', line }
-    const known = this.#read.get(node)
-    if (known !== undefined) return known
+    const cached = this.#read.get(node)
+    if (cached !== undefined) return cached
     this.#read.set(node, { kind: 'none', line })
     const value = this.#convert(node, line)
     this.#read.set(node, value)
@@ -111,7 +114,7 @@ class TreeReader {
     for (const { key, value } of pairs) {
       const name = this.read(key, line)
       if (name.kind === 'list' || name.kind === 'map') {
-        this.#mistakes.push({ line: name.line, text: 'a name must be plain text.' })
+        this.#mistakes.push({ line: name.line, text: 'a key must be a plain string.' })
         continue
       }
       const text = name.kind === 'text' ? name.text : isScalar(key) ? String(key.value) : ''
@@ -123,7 +126,7 @@ class TreeReader {
       else
         this.#mistakes.push({
           line: keyLine,
-          text: `"${text}" is already in line ${earlier.line}; remove one of them.`,
+          text: `"${text}" is already defined on line ${earlier.line}; remove one of them.`,
         })
     }
     for (const { value } of merged)

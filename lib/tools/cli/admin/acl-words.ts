@@ -1,4 +1,4 @@
-/** ACLs in words: `app to read,write topic orders from 10.0.0.1`. */
+/** Parses and formats the command-line syntax of ACLs, such as `app to read,write topic orders from 10.0.0.1`. */
 import {
   type Acl,
   type AclFilter,
@@ -12,9 +12,9 @@ import {
 import { wordOf } from '../../../client/refusals.ts'
 import { usageFailure } from '../../common/failure.ts'
 
-const example = 'Write it like "app to write orders".'
+const example = 'Example: "app to write orders".'
 
-/** The words for types of resources. */
+/** The keywords of the resource types. */
 const typeWords: Readonly<Record<string, AclResourceType>> = {
   topic: 'topic',
   group: 'group',
@@ -26,13 +26,13 @@ const operations = new Map(
   (Object.keys(operationCodes) as AclOperation[]).map((operation) => [wordOf(operation), operation]),
 )
 
-/** The principal of a user: `everyone` is all users; others may have a type before them. */
+/** Converts a user name to a principal. `everyone` matches all users, and `Type:name` is passed through. */
 export function principalOf(user: string): string {
   if (user === 'everyone' || user === anyName) return anyUser
   return user.includes(':') ? user : `User:${user}`
 }
 
-/** ACLs without their permission. Throws Failure for wrong words. */
+/** Parses ACLs, leaving the permission type (allow or deny) to the caller. Throws Failure for invalid syntax. */
 export function parseAcls(words: readonly string[]): Omit<Acl, 'permission'>[] {
   const [user, to, operationList, ...rest] = words
   if (user === undefined || to !== 'to') throw usageFailure('"to" must follow the user.', example)
@@ -41,12 +41,12 @@ export function parseAcls(words: readonly string[]): Omit<Acl, 'permission'>[] {
   return operationList.split(',').map((word) => {
     const operation = operations.get(word.toLowerCase())
     if (operation === undefined)
-      throw usageFailure(`"${word}" is not an operation.`, `Operations are ${[...operations.keys()].join(', ')}.`)
+      throw usageFailure(`"${word}" is not a valid operation.`, `The operations are ${[...operations.keys()].join(', ')}.`)
     return { principal: principalOf(user), host, operation, ...parseResource(resource) }
   })
 }
 
-/** Selects all ACLs. */
+/** A filter that matches all ACLs. */
 export const everyAcl: AclFilter = {
   resourceType: undefined,
   patternType: undefined,
@@ -57,7 +57,7 @@ export const everyAcl: AclFilter = {
   permission: undefined,
 }
 
-/** Takes `from ADDRESS` off the end. */
+/** Splits a trailing `from ADDRESS` from the arguments. */
 export function parseHost(words: readonly string[]): { readonly resource: readonly string[]; readonly host: string } {
   const from = words.at(-2) === 'from' ? words.at(-1) : undefined
   return from === undefined ? { resource: words, host: anyName } : { resource: words.slice(0, -2), host: from }
@@ -66,13 +66,13 @@ export function parseHost(words: readonly string[]): { readonly resource: readon
 function parseResource(words: readonly string[]): Pick<Acl, 'resourceType' | 'patternType' | 'resourceName'> {
   const [first, second, ...more] = words
   if (first === undefined) throw usageFailure('the resource is missing.', example)
-  if (more.length > 0) throw usageFailure(`"${more.join(' ')}" is too much.`, example)
+  if (more.length > 0) throw usageFailure(`unexpected argument "${more.join(' ')}".`, example)
   if (first === 'cluster' && second === undefined)
     return { resourceType: 'cluster', patternType: 'literal', resourceName: clusterName }
   const resourceType = second === undefined ? 'topic' : typeWords[first]
   if (resourceType === undefined || resourceType === 'cluster')
     throw usageFailure(
-      `"${first}" is not a type of resource.`,
+      `"${first}" is not a resource type.`,
       'Use "topic NAME", "group NAME", "transactional-id ID" or "cluster".',
     )
   const name = second ?? first
@@ -81,7 +81,7 @@ function parseResource(words: readonly string[]): Pick<Acl, 'resourceType' | 'pa
   return { resourceType, patternType: 'literal', resourceName: name }
 }
 
-/** An ACL in the words that would create it. */
+/** Formats an ACL in the syntax that would create it. */
 export function describeAcl(acl: Acl): string {
   const { permission, principal, host, operation } = acl
   const user = principal === anyUser ? 'everyone' : principal.replace(/^User:/, '')
@@ -91,7 +91,7 @@ export function describeAcl(acl: Acl): string {
 
 function resourceWords({ resourceType, patternType, resourceName }: Acl): string {
   if (resourceType === 'cluster') return 'cluster'
-  const word = Object.keys(typeWords).find((each) => typeWords[each] === resourceType) ?? resourceType
+  const word = Object.keys(typeWords).find((keyword) => typeWords[keyword] === resourceType) ?? resourceType
   return `${word} ${resourceName}${patternType === 'prefixed' ? '*' : ''}`
 }
 

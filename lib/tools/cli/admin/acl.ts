@@ -11,18 +11,18 @@ import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say } from '../output.ts'
 import { byUser, describeAcl, everyAcl, parseAcls, principalOf } from './acl-words.ts'
 
-async function rightsOf(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
+async function parseAclArguments(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
   if (words[1] !== 'to' || words[2] !== 'run') return parseAcls(words)
   return (await import('./program-acls.ts')).programAcls(words)
 }
 
-/** Allows or denies something. */
+/** Creates allow or deny ACLs. */
 export async function aclCreate(
   permission: AclPermission,
   words: readonly string[],
   flags: DryRunFlags,
 ): Promise<void> {
-  const acls = (await rightsOf(words)).map((acl): Acl => ({ ...acl, permission }))
+  const acls = (await parseAclArguments(words)).map((acl): Acl => ({ ...acl, permission }))
   return withCluster(flags, async (cluster, timeoutMs) => {
     if (flags.dryRun === true) {
       const existing = new Set((await listAcls(cluster, everyAcl, timeoutMs)).map(describeAcl))
@@ -36,7 +36,10 @@ export async function aclCreate(
   })
 }
 
-/** The user may be created later, or log in without a password of this cluster, but it is often a typing error. */
+/**
+ * Warns about an unknown user, which is often a typo. The user may also be created later, or authenticate without
+ * SCRAM.
+ */
 export async function warnOfUnknownUser(
   cluster: Cluster,
   user: string | null | undefined,
@@ -49,13 +52,13 @@ export async function warnOfUnknownUser(
   say(`There is no user "${user}" with a password yet. ${advice}`)
 }
 
-/** Shows ACLs as the words that would create them. */
+/** Lists ACLs in the syntax that would create them. */
 export async function aclList(user: string | undefined, flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const principal = user === undefined ? undefined : principalOf(user)
     const acls = await listAcls(cluster, { ...everyAcl, principal }, timeoutMs)
     if (acls.length === 0 && flags.json !== true)
-      say(user === undefined ? 'There are no ACLs.' : `There are no ACLs of "${user}".`)
+      say(user === undefined ? 'There are no ACLs.' : `There are no ACLs for "${user}".`)
     else show([...acls].sort(byUser), flags, '')
   })
 }
@@ -66,7 +69,7 @@ export async function aclRemove(words: readonly string[], flags: DryRunFlags): P
   const filters: readonly AclFilter[] =
     words.length === 1
       ? [{ ...everyAcl, principal: principalOf(user) }]
-      : (await rightsOf(words)).map((acl) => ({ ...acl, permission: undefined }))
+      : (await parseAclArguments(words)).map((acl) => ({ ...acl, permission: undefined }))
   return withCluster(flags, async (cluster, timeoutMs) => {
     const removed =
       flags.dryRun === true
@@ -74,21 +77,21 @@ export async function aclRemove(words: readonly string[], flags: DryRunFlags): P
         : await deleteAcls(cluster, filters, timeoutMs)
     if (removed.length === 0)
       throw new Failure(exit.notFound, `there is no ACL "${words.join(' ')}".`, {
-        advice: '"samsa acl list" shows all.',
+        advice: '"samsa acl list" shows all ACLs.',
       })
     if (flags.dryRun === true) preview('remove', removed, flags)
     else show(removed, flags, 'Removed: ')
   })
 }
 
-/** The ACLs that any of the filters selects, each once. */
+/** Returns the ACLs that match any of the filters, without duplicates. */
 async function selectedAcls(
   cluster: Cluster,
   filters: readonly AclFilter[],
   timeoutMs: Millis,
 ): Promise<readonly Acl[]> {
-  const found = await Promise.all(filters.map((filter) => listAcls(cluster, filter, timeoutMs)))
-  return [...new Map(found.flat().map((acl) => [describeAcl(acl), acl])).values()]
+  const matches = await Promise.all(filters.map((filter) => listAcls(cluster, filter, timeoutMs)))
+  return [...new Map(matches.flat().map((acl) => [describeAcl(acl), acl])).values()]
 }
 
 function preview(verb: 'create' | 'remove', acls: readonly Acl[], flags: DryRunFlags): void {

@@ -77,7 +77,7 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
   })
 }
 
-/** The quorum; undefined before Kafka 3.3, or without a leader. */
+/** Describes the quorum. Returns undefined if it has no leader, or if the cluster predates Kafka 3.3. */
 async function quorumIfKnown(cluster: Cluster, timeoutMs: number): Promise<QuorumDescription | undefined> {
   try {
     return await describeQuorum(cluster, Math.min(timeoutMs, 3000))
@@ -87,20 +87,20 @@ async function quorumIfKnown(cluster: Cluster, timeoutMs: number): Promise<Quoru
   }
 }
 
-/** Unregisters a broker that is gone for good. */
+/** Unregisters a broker that has been removed permanently. */
 export async function clusterUnregister(id: number, flags: DryRunFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    // A live broker would keep running, shut out of the cluster, until its next restart.
+    // A live broker would keep running, excluded from the cluster, until its next restart.
     const { brokers, answeredBy } = await describeCluster(cluster, timeoutMs)
-    const found = brokers.find((broker) => broker.id === id)
-    const alive = found?.fenced === false ? found : undefined
+    const registered = brokers.find((broker) => broker.id === id)
+    const alive = registered?.fenced === false ? registered : undefined
     if (alive !== undefined) {
       throw new Failure(exit.conflict, `broker ${id} (${formatAddress(alive)}) is alive.`, {
-        advice: 'Stop it first. Unregister only brokers that are gone for good.',
+        advice: 'Stop it first. Unregister only brokers that have been removed permanently.',
       })
     }
     if (flags.dryRun === true) {
-      if (found === undefined)
+      if (registered === undefined)
         throw new AnswerError('BROKER_ID_NOT_REGISTERED', answeredBy, `Broker ${id} is not registered.`)
       const would = [`unregister broker ${id}.`]
       return showPreview({ json: { unregistered: id }, would, notChecked: [permission] }, flags)

@@ -21,7 +21,7 @@ function parseResource(words: readonly string[]): {
   const [kind, name, ...rest] = words
   if (kind === 'cluster') return { resource: { type: 'broker', name: '' }, rest: words.slice(1) }
   if (kind !== 'topic' && kind !== 'group' && kind !== 'broker')
-    throw usageFailure(`"${kind ?? ''}" has no configs.`, 'Use "topic NAME", "group NAME", "broker ID" or "cluster".')
+    throw usageFailure(`"${kind ?? ''}" has no configs.`, `"${kind ?? ''}" is not a resource type that has configs.`)
   if (name === undefined)
     throw usageFailure(
       `the ${kind === 'broker' ? 'id' : 'name'} of the ${kind} is missing.`,
@@ -38,11 +38,11 @@ function nameOf({ type, name }: ConfigResource): string {
 
 function failureFor(resource: ConfigResource, error: unknown): Failure {
   const failure = failureOf(error, resource.type === 'topic' ? resource.name : undefined)
-  const advice = 'Set it in the config of every node, or with "samsa up --set KEY=VALUE", and start the nodes again.'
+  const advice = 'Set it in the config of every node, or with "samsa up --set KEY=VALUE", and restart the nodes.'
   return failure.message.includes('Cannot update these configs dynamically') ? failure.with({ advice }) : failure
 }
 
-/** Shows configs that are set, named ones, or all. */
+/** Shows the configs that are set, the named configs, or all configs with `--all`. */
 export async function configDescribe(words: readonly string[], flags: ConfigDescribeFlags): Promise<void> {
   const { resource, rest: names } = parseResource(words)
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -84,19 +84,19 @@ export async function configDescribe(words: readonly string[], flags: ConfigDesc
 export async function configSet(words: readonly string[], flags: DryRunFlags): Promise<void> {
   const { resource, rest } = parseResource(words)
   const changes = rest.map((word) => {
-    const at = word.indexOf('=')
-    if (at <= 0) throw usageFailure(`"${word}" is not KEY=VALUE.`)
-    const name = word.slice(0, at)
-    return { name, value: plainConfigValue(name, word.slice(at + 1)) }
+    const separator = word.indexOf('=')
+    if (separator <= 0) throw usageFailure(`"${word}" is not KEY=VALUE.`)
+    const name = word.slice(0, separator)
+    return { name, value: plainConfigValue(name, word.slice(separator + 1)) }
   })
-  if (changes.length === 0) throw usageFailure('there is nothing to set.', 'Add one or more KEY=VALUE.')
+  if (changes.length === 0) throw usageFailure('there is nothing to set.', 'Add one or more KEY=VALUE pairs.')
   return change(resource, changes, flags)
 }
 
 /** Resets configs to their defaults. */
 export async function configUnset(words: readonly string[], flags: DryRunFlags): Promise<void> {
   const { resource, rest } = parseResource(words)
-  if (rest.length === 0) throw usageFailure('there is nothing to unset.', 'Add one or more names of configs.')
+  if (rest.length === 0) throw usageFailure('there is nothing to unset.', 'Add one or more config names.')
   return change(
     resource,
     rest.map((name) => ({ name, value: null })),

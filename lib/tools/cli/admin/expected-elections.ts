@@ -1,4 +1,4 @@
-/** What `samsa leader elect` would do, from the metadata of the partitions. */
+/** Predicts the outcome of `samsa leader elect` from partition metadata, for `--dry-run`. */
 import type { Election, ElectedPartition } from '../../../client/admin/brokers.ts'
 import type { Cluster, PartitionInfo } from '../../../client/cluster.ts'
 import { AnswerError } from '../../../client/errors.ts'
@@ -8,11 +8,11 @@ import type { NodeId } from '../../../common/ids.ts'
 /** The leader that an election would choose, or why it would fail. */
 export interface ExpectedElection extends ElectedPartition {
   readonly before: NodeId
-  /** undefined if it fails, or if any of several replicas may win. */
+  /** The new leader, or undefined if the election would fail or several replicas could win. */
   readonly leader: NodeId | undefined
 }
 
-/** The elections that are needed among the selected partitions, or among all for null. */
+/** Returns the elections needed for the selected partitions, or for all partitions if `selected` is null. */
 export async function expectedElections(
   cluster: Cluster,
   election: Election,
@@ -21,14 +21,14 @@ export async function expectedElections(
 ): Promise<readonly ExpectedElection[]> {
   const names = selected === null ? null : [...new Set(selected.map(({ topic }) => topic))]
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
-  const known = new Map(
+  const existing = new Map(
     topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map((each) => [partitionKey({ topic, partition: each.partition }), { topic, ...each }] as const),
+      partitions.map((info) => [partitionKey({ topic, partition: info.partition }), { topic, ...info }] as const),
     ),
   )
-  const unknown = (selected ?? []).filter((each) => !known.has(partitionKey(each)))
-  const wanted =
-    selected === null ? [...known.values()] : selected.flatMap((each) => known.get(partitionKey(each)) ?? [])
+  const unknown = (selected ?? []).filter((named) => !existing.has(partitionKey(named)))
+  const candidates =
+    selected === null ? [...existing.values()] : selected.flatMap((named) => existing.get(partitionKey(named)) ?? [])
   return [
     ...unknown.map(({ topic, partition }) => ({
       topic,
@@ -37,7 +37,7 @@ export async function expectedElections(
       leader: undefined,
       error: new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', answeredBy),
     })),
-    ...wanted.flatMap((info) => {
+    ...candidates.flatMap((info) => {
       const winner = election === 'preferred' ? preferredLeader(info) : uncleanLeader(info)
       if (winner === 'none needed') return []
       const { topic, partition, leader: before } = info

@@ -14,7 +14,7 @@ import { type ExpectedElection, expectedElections } from './expected-elections.t
 /** Elects the preferred leaders; with `--unclean`, any live replica for partitions without a leader. */
 export async function leaderElect(flags: LeaderElectFlags): Promise<void> {
   if (flags.partition !== undefined && flags.topics?.length !== 1)
-    throw usageFailure('--partition needs exactly one topic.', 'Name it with --topics.')
+    throw usageFailure('--partition needs exactly one topic.', 'Specify it with --topics.')
   return withCluster(flags, async (cluster, timeoutMs) => {
     const selected =
       flags.topics === undefined ? null : await partitionsOf(cluster, flags.topics, flags.partition, timeoutMs)
@@ -26,19 +26,19 @@ export async function leaderElect(flags: LeaderElectFlags): Promise<void> {
     const leaders = await leadersOf(cluster, elected, timeoutMs)
     if (flags.json === true) {
       printJson({
-        elected: elected.map((each) => ({
-          topic: each.topic,
-          partition: each.partition,
-          leader: leaders.get(partitionKey(each)) ?? null,
+        elected: elected.map((result) => ({
+          topic: result.topic,
+          partition: result.partition,
+          leader: leaders.get(partitionKey(result)) ?? null,
         })),
         errors: errorsJson(failed),
       })
     } else if (elected.length === 0 && failed.length === 0) {
       say(flags.unclean === true ? 'Every partition has a leader.' : 'Every partition has its preferred leader.')
     } else
-      for (const each of elected)
+      for (const result of elected)
         print(
-          `The leader of ${each.topic}/${each.partition} is now ${leaders.has(partitionKey(each)) ? `node ${leaders.get(partitionKey(each))}` : 'another node'}.`,
+          `The leader of ${result.topic}/${result.partition} is now ${leaders.has(partitionKey(result)) ? `node ${leaders.get(partitionKey(result))}` : 'another node'}.`,
         )
     if (failed[0] !== undefined) throw electionFailure(failed[0], failed.length)
   })
@@ -80,7 +80,7 @@ async function partitionsOf(
   )
 }
 
-/** The current leaders. Some may be missing, if the broker that answers is behind. */
+/** Returns the current leaders. Some may be missing if the responding broker has stale metadata. */
 async function leadersOf(
   cluster: Cluster,
   partitions: readonly NamedPartition[],

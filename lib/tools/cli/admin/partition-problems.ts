@@ -1,24 +1,24 @@
-/** What can be wrong with a partition. */
+/** Classifies the replication problems of a partition. */
 
-/** Where the replicas of a partition are. */
+/** The replica assignment of a partition. */
 export interface PartitionReplicas {
-  /** -1: none. */
+  /** The leader, or -1 if there is none. */
   readonly leader: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
-  /** Replicas that a reassignment is adding. They are not missing yet. */
+  /** Replicas that a reassignment is adding. They do not count as out of sync. */
   readonly adding: readonly number[]
 }
 
-/** Any of them, or none. */
+/** The problems of a partition. Several can apply at once. */
 export interface PartitionProblems {
   readonly offline: boolean
-  /** Writes with acks=all are refused. */
+  /** Whether writes with acks=all are rejected. */
   readonly underMinIsr: boolean
   readonly underReplicated: boolean
 }
 
-/** Finds the problems. */
+/** Determines which problems a partition has. */
 export function problemsOf(
   { leader, replicas, isr, adding }: PartitionReplicas,
   minInsyncReplicas: number,
@@ -26,7 +26,7 @@ export function problemsOf(
   const expected = replicas.filter((id) => !adding.includes(id))
   return {
     offline: leader < 0,
-    // With fewer replicas than min.insync.replicas, all of them are needed.
+    // If there are fewer replicas than min.insync.replicas, all of them must be in sync.
     underMinIsr: isr.length < Math.min(minInsyncReplicas, expected.length),
     underReplicated: expected.some((id) => !isr.includes(id)),
   }

@@ -5,19 +5,19 @@ import { partitionKey } from '../../../client/topic-partition.ts'
 import { reassignmentsIfSupported } from '../../../client/admin/reassignments.ts'
 import { type PartitionProblems, problemsOf } from './partition-problems.ts'
 
-/** The counts. */
+/** Partition counts for a cluster. */
 export interface PartitionSummary {
   readonly topics: number
   readonly partitions: number
-  /** Some replicas are out of sync. */
+  /** Partitions with a replica that is out of sync. */
   readonly underReplicated: number
-  /** Fewer in-sync replicas than min.insync.replicas: writes with acks=all are refused. */
+  /** Partitions with fewer in-sync replicas than min.insync.replicas. They reject writes with acks=all. */
   readonly underMinIsr: number
-  /** Without a leader. */
+  /** Partitions without a leader. */
   readonly offline: number
 }
 
-/** Counts the partitions. Raises AnswerError, ClientError. */
+/** Counts the partitions by health. Throws AnswerError or ClientError. */
 export async function summarizePartitions(
   cluster: Cluster,
   topics: readonly TopicInfo[],
@@ -45,11 +45,11 @@ async function problemsIn(
     describeTopicsConfigs(cluster, names, ['min.insync.replicas'], timeoutMs),
     reassignmentsIfSupported(cluster, timeoutMs),
   ])
-  const adding = new Map(reassignments.map((each) => [partitionKey(each), each.adding]))
+  const adding = new Map(reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.adding]))
   return topics.flatMap(({ name: topic, partitions }) =>
-    partitions.map((each) => {
-      const added = adding.get(partitionKey({ topic, partition: each.partition })) ?? []
-      return problemsOf({ ...each, adding: added }, Number(minIsrs.get(topic)?.[0]?.value ?? 1))
+    partitions.map((info) => {
+      const added = adding.get(partitionKey({ topic, partition: info.partition })) ?? []
+      return problemsOf({ ...info, adding: added }, Number(minIsrs.get(topic)?.[0]?.value ?? 1))
     }),
   )
 }

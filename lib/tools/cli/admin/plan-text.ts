@@ -1,21 +1,21 @@
-/** Plans as text. */
+/** Formats the plan of `samsa topic apply`. */
 import { plural } from '../../../common/quantities.ts'
 import { table } from '../output.ts'
 import type { Step } from '../../admin/topics-file/plan.ts'
 
-/** One row for each change. */
+/** Formats the steps as a table with one row per change. */
 export function planTable(steps: readonly Step[]): string {
   return table(
     ['CHANGE', 'TOPIC', 'WHAT'],
     steps.map((step) => [
       step.kind === 'create' || step.kind === 'delete' ? step.kind : 'alter',
       step.topic,
-      what(step),
+      describeStep(step),
     ]),
   )
 }
 
-function what(step: Step): string {
+function describeStep(step: Step): string {
   switch (step.kind) {
     case 'create':
       return [

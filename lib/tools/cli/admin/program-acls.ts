@@ -1,4 +1,4 @@
-/** What a program needs: `app to run stream fraud.js`. */
+/** Derives the ACLs that a stream application, connector or mirror needs, as in `app to run stream fraud.js`. */
 import { existsSync } from 'node:fs'
 import { type Acl, type AclOperation, type AclResourceType, clusterName } from '../../../common/acls.ts'
 import { usageFailure } from '../../common/failure.ts'
@@ -9,11 +9,11 @@ import { loadProgram } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './acl-words.ts'
 
 type Rule = Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'>
-type Right = Omit<Acl, 'permission'>
+type Grant = Omit<Acl, 'permission'>
 
-const example = 'Write it like "app to run stream fraud.js", or "app to run stream fraud on payments,alarms".'
+const example = 'Examples: "app to run stream fraud.js", or "app to run stream fraud on payments,alarms".'
 
-/** Names that end with `*` are prefixes. */
+/** Creates one rule per operation. A name that ends with `*` is a prefix. */
 function rules(resourceType: AclResourceType, name: string, ...operations: readonly AclOperation[]): readonly Rule[] {
   const isPrefix = name.length > 1 && name.endsWith('*')
   const resourceName = isPrefix ? name.slice(0, -1) : name
@@ -25,28 +25,28 @@ function rules(resourceType: AclResourceType, name: string, ...operations: reado
   }))
 }
 
-/** Programs create the topics that they write to. */
+/** Write access includes `create`, because applications create their output topics. */
 const writes = (topic: string): readonly Rule[] => rules('topic', topic, 'create', 'write')
 const reads = (topic: string): readonly Rule[] => rules('topic', topic, 'read')
 
-/** For `USER to run KIND NAME [on TOPIC,…] [from ADDRESS]`. Raises Failure. */
-export async function programAcls([user = '', , , kind, ...rest]: readonly string[]): Promise<readonly Right[]> {
+/** Parses `USER to run KIND NAME [on TOPIC,…] [from ADDRESS]` into ACLs. Throws Failure. */
+export async function programAcls([user = '', , , kind, ...rest]: readonly string[]): Promise<readonly Grant[]> {
   const { resource: named, host } = parseHost(rest)
   const on = named.at(-2) === 'on' ? (named.at(-1) ?? '').split(',').filter((topic) => topic !== '') : []
   const [name, ...more] = on.length > 0 ? named.slice(0, -2) : named
-  const known = kind === undefined || !Object.hasOwn(needs, kind) ? undefined : needs[kind as keyof typeof needs]
-  if (known === undefined || name === undefined || more.length > 0)
+  const rulesForKind = kind === undefined || !Object.hasOwn(requiredRules, kind) ? undefined : requiredRules[kind as keyof typeof requiredRules]
+  if (rulesForKind === undefined || name === undefined || more.length > 0)
     throw usageFailure('expected "run", then stream, connect or mirror, and a name or file.', example)
-  const all = [...(await known(name, on)), ...on.flatMap((topic) => [...reads(topic), ...writes(topic)])]
+  const all = [...(await rulesForKind(name, on)), ...on.flatMap((topic) => [...reads(topic), ...writes(topic)])]
   const unique = new Map(all.map((rule) => [JSON.stringify(rule), rule]))
   return [...unique.values()].map((rule) => ({ ...rule, principal: principalOf(user), host }))
 }
 
-const needs = {
+const requiredRules = {
   async stream(name: string, on: readonly string[]): Promise<readonly Rule[]> {
     if (!existsSync(name)) {
-      if (on.length === 0) throw usageFailure(`the topics of program "${name}" are not known.`, example)
-      return ofStream(name)
+      if (on.length === 0) throw usageFailure(`cannot determine the topics of stream application "${name}".`, example)
+      return streamRules(name)
     }
     const graph = await loadProgram(name)
     const { parts } = planOf(graph, () => 1)
@@ -54,7 +54,7 @@ const needs = {
       part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
     )
     const outputs = parts.flatMap((part) => part.graph.flatMap((step) => (step.kind === 'to' ? step.topic : [])))
-    return [...ofStream(graph.name), ...inputs.flatMap(reads), ...outputs.flatMap(writes)]
+    return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputs.flatMap(writes)]
   },
 
   async connect(name: string): Promise<readonly Rule[]> {
@@ -76,7 +76,7 @@ const needs = {
     ]
   },
 
-  /** The same rules for source and target. */
+  /** The same rules apply to the source and the target cluster. */
   async mirror(group: string, on: readonly string[]): Promise<readonly Rule[]> {
     const topics = on.length === 0 ? ['*'] : on
     return [
@@ -90,8 +90,11 @@ const needs = {
   },
 } as const
 
-/** What belongs to the program has its name, and a hyphen after it. */
-function ofStream(name: string): readonly Rule[] {
+/**
+ * The rules for a stream application's group, and for its transactional ids and internal topics, which start with
+ * `NAME-`.
+ */
+function streamRules(name: string): readonly Rule[] {
   return [
     ...rules('group', name, 'read'),
     ...rules('transactionalId', `${name}-*`, 'write'),

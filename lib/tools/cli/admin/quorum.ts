@@ -25,15 +25,15 @@ export async function quorumDescribe(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const quorum = await describeQuorum(cluster, timeoutMs)
     const now = Date.now()
-    const replicas = quorumReplicas(quorum).map((each) => ({
-      id: each.id,
-      role: each.role,
-      address: each.address,
-      directoryId: each.directoryId,
-      logEndOffset: each.logEndOffset < 0 ? null : each.logEndOffset,
-      lag: each.logEndOffset < 0 ? null : metadataLag(quorum, each.logEndOffset),
-      lastFetchMsAgo: each.role === 'leader' ? 0 : ago(now, each.lastFetchTimestamp),
-      lastCaughtUpMsAgo: each.role === 'leader' ? 0 : ago(now, each.lastCaughtUpTimestamp),
+    const replicas = quorumReplicas(quorum).map((replica) => ({
+      id: replica.id,
+      role: replica.role,
+      address: replica.address,
+      directoryId: replica.directoryId,
+      logEndOffset: replica.logEndOffset < 0 ? null : replica.logEndOffset,
+      lag: replica.logEndOffset < 0 ? null : metadataLag(quorum, replica.logEndOffset),
+      lastFetchMsAgo: replica.role === 'leader' ? 0 : ago(now, replica.lastFetchTimestamp),
+      lastCaughtUpMsAgo: replica.role === 'leader' ? 0 : ago(now, replica.lastCaughtUpTimestamp),
     }))
     const { leaderId, leaderEpoch, highWatermark } = quorum
     if (flags.json === true) return printJson({ leaderId, leaderEpoch, highWatermark, replicas })
@@ -44,15 +44,15 @@ export async function quorumDescribe(flags: ClientFlags): Promise<void> {
     print(
       table(
         ['NODE', 'ROLE', 'ADDRESS', 'OFFSET', 'LAG', 'FETCHED', 'CAUGHT UP', 'DIRECTORY'],
-        replicas.map((each) => [
-          each.id,
-          styled(each.role, each.role === 'leader' ? 'green' : each.role === 'voter' ? 'bold' : 'dim'),
-          each.address ?? '-',
-          each.logEndOffset ?? '-',
-          each.lag ?? '-',
-          formatAge(each.role, each.lastFetchMsAgo),
-          formatAge(each.role, each.lastCaughtUpMsAgo),
-          each.directoryId,
+        replicas.map((replica) => [
+          replica.id,
+          styled(replica.role, replica.role === 'leader' ? 'green' : replica.role === 'voter' ? 'bold' : 'dim'),
+          replica.address ?? '-',
+          replica.logEndOffset ?? '-',
+          replica.lag ?? '-',
+          formatAge(replica.role, replica.lastFetchMsAgo),
+          formatAge(replica.role, replica.lastCaughtUpMsAgo),
+          replica.directoryId,
         ]),
       ),
     )
@@ -74,7 +74,7 @@ export async function quorumAddVoter(text: string, flags: DryRunFlags): Promise<
     if (flags.dryRun === true) {
       const { leaderId, leaderEpoch, voters } = await describeQuorum(cluster, timeoutMs)
       const json = { leaderId, leaderEpoch, voters: [...voters.map(({ id }) => id), voter.id] }
-      const notChecked = ['whether it has all metadata by then', permission]
+      const notChecked = ['whether it has caught up with the metadata log', permission]
       return showPreview({ json, would: [`make node ${voter.id} a voter.`], notChecked }, flags)
     }
     await addRaftVoter(cluster, voter, timeoutMs)
@@ -89,33 +89,33 @@ export async function quorumRemoveVoter(text: string, flags: DryRunFlags): Promi
     const given = parseVoter(text)
     const id = given?.id ?? parseNodeId(text)
     const quorum = await describeQuorum(cluster, timeoutMs)
-    const found = quorum.voters.find((each) => each.id === id)
-    if (given === undefined && found === undefined) throw notVoterFailure(id, quorum)
-    if (quorum.voters.length === 1 && found !== undefined)
+    const member = quorum.voters.find((replica) => replica.id === id)
+    if (given === undefined && member === undefined) throw notVoterFailure(id, quorum)
+    if (quorum.voters.length === 1 && member !== undefined)
       throw new Failure(exit.conflict, `node ${id} is the only voter, and a quorum needs one.`, {
         advice: 'Add another voter first: "samsa quorum add-voter NODE".',
       })
     if (flags.dryRun === true) {
       const { leaderId, leaderEpoch, voters } = quorum
-      const json = { leaderId, leaderEpoch, voters: voters.flatMap((each) => (each.id === id ? [] : each.id)) }
+      const json = { leaderId, leaderEpoch, voters: voters.flatMap((replica) => (replica.id === id ? [] : replica.id)) }
       return showPreview({ json, would: [`make node ${id} an observer.`], notChecked: [permission] }, flags)
     }
-    await removeRaftVoter(cluster, id, given?.directoryId ?? found?.directoryId ?? '', timeoutMs)
+    await removeRaftVoter(cluster, id, given?.directoryId ?? member?.directoryId ?? '', timeoutMs)
     await storeVote(flags, id, false)
     return showVoters(cluster, flags, timeoutMs, `Node ${id} is no longer a voter`)
   })
 }
 
-/** Hands leadership of the quorum to a voter. */
+/** Transfers leadership of the quorum to a voter. */
 export async function quorumTransfer(text: string, flags: DryRunFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const id = parseNodeId(text)
     const quorum = await describeQuorum(cluster, timeoutMs)
-    if (!quorum.voters.some((each) => each.id === id)) throw notVoterFailure(id, quorum)
+    if (!quorum.voters.some((replica) => replica.id === id)) throw notVoterFailure(id, quorum)
     const changed = quorum.leaderId !== id
     if (flags.dryRun === true) {
       const json = { leaderId: id, leaderEpoch: quorum.leaderEpoch, changed }
-      const would = changed ? [`hand leadership from node ${quorum.leaderId} to node ${id}.`] : []
+      const would = changed ? [`transfer leadership from node ${quorum.leaderId} to node ${id}.`] : []
       showPreview({ json, would, notChecked: ['whether node ' + id + ' wins the election', permission] }, flags)
       return exit.ok
     }
@@ -133,7 +133,7 @@ export async function quorumTransfer(text: string, flags: DryRunFlags): Promise<
   })
 }
 
-/** Stores in the state of a local cluster whether the node should be a voter, for its next start. */
+/** Records in the state of a local cluster whether the node should be a voter at its next start. */
 async function storeVote(flags: ClientFlags, id: number, votes: boolean): Promise<void> {
   const { state } = await bootstrapOf(flags)
   if (state?.nodes.some((node) => node.id === id) === true)
@@ -149,29 +149,29 @@ async function showVoters(cluster: Cluster, flags: ClientFlags, timeoutMs: numbe
 
 function parseNodeId(text: string): number {
   if (/^\d{1,10}$/.test(text)) return Number(text)
-  throw usageFailure(`"${text}" is not a node.`, 'Use its id, or ID@HOST:PORT:DIRECTORY.')
+  throw usageFailure(`"${text}" is not a node id.`, 'Use its id, or ID@HOST:PORT:DIRECTORY.')
 }
 
 function notVoterFailure(id: number, { voters, observers }: QuorumDescription): Failure {
-  const isObserver = observers.some((each) => each.id === id)
+  const isObserver = observers.some((replica) => replica.id === id)
   const advice = isObserver
     ? `It is an observer. "samsa quorum add-voter ${id}" makes it a voter.`
     : '"samsa quorum describe" shows voters and observers.'
-  return new Failure(exit.notFound, `node ${id} is not a voter. Voters: ${voters.map((each) => each.id).join(', ')}.`, {
+  return new Failure(exit.notFound, `node ${id} is not a voter. Voters: ${voters.map((replica) => replica.id).join(', ')}.`, {
     advice,
   })
 }
 
-/** Finds the directory id of a new voter among the observers, and its address there or in the local cluster. */
+/** Looks up a new voter's directory id among the observers. Its address may also come from the local cluster state. */
 async function resolveVoter(text: string, cluster: Cluster, flags: ClientFlags, timeoutMs: number): Promise<NewVoter> {
   const given = parseVoter(text)
   if (given !== undefined) return given
   const id = parseNodeId(text)
   const { voters, observers } = await describeQuorum(cluster, timeoutMs)
-  if (voters.some((each) => each.id === id)) throw new Failure(exit.conflict, `node ${id} is already a voter.`)
-  const found = observers.find((each) => each.id === id)
-  const local = (await readState(flags.dir))?.nodes.find((each) => each.id === id)
-  if (found === undefined) {
+  if (voters.some((replica) => replica.id === id)) throw new Failure(exit.conflict, `node ${id} is already a voter.`)
+  const member = observers.find((replica) => replica.id === id)
+  const local = (await readState(flags.dir))?.nodes.find((replica) => replica.id === id)
+  if (member === undefined) {
     const advice =
       local === undefined
         ? 'Start more nodes with "samsa up --nodes N".'
@@ -185,11 +185,11 @@ async function resolveVoter(text: string, cluster: Cluster, flags: ClientFlags, 
       advice: 'Its process.roles must include "controller".',
     })
   }
-  const address = parseAddress(found.address ?? (local === undefined ? '' : peerAddress(local)))
+  const address = parseAddress(member.address ?? (local === undefined ? '' : peerAddress(local)))
   if (address === undefined)
     throw usageFailure(
       `the peer address of node ${id} is unknown.`,
-      `Name it: samsa quorum add-voter ${id}@HOST:PORT:${found.directoryId}`,
+      `Specify it: samsa quorum add-voter ${id}@HOST:PORT:${member.directoryId}`,
     )
-  return { id, directoryId: found.directoryId, address }
+  return { id, directoryId: member.directoryId, address }
 }

@@ -1,16 +1,16 @@
-/** Quotas in words: `user app write 10MB read 50MB`. */
+/** Parses and formats the command-line syntax of quotas, such as `user app write 10MB read 50MB`. */
 import type { EntityQuotas, QuotaEntity } from '../../../client/admin/quotas.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { byteCount, InvalidValue } from '../../common/values.ts'
 import { positiveNumber } from '../parsers.ts'
 
-const example = 'Write it like "user app write 10MB".'
+const example = 'Example: "user app write 10MB".'
 
-/** Kafka's names of entities, by their words. */
+/** Kafka's entity types, keyed by their command-line keyword. */
 const entityWords: Readonly<Record<string, string>> = { user: 'user', client: 'client-id', ip: 'ip' }
 
 interface Limit {
-  /** Kafka's name. */
+  /** Kafka's name for the quota. */
   readonly key: string
   parse(text: string): number
   describe(value: number): string
@@ -30,12 +30,12 @@ const limits: Readonly<Record<string, Limit>> = {
   connections: { key: 'connection_creation_rate', ...plain },
 }
 
-/** `write` for `producer_byte_rate`. */
+/** Returns the keyword for a Kafka quota key, such as `write` for `producer_byte_rate`. */
 export function limitWord(key: string): string {
   return Object.keys(limits).find((word) => limits[word]?.key === key) ?? key
 }
 
-/** Exact, unlike sizes in tables. */
+/** Formats a byte rate without rounding, so that it can be parsed back. */
 function describeBytes(value: number): string {
   const [unit, size] = (
     [
@@ -43,51 +43,51 @@ function describeBytes(value: number): string {
       ['MB', 1e6],
       ['kB', 1e3],
     ] as const
-  ).find(([, each]) => value % each === 0) ?? ['', 1]
+  ).find(([, unitSize]) => value % unitSize === 0) ?? ['', 1]
   return `${value / size}${unit}`
 }
 
-/** Whom the first words name, and the words after them. Throws Failure for wrong words. */
+/** Parses the entity at the start of the arguments, and returns the remaining ones. Throws Failure. */
 function parseEntity(words: readonly string[]): { readonly entity: QuotaEntity; readonly rest: readonly string[] } {
   const entity: { entityType: string; entityName: string | null }[] = []
-  let at = 0
-  for (; at < words.length; at += 2) {
-    const isEach = words[at] === 'each'
-    const word = words[isEach ? at + 1 : at] ?? ''
+  let index = 0
+  for (; index < words.length; index += 2) {
+    const isEach = words[index] === 'each'
+    const word = words[isEach ? index + 1 : index] ?? ''
     const entityType = Object.hasOwn(entityWords, word) ? entityWords[word] : undefined
     if (entityType === undefined && !isEach) break
-    const entityName = isEach ? null : words[at + 1]
+    const entityName = isEach ? null : words[index + 1]
     if (entityType === undefined || entityName === undefined)
-      throw usageFailure(`something is missing after "${words[at]}".`, example)
+      throw usageFailure(`an argument is missing after "${words[index]}".`, example)
     entity.push({ entityType, entityName })
   }
   if (entity.length === 0)
     throw usageFailure(
-      `"${words[0] ?? ''}" does not say whom the quota is for.`,
-      'Begin with "user NAME", "client ID", "ip ADDRESS", or "each user" and so on.',
+      `"${words[0] ?? ''}" is not a quota entity.`,
+      'Start with "user NAME", "client ID", "ip ADDRESS", or "each user" and so on.',
     )
-  return { entity, rest: words.slice(at) }
+  return { entity, rest: words.slice(index) }
 }
 
 function limitOf(word: string): Limit {
   const limit = Object.hasOwn(limits, word) ? limits[word] : undefined
   if (limit === undefined)
-    throw usageFailure(`"${word}" is not a limit.`, `Limits are ${Object.keys(limits).join(', ')}.`)
+    throw usageFailure(`"${word}" is not a valid limit.`, `The limits are ${Object.keys(limits).join(', ')}.`)
   return limit
 }
 
-/** `WHO LIMIT VALUE …`. Throws Failure for wrong words. */
+/** Parses `WHO LIMIT VALUE …`. Throws Failure for invalid syntax. */
 export function parseQuotas(words: readonly string[]): EntityQuotas {
   const { entity, rest } = parseEntity(words)
   const values: { key: string; value: number }[] = []
-  for (let at = 0; at < rest.length; at += 2) {
-    const { key, parse } = limitOf(rest[at] ?? '')
-    const text = rest[at + 1]
-    if (text === undefined) throw usageFailure(`the value of "${rest[at]}" is missing.`, example)
+  for (let index = 0; index < rest.length; index += 2) {
+    const { key, parse } = limitOf(rest[index] ?? '')
+    const text = rest[index + 1]
+    if (text === undefined) throw usageFailure(`the value of "${rest[index]}" is missing.`, example)
     try {
       values.push({ key, value: parse(text) })
     } catch (error) {
-      if (error instanceof InvalidValue) throw usageFailure(`"${text}" does not fit. ${error.message}`, example)
+      if (error instanceof InvalidValue) throw usageFailure(`"${text}" is not valid. ${error.message}`, example)
       throw error
     }
   }
@@ -95,26 +95,26 @@ export function parseQuotas(words: readonly string[]): EntityQuotas {
   return { entity, values }
 }
 
-/** `WHO [LIMIT …]`, with Kafka's names of the limits. Throws Failure for wrong words. */
+/** Parses `WHO [LIMIT …]` into an entity and Kafka's quota keys. Throws Failure for invalid syntax. */
 export function parseLimits(words: readonly string[]): { readonly entity: QuotaEntity; readonly keys: string[] } {
   const { entity, rest } = parseEntity(words)
   return { entity, keys: rest.map((word) => limitOf(word).key) }
 }
 
-/** The words for an entity. */
+/** Formats an entity in command-line syntax. */
 export function describeEntity(entity: QuotaEntity): string {
   return entity
     .map(({ entityType, entityName }) => {
-      const word = Object.keys(entityWords).find((each) => entityWords[each] === entityType) ?? entityType
+      const word = Object.keys(entityWords).find((candidate) => entityWords[candidate] === entityType) ?? entityType
       return entityName === null ? `each ${word}` : `${word} ${entityName}`
     })
     .join(' ')
 }
 
-/** Quotas in the words that would set them. */
+/** Formats quotas in the syntax that would set them. */
 export function describeQuotas({ entity, values }: EntityQuotas): string {
   const described = values.map(({ key, value }) => {
-    const [word, limit] = Object.entries(limits).find(([, each]) => each.key === key) ?? [key, plain]
+    const [word, limit] = Object.entries(limits).find(([, candidate]) => candidate.key === key) ?? [key, plain]
     return `${word} ${limit.describe(value)}`
   })
   return [describeEntity(entity), ...described].join(' ')

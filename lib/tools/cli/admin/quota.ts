@@ -23,20 +23,20 @@ export async function quotaSet(words: readonly string[], flags: DryRunFlags): Pr
   })
 }
 
-/** Old and hung brokers do not say whom they hold back. */
-const answerMs = 2000
+/** Timeout for listing throttled clients, so that an unresponsive broker does not block the command. */
+const throttledTimeoutMs = 2000
 
-/** Shows quotas as the words that would set them, and whom they hold back. */
+/** Lists quotas in the syntax that would set them, and the clients that are being throttled. */
 export async function quotaList(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const quotas = [...(await listQuotas(cluster, timeoutMs))].sort(byEntity)
-    const throttled = quotas.length === 0 ? [] : await listThrottledClients(cluster, Math.min(timeoutMs, answerMs))
+    const throttled = quotas.length === 0 ? [] : await listThrottledClients(cluster, Math.min(timeoutMs, throttledTimeoutMs))
     if (flags.json === true) return printJson({ ...toJson(quotas), throttled })
     if (quotas.length === 0) say('There are no quotas.')
     else show(quotas, flags, '')
     for (const { clientId, user, quota, forMs, broker } of throttled)
       say(
-        `Client "${clientId}" of ${user} is slowed by its quota "${limitWord(quota)}" on node ${broker}, for ${duration(forMs)} now.`,
+        `Client "${clientId}" of ${user} has been throttled by its "${limitWord(quota)}" quota on node ${broker} for ${duration(forMs)}.`,
       )
   })
 }
@@ -45,11 +45,11 @@ export async function quotaList(flags: ClientFlags): Promise<void> {
 export async function quotaRemove(words: readonly string[], flags: DryRunFlags): Promise<void> {
   const { entity, keys } = parseLimits(words)
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const found = (await listQuotas(cluster, timeoutMs)).find((each) => isSame(each.entity, entity))
-    const values = (found?.values ?? []).filter(({ key }) => keys.length === 0 || keys.includes(key))
+    const existing = (await listQuotas(cluster, timeoutMs)).find((entry) => isSame(entry.entity, entity))
+    const values = (existing?.values ?? []).filter(({ key }) => keys.length === 0 || keys.includes(key))
     if (values.length === 0)
       throw new Failure(exit.notFound, `there is no quota "${words.join(' ')}".`, {
-        advice: '"samsa quota list" shows all.',
+        advice: '"samsa quota list" shows all quotas.',
       })
     await setQuotas(cluster, entity, new Map(values.map(({ key }) => [key, undefined])), timeoutMs, flags.dryRun)
     if (flags.dryRun === true) preview('remove', { entity, values }, flags)
@@ -71,7 +71,7 @@ function byEntity(one: EntityQuotas, other: EntityQuotas): number {
   return describeEntity(one.entity) < describeEntity(other.entity) ? -1 : 1
 }
 
-/** With Kafka's names. */
+/** Converts quotas to JSON, using Kafka's entity types and quota keys. */
 function toJson(quotas: readonly EntityQuotas[]): object {
   return {
     quotas: quotas.map(({ entity, values }) => ({
@@ -83,5 +83,5 @@ function toJson(quotas: readonly EntityQuotas[]): object {
 
 function show(quotas: readonly EntityQuotas[], { json }: ClientFlags, before: string): void {
   if (json === true) printJson(toJson(quotas))
-  else for (const each of quotas) print(`${before}${describeQuotas(each)}`)
+  else for (const entry of quotas) print(`${before}${describeQuotas(entry)}`)
 }

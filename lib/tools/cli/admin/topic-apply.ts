@@ -1,4 +1,4 @@
-/** `samsa topic apply`, and topics files of clusters that are being started. */
+/** `samsa topic apply`, and the `--topics` option of `samsa up` and `samsa exec`. */
 import type { TopicApplyFlags } from '../commands/topic.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -14,19 +14,19 @@ import { print, printJson, say } from '../output.ts'
 import { reportFailures, withCluster } from '../with-cluster.ts'
 import { planTable } from './plan-text.ts'
 
-/** Shows the changes that the files ask for, and carries them out. */
+/** Prints the changes that the files require, and applies them. */
 export async function topicApply(files: readonly string[], flags: TopicApplyFlags): Promise<number> {
-  const wanted = await readTopicsFiles(files)
+  const declared = await readTopicsFiles(files)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
-    const plan = await planFor(cluster, wanted, flags.prune === true, timeoutMs)
+    const plan = await planFor(cluster, declared, flags.prune === true, timeoutMs)
     const { steps } = plan
     if (flags.json !== true && steps.length > 0) print(planTable(steps))
     warnOfMovedKeys(plan)
-    const failed = await carryOutPlan(cluster, wanted, plan, timeoutMs, isDryRun)
+    const failed = await carryOutPlan(cluster, declared, plan, timeoutMs, isDryRun)
     const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
     if (flags.json === true) printJson({ dryRun: isDryRun, changes: steps, errors })
-    else if (steps.length === 0 && failed.length === 0) say('All topics are as in the files.')
+    else if (steps.length === 0 && failed.length === 0) say('All topics already match the files.')
     else if (isDryRun) say('Nothing was changed, because of --dry-run.')
     else if (failed.length === 0) say(`Done: ${plural(steps.length, 'change')}.`)
     if (!isDryRun && steps.some((step) => step.kind === 'replicas' && step.to > step.from))
@@ -37,38 +37,35 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
 }
 
 /**
- * Reads a topics file, and returns the function that applies it to a cluster whose nodes are ready: when that resolves,
- * every partition has a leader. Topics get no more replicas than there are brokers. It prints failures, and returns the
- * exit code.
+ * Reads a topics file, and returns a function that applies it once the nodes are ready. That function caps the
+ * replication factor at the number of brokers, waits until every partition has a leader, prints any failures, and
+ * returns the exit code.
  */
 export async function prepareTopics(file: string): Promise<(flags: ClientFlags) => Promise<number>> {
-  const wanted = await readTopicsFiles([file])
+  const declared = await readTopicsFiles([file])
   return async (flags) =>
     withCluster(flags, async (cluster, timeoutMs) => {
       const { brokers } = await describeCluster(cluster, timeoutMs)
-      const tooMany = wanted.filter(({ replicas, isAbsent }) => !isAbsent && (replicas ?? 0) > brokers.length)
+      const tooMany = declared.filter(({ replicas, isAbsent }) => !isAbsent && (replicas ?? 0) > brokers.length)
       if (tooMany.length > 0)
         say(
-          `${plural(brokers.length, 'replica')} instead of more for ${shortList(tooMany.map(({ name }) => name))}: the cluster has ${plural(brokers.length, 'broker')}.`,
+          `Using only ${plural(brokers.length, 'replica')} for ${shortList(tooMany.map(({ name }) => name))}: the cluster has ${plural(brokers.length, 'broker')}.`,
         )
-      return reportFailures(await applyTopics(cluster, wanted, brokers.length, timeoutMs), flags)
+      return reportFailures(await applyTopics(cluster, declared, brokers.length, timeoutMs), flags)
     })
 }
 
-/**
- * Applies topics to a cluster with so many brokers, or only checks them. Topics get no more replicas than that. Returns
- * what failed.
- */
+/** Applies or validates the declared topics, capping their replication factor at `brokers`. Returns the failures. */
 export async function applyTopics(
   cluster: Cluster,
-  wanted: readonly DeclaredTopic[],
+  declared: readonly DeclaredTopic[],
   brokers: number,
   timeoutMs: number,
   isDryRun = false,
 ): Promise<readonly Failure[]> {
-  const plan = await planFitting(cluster, wanted, brokers, timeoutMs)
+  const plan = await planFitting(cluster, declared, brokers, timeoutMs)
   warnOfMovedKeys(plan)
-  return failuresOf(await carryOutPlan(cluster, wanted, plan, timeoutMs, isDryRun))
+  return failuresOf(await carryOutPlan(cluster, declared, plan, timeoutMs, isDryRun))
 }
 
 function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {
@@ -78,7 +75,7 @@ function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {
 function warnOfMovedKeys({ movedKeys }: Plan): void {
   if (movedKeys.length > 0)
     say(
-      `Warning: with more partitions, keys move to others, and their old values stay, in spite of compaction: ${shortList(movedKeys)}.`,
+      `Warning: adding partitions moves keys to other partitions, and compaction does not remove their old values: ${shortList(movedKeys)}.`,
     )
 }
 

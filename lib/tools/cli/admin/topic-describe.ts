@@ -18,31 +18,31 @@ import { noTopicsText, topicJson } from './topic-text.ts'
 
 /** Shows some or all topics: partitions with leaders, replicas and offsets, and configs that are set. */
 export async function topicDescribe(names: readonly string[], flags: TopicDescribeFlags): Promise<number> {
-  const wanted = (['underReplicated', 'offline', 'underMinIsr'] as const).filter((each) => flags[each] === true)
-  const isFiltered = wanted.length > 0
+  const filters = (['underReplicated', 'offline', 'underMinIsr'] as const).filter((filter) => flags[filter] === true)
+  const isFiltered = filters.length > 0
   return withCluster(flags, async (cluster, timeoutMs) => {
     const topics = await describeTopics(cluster, names.length === 0 ? null : names, timeoutMs)
     const order = names.length === 0 ? topics.map(({ name }) => name).sort() : names
-    const found = order.flatMap((name) =>
+    const selected = order.flatMap((name) =>
       topics.filter(
         (topic) => topic.name === name && topic.error === 'NONE' && (names.length > 0 || isFiltered || !topic.internal),
       ),
     )
     const reassigned = new Map(
-      (await reassignmentsIfSupported(cluster, timeoutMs)).map((each) => [partitionKey(each), each]),
+      (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [partitionKey(reassignment), reassignment]),
     )
     const unresponsive = new Map<number, unknown>()
-    const sizes = flags.sizes === true ? await sizesOf(cluster, found, unresponsive, timeoutMs) : undefined
+    const sizes = flags.sizes === true ? await sizesOf(cluster, selected, unresponsive, timeoutMs) : undefined
     const described: Described[] = []
-    for (let at = 0; at < found.length; at += batchSize) {
-      const options = { wanted, reassigned, unresponsive, sizes, timeoutMs }
-      const shown = await Promise.all(found.slice(at, at + batchSize).map((topic) => describe(cluster, topic, options)))
+    for (let index = 0; index < selected.length; index += batchSize) {
+      const options = { filters, reassigned, unresponsive, sizes, timeoutMs }
+      const shown = await Promise.all(selected.slice(index, index + batchSize).map((topic) => describe(cluster, topic, options)))
       described.push(...shown.filter(({ partitionList }) => !isFiltered || partitionList.length > 0))
     }
     if (flags.json === true) printJson({ topics: described })
     else if (described.length > 0) print(described.map(describedText).join('\n\n'))
     else if (names.length === 0 && !isFiltered) say(noTopicsText(flags))
-    else if (found.length > 0) say('No partition matches.')
+    else if (selected.length > 0) say('No partition matches.')
     const missing = topics
       .filter(({ error }) => error !== 'NONE')
       .map(({ name, error }) => failureOf(new AnswerError(error, ''), name))
@@ -50,21 +50,21 @@ export async function topicDescribe(names: readonly string[], flags: TopicDescri
   })
 }
 
-/** Topics that are described at the same time. */
+/** The number of topics that are described concurrently. */
 const batchSize = 20
 
 type Described = Awaited<ReturnType<typeof describe>>
 
-/** How long a node may take to report offsets or sizes; all else is known without it. */
-const maxAnswerMs = 3000
+/** Timeout for a node to report offsets or sizes. The rest of the description does not depend on that node. */
+const nodeTimeoutMs = 3000
 
 interface DescribeOptions {
-  /** Only partitions with any of these problems; all if there are none. */
-  readonly wanted: readonly (keyof PartitionProblems)[]
+  /** Shows only partitions with one of these problems. If the list is empty, all partitions are shown. */
+  readonly filters: readonly (keyof PartitionProblems)[]
   readonly reassigned: ReadonlyMap<string, Reassignment>
-  /** Nodes that do not answer, with the error. */
+  /** The errors of nodes that did not respond, keyed by node id. */
   readonly unresponsive: Map<number, unknown>
-  /** undefined without --sizes. */
+  /** The replica sizes, or undefined without --sizes. */
   readonly sizes: Sizes | undefined
   readonly timeoutMs: number
 }
@@ -72,26 +72,26 @@ interface DescribeOptions {
 async function describe(
   cluster: Cluster,
   topic: TopicDescription,
-  { wanted, reassigned, unresponsive, sizes, timeoutMs }: DescribeOptions,
+  { filters, reassigned, unresponsive, sizes, timeoutMs }: DescribeOptions,
 ) {
   const configs = await describeConfigs(cluster, { type: 'topic', name: topic.name }, timeoutMs)
   const minIsr = Number(configs.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1)
   const reassignmentOf = (partition: number): Reassignment | undefined =>
     reassigned.get(partitionKey({ topic: topic.name, partition }))
-  const partitions = topic.partitions.filter((each) => {
-    const problems = problemsOf({ ...each, adding: reassignmentOf(each.partition)?.adding ?? [] }, minIsr)
-    return wanted.length === 0 || wanted.some((problem) => problems[problem])
+  const partitions = topic.partitions.filter((info) => {
+    const problems = problemsOf({ ...info, adding: reassignmentOf(info.partition)?.adding ?? [] }, minIsr)
+    return filters.length === 0 || filters.some((problem) => problems[problem])
   })
   const led = partitions.filter(({ leader }) => leader >= 0)
   const offsetsAt = async (timestamp: number) => {
     const leaders = [...new Set(led.map(({ leader }) => leader))]
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       leaders.map(async (id) => {
         const queries = led
           .filter(({ leader }) => leader === id)
           .map(({ partition }) => ({ topic: topic.name, partition, timestamp }))
         try {
-          return await offsetsOfLeader(cluster, queries, Math.min(timeoutMs, maxAnswerMs))
+          return await offsetsOfLeader(cluster, queries, Math.min(timeoutMs, nodeTimeoutMs))
         } catch (error) {
           if (!isTransient(error)) throw error
           unresponsive.set(id, error)
@@ -99,7 +99,7 @@ async function describe(
         }
       }),
     )
-    return answers.flat()
+    return responses.flat()
   }
   const [starts, ends] = await Promise.all([offsetsAt(earliestTimestamp), offsetsAt(latestTimestamp)])
   const set = configs.filter(({ source }) => source === 'topic')
@@ -118,8 +118,8 @@ async function describe(
       adding: reassignmentOf(partition)?.adding ?? [],
       removing: reassignmentOf(partition)?.removing ?? [],
       offline,
-      startOffset: starts.find((each) => each.partition === partition)?.offset ?? null,
-      endOffset: ends.find((each) => each.partition === partition)?.offset ?? null,
+      startOffset: starts.find((info) => info.partition === partition)?.offset ?? null,
+      endOffset: ends.find((info) => info.partition === partition)?.offset ?? null,
       ...(sizes === undefined
         ? {}
         : {
@@ -152,10 +152,10 @@ async function sizesOf(
   const requested = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition })),
   )
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     nodes.map(async (id) => {
       try {
-        return await replicaSizes(cluster, id, requested, Math.min(timeoutMs, maxAnswerMs))
+        return await replicaSizes(cluster, id, requested, Math.min(timeoutMs, nodeTimeoutMs))
       } catch (error) {
         if (!isTransient(error)) throw error
         unresponsive.set(id, error)
@@ -164,13 +164,13 @@ async function sizesOf(
     }),
   )
   return new Map(
-    answers.flat().map(({ topic, partition, nodeId, sizeBytes }) => [sizeKey(topic, partition, nodeId), sizeBytes]),
+    responses.flat().map(({ topic, partition, nodeId, sizeBytes }) => [sizeKey(topic, partition, nodeId), sizeBytes]),
   )
 }
 
 function totalText({ partitionList }: Described): readonly string[] {
-  const sizes = partitionList.flatMap((each) => each.sizes ?? [])
-  if (partitionList.every((each) => each.sizes === undefined)) return []
+  const sizes = partitionList.flatMap((info) => info.sizes ?? [])
+  if (partitionList.every((info) => info.sizes === undefined)) return []
   const total = sizes.reduce((sum, size) => sum + (size.bytes ?? 0), 0)
   const unknown = sizes.filter((size) => size.bytes === null).length
   return [`${bytes(total)} in ${plural(sizes.length, 'replica')}${unknown === 0 ? '' : `, ${unknown} of them unknown`}`]
@@ -185,24 +185,24 @@ function describedText(topic: Described): string {
     'ELR',
     'START',
     'END',
-    ...(topic.partitionList.some((each) => each.sizes !== undefined) ? ['SIZES'] : []),
+    ...(topic.partitionList.some((info) => info.sizes !== undefined) ? ['SIZES'] : []),
   ]
   const configs = Object.entries(topic.configs).map(([name, value]) => `${name}=${value ?? ''}`)
   const head = `${styled(topic.name, 'bold')}  ${plural(topic.partitions, 'partition')}, ${plural(topic.replicationFactor, 'replica')}, id ${topic.id}`
-  const rows = topic.partitionList.map((each) => [
-    each.partition,
-    each.leader ?? 'none',
+  const rows = topic.partitionList.map((info) => [
+    info.partition,
+    info.leader ?? 'none',
     // Marks replicas that a reassignment adds or removes.
-    each.replicas
-      .map((id) => `${each.adding.includes(id) ? '+' : each.removing.includes(id) ? '-' : ''}${id}`)
+    info.replicas
+      .map((id) => `${info.adding.includes(id) ? '+' : info.removing.includes(id) ? '-' : ''}${id}`)
       .join(','),
-    each.isr.join(',') || 'none',
-    (each.elr ?? []).join(',') || '-',
-    each.startOffset ?? '?',
-    each.endOffset ?? '?',
-    ...(each.sizes === undefined
+    info.isr.join(',') || 'none',
+    (info.elr ?? []).join(',') || '-',
+    info.startOffset ?? '?',
+    info.endOffset ?? '?',
+    ...(info.sizes === undefined
       ? []
-      : [each.sizes.map((size) => (size.bytes === null ? '?' : bytes(size.bytes))).join(', ')]),
+      : [info.sizes.map((size) => (size.bytes === null ? '?' : bytes(size.bytes))).join(', ')]),
   ])
   return [
     head,

@@ -5,7 +5,7 @@ import { printJson } from '../output.ts'
 import { readTopicStates } from '../../admin/topics-file/topic-states.ts'
 import { topicsFile, topicsYaml } from '../../admin/topics-file/write.ts'
 
-/** Prints all topics but internal ones as a topics file. */
+/** Prints all non-internal topics as a topics file. */
 export async function topicExport(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const file = topicsFile((await readTopicStates(cluster, null, timeoutMs)).values())

@@ -1,4 +1,4 @@
-/** `samsa topic delete` and `samsa topic empty`, also for topics that match a pattern. */
+/** `samsa topic delete` and `samsa topic empty`, which accept topic names and patterns. */
 import { createInterface } from 'node:readline/promises'
 import type { Outcome } from '../../../client/admin/changes.ts'
 import { deleteTopics, emptyTopic } from '../../../client/admin/topics.ts'
@@ -15,7 +15,7 @@ import { errorsJson } from './topic-text.ts'
 
 const isPattern = (word: string): boolean => /[*?]/.test(word)
 
-/** The topics that words name or match. Asks before a pattern has an effect. Raises Failure. */
+/** Expands names and patterns to topics, and asks for confirmation if a pattern matches any. Throws Failure. */
 async function selectTopics(
   cluster: Cluster,
   words: readonly string[],
@@ -28,12 +28,12 @@ async function selectTopics(
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
   const existing = topics.filter(({ internal }) => !internal).map(({ name }) => name)
   const matched = patterns.flatMap((pattern) => {
-    const found = existing.filter((name) => regexOf(pattern).test(name))
-    if (found.length === 0 && flags.ifExists !== true)
+    const matches = existing.filter((name) => regexOf(pattern).test(name))
+    if (matches.length === 0 && flags.ifExists !== true)
       throw new Failure(exit.notFound, `no topic matches "${pattern}".`, {
-        advice: '"*" stands for any text, "?" for one character. "samsa topic list" shows all topics.',
+        advice: '"*" matches any string, and "?" matches one character. "samsa topic list" shows all topics.',
       })
-    return found
+    return matches
   })
   if (flags.dryRun !== true && flags.yes !== true && matched.length > 0) await confirm(verb, matched)
   return [...new Set([...words.filter((word) => !isPattern(word)), ...matched])].sort()
@@ -52,7 +52,7 @@ async function confirm(verb: string, topics: readonly string[]): Promise<void> {
   if (!process.stdin.isTTY)
     throw new Failure(exit.usage, `this would ${verb} ${what}.`, { advice: `Add --yes to ${verb} them.` })
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
-  const answer = await terminal.question(`This will ${verb} ${what}.\nGo on? [y/N] `)
+  const answer = await terminal.question(`This will ${verb} ${what}.\nContinue? [y/N] `)
   terminal.close()
   if (!/^y(es)?$/i.test(answer.trim())) throw new Failure(exit.failed, 'nothing was changed.')
 }
@@ -70,19 +70,19 @@ export async function topicDelete(words: readonly string[], flags: RemovalFlags)
   })
 }
 
-/** Deletes all records of topics, which keep their partitions and configs. */
+/** Deletes all records in topics, but keeps their partitions and configs. */
 export async function topicEmpty(words: readonly string[], flags: RemovalFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const names = await selectTopics(cluster, words, 'empty', flags, timeoutMs)
-    const found = await lookUp(cluster, names, timeoutMs)
+    const lookups = await lookUp(cluster, names, timeoutMs)
     const outcomes = await Promise.all(
-      found.map(async (each) => {
-        if (each.error !== undefined || flags.dryRun === true) return each
+      lookups.map(async (outcome) => {
+        if (outcome.error !== undefined || flags.dryRun === true) return outcome
         try {
-          await emptyTopic(cluster, each.name, timeoutMs)
-          return each
+          await emptyTopic(cluster, outcome.name, timeoutMs)
+          return outcome
         } catch (error) {
-          if (error instanceof AnswerError) return { name: each.name, error }
+          if (error instanceof AnswerError) return { name: outcome.name, error }
           throw error
         }
       }),
@@ -91,7 +91,7 @@ export async function topicEmpty(words: readonly string[], flags: RemovalFlags):
   })
 }
 
-/** Which topics exist, in the shape of a change. */
+/** Checks which topics exist, and returns the same outcome type as a deletion. */
 async function lookUp(
   cluster: Cluster,
   names: readonly string[],
@@ -116,7 +116,7 @@ async function report(
   outcomes: readonly Outcome<null>[],
   done: 'deleted' | 'emptied',
   flags: RemovalFlags,
-  sayMore: () => void,
+  printNotes: () => void,
 ): Promise<number> {
   const succeeded = outcomes.filter(({ error }) => error === undefined)
   const missing = outcomes.filter(
@@ -133,9 +133,9 @@ async function report(
   } else if (flags.json === true) printJson(json)
   else {
     for (const { name } of succeeded) print(`${done === 'deleted' ? 'Deleted' : 'Emptied'} topic "${name}".`)
-    if (succeeded.length > 0) sayMore()
+    if (succeeded.length > 0) printNotes()
     for (const { name } of missing) print(`Topic "${name}" does not exist.`)
   }
-  const failures = outcomes.filter((each) => !succeeded.includes(each) && !missing.includes(each))
+  const failures = outcomes.filter((outcome) => !succeeded.includes(outcome) && !missing.includes(outcome))
   return reportFailures(failures.map(removalFailure), flags)
 }

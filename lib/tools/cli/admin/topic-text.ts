@@ -25,7 +25,7 @@ export function replicationFactorOf({ partitions }: Pick<TopicShape, 'partitions
   return Math.max(0, ...partitions.map(({ replicas }) => replicas.length))
 }
 
-/** Printed instead of an empty list. */
+/** Returns the message to print when there are no topics to list. */
 export function noTopicsText({ commandConfig }: Pick<ClientFlags, 'commandConfig'>): string {
   return commandConfig === undefined
     ? 'There are no topics yet. "samsa topic create NAME" creates one.'
@@ -34,8 +34,8 @@ export function noTopicsText({ commandConfig }: Pick<ClientFlags, 'commandConfig
 
 /** Changes that failed unexpectedly, as `--json` prints them. */
 export function errorsJson(outcomes: readonly Outcome<unknown>[], expected: readonly Outcome<unknown>[]) {
-  return outcomes.flatMap((each) => {
-    if (each.error === undefined || expected.includes(each)) return []
-    return [{ name: each.name, error: each.error.error, message: each.error.message }]
+  return outcomes.flatMap((outcome) => {
+    if (outcome.error === undefined || expected.includes(outcome)) return []
+    return [{ name: outcome.name, error: outcome.error.error, message: outcome.error.message }]
   })
 }

@@ -56,8 +56,8 @@ function failuresOf(
   expected: readonly Outcome<unknown>[],
   flags: TopicCreateFlags,
 ): Promise<readonly Failure[]> {
-  const failures = outcomes.filter((each) => !expected.includes(each))
-  return Promise.all(failures.map((each) => createFailure(cluster, each, flags)))
+  const failures = outcomes.filter((outcome) => !expected.includes(outcome))
+  return Promise.all(failures.map((outcome) => createFailure(cluster, outcome, flags)))
 }
 
 async function createFailure(
@@ -115,9 +115,9 @@ export async function topicAlter(names: readonly string[], flags: TopicAlterFlag
     const { topics: before } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
     for (const name of names) {
       try {
-        // A script may run twice.
-        const hasThem = before.some((topic) => topic.name === name && topic.partitions.length === partitions)
-        if (partitions !== undefined && !hasThem)
+        // Skip a topic that already has the requested count, so that the command is idempotent.
+        const hasRequestedCount = before.some((topic) => topic.name === name && topic.partitions.length === partitions)
+        if (partitions !== undefined && !hasRequestedCount)
           throwError(await createPartitions(cluster, [{ name, count: partitions }], timeoutMs, flags.dryRun))
         if (config.length > 0)
           await alterConfigs(

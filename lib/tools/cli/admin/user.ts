@@ -12,35 +12,35 @@ import { print, printJson, say, table } from '../output.ts'
 import { readPassword } from '../password.ts'
 import { keepPassword } from '../security/prepare-security.ts'
 
-async function find(cluster: Cluster, name: string, timeoutMs: Millis): Promise<User | undefined> {
+async function findUser(cluster: Cluster, name: string, timeoutMs: Millis): Promise<User | undefined> {
   return (await listUsers(cluster, [name], timeoutMs))[0]
 }
 
-/** A user that does not exist; `others` do. */
+/** Creates the failure for an unknown user. `others` are the existing users, for a suggestion. */
 export function noUser(name: string, others: readonly string[] = []): Failure {
-  const advice = similarName(name, others) ?? '"samsa user list" shows all.'
+  const advice = similarName(name, others) ?? '"samsa user list" shows all users.'
   return new Failure(exit.notFound, `there is no user "${name}".`, { advice })
 }
 
 /** Creates a user. */
 export async function userCreate(name: string, flags: PasswordFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    if ((await find(cluster, name, timeoutMs)) !== undefined)
+    if ((await findUser(cluster, name, timeoutMs)) !== undefined)
       throw new Failure(exit.conflict, `user "${name}" already exists.`, {
         advice: `"samsa user password ${name}" changes the password.`,
       })
     if (flags.dryRun === true) return preview(name, `create user ${name}.`, ['the password', permission], flags)
-    return setNew(cluster, name, flags, timeoutMs, `Created user ${name}.`)
+    return setNewPassword(cluster, name, flags, timeoutMs, `Created user ${name}.`)
   })
 }
 
 /** Changes the password of a user. */
 export async function userPassword(name: string, flags: PasswordFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    if ((await find(cluster, name, timeoutMs)) === undefined) throw noUser(name)
+    if ((await findUser(cluster, name, timeoutMs)) === undefined) throw noUser(name)
     if (flags.dryRun === true)
       return preview(name, `change the password of ${name}.`, ['the password', permission], flags)
-    return setNew(cluster, name, flags, timeoutMs, `Changed the password of ${name}.`)
+    return setNewPassword(cluster, name, flags, timeoutMs, `Changed the password of ${name}.`)
   })
 }
 
@@ -48,7 +48,7 @@ function preview(name: string, would: string, notChecked: readonly string[], fla
   showPreview({ json: { name }, would: [would], notChecked }, flags)
 }
 
-async function setNew(
+async function setNewPassword(
   cluster: Cluster,
   name: string,
   flags: PasswordFlags,
@@ -58,12 +58,12 @@ async function setNew(
   const { generate, json } = flags
   const password = generate === true ? randomBytes(18).toString('base64url') : await readPassword(name)
   await setPassword(cluster, { name, password, salt: randomBytes(16) }, timeoutMs)
-  // The admin of "samsa up --secure" must be able to log in afterwards.
+  // Update the stored client config, or the admin of a secure local cluster would be locked out.
   const { state } = await bootstrapOf(flags)
   if (state?.secure === true) await keepPassword(state.dir, name, password)
   if (json === true) printJson({ name, ...(generate === true ? { password } : {}) })
   else {
-    say(state?.secure === true ? `${done} "samsa user settings ${name}" shows how clients log in.` : done)
+    say(state?.secure === true ? `${done} "samsa user settings ${name}" prints the client settings.` : done)
     if (generate === true) print(password)
   }
 }
@@ -87,7 +87,7 @@ export async function userList(flags: ClientFlags): Promise<void> {
 /** Deletes a user. */
 export async function userDelete(name: string, flags: DryRunFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const user = await find(cluster, name, timeoutMs)
+    const user = await findUser(cluster, name, timeoutMs)
     if (user === undefined) throw noUser(name)
     if (flags.dryRun === true) return preview(name, `delete user ${name}.`, [permission], flags)
     await deleteUser(cluster, user, timeoutMs)

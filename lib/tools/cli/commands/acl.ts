@@ -7,11 +7,11 @@ const runGrammar = 'USER to run stream|connect|mirror FILE|NAME [on TOPIC,…]'
 export function addAcl(program: CliCommand): void {
   const acl = program
     .command('acl')
-    .description('show and change ACLs, which say who may do what (authorizer.class.name turns them on)')
+    .description('list and change ACLs, which grant or deny permissions (enable them with authorizer.class.name)')
   const load = () => import('../admin/acl.ts')
   acl
     .command('allow')
-    .description('allow a user an operation on a resource')
+    .description('allow a user to perform an operation on a resource')
     .argument('<words...>', `${grammar}, or ${runGrammar}`)
     .dryRunOption()
     .clientOptions()
@@ -34,7 +34,7 @@ export function addAcl(program: CliCommand): void {
   acl
     .command('list')
     .description('list ACLs')
-    .argument('[user]', 'only those of this user')
+    .argument('[user]', 'list only the ACLs of this user')
     .clientOptions()
     .examples('samsa acl list', 'samsa acl list app --json')
     .handler(async () => (await load()).aclList)

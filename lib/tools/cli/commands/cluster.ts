@@ -13,7 +13,7 @@ export function addCluster(program: CliCommand): void {
     .handler(async () => (await load()).clusterDescribe)
   cluster
     .command('unregister')
-    .description('remove a broker that is gone for good')
+    .description('unregister a broker that has been removed permanently')
     .argument('<broker>', 'id of the broker', integer(0))
     .dryRunOption()
     .clientOptions()

@@ -7,7 +7,7 @@ const configDescribe = (config: CliCommand) =>
   config
     .command('describe')
     .description('show configs that are set (also "get" and "show")')
-    .argument('<what...>', `${resource}, then names of configs to show only those`)
+    .argument('<what...>', `${resource}, optionally followed by the names of the configs to show`)
     .option('-a, --all', 'include defaults')
     .clientOptions()
     .examples(

@@ -12,23 +12,23 @@ const consume = (program: CliCommand) =>
     .command('consume')
     .description('print the records of a topic')
     .argument('<topics...>', 'name of the topic; several only with --group', distinct)
-    .option('-g, --group <group>', 'read as a member of this group, and commit what is printed')
+    .option('-g, --group <group>', 'consume as a member of this group, and commit the offsets of printed records')
     .addOption(
-      new Option('--group-protocol <name>', 'protocol of the member (default: the newest)').choices([
+      new Option('--group-protocol <name>', 'consumer group protocol (default: the newest that the cluster supports)').choices([
         'consumer',
         'classic',
       ]),
     )
-    .option('--instance <id>', 'instance id, by which a member that returns soon keeps its partitions')
+    .option('--instance <id>', 'group.instance.id for static membership: the consumer keeps its partitions across a quick restart')
     .option(
-      '--from <place>',
-      'beginning, end, an offset, -N for the last N of each partition, or a time; with --group, only where nothing is committed',
+      '--from <position>',
+      'beginning, end, an offset, -N for the last N of each partition, or a time; with --group, only for partitions without a committed offset',
       'beginning',
     )
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))
     .option('-n, --max <count>', 'stop after this many records', integer(0))
-    .option('-e, --exit-at-end', 'stop after the records that exist at the start')
-    .option('-q, --quiet', 'with --group, do not say for whom it waits')
+    .option('-e, --exit-at-end', 'exit after reading the records that existed when the command started')
+    .option('-q, --quiet', 'with --group, do not report which members a rebalance is waiting for')
     .option('-k, --key-separator <text>', 'print the key too, with this text between key and value (\\t is a tab)')
     .option('-f, --format <format>', 'format of a record (default: its value and a newline)')
     .addOption(

@@ -6,9 +6,9 @@ const down = (program: CliCommand) =>
   program
     .command('down')
     .summary('stop the cluster; --wipe deletes its data')
-    .description('stop a cluster in the background')
+    .description('stop a local cluster that "samsa up" started')
     .option('--wipe', 'also delete all its data')
-    .option('--grace <seconds>', 'how long a node may take to stop before it is killed', positiveNumber, 15)
+    .option('--grace <seconds>', 'how long to wait for a graceful shutdown before a node is killed', positiveNumber, 15)
     .dryRunOption('only show which nodes would stop, and what --wipe would delete')
     .dirOptions()
     .examples('samsa down', 'samsa down --wipe')

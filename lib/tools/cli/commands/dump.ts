@@ -4,22 +4,22 @@ import { configEntry } from '../config-units.ts'
 import { distinct, keyValue } from '../parsers.ts'
 import { timeHelp } from '../time.ts'
 
-const mapHelp = 'a JavaScript file that changes or drops records: its default export gets each one'
+const mapHelp = 'JavaScript file whose default export is called for each record to transform or drop it'
 
 const dump = (program: CliCommand) =>
   program
     .command('dump')
-    .description('write topics with their configs, records and offsets of groups to a file')
+    .description('export topics with their configs, records and group offsets to a file')
     .argument('[topics...]', 'names of the topics', distinct)
-    .option('-a, --all', 'all topics but internal ones')
+    .option('-a, --all', 'all topics except internal ones')
     .option('--to <file>', 'file to write, compressed if it ends in .gz or .zst; "-" is standard output', '-')
     .addOption(
-      new Option('--format <name>', "json: a line for each record; batches: Kafka's own, which is faster and smaller")
+      new Option('--format <name>', 'json: one record per line; batches: Kafka record batches, which are faster and smaller')
         .choices(['json', 'batches'])
         .default('json'),
     )
-    .option('--from <place>', 'beginning, an offset, -N for the last N of each partition, or a time', 'beginning')
-    .option('--until <place>', 'end, or an offset or time; that record is not included', 'end')
+    .option('--from <position>', 'beginning, an offset, -N for the last N of each partition, or a time', 'beginning')
+    .option('--until <position>', 'end, or an offset or time (exclusive)', 'end')
     .option('--map <file>', mapHelp)
     .clientOptions()
     .note(timeHelp)
@@ -34,15 +34,15 @@ export type DumpFlags = FlagsOf<typeof dump>
 const restore = (program: CliCommand) =>
   program
     .command('restore')
-    .description('create the topics of a dump, with their records and offsets of groups')
-    .argument('[file]', 'a file of "samsa dump"; "-" is standard input', '-')
-    .option('--append', 'also write to topics that have records')
+    .description('import the topics, records and group offsets of a dump')
+    .argument('[file]', 'a file written by "samsa dump"; "-" is standard input', '-')
+    .option('--append', 'allow writing to topics that already contain records')
     .option(
       '-c, --config <key=value>',
-      'config of all topics, instead of the one in the dump; can be repeated',
+      'override a config for all restored topics; can be repeated',
       configEntry,
     )
-    .option('--rename <old=new>', 'other name for a topic; "*=copy-*" renames all others; can be repeated', keyValue)
+    .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
     .option('--map <file>', mapHelp)
     .dryRunOption()
     .clientOptions()

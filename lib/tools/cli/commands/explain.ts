@@ -7,13 +7,13 @@ import { time, timeHelp } from '../time.ts'
 const explain = (program: CliCommand) =>
   program
     .command('explain')
-    .summary('say why a partition has its leader, or why a group stands still')
+    .summary('explain leader changes, or why a group is stuck')
     .description(
-      'show which replica led a partition when and why, or why a group does not read on; and what to do if something is wrong',
+      'explain a partition\'s leader changes, or why a consumer group is stuck, and suggest how to fix any problem',
     )
     .argument('<topic>', 'TOPIC or TOPIC/PARTITION, or the word "group"', topicOrPartition)
     .argument('[group]', 'name of the group, after the word "group"')
-    .option('--since <when>', 'only events of partitions since this time, such as 10m', time)
+    .option('--since <when>', 'show only partition events since this time, such as 10m', time)
     .option('--max <count>', 'maximum number of events; the newest are shown', integer(1, 100_000), 1000)
     .clientOptions()
     .note(timeHelp)

@@ -4,7 +4,7 @@ import { distinct, namesAmong, positiveNumber, signedInteger, topicPartitions } 
 import { integer, durationMs } from '../../common/values.ts'
 import { time, timeHelp } from '../time.ts'
 
-/** The states of Kafka, since the commands work with its clusters too. */
+/** All of Kafka's group states, because the commands also work with Kafka clusters. */
 const states = [
   'Stable',
   'Empty',
@@ -34,10 +34,10 @@ export type GroupListFlags = FlagsOf<typeof groupList>
 const lagBy = (group: CliCommand) =>
   group
     .command('lag')
-    .description('show how far groups are behind: all of them by topic, named ones by partition')
+    .description('show consumer lag: per topic for all groups, or per partition for the named groups')
     .argument('[groups...]', 'names of the groups (default: all)', distinct)
-    .addOption(new Option('--by <what>', 'a row for each topic, or for each partition').choices(['topic', 'partition']))
-    .addOption(new Option('-w, --watch', 'repeat by topic until Ctrl-C').implies({ interval: 2 }))
+    .addOption(new Option('--by <what>', 'print one row per topic or one row per partition').choices(['topic', 'partition']))
+    .addOption(new Option('-w, --watch', 'refresh the lag per topic until Ctrl-C').implies({ interval: 2 }))
     .option('--interval <seconds>', 'time between updates with --watch (default: 2)', positiveNumber)
     .clientOptions()
     .examples('samsa group lag', 'samsa group lag billing', 'samsa group lag billing --watch')
@@ -72,7 +72,7 @@ export function addGroup(program: CliCommand): void {
 const groupReset = (group: CliCommand) =>
   group
     .command('reset')
-    .description("move a group's committed offsets of --topic or --all-topics; without --execute, only show the change")
+    .description('reset a group\'s committed offsets for --topic or --all-topics; without --execute, only preview the change')
     .argument('<group>', 'name of the group')
     .option('--topic <topic>', 'TOPIC or TOPIC:PARTITION,…; can be repeated', topicPartitions)
     .option('--all-topics', 'all topics with committed offsets')
@@ -85,12 +85,12 @@ const groupReset = (group: CliCommand) =>
       'to the first record that is at most this old: 90s, 10m, 2h, 3d or PT10M',
       durationMs,
     )
-    .option('--shift-by <count>', 'forward by this many records, or back with a minus', signedInteger)
+    .option('--shift-by <count>', 'shift by this many records; a negative number shifts backward', signedInteger)
     .option(
       '--from-file <file>',
       'to the offsets in this file: lines of TOPIC,PARTITION,OFFSET, or the JSON that this command prints ("-" is standard input)',
     )
-    .option('--execute', 'apply the change; refused while the group has members')
+    .option('--execute', 'apply the change; the group must have no members')
     .dryRunOption('only show the change (the default)')
     .clientOptions()
     .note(timeHelp)
@@ -122,7 +122,7 @@ export type GroupDeleteFlags = FlagsOf<typeof groupDelete>
 const groupDeleteOffsets = (group: CliCommand) =>
   group
     .command('delete-offsets')
-    .description('delete committed offsets for topics that no member reads')
+    .description('delete committed offsets for topics that no member subscribes to')
     .argument('<group>', 'name of the group')
     .requiredOption('--topic <topic>', 'TOPIC or TOPIC:PARTITION,…; can be repeated', topicPartitions)
     .dryRunOption()

@@ -6,16 +6,16 @@ import { integer } from '../../common/values.ts'
 const http = (program: CliCommand) =>
   program
     .command('http')
-    .description('serve the page, metrics and records of a cluster over HTTP until Ctrl-C')
-    .option('--host <address>', 'address to listen on; whoever reaches it needs no login', '127.0.0.1')
+    .description('serve the web UI, metrics and records of a cluster over HTTP until Ctrl-C')
+    .option('--host <address>', 'address to listen on; there is no authentication without --login', '127.0.0.1')
     .option('--port <port>', 'port to listen on; 0 picks a free one', integer(0, 65535), 8080)
-    .option('--allow-host <name>', 'host name under which browsers may use it; can be repeated', distinct)
+    .option('--allow-host <name>', 'host name that browsers may use to reach the server; can be repeated', distinct)
     .option(
       '--allow-origin <origin>',
-      'origin of other pages that may use it, such as http://localhost:5173; can be repeated',
+      'origin that may send cross-origin (CORS) requests, such as http://localhost:5173; can be repeated',
       distinct,
     )
-    .option('--login', 'visitors log in as users of the cluster, and act with their rights')
+    .option('--login', 'require users to authenticate with the cluster, and apply their permissions')
     .clientOptions()
     .examples(
       'samsa http --bootstrap kafka:9092',

@@ -5,10 +5,10 @@ import { distinct, positiveNumber } from '../parsers.ts'
 const lag = (program: CliCommand) =>
   program
     .command('lag')
-    .summary('now "samsa group lag"')
+    .summary('alias of "samsa group lag"')
     .description('show the lag of groups by topic, as "samsa group lag --by topic" does')
     .argument('[groups...]', 'names of the groups (default: all)', distinct)
-    .addOption(new Option('-w, --watch', 'repeat until Ctrl-C').implies({ interval: 2 }))
+    .addOption(new Option('-w, --watch', 'refresh until Ctrl-C').implies({ interval: 2 }))
     .option('--interval <seconds>', 'time between updates with --watch (default: 2)', positiveNumber)
     .clientOptions()
     .examples('samsa lag', 'samsa lag billing --watch', 'samsa lag --watch --interval 10 --json >> lag.jsonl')

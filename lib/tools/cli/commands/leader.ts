@@ -5,12 +5,12 @@ import { integers, names } from '../parsers.ts'
 const leaderElect = (leader: CliCommand) =>
   leader
     .command('elect')
-    .description('make the preferred replicas leaders again')
+    .description('move leadership back to the preferred replicas')
     .option('--topics <names>', 'only partitions of these topics (default: all)', names)
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))
     .option(
       '--unclean',
-      'for partitions without a leader, elect a live replica that is out of sync; records that it lacks are LOST',
+      'for partitions without a leader, elect a live out-of-sync replica; records that it does not have are LOST',
     )
     .dryRunOption()
     .clientOptions()
@@ -23,6 +23,6 @@ const leaderElect = (leader: CliCommand) =>
 export type LeaderElectFlags = FlagsOf<typeof leaderElect>
 
 export function addLeader(program: CliCommand): void {
-  const leader = program.command('leader').description('elect leaders of partitions')
+  const leader = program.command('leader').description('elect partition leaders')
   leaderElect(leader).handler(async () => (await import('../admin/leader.ts')).leaderElect)
 }

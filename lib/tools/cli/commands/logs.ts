@@ -1,15 +1,15 @@
-/** `samsa logs`: the messages of nodes. */
+/** `samsa logs` */
 import type { CliCommand, FlagsOf } from '../command.ts'
 import { integer } from '../../common/values.ts'
 
 const logs = (program: CliCommand) =>
   program
     .command('logs')
-    .summary('print the messages of the nodes')
-    .description('print the log messages of nodes in the background')
+    .summary('print the log messages of the nodes')
+    .description('print the log messages of the nodes of a local cluster')
     .argument('[node]', 'id of the node (default: all, sorted by time)', integer(0))
     .option('-f, --follow', 'keep printing new lines')
-    .option('-n, --lines <count>', 'how many of the last lines to print', integer(0), 50)
+    .option('-n, --lines <count>', 'number of most recent lines to print', integer(0), 50)
     .dirOptions()
     .examples('samsa logs --follow', 'samsa logs 2 --lines 200', 'samsa logs --json')
 

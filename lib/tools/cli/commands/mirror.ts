@@ -5,19 +5,19 @@ import { keyValue, names } from '../parsers.ts'
 const mirror = (program: CliCommand) =>
   program
     .command('mirror')
-    .description('copy topics, records and offsets of groups to another cluster, and follow until interrupted')
-    .option('--from <addresses>', 'bootstrap brokers of the source (default: the cluster of other commands)')
-    .option('--to <addresses>', 'bootstrap brokers of the target (default: the cluster of other commands)')
-    .option('--topics <names>', 'names, separated by commas (default: all but internal ones)', names)
+    .description('continuously copy topics, records and group offsets to another cluster until interrupted')
+    .option('--from <addresses>', 'bootstrap brokers of the source (default: the cluster that other commands use)')
+    .option('--to <addresses>', 'bootstrap brokers of the target (default: the cluster that other commands use)')
+    .option('--topics <names>', 'comma-separated topic names (default: all except internal topics)', names)
     .option('--groups <names>', 'groups whose offsets are translated (default: all)', names)
     .option(
       '-g, --group <group>',
-      'group of the mirror itself; processes with the same one share the work',
+      'consumer group of the mirror; processes in the same group share the work',
       'samsa-mirror',
     )
-    .option('--rename <old=new>', 'other name for a topic; "*=copy-*" renames all others; can be repeated', keyValue)
-    .option('--map <file>', 'a JavaScript file that changes or drops records: its default export gets each one')
-    .option('-e, --exit-at-end', 'stop after the records that exist at the start')
+    .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
+    .option('--map <file>', 'JavaScript file whose default export is called for each record to transform or drop it')
+    .option('-e, --exit-at-end', 'exit after copying the records that existed when the command started')
     .dryRunOption('only check, and show which topics would be copied')
     .clientOptions()
     .examples(

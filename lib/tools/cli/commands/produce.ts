@@ -5,7 +5,7 @@ import { keyValue } from '../parsers.ts'
 import { timeHelp } from '../time.ts'
 
 const jsonHelp =
-  'JSON input: an object per line, of which only the value is required: {"key": "k", "value": "v", "headers": {"h": "x"}, "partition": 0, "timestamp": "2026-01-31T12:00:00Z"}. JSON that is not a string is stored as typed.'
+  'JSON input: an object per line, in which only "value" is required: {"key": "k", "value": "v", "headers": {"h": "x"}, "partition": 0, "timestamp": "2026-01-31T12:00:00Z"}. A key or value that is not a string is stored as its original JSON text.'
 
 const produce = (program: CliCommand) =>
   program
@@ -32,8 +32,8 @@ const produce = (program: CliCommand) =>
         'json',
       ]),
     )
-    .option('--transaction', 'write all records or none, which others see at the end')
-    .option('-q, --quiet', 'print no progress and no summary')
+    .option('--transaction', 'write all records in one transaction, so that they become visible together')
+    .option('-q, --quiet', 'do not print progress or a summary')
     .clientOptions()
     .note(jsonHelp, timeHelp)
     .examples(

@@ -4,7 +4,7 @@ import type { CliCommand, FlagsOf } from '../command.ts'
 const ps = (program: CliCommand) =>
   program
     .command('ps')
-    .description('list the running clusters of this machine')
+    .description('list the clusters that are running on this machine')
     .option('--json', 'print JSON')
     .examples('samsa ps')
 

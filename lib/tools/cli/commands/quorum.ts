@@ -7,10 +7,10 @@ const recover = (quorum: CliCommand) =>
     .description('make a stopped node the only voter, after the majority of the voters has been lost')
     .requiredOption('--data <directory>', 'data directory of the stopped node')
     .option('--metadata-from <directory>', 'take the metadata from another stopped node, such as a broker')
-    .option('--execute', 'change the directory; without it, the command only shows what would happen')
+    .option('--execute', 'modify the data directory; without this flag, the command only shows what would happen')
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
-    .note('Use it only if the other voters cannot be brought back. Changes that only they had are lost.')
+    .note('Use this command only if the other voters cannot be restored. Metadata changes that only they stored are lost.')
     .examples('samsa quorum recover --data /var/lib/samsa', 'samsa quorum recover --data /var/lib/samsa --execute')
 
 export type RecoverFlags = FlagsOf<typeof recover>
@@ -26,7 +26,7 @@ export function addQuorum(program: CliCommand): void {
     .handler(async () => (await load()).quorumDescribe)
   quorum
     .command('add-voter')
-    .description('make an observer a voter')
+    .description('promote an observer to a voter')
     .argument('<node>', 'id of the observer, or ID@HOST:PORT:DIRECTORY')
     .dryRunOption()
     .clientOptions()
@@ -34,7 +34,7 @@ export function addQuorum(program: CliCommand): void {
     .handler(async () => (await load()).quorumAddVoter)
   quorum
     .command('remove-voter')
-    .description('make a voter an observer')
+    .description('demote a voter to an observer')
     .argument('<node>', 'id of the voter, or ID@HOST:PORT:DIRECTORY')
     .dryRunOption()
     .clientOptions()
@@ -42,7 +42,7 @@ export function addQuorum(program: CliCommand): void {
     .handler(async () => (await load()).quorumRemoveVoter)
   quorum
     .command('transfer')
-    .description('hand leadership to another voter')
+    .description('transfer leadership to another voter')
     .argument('<node>', 'id of the voter')
     .dryRunOption()
     .clientOptions()

@@ -1,17 +1,17 @@
 /** `samsa quota …` */
 import type { CliCommand } from '../command.ts'
 
-const who = 'user NAME, client ID, both, or ip ADDRESS; "each user" and so on for all others'
+const entityHelp = 'user NAME, client ID, both, or ip ADDRESS; "each user", "each client" and "each ip" set the defaults'
 
 export function addQuota(program: CliCommand): void {
   const quota = program
     .command('quota')
-    .description('show and change quotas, which limit what clients use of each broker')
+    .description('list and change quotas, which limit the resources that clients use on each broker')
   const load = () => import('../admin/quota.ts')
   quota
     .command('set')
-    .description('limit bytes written and read per second, time of requests, changes, or connections')
-    .argument('<words...>', `WHO LIMIT VALUE …: ${who}`)
+    .description('limit the produce rate, fetch rate, request time, partition mutation rate or connection rate')
+    .argument('<words...>', `WHO LIMIT VALUE …: ${entityHelp}`)
     .dryRunOption()
     .clientOptions()
     .examples(
@@ -30,7 +30,7 @@ export function addQuota(program: CliCommand): void {
   quota
     .command('remove')
     .description('remove quotas')
-    .argument('<words...>', `WHO [LIMIT …]: ${who}`)
+    .argument('<words...>', `WHO [LIMIT …]: ${entityHelp}`)
     .dryRunOption()
     .clientOptions()
     .examples('samsa quota remove user app', 'samsa quota remove each client write')

@@ -3,19 +3,19 @@ import type { CliCommand, FlagsOf } from '../command.ts'
 import { byteCount, integer } from '../../common/values.ts'
 import { integers, names, positiveNumber } from '../parsers.ts'
 
-const planFile = 'plan as "samsa reassign plan --json" or kafka-reassign-partitions print it; "-" is standard input'
+const planFile = 'plan in the format of "samsa reassign plan --json" or kafka-reassign-partitions; "-" is standard input'
 const load = () => import('../reassign/reassign.ts')
 
-/** A command that makes a plan, or takes one. */
+/** Declares a command with the options that generate a plan. */
 const planning = (reassign: CliCommand, name: string) =>
   reassign
     .command(name)
     .option('--topics <names>', 'only these topics (default: all)', names)
     .option('--brokers <ids>', 'spread replicas evenly over these brokers only (default: all live ones)', integers(0))
-    .option('--drain <ids>', 'move replicas off these brokers, and nothing else', integers(0))
+    .option('--drain <ids>', 'move replicas off these brokers, and leave all other replicas in place', integers(0))
     .option(
       '-r, --replication-factor <count>',
-      'give each partition this many replicas, and move nothing else',
+      'change the replication factor, and leave all other replicas in place',
       integer(1, 32767),
     )
 
@@ -35,8 +35,8 @@ const reassignExecute = (reassign: CliCommand) =>
   planning(reassign, 'execute')
     .description('move replicas')
     .argument('[file]', planFile)
-    .option('--throttle <bytes>', 'what each broker may send and receive for this per second, such as 10M', byteCount)
-    .option('--wait [seconds]', 'wait until it is done, at most this long', positiveNumber)
+    .option('--throttle <bytes>', 'limit each broker\'s reassignment traffic, in bytes per second, such as 10M', byteCount)
+    .option('--wait [seconds]', 'wait for the reassignment to complete, optionally with a timeout', positiveNumber)
     .dryRunOption()
     .clientOptions()
     .examples(
@@ -50,9 +50,9 @@ export type ReassignExecuteFlags = FlagsOf<typeof reassignExecute>
 const reassignStatus = (reassign: CliCommand) =>
   reassign
     .command('status')
-    .description('show the progress of reassignments, and remove the throttle when none is left')
+    .description('show the progress of reassignments, and remove the throttle once all have completed')
     .option('--throttle <bytes>', 'change the throttle to this many bytes per second', byteCount)
-    .option('--keep-throttle', 'keep the throttle when no reassignment is left')
+    .option('--keep-throttle', 'keep the throttle after all reassignments have completed')
     .clientOptions()
     .examples('samsa reassign status', 'samsa reassign status --throttle 50M')
 
@@ -71,7 +71,7 @@ const reassignCancel = (reassign: CliCommand) =>
 export type ReassignCancelFlags = FlagsOf<typeof reassignCancel>
 
 export function addReassign(program: CliCommand): void {
-  const reassign = program.command('reassign').description('move replicas of partitions to other brokers')
+  const reassign = program.command('reassign').description('move partition replicas between brokers')
   reassignPlan(reassign).handler(async () => (await load()).reassignPlan)
   reassignExecute(reassign).handler(async () => (await load()).reassignExecute)
   reassignStatus(reassign).handler(async () => (await load()).reassignStatus)

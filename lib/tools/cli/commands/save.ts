@@ -4,7 +4,7 @@ import type { CliCommand, FlagsOf } from '../command.ts'
 const save = (program: CliCommand) =>
   program
     .command('save')
-    .description('save a cluster with its records and groups, for "up --from" and "exec --from"; or list what is saved')
+    .description('save a cluster with its records and groups for "up --from" and "exec --from", or list saved clusters')
     .argument('[name]', 'name for the saved cluster; without one, all saved clusters are listed')
     .option('--delete <name>', 'delete a saved cluster')
     .dirOptions()

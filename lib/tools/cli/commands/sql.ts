@@ -6,9 +6,9 @@ const sql = (program: CliCommand) =>
     .command('sql')
     .description('query the records of a topic')
     .argument('<query>', 'such as "select * from orders limit 5"; - reads it from stdin')
-    .option('-f, --follow', 'continue with new records: windows as they close, other groups whenever they change')
+    .option('-f, --follow', 'keep reading new records; print windows when they close, and other aggregates whenever they change')
     .clientOptions()
-    .note('Names: fields of JSON values, and _key, _value, _time, _topic, _partition, _offset, _headers.NAME.')
+    .note('Columns: fields of JSON values, and _key, _value, _time, _topic, _partition, _offset, _headers.NAME.')
     .examples(
       `samsa sql "select * from orders since 10m where _key = '7'"`,
       'samsa sql "select customer.country, count(*), sum(amount) from orders group by 1 order by 2 desc"',

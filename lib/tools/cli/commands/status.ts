@@ -6,12 +6,12 @@ const status = (program: CliCommand) =>
   program
     .command('status')
     .summary('show nodes, addresses and problems')
-    .description('show nodes, quorum and partitions of a cluster in the background')
-    .option('--timeout <seconds>', 'how long to wait for answers', positiveNumber, 4)
+    .description('show the nodes, quorum and partitions of a local cluster')
+    .option('--timeout <seconds>', 'how long to wait for the nodes to respond', positiveNumber, 4)
     .option('--wide', 'show all columns, even if the terminal is too narrow')
     .dirOptions()
     .examples('samsa status --json')
-    .note('Here 0 means that all nodes are running and the quorum has a leader, and 3 that they are not.')
+    .note('This command exits with 0 if all nodes are running and the quorum has a leader, and with 3 otherwise.')
 
 export type StatusFlags = FlagsOf<typeof status>
 

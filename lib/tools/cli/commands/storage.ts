@@ -1,4 +1,4 @@
-/** `samsa storage …`: partitions as nodes store them. */
+/** `samsa storage …` */
 import type { CliCommand, FlagsOf } from '../command.ts'
 import { integer } from '../../common/values.ts'
 import { topicOrPartition, topicPartition } from '../parsers.ts'
@@ -6,17 +6,17 @@ import { topicOrPartition, topicPartition } from '../parsers.ts'
 const dataOption = ['--data <directory>', 'read the data of a stopped node, such as .samsa/node-1'] as const
 
 export function addStorage(program: CliCommand): void {
-  const storage = program.command('storage').description('read partitions as nodes store them')
+  const storage = program.command('storage').description('inspect the partition logs that nodes store')
   addCommands(storage, 'storage')
   addQuarantine(
     storage.command('quarantine').description('list, export and remove logs that a node keeps but does not serve'),
   )
 }
 
-/** Adds them as `samsa log`, their name until people took it for that of `samsa logs`. */
+/** Registers `samsa log`, the previous name of `samsa storage`, which was easily confused with `samsa logs`. */
 export function addFormerLog(program: CliCommand): void {
   addCommands(
-    program.command('log').description('dump, verify: now "samsa storage"; without them: "samsa logs"'),
+    program.command('log').description('alias of "samsa storage" (dump, verify), or of "samsa logs" without a subcommand'),
     'log',
   )
 }
@@ -54,7 +54,7 @@ const logVerify = (storage: CliCommand, name: string) =>
       `samsa ${name} verify orders/3 --node 2`,
       `samsa ${name} verify --data .samsa/node-1`,
     )
-    .note('Here 1 means that a log is damaged.')
+    .note('This command exits with 1 if a log is corrupt.')
 
 export type LogFlags = FlagsOf<typeof logVerify>
 
@@ -87,7 +87,7 @@ const quarantineExport = (quarantine: CliCommand) =>
   )
     .option('--to <file>', 'file to write, compressed if it ends in .gz or .zst; "-" is standard output', '-')
     .option('--topic <name>', 'topic that "samsa restore" creates (default: TOPIC-recovered)')
-    .note('Records of aborted transactions are left out. Put "--" before an id that begins with a dash.')
+    .note('Records of aborted transactions are omitted. Put "--" before an id that starts with a dash.')
     .examples('samsa storage quarantine export q2XUTD7wR1eZ0Yk3pLx9aA --data /var/lib/samsa --to orders.jsonl')
 
 export type QuarantineExportFlags = FlagsOf<typeof quarantineExport>
@@ -97,7 +97,7 @@ const quarantineRemove = (quarantine: CliCommand) =>
     quarantine.command('remove').description('delete quarantined logs permanently').argument('[id]', idHelp),
   )
     .option('--all', 'all quarantined logs')
-    .option('--execute', 'delete them; without it, the command only shows them')
+    .option('--execute', 'delete the logs; without this flag, the command only lists them')
     .examples('samsa storage quarantine remove q2XUTD7wR1eZ0Yk3pLx9aA/0 --data /var/lib/samsa --execute')
 
 export type QuarantineRemoveFlags = FlagsOf<typeof quarantineRemove>

@@ -5,9 +5,9 @@ import { positiveNumber } from '../parsers.ts'
 const top = (program: CliCommand) =>
   program
     .command('top')
-    .description('show what nodes and topics are doing: on a terminal until Ctrl-C, otherwise once')
-    .argument('[urls...]', 'HTTP addresses of the nodes (default: those of the cluster in --dir)')
-    .option('--interval <seconds>', 'time between updates, over which rates are taken', positiveNumber, 2)
+    .description('show node and topic activity; refreshes until Ctrl-C on a terminal, and prints once otherwise')
+    .argument('[urls...]', 'HTTP URLs of the nodes (default: the nodes of the cluster in --dir)')
+    .option('--interval <seconds>', 'time between updates; rates are averaged over this interval', positiveNumber, 2)
     .dirOptions()
     .examples('samsa top', 'samsa top http://kafka-1:8080 http://kafka-2:8080', 'samsa top --json')
 

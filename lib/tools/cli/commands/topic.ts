@@ -18,7 +18,7 @@ const topicCreate = (topic: CliCommand) =>
       integer(1, 32767),
     )
     .option('-c, --config <key=value>', 'config of the topics, such as retention.ms=7d; can be repeated', configEntry)
-    .option('--if-not-exists', 'accept topics that already exist')
+    .option('--if-not-exists', 'do not fail if a topic already exists')
     .dryRunOption()
     .clientOptions()
     .examples('samsa topic create orders payments --partitions 6 --config retention.ms=7d')
@@ -53,7 +53,7 @@ export function addTopic(program: CliCommand): void {
   const topic = program
     .command('topic')
     .summary('create, list, change, empty, delete topics')
-    .description('create, list, describe, alter and delete topics, or keep them in a file')
+    .description('create, list, describe, alter and delete topics, or manage them with a topics file')
   topicCreate(topic).handler(async () => (await load()).topicCreate)
   topicList(topic).handler(async () => (await load()).topicList)
   addDescribe(topic)
@@ -69,7 +69,7 @@ const removal = (topic: CliCommand, name: string, description: string) =>
     .argument('<names...>', 'names of the topics, or patterns in quotes, such as "test-*"', distinct)
     .option('--if-exists', 'ignore topics that do not exist')
     .dryRunOption()
-    .option('-y, --yes', 'do not ask before a pattern has an effect')
+    .option('-y, --yes', 'do not ask for confirmation when a pattern is used')
     .clientOptions()
 
 export type RemovalFlags = FlagsOf<typeof removal>
@@ -79,7 +79,7 @@ function addRemoval(topic: CliCommand): void {
   removal(topic, 'delete', 'delete topics and all their records')
     .examples('samsa topic delete orders --if-exists', "samsa topic delete 'test-*' --dry-run")
     .handler(async () => (await loadRemoval()).topicDelete)
-  removal(topic, 'empty', 'delete all records of topics, which keep their partitions and configs')
+  removal(topic, 'empty', 'delete all records in topics, but keep their partitions and configs')
     .examples('samsa topic empty orders')
     .handler(async () => (await loadRemoval()).topicEmpty)
 }
@@ -87,8 +87,8 @@ function addRemoval(topic: CliCommand): void {
 const topicApply = (topic: CliCommand) =>
   topic
     .command('apply')
-    .description('create and change topics until they are as in files; none is deleted without "state: absent"')
-    .argument('<files...>', 'topics files, or KafkaTopic documents of Strimzi; "-" is standard input')
+    .description('create and alter topics to match topics files; a topic is deleted only if it has "state: absent"')
+    .argument('<files...>', 'topics files, or Strimzi KafkaTopic resources; "-" is standard input')
     .dryRunOption('only show the changes, with exit code 6 if there are any')
     .option('--prune', 'also reset configs that the files do not set, for topics in the files')
     .clientOptions()
@@ -115,7 +115,7 @@ const topicDescribe = (topic: CliCommand) =>
     .option('--offline', 'only partitions without a leader')
     .option(
       '--under-min-isr',
-      'only partitions with fewer in-sync replicas than min.insync.replicas; they refuse records with acks=all',
+      'only partitions with fewer in-sync replicas than min.insync.replicas; they reject writes with acks=all',
     )
     .option('--sizes', 'also show the size of each replica')
     .clientOptions()

@@ -7,7 +7,7 @@ const load = () => import('../transactions/transactions.ts')
 const transactionList = (transaction: CliCommand) =>
   transaction
     .command('list')
-    .description('list open transactions, hanging ones first, and the partitions whose readers wait for them')
+    .description('list open transactions (hanging ones first) and the partitions on which they block consumers')
     .option('--all', 'also list transactional ids without an open transaction')
     .clientOptions()
     .examples('samsa transaction list', 'samsa transaction list --all --json')
@@ -31,7 +31,7 @@ export function addTransaction(program: CliCommand): void {
   transactionList(transaction).handler(async () => (await load()).transactionList)
   transaction
     .command('describe')
-    .description('show the last transaction of transactional ids')
+    .description('show the latest transaction of each transactional id')
     .argument('<ids...>', 'transactional ids')
     .clientOptions()
     .examples('samsa transaction describe payments-1')

@@ -22,21 +22,21 @@ const up = (program: CliCommand) =>
     )
     .option(
       '--port <port>',
-      'client port of the first node; the others get the next ones (default: that of the last start, else 9092; 0 picks free ports)',
+      'client port of the first node; the other nodes use the following ports (default: as in the last start, else 9092; 0 picks free ports)',
       integer(0, 65535),
     )
     .option(
       '--host <address>',
-      'address of this machine for clients elsewhere, such as other machines or containers; 0.0.0.0 for all (default: none)',
+      'address on which other machines or containers can reach the cluster; 0.0.0.0 for all interfaces (default: none)',
     )
-    .option('--secure', 'encrypt all connections, and let only users in: "admin" for samsa, "app" for applications')
-    .option('--set <key=value>', "config for every node, under Kafka's name; can be repeated", configEntry)
+    .option('--secure', 'enable TLS and authentication, with the users "admin" for samsa and "app" for applications')
+    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
     .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
-    .option('--from <name>', 'start a copy of a cluster that "samsa save" has saved')
+    .option('--from <name>', 'start a copy of a cluster saved with "samsa save"')
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 30)
     .option('--wait', 'wait until all nodes are ready', true)
-    .option('--no-wait', 'return at once')
-    // As people type it for containers; the nodes always run in the background.
+    .option('--no-wait', 'return immediately')
+    // Accepted because Docker users type it out of habit. The nodes always run in the background.
     .addOption(new Option('-d, --detach').hideHelp())
     .dryRunOption('only check, and show which nodes would start')
     .dirOptions(newClusterDir())

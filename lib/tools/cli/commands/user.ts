@@ -5,7 +5,7 @@ const withPassword = (user: CliCommand, name: string) =>
   user
     .command(name)
     .argument('<name>', 'name of the user')
-    .option('--generate', 'make a random password and print it')
+    .option('--generate', 'generate a random password and print it')
     .dryRunOption()
     .clientOptions()
 
@@ -14,11 +14,11 @@ export type PasswordFlags = FlagsOf<typeof withPassword>
 const userSettings = (user: CliCommand) =>
   user
     .command('settings')
-    .description('show how a client logs in to a cluster of "samsa up --secure", with the password if it is known')
+    .description('print client settings for a cluster started with "samsa up --secure", including the password if it is known')
     .argument('<name>', 'name of the user')
     .option(
       '--for <client>',
-      'java, librdkafka, python, kafkajs, samsa, go or curl; page: an address that logs in',
+      'java, librdkafka, python, kafkajs, samsa, go or curl; "page" prints a web UI URL that logs the user in',
       'java',
     )
     .dirOptions()
@@ -30,11 +30,11 @@ export function addUser(program: CliCommand): void {
   const user = program.command('user').description('create, list and delete users, and change their passwords')
   const load = () => import('../admin/user.ts')
   withPassword(user, 'create')
-    .description('create a user, with a password from the terminal or stdin')
+    .description('create a user, reading the password from the terminal or stdin')
     .examples('samsa user create app', 'samsa user create app < password.txt', 'samsa user create app --generate')
     .handler(async () => (await load()).userCreate)
   withPassword(user, 'password')
-    .description('change the password of a user, to one from the terminal or stdin')
+    .description('change a user\'s password, reading it from the terminal or stdin')
     .examples('samsa user password app')
     .handler(async () => (await load()).userPassword)
   user

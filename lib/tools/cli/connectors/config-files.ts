@@ -4,18 +4,18 @@ import { ConfigError } from '../../connect/types.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { readText } from '../../common/input.ts'
 
-/** A config, and the file that it is from. */
+/** A config and the path of its file. */
 export interface NamedConfig extends ConnectorFile {
   readonly path: string
 }
 
-/** `-` is standard input. Raises Failure. */
+/** Reads a connector or worker config. `-` is standard input. Throws Failure. */
 export async function readConnectorFile(path: string): Promise<NamedConfig> {
   const text = await readText(path)
   return { path, ...valid(() => parseConnectorFile(path, text)) }
 }
 
-/** Raises Failure for a ConfigError. */
+/** Runs `work`, and converts a ConfigError to a usage failure. */
 export function valid<T>(work: () => T): T {
   try {
     return work()

@@ -1,4 +1,4 @@
-/** `samsa connect add`, `list` and others: they ask the REST API of any worker, Samsa's or Kafka Connect's. */
+/** The `samsa connect` subcommands that call the REST API of a Samsa or Kafka Connect worker. */
 import type { ConnectChangeFlags, ConnectFlags } from '../commands/connect.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { permission, showPreview } from '../dry-run.ts'
@@ -26,7 +26,7 @@ interface Status {
 
 interface Validation {
   readonly configs: readonly { readonly value: { readonly name: string; readonly errors: readonly string[] } }[]
-  /** Only from Samsa. */
+  /** The config keys that the connector does not recognize. Only Samsa workers return this field. */
   readonly unknown?: readonly string[]
 }
 
@@ -39,11 +39,11 @@ const exitCodes: Readonly<Record<number, number>> = {
   409: exit.conflict,
 }
 
-/** Sends a request, again while the workers rebalance. Raises Failure. */
-async function ask<T>(flags: ConnectFlags, method: string, path: string, body?: object): Promise<T> {
+/** Sends a request, and retries it while the workers are rebalancing. Throws Failure. */
+async function callWorker<T>(flags: ConnectFlags, method: string, path: string, body?: object): Promise<T> {
   const given = flags.url ?? process.env['SAMSA_CONNECT'] ?? 'http://127.0.0.1:8083'
   if (!/^https?:/i.test(given) || !URL.canParse(given))
-    throw usageFailure(`"${given}" is no address of a worker, such as http://connect:8083.`)
+    throw usageFailure(`"${given}" is not a worker URL, such as http://connect:8083.`)
   const base = new URL(given)
   const login = [base.username, base.password].map(decodeURIComponent).join(':')
   ;[base.username, base.password] = ['', '']
@@ -59,8 +59,8 @@ async function ask<T>(flags: ConnectFlags, method: string, path: string, body?: 
       signal: AbortSignal.timeout(flags.timeout * 1000),
       ...(body !== undefined && { body: JSON.stringify(body) }),
     }).catch((error: unknown) => {
-      throw new Failure(exit.unreachable, `no worker answers at ${base.href}.`, {
-        advice: 'Start one with "samsa connect run", or name one with --url.',
+      throw new Failure(exit.unreachable, `no worker is responding at ${base.href}.`, {
+        advice: 'Start one with "samsa connect run", or specify one with --url.',
         detail: String(error instanceof Error ? (error.cause ?? error) : error),
       })
     })
@@ -71,7 +71,7 @@ async function ask<T>(flags: ConnectFlags, method: string, path: string, body?: 
     const message = (json as { readonly message?: string } | undefined)?.message ?? `${status} ${statusText}`
     const mayRetry = status === 409 && /rebalanc|stale config/i.test(message)
     if (!mayRetry || performance.now() + retryMs > deadline)
-      throw new Failure(exitCodes[status] ?? exit.failed, ok ? `${base.href} is no worker.` : message)
+      throw new Failure(exitCodes[status] ?? exit.failed, ok ? `${base.href} is not a Connect worker.` : message)
     await new Promise((resolve) => setTimeout(resolve, retryMs))
   }
 }
@@ -86,37 +86,37 @@ function jsonOf(text: string): unknown {
 
 const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)}`
 
-/** Returns what is wrong with a config, and names the keys that mean nothing. */
+/** Returns the validation errors of a config, and warns about unknown keys. */
 async function problemsOf(flags: ConnectFlags, { name, config }: ConnectorFile): Promise<readonly string[]> {
   const type = config['connector.class']
   if (type === undefined) throw usageFailure(`${name} has no connector.class.`)
   const path = `/connector-plugins/${encodeURIComponent(type)}/config/validate`
-  const { configs, unknown = [] } = await ask<Validation>(flags, 'PUT', path, { name, ...config })
-  if (unknown.length > 0) say(`${name}: these keys mean nothing to ${type}: ${unknown.join(', ')}.`)
+  const { configs, unknown = [] } = await callWorker<Validation>(flags, 'PUT', path, { name, ...config })
+  if (unknown.length > 0) say(`${name}: ${type} ignores these unknown keys: ${unknown.join(', ')}.`)
   return configs.flatMap(({ value }) => value.errors)
 }
 
-/** Adds or changes connectors. */
+/** Adds or updates connectors. */
 export async function connectAdd(files: readonly string[], flags: ConnectChangeFlags): Promise<number> {
   for (const file of await Promise.all(files.map(readConnectorFile))) {
     const { name, config } = file
     const problems = await problemsOf(flags, file)
     if (problems.length > 0)
-      throw new Failure(exit.usage, `${name} has a wrong config:`, { advice: problems.join('\n') })
+      throw new Failure(exit.usage, `${name} has an invalid config:`, { advice: problems.join('\n') })
     if (flags.dryRun === true) {
-      const isKnown = (await ask<readonly string[]>(flags, 'GET', '/connectors')).includes(name)
+      const isKnown = (await callWorker<readonly string[]>(flags, 'GET', '/connectors')).includes(name)
       const would = [`${isKnown ? 'change' : 'add'} ${name}.`]
       showPreview({ json: { name, config }, would, notChecked: [permission] }, flags)
       continue
     }
-    const info = await ask<Info>(flags, 'PUT', `${pathOf(name)}/config`, { ...config, name })
+    const info = await callWorker<Info>(flags, 'PUT', `${pathOf(name)}/config`, { ...config, name })
     if (flags.json === true) printJson(info)
     else print(`Added ${name}.`)
   }
   return exit.ok
 }
 
-/** Checks configs. */
+/** Validates configs without adding the connectors. */
 export async function connectValidate(files: readonly string[], flags: ConnectFlags): Promise<number> {
   const results = []
   for (const file of await Promise.all(files.map(readConnectorFile)))
@@ -130,7 +130,7 @@ export async function connectValidate(files: readonly string[], flags: ConnectFl
 
 /** Lists connectors with the states of their tasks. */
 export async function connectList(flags: ConnectFlags): Promise<number> {
-  const all = await ask<Record<string, { readonly info: Info; readonly status: Status }>>(
+  const all = await callWorker<Record<string, { readonly info: Info; readonly status: Status }>>(
     flags,
     'GET',
     '/connectors?expand=info&expand=status',
@@ -154,13 +154,13 @@ export async function connectList(flags: ConnectFlags): Promise<number> {
   return exit.ok
 }
 
-/** Shows tasks, and fails if one has failed. */
+/** Shows the state of connectors and their tasks. The exit code is 1 if any of them has failed. */
 export async function connectStatus(names: readonly string[], flags: ConnectFlags): Promise<number> {
-  const wanted = names.length > 0 ? names : await ask<readonly string[]>(flags, 'GET', '/connectors')
-  const found = await Promise.all(wanted.map((name) => ask<Status>(flags, 'GET', `${pathOf(name)}/status`)))
-  if (flags.json === true) printJson(found)
+  const selected = names.length > 0 ? names : await callWorker<readonly string[]>(flags, 'GET', '/connectors')
+  const statuses = await Promise.all(selected.map((name) => callWorker<Status>(flags, 'GET', `${pathOf(name)}/status`)))
+  if (flags.json === true) printJson(statuses)
   else
-    for (const { name, connector, tasks } of found) {
+    for (const { name, connector, tasks } of statuses) {
       print(`${name}: ${connector.state}`)
       if (connector.trace !== undefined) print(indented(connector.trace))
       for (const { id, state, worker_id: worker, trace, detail } of tasks) {
@@ -170,7 +170,7 @@ export async function connectStatus(names: readonly string[], flags: ConnectFlag
         if (trace !== undefined) print(indented(trace))
       }
     }
-  const isFailed = found.some(({ connector, tasks }) => [connector, ...tasks].some(({ state }) => state === 'FAILED'))
+  const isFailed = statuses.some(({ connector, tasks }) => [connector, ...tasks].some(({ state }) => state === 'FAILED'))
   return isFailed ? exit.failed : exit.ok
 }
 
@@ -193,14 +193,14 @@ export async function connectChange(
 ): Promise<number> {
   const { done, method, path } = changes[change]
   if (flags.dryRun === true) {
-    for (const name of names) await ask<Status>(flags, 'GET', `${pathOf(name)}/status`)
+    for (const name of names) await callWorker<Status>(flags, 'GET', `${pathOf(name)}/status`)
     const would = names.map((name) => `${change} ${name}.`)
     showPreview({ json: { names }, would, notChecked: [permission] }, flags)
     return exit.ok
   }
   const query = change === 'restart' ? `?includeTasks=true&onlyFailed=${flags.failed === true}` : ''
   for (const name of names) {
-    await ask(flags, method, pathOf(name) + path + query)
+    await callWorker(flags, method, pathOf(name) + path + query)
     if (flags.json !== true) print(`${done} ${name}.`)
   }
   if (flags.json === true) printJson(names)

@@ -20,28 +20,28 @@ import { programRefusal } from '../program-refusal.ts'
 import { type NamedConfig, readConnectorFile, valid } from './config-files.ts'
 
 const defaultPort = 8083
-/** How long tasks may take to end, as in Kafka Connect. What a database or server holds up then is done again later. */
+/** How long tasks may take to stop, as in Kafka Connect. Work that is still blocked then is redone after a restart. */
 const closeMs = 5000
 
 /** Runs until SIGINT or SIGTERM. */
 export async function connectRun(files: readonly string[], given: ConnectRunFlags): Promise<number> {
   const all = await Promise.all(files.map(readConnectorFile))
   const connectors = all.filter(({ config }) => config['connector.class'] !== undefined)
-  const [own, second] = all.filter(({ config }) => config['connector.class'] === undefined)
-  if (second !== undefined) throw usageFailure(`${own?.path} and ${second.path} both have no connector.class.`)
-  const flags = withWorkerFile(given, own)
-  const config = own?.config ?? {}
+  const [workerFile, second] = all.filter(({ config }) => config['connector.class'] === undefined)
+  if (second !== undefined) throw usageFailure(`neither ${workerFile?.path} nor ${second.path} has a connector.class, but only one file can be the worker config.`)
+  const flags = withWorkerFile(given, workerFile)
+  const config = workerFile?.config ?? {}
   const settings = valid(() => settingValues(workerSettings, new Map(Object.entries(config))))
-  // Says what is wrong if the cluster cannot be reached.
+  // Fail early, with a helpful message, if the cluster is unreachable.
   await withCluster(flags, () => Promise.resolve())
   const { addresses, state } = await bootstrapOf(flags)
   const bootstrap = parseBootstrap(addresses)
   if (typeof bootstrap === 'string') throw usageFailure(bootstrap)
-  const ports = portsOf(flags, state)
+  const clientDeps = portsOf(flags, state)
   const logger = await createLogger({ level: 'info', pretty: process.stderr.isTTY, destination: process.stderr })
 
   const allowedHosts = [...(flags.allowHost ?? []), flags.host]
-  // Requests wait until the state is read.
+  // Requests wait until the worker has loaded its state.
   const listener = new HttpListener(
     () => started.then(() => new AppServer(connectApp(worker, allowedHosts, logger))),
     logger,
@@ -52,15 +52,15 @@ export async function connectRun(files: readonly string[], given: ConnectRunFlag
   const defaults = Object.fromEntries(Object.entries(config).filter(isConverter))
   const worker = new Worker(
     { settings, defaults, workerId: address ?? `${hostname()}:${process.pid}`, environment: process.env },
-    { connect: () => new Cluster({ bootstrap, clientId: 'samsa-connect' }, ports), logger, clock: systemClock },
+    { connect: () => new Cluster({ bootstrap, clientId: 'samsa-connect' }, clientDeps), logger, clock: systemClock },
   )
   const started = worker.start()
-  const letEnd = keepProcessAlive()
+  const allowExit = keepProcessAlive()
   const interrupted = interruption()
   void interrupted.then(() => setTimeout(() => process.exit(exit.ok), closeMs).unref())
   try {
     await started
-    for (const { name, config: wanted } of connectors) await worker.put(name, wanted)
+    for (const { name, config: connectorConfig } of connectors) await worker.put(name, connectorConfig)
     if (address !== undefined && flags.json === true) printJson({ url: `http://${address}`, bootstrap: addresses })
     else if (address !== undefined) print(`REST API: http://${address}`)
     await Promise.race([interrupted, worker.ended()])
@@ -70,12 +70,12 @@ export async function connectRun(files: readonly string[], given: ConnectRunFlag
   } finally {
     listener.stop()
     await worker.close()
-    letEnd()
+    allowExit()
   }
   return exit.ok
 }
 
-/** The worker's file says where the cluster is and how to log in, unless flags do. */
+/** Takes the bootstrap servers and security settings from the worker config, unless flags specify them. */
 function withWorkerFile(flags: ConnectRunFlags, file: NamedConfig | undefined): ConnectRunFlags {
   const { 'bootstrap.servers': bootstrap, 'security.protocol': protocol } = file?.config ?? {}
   return {
@@ -87,16 +87,16 @@ function withWorkerFile(flags: ConnectRunFlags, file: NamedConfig | undefined): 
   }
 }
 
-/** Without --port, only the first worker of a machine has a REST API: it answers for all. */
+/** Binds the REST API. Without --port, only the first worker on a machine gets one, and it serves all connectors. */
 async function bind(listener: HttpListener, { host, port }: ConnectRunFlags): Promise<number | undefined> {
-  const wanted = port ?? defaultPort
+  const listenPort = port ?? defaultPort
   try {
-    return await listener.bind({ host, port: wanted })
+    return await listener.bind({ host, port: listenPort })
   } catch (error) {
     if (port === undefined && systemCode(error) === 'EADDRINUSE') {
-      say(`Port ${wanted} is in use, so this worker has no REST API; --port gives it one.`)
+      say(`Port ${listenPort} is in use, so this worker has no REST API; use --port to choose another port.`)
       return undefined
     }
-    throw listenFailure({ host, port: wanted }, error)
+    throw listenFailure({ host, port: listenPort }, error)
   }
 }

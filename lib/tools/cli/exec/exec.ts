@@ -1,4 +1,4 @@
-/** `samsa exec`: runs a command with a cluster of its own. */
+/** `samsa exec`: runs a command against a temporary cluster. */
 import type { ExecFlags } from '../commands/exec.ts'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { constants, tmpdir } from 'node:os'
@@ -14,7 +14,7 @@ import { type CommandEnding, runCommand } from './command-process.ts'
 import { emptyFolder, environment, killNodes, removal, startOwnCluster } from './own-cluster.ts'
 import { Watchdog } from './watchdog.ts'
 
-/** Starts the cluster with its topics, runs the command to its end, and returns its exit code. */
+/** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
 export async function exec(command: readonly string[], flags: ExecFlags): Promise<number> {
   refuseReservedKeys(flags.set ?? [])
   if (flags.faults !== undefined) nodeFaults(flags.faults, flags.nodes ?? 1)
@@ -23,47 +23,47 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
   const dir = await mkdtemp(join(tmpdir(), 'samsa-exec-'))
   const watchdog = new Watchdog(dir)
   let ending: CommandEnding | undefined
-  let isLogWanted = true
+  let keepsLogs = true
   try {
     const state = await startOwnCluster(dir, flags)
     const { bootstrap } = state
-    isLogWanted = false
+    keepsLogs = false
     const outcome = (await applyTopics?.({ bootstrap, dir, timeout: flags.timeout })) ?? exit.ok
     if (outcome !== exit.ok) return outcome
     const faults = flags.faults === undefined ? undefined : await startFaults(state, flags)
     ending = await runCommand(command, environment(bootstrap, dir, flags.env), (target) => watchdog.watch(target))
     watchdog.watch()
-    await faults?.tell()
-    isLogWanted = ending.code !== 0 && !ending.interrupted
+    await faults?.report()
+    keepsLogs = ending.code !== 0 && !ending.interrupted
   } finally {
     const state = await killNodes(dir)
-    if (state !== undefined && isLogWanted) {
+    if (state !== undefined && keepsLogs) {
       const logs = state.nodes.flatMap(({ id }) => [logPath(dir, id), olderLogPath(dir, id)])
       await emptyFolder(dir, [statePath(dir), ...logs])
-      // The message of a failed start names the log itself.
+      // If the cluster failed to start, that error already includes the log path.
       if (ending !== undefined)
         say(`samsa: the logs of the nodes are kept in ${dir}: "samsa logs --dir ${dir}" prints them.`)
     } else await rm(dir, removal)
     watchdog.dismiss()
   }
-  return ending.signal === null ? (ending.code ?? exit.failed) : endBy(ending.signal)
+  return ending.signal === null ? (ending.code ?? exit.failed) : exitWithSignal(ending.signal)
 }
 
-/** Lets nodes fail until `tell`, which says when. */
+/** Injects faults until `report` is called, which prints when each fault occurred. */
 async function startFaults(state: ClusterState, { faults = '', seed = systemRandom.below(1_000_000_000) }: ExecFlags) {
   const { SuiteFaults } = await import('./suite-faults.ts')
   const running = new SuiteFaults(state, nodeFaults(faults, state.nodes.length), seed)
   return {
-    tell: async (): Promise<void> => {
+    report: async (): Promise<void> => {
       const lines = await running.end()
-      say(`samsa: faults while the command ran (--seed ${seed}):${lines.length === 0 ? ' none, it was too short' : ''}`)
+      say(`samsa: faults while the command ran (--seed ${seed}):${lines.length === 0 ? ' none, the command finished too quickly' : ''}`)
       for (const line of lines) say(line)
     },
   }
 }
 
-/** Ends this process by the signal that ended the command. */
-function endBy(signal: NodeJS.Signals): number {
+/** Terminates this process with the signal that terminated the command. */
+function exitWithSignal(signal: NodeJS.Signals): number {
   process.kill(process.pid, signal)
   return 128 + constants.signals[signal]
 }

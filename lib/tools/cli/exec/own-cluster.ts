@@ -1,4 +1,4 @@
-/** Clusters of their own for commands: in a temporary folder, on free ports, and gone with the command. */
+/** Starts and removes the cluster of `samsa exec`, which uses a temporary directory and free ports. */
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { usageFailure } from '../../common/failure.ts'
@@ -11,13 +11,13 @@ import { onOtherPorts } from '../../local-cluster/node-ports.ts'
 import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
 import { tryListen } from '../../local-cluster/port-search.ts'
 
-/** What the cluster is like. */
+/** Options of the temporary cluster. */
 export interface OwnClusterFlags {
   readonly nodes?: number
   /** The name of a saved cluster. */
   readonly from?: string
   readonly set?: readonly (readonly [string, string])[]
-  /** In seconds. */
+  /** The startup timeout in seconds. */
   readonly timeout: number
 }
 
@@ -29,16 +29,18 @@ const addressVariables = [
   'SAMSA_BOOTSTRAP',
 ]
 
-/** The environment of a command that uses the cluster. `more` names further variables for its address. */
+/** Builds the environment of the command. `more` lists additional variables to set to the bootstrap address. */
 export function environment(bootstrap: string, dir: string, more: readonly string[] = []): NodeJS.ProcessEnv {
   const addresses = [...addressVariables, ...more].map((name) => [name, bootstrap] as const)
   return { ...process.env, ...Object.fromEntries(addresses), SAMSA_DIR: dir }
 }
 
-/** How often to start with new ports when another program takes one before the node does. */
+/**
+ * The maximum number of start attempts. A start is retried if another process takes a port before the node binds it.
+ */
 const maxStarts = 5
 
-/** Starts the nodes, and waits until they are ready. Raises Failure. */
+/** Starts the nodes, and waits until they are ready. Throws Failure. */
 export async function startOwnCluster(dir: string, flags: OwnClusterFlags): Promise<ClusterState> {
   for (let start = 1; ; start++) {
     const planned =
@@ -47,7 +49,7 @@ export async function startOwnCluster(dir: string, flags: OwnClusterFlags): Prom
     const ids = planned.nodes.map(({ id }) => id)
     const state = await withDirectoryLock(dir, () => startNodes(planned, ids))
     try {
-      // Loads the client while the nodes start.
+      // Imported here, so that the client loads while the nodes are starting.
       const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
       await waitUntilReady(state, ids, ids, flags.timeout * 1000)
       return state
@@ -67,28 +69,28 @@ async function copyOfSaved(name: string, dir: string, flags: OwnClusterFlags): P
   const { copySaved } = await import('../saved/copy-cluster.ts')
   const copy = await copySaved(name, dir)
   if ((flags.nodes ?? copy.nodes.length) !== copy.nodes.length)
-    throw usageFailure(`"${name}" has ${copy.nodes.length} nodes, not ${flags.nodes}.`, 'Leave out --nodes.')
+    throw usageFailure(`"${name}" has ${copy.nodes.length} nodes, not ${flags.nodes}.`, 'Omit --nodes.')
   const settings = [settingsOf({ dir, set: testSettings }), copy.settings, settingsOf({ dir, ...flags })].flat()
   return separateOn(await onOtherPorts(dir, copy.nodes, 0), { ...copy, settings })
 }
 
-/** Whether another program uses a port of these nodes, which are not running. */
+/** Whether another process is using a port of these stopped nodes. */
 async function hasLostPort({ nodes }: ClusterState): Promise<boolean> {
   const ports = nodes.flatMap(({ port, peerPort }) => [port ?? peerPort, peerPort])
   return (await Promise.all(ports.map((port) => tryListen(port)))).some((result) => typeof result === 'string')
 }
 
-/** Kills all nodes, also those that the command has added or started again. Their data is not needed any more. */
+/** Kills all nodes, including any that the command added or restarted. Their data is no longer needed. */
 export async function killNodes(dir: string): Promise<ClusterState | undefined> {
   const state = await readState(dir)
   await Promise.all((state?.nodes ?? []).map((node) => killNode(dir, node)))
   return state
 }
 
-/** For `rm`: nodes that were just killed may still write. */
+/** Options for `rm`. It retries because a node that was just killed may still be writing. */
 export const removal = { recursive: true, force: true, maxRetries: 5 }
 
-/** Removes everything else from a folder. */
+/** Removes everything from a directory except the paths in `kept`. */
 export async function emptyFolder(dir: string, kept: readonly string[]): Promise<void> {
   const paths = (await readdir(dir)).map((name) => join(dir, name))
   await Promise.all(paths.filter((path) => !kept.includes(path)).map((path) => rm(path, removal)))

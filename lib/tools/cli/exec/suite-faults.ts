@@ -1,4 +1,4 @@
-/** `samsa exec --faults`: nodes fail while the command runs, and a list says when. */
+/** `samsa exec --faults`: injects node faults while the command runs, and lists when they occurred. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { systemClock } from '../../../common/system-ports.ts'
 import { messageOf } from '../../../common/errors.ts'
@@ -13,12 +13,12 @@ import { activeController } from '../../local-cluster/node-targets.ts'
 import { chaosActions } from '../chaos/fault-injection.ts'
 import { processesOf } from '../chaos/node-processes.ts'
 
-/** No suite takes longer. */
+/** The length of the fault schedule. No test suite is expected to run longer. */
 const longestMs = 3_600_000
 
-/** From the start of the command to its end. */
+/** Injects faults from construction until `end` is called. */
 export class SuiteFaults {
-  readonly #begunAt = performance.now()
+  readonly #startedAt = performance.now()
   readonly #stop = new AbortController()
   readonly #events: (FaultEvent | HealedEvent)[] = []
   readonly #watch: TopicWatch
@@ -29,9 +29,9 @@ export class SuiteFaults {
     const client = localClientPorts(state.dir)
     const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
     this.#client = chaosClient(brokers, client)
-    const now = (): number => Math.round(performance.now() - this.#begunAt)
+    const now = (): number => Math.round(performance.now() - this.#startedAt)
     this.#watch = new TopicWatch(this.#client, null, now)
-    const ports = {
+    const deps = {
       client,
       actions: chaosActions(state.dir, 30_000),
       controller: () => activeController(state, 1500).catch(() => undefined),
@@ -41,24 +41,24 @@ export class SuiteFaults {
     const cluster = {
       nodes: state.nodes.map(({ id }) => id),
       brokers: brokers.map(({ id }) => id),
-      leaderOf: (at: number) => this.#watch.leaderOf(at),
+      leaderOf: (index: number) => this.#watch.leaderOf(index),
       isHealthy: (sinceMs: number) => this.#watch.isWholeSince(sinceMs),
     }
     const log = {
       now,
       add: (event: FaultEvent | HealedEvent) => void this.#events.push(event),
-      // Expected while nodes fail.
+      // Errors are expected while faults are being injected.
       trouble: (who: string, error: unknown) => void `${who}: ${messageOf(error)}`,
     }
     const pauseMs = runDefaults.pauseBetween * 1000
     const plan = { seed, durationMs: longestMs, pauseMs, kinds, nodes: state.nodes.length, partitions: 1000 }
-    const injector = new FaultInjector(ports, cluster, log, this.#stop.signal)
+    const injector = new FaultInjector(deps, cluster, log, this.#stop.signal)
     this.#running = Promise.all([this.#watch.run(), injector.run(drawSchedule(plan), longestMs)])
   }
 
-  /** Injects no more faults, and lists those that there were, with the second of the command. */
+  /** Stops injecting faults, and returns one line per fault with its time since the command started. */
   async end(): Promise<readonly string[]> {
-    const ended = performance.now() - this.#begunAt
+    const ended = performance.now() - this.#startedAt
     this.#stop.abort()
     this.#watch.stop()
     this.#client.close()
@@ -66,7 +66,7 @@ export class SuiteFaults {
     const time = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
     return this.#events.flatMap((event) => {
       if (event.e !== 'fault' || event.t > ended) return []
-      const healed = this.#events.find((each) => each.e === 'healed' && each.id === event.id)
+      const healed = this.#events.find((other) => other.e === 'healed' && other.id === event.id)
       const until = healed === undefined || healed.t > ended ? 'the end' : time(healed.t)
       return [`${time(event.t).padStart(8)} to ${until}: ${event.what}`]
     })

@@ -1,10 +1,11 @@
-/** Cleans up after a `samsa exec` that was killed and could not do it itself. */
+/** Cleans up the cluster and the command if `samsa exec` is killed. */
 import { spawn } from 'node:child_process'
 import { dirname } from 'node:path'
 
 /**
- * Waits until the pipe closes: a shell, since that starts in no time. "samsa down" also finds nodes that are paused or
- * that the command itself has started. A node so new that its pid is not recorded finds no config, and ends.
+ * Waits for the pipe to close, and then cleans up. This is a shell script because a shell starts quickly. "samsa down"
+ * also stops nodes that are paused or that the command started. A node whose pid has not been recorded yet exits
+ * because its config file is gone.
  */
 const script = `
 command=
@@ -16,7 +17,7 @@ rm -f "$0"/*.properties
 rm -rf "$0"
 `
 
-/** A process that outlives this one to end the command and the nodes, and to delete their directory. */
+/** A process that outlives this one in order to stop the command and the nodes, and to delete their directory. */
 export class Watchdog {
   readonly #shell
 
@@ -27,17 +28,17 @@ export class Watchdog {
       stdio: ['pipe', 'ignore', 'ignore'],
       cwd: dirname(dir),
     })
-    // Without it, only a killed "samsa exec" leaves something behind.
+    // Errors are ignored, because the watchdog matters only if "samsa exec" is killed.
     this.#shell.on('error', () => undefined)
     this.#shell.stdin.on('error', () => undefined)
   }
 
-  /** Names the processes to end, or process groups as negative numbers; none once they have ended. */
+  /** Sets the pids (or negated process group ids) to terminate. Call it without arguments once they have exited. */
   watch(...targets: readonly number[]): void {
     this.#shell.stdin.write(`${targets.join(' ')}\n`)
   }
 
-  /** Ends the watchdog: nothing is left to clean up. */
+  /** Stops the watchdog after a normal cleanup. */
   dismiss(): void {
     this.#shell.kill('SIGKILL')
   }

@@ -18,7 +18,7 @@ export interface Diagnosis {
   readonly advice: readonly string[]
 }
 
-/** What the texts need to know. */
+/** The context for formatting a diagnosis. */
 export interface TextContext {
   readonly topic: string
   /** The command that starts a node, if it is a node of a local cluster. */
@@ -33,7 +33,7 @@ export function healthOf({ state }: CurrentPartition, minInsyncReplicas: number)
     { leader: leader ?? -1, replicas: replicas ?? [], isr: isr ?? [], adding: addingReplicas ?? [] },
     minInsyncReplicas,
   )
-  return (['offline', 'underMinIsr', 'underReplicated'] as const).find((each) => problems[each]) ?? 'healthy'
+  return (['offline', 'underMinIsr', 'underReplicated'] as const).find((problem) => problems[problem]) ?? 'healthy'
 }
 
 /** Diagnoses a partition. */
@@ -51,13 +51,13 @@ export function diagnose(
     case 'healthy':
       return { health, style: 'green', text, advice: [] }
     case 'underReplicated': {
-      const effect = 'Reads and writes work, but the partition can survive fewer failures than it should.'
+      const effect = 'Reads and writes work, but the partition tolerates fewer failures than it should.'
       return { health, style: 'yellow', text, advice: [...causes, effect, ...startAdvice(outOfSync, brokers, context)] }
     }
     case 'underMinIsr': {
       const established = (replicas?.length ?? 0) - (addingReplicas?.length ?? 0)
       const [have, need] = [isr?.length ?? 0, Math.min(minInsyncReplicas, established)]
-      const effect = `Writes with acks=all are refused: min.insync.replicas requires ${need} in-sync replicas, but there ${have === 1 ? 'is' : 'are'} ${have}. Acknowledged records can be read.`
+      const effect = `Writes with acks=all are rejected: min.insync.replicas requires ${need} in-sync replicas, but there ${have === 1 ? 'is' : 'are'} ${have}. Acknowledged records can be read.`
       return { health, style: 'red', text, advice: [...causes, effect, ...startAdvice(outOfSync, brokers, context)] }
     }
     case 'offline':
@@ -92,13 +92,13 @@ function describeReplica(
   if (broker.state === 'fenced')
     return `Node ${id} ${is} fenced${since}${broker.reason === null ? '' : `: ${fencingReason(broker.reason)}`}.${complete}`
   if (broker.isDiskFull)
-    return `Node ${id} is alive, but its disk is full or stalled. It continues when the disk accepts writes.${complete}`
+    return `Node ${id} is alive, but its disk is full or stalled. It resumes when the disk accepts writes.${complete}`
   if (broker.isShuttingDown) return `Node ${id} is shutting down.${complete}`
   return `Node ${id} ${is} alive${since}, but is out of sync: it is catching up, or cannot keep up. Its log may show why.${complete}`
 }
 
 function commandsFor(ids: readonly number[], context: TextContext): string {
-  const commands = ids.map((id) => context.startCommand(id)).filter((each) => each !== undefined)
+  const commands = ids.map((id) => context.startCommand(id)).filter((command) => command !== undefined)
   return commands.length === 0 ? '' : ` (${commands.join('; ')})`
 }
 
@@ -130,7 +130,7 @@ function offlineAdvice(
   const oneOf = (ids: readonly number[]): string => (ids.length === 1 ? nodeNames(ids) : `one of ${nodeNames(ids)}`)
   const start = `To do: start ${oneOf(candidates)}${commandsFor(candidates, context)}`
   const remedy = isLossCertain
-    ? 'The only replica has started without the data directory of its last run. If that directory still exists, put it back and restart the node first.'
+    ? 'The only replica has started without its previous data directory. If that directory still exists, restore it and restart the node first.'
     : complete.length === 0
       ? `To do: start ${nodeNames(down)}${commandsFor(down, context)}. No replica is known to hold all acknowledged records, so the controller waits to compare their logs.`
       : `${start}. ${complete.length === 1 ? 'It' : 'The first one'} becomes leader, and nothing is lost.`
@@ -140,7 +140,7 @@ function offlineAdvice(
     others.length === 0
       ? []
       : [
-          `${isLossCertain ? 'To do' : 'Only if that is impossible'}: "${unclean}" makes ${others.length === 1 ? nodeNames(others) : `the one of ${nodeNames(others)} with the best log`} leader. Records that only other replicas have are LOST.`,
+          `${isLossCertain ? 'To do' : 'Only if that is impossible'}: "${unclean}" makes ${others.length === 1 ? nodeNames(others) : `whichever of ${nodeNames(others)} has the most complete log`} leader. Records that only other replicas have are LOST.`,
         ]
   return ['Nothing can be written or read.', remedy, ...lastResort]
 }

@@ -19,10 +19,12 @@ import type { TopicOrPartition } from '../parsers.ts'
 import { diagnose, type Health, healthOf, type TextContext } from './diagnosis.ts'
 import { describeLongTransaction, longTransactions } from './open-transactions.ts'
 
-/** Partitions with problems that are described one by one. */
+/** The maximum number of unhealthy partitions that are described individually. */
 const maxProblems = 10
 
-/** Explains a topic or one partition, or after the word "group" a group. The exit code is 0 whatever is found. */
+/**
+ * Explains a topic, a partition, or (after the word "group") a group. The exit code is 0 regardless of the findings.
+ */
 export async function explain(
   subject: TopicOrPartition,
   group: string | undefined,
@@ -30,7 +32,7 @@ export async function explain(
 ): Promise<void> {
   if (group === undefined) return explainTopic(subject, flags)
   if (subject.topic !== 'group' || subject.partition !== undefined)
-    throw usageFailure(`"${group}" is too much.`, `Use "samsa explain TOPIC", or "samsa explain group ${group}".`)
+    throw usageFailure(`unexpected argument "${group}".`, `Use "samsa explain TOPIC", or "samsa explain group ${group}".`)
   return (await import('./group.ts')).explainGroupCommand(group, flags)
 }
 
@@ -47,7 +49,7 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
       },
     )
     const context = { topic, startCommand, formatTime: clockTime }
-    // Without a majority of the voters the answer may be outdated.
+    // Without a majority of the voters, the response may be stale.
     const isCurrent = await describeQuorum(cluster, 0).then(
       () => true,
       () => false,
@@ -64,7 +66,7 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
 
 function historyFailure(topic: string, error: unknown): Failure {
   return isHistoryUnsupported(error)
-    ? new Failure(exit.failed, 'this cluster does not provide its history. Only Samsa does.', { cause: error })
+    ? new Failure(exit.failed, 'this cluster does not provide partition history. Only Samsa clusters do.', { cause: error })
     : failureOf(error, topic)
 }
 
@@ -73,12 +75,12 @@ async function warnOutdated({ answeredBy }: TopicHistory, flags: ExplainFlags): 
   const down = state === undefined ? [] : await downNodes(state)
   say(
     styled(
-      `\nNo majority of the voters answers. This is the last state that ${answeredBy} knows, and until there is a majority no leader can change.`,
+      `\nA majority of the voters is not responding. This is the last state known to ${answeredBy}, and no leader can change until a majority is available.`,
       'red',
       process.stderr,
     ),
   )
-  for (const each of down) say(`  ${describeDownNode(each, flags.dir)}`)
+  for (const node of down) say(`  ${describeDownNode(node, flags.dir)}`)
 }
 
 function show(topic: string, history: TopicHistory, since: number, context: TextContext, isCurrent: boolean): void {
@@ -91,11 +93,11 @@ function show(topic: string, history: TopicHistory, since: number, context: Text
         : `${topic}, ${plural(partitions.length, 'partition')}`
   print(styled(heading, 'bold'))
   if (isCutOff)
-    print(styled('  … older events are left out: use --max for more, or TOPIC/PARTITION for one partition', 'dim'))
+    print(styled('  … older events are omitted: use --max for more, or TOPIC/PARTITION for one partition', 'dim'))
   else if (logStart !== null && logStart.offset > 0 && since < 0)
     print(styled(`  … older events, before offset ${logStart.offset} of the metadata log, have been deleted`, 'dim'))
   for (const line of eventLines(events, partitions.length !== 1)) print(line)
-  if (events.length === 0) say(since < 0 ? 'The metadata log has no events for it.' : 'No events since then.')
+  if (events.length === 0) say(since < 0 ? 'The metadata log has no events for this topic.' : 'No events since then.')
   if (partitions.length > 0) print(`\n${diagnosisText(history, context, isCurrent)}`)
 }
 
@@ -107,7 +109,7 @@ interface EventLine {
   readonly style: Style | undefined
 }
 
-/** One line per event. Partitions with the same event at the same time share a line. */
+/** Formats one line per event. Partitions that have the same event at the same time share a line. */
 function eventLines(events: readonly HistoryEvent[], hasPartitionColumn: boolean): readonly string[] {
   const lines: EventLine[] = []
   for (const { event, text, style } of describeEvents(events)) {
@@ -136,18 +138,18 @@ function diagnosisText(history: TopicHistory, context: TextContext, isCurrent: b
   const { partitions, minInsyncReplicas } = history
   const [only] = partitions
   const now = isCurrent ? 'Now' : 'Last known'
-  // Outdated advice would mislead; `warnOutdated` has better.
+  // Advice based on stale state would be misleading, so `warnOutdated` prints its own instead.
   const lines = (some: readonly CurrentPartition[], prefix: string | undefined) =>
     diagnosisLines(some, history, context, prefix, isCurrent)
   if (partitions.length === 1 && only !== undefined) return lines([only], `${now}: `).join('\n')
   const rank = (partition: CurrentPartition): number => healths.indexOf(healthOf(partition, minInsyncReplicas))
   const unhealthy = partitions
-    .filter((each) => healthOf(each, minInsyncReplicas) !== 'healthy')
+    .filter((current) => healthOf(current, minInsyncReplicas) !== 'healthy')
     .sort((a, b) => rank(a) - rank(b))
   if (unhealthy.length === 0)
     return `${now}: ${styled('all partitions have a leader, and all replicas are in sync', 'green')}.`
   const counts = healths.flatMap((health) => {
-    const count = partitions.filter((each) => healthOf(each, minInsyncReplicas) === health).length
+    const count = partitions.filter((current) => healthOf(current, minInsyncReplicas) === health).length
     return count === 0 ? [] : [`${count} ${healthTexts[health]}`]
   })
   const left = unhealthy.length - maxProblems
@@ -166,7 +168,7 @@ const healthTexts: Readonly<Record<Health, string>> = {
   healthy: 'healthy',
 }
 
-/** The state of each partition. Partitions with the same advice share it. */
+/** Formats the state of each partition, grouping partitions that have the same advice. */
 function diagnosisLines(
   partitions: readonly CurrentPartition[],
   history: TopicHistory,
@@ -198,9 +200,9 @@ function toJson(topic: string, history: TopicHistory, context: TextContext) {
       time: event.timestamp < 0 ? null : new Date(event.timestamp).toISOString(),
       text,
     })),
-    partitions: partitions.map((each) => {
-      const { health, text, advice } = diagnose(each, history, context)
-      return { ...each, health, text, advice }
+    partitions: partitions.map((current) => {
+      const { health, text, advice } = diagnose(current, history, context)
+      return { ...current, health, text, advice }
     }),
   }
 }

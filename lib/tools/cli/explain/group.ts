@@ -1,4 +1,4 @@
-/** `samsa explain group`: why a group stands still, in sentences, with the commands that help. */
+/** `samsa explain group`: prints why a consumer group is stuck, and the commands that can fix it. */
 import { explainGroup, watchMs } from '../../../client/explain/explain-group.ts'
 import type { Finding } from '../../../client/explain/finding.ts'
 import { duration } from '../../../common/quantities.ts'
@@ -7,7 +7,7 @@ import { groupFailure } from '../groups/group-failure.ts'
 import { print, printJson, say, styled } from '../output.ts'
 import { withCluster } from '../with-cluster.ts'
 
-/** Prints each cause found, the main one first. The exit code is 0 whatever the cause. */
+/** Prints the findings, most important first. The exit code is 0 regardless of the findings. */
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const onWatch = (): void => say(`Watching ${groupId} for ${duration(watchMs)} …`)

@@ -1,42 +1,44 @@
-/** Transactions that have held back readers of committed records for a while. */
+/** Finds long-running transactions that block read_committed consumers. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { isOpenTransaction, listTransactions, type TransactionInfo } from '../../../client/admin/transactions.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { duration } from '../../../common/quantities.ts'
 import type { TopicOrPartition } from '../parsers.ts'
 
-/** Shorter ones are part of normal operation. */
-const noticedMs = 10_000
-/** Other brokers may be down, and they are not what `samsa explain` is about. */
+/** Transactions that have been open for less than this are normal, and are not reported. */
+const longTransactionMs = 10_000
+/** Limits the wait for transaction coordinators, which may be down without affecting this topic. */
 const maxWaitMs = 2000
 
-/** Those of a topic or partition, hanging ones first; none if a coordinator does not answer. */
+/**
+ * Returns the long transactions on a topic or partition, hanging ones first, or none if a coordinator does not respond.
+ */
 export async function longTransactions(
   cluster: Cluster,
   { topic, partition }: TopicOrPartition,
 ): Promise<readonly TransactionInfo[]> {
   const listed = listTransactions(cluster, maxWaitMs, [topic]).catch(() => [])
   const all = await Promise.race([listed, delay(maxWaitMs, [], { ref: false })])
-  const before = Date.now() - noticedMs
+  const before = Date.now() - longTransactionMs
   return all
-    .filter((each) => isOpenTransaction(each) && (each.since ?? Infinity) < before)
-    .map((each) => ({
-      ...each,
-      partitions: each.partitions.filter(
+    .filter((transaction) => isOpenTransaction(transaction) && (transaction.since ?? Infinity) < before)
+    .map((transaction) => ({
+      ...transaction,
+      partitions: transaction.partitions.filter(
         (one) => one.topic === topic && (partition === undefined || one.partition === partition),
       ),
     }))
     .filter(({ partitions }) => partitions.length > 0)
 }
 
-/** What it holds back, and the command that ends it. */
+/** Describes which partitions a transaction blocks, and the command that aborts it. */
 export function describeLongTransaction(info: TransactionInfo): readonly string[] {
   const { transactionalId, producerId, since, partitions } = info
   const name = transactionalId === null ? `a hanging transaction of producer ${producerId}` : `"${transactionalId}"`
-  const places = partitions.map(({ topic, partition, firstOffset }) => `${topic}/${partition} at offset ${firstOffset}`)
+  const positions = partitions.map(({ topic, partition, firstOffset }) => `${topic}/${partition} at offset ${firstOffset}`)
   const target = transactionalId ?? `--producer ${producerId}`
   return [
-    `Readers of committed records wait in ${places.join(', ')} for ${name}, open for ${duration(Date.now() - (since ?? 0))}.`,
-    `  To do: end it in its application, or with "samsa transaction abort ${target}".`,
+    `Consumers with read_committed are blocked on ${positions.join(', ')} by ${name}, open for ${duration(Date.now() - (since ?? 0))}.`,
+    `  To do: commit or abort it in its application, or run "samsa transaction abort ${target}".`,
   ]
 }

@@ -21,8 +21,8 @@ export async function groupDelete(groupIds: readonly string[], flags: GroupDelet
       ? await expectedDeletions(cluster, groupIds, timeoutMs)
       : await deleteGroups(cluster, groupIds, timeoutMs)
     const deleted = outcomes.filter(({ error }) => error === undefined)
-    const failed = outcomes.flatMap((each) =>
-      each.error === undefined || (flags.ifExists === true && each.error.error === 'GROUP_ID_NOT_FOUND') ? [] : [each],
+    const failed = outcomes.flatMap((outcome) =>
+      outcome.error === undefined || (flags.ifExists === true && outcome.error.error === 'GROUP_ID_NOT_FOUND') ? [] : [outcome],
     )
     const errors = failed.map(({ name, error }) => ({
       group: name,
@@ -42,15 +42,15 @@ export async function groupDelete(groupIds: readonly string[], flags: GroupDelet
   })
 }
 
-/** Which groups have no members, in the shape of a deletion. */
+/** Predicts the outcome of deleting each group, for `--dry-run`. A group with members cannot be deleted. */
 async function expectedDeletions(
   cluster: Cluster,
   groupIds: readonly string[],
   timeoutMs: number,
 ): Promise<readonly Outcome<null>[]> {
-  const found = await describeGroups(cluster, groupIds, timeoutMs)
+  const described = await describeGroups(cluster, groupIds, timeoutMs)
   return Promise.all(
-    found.map(async ({ name, result, error }): Promise<Outcome<null>> => {
+    described.map(async ({ name, result, error }): Promise<Outcome<null>> => {
       if (error !== undefined) return { name, error }
       if (result.members.length === 0) return { name, result: null }
       const { address } = await cluster.broker(result.coordinator)
@@ -66,7 +66,7 @@ export async function groupDeleteOffsets(groupId: string, flags: GroupDeleteOffs
     try {
       const committed = await fetchOffsets(coordinator, null, timeoutMs)
       const partitions = flags.topic.flatMap(({ topic, partitions: named }) => {
-        const own = committed.filter((each) => each.topic === topic && (named?.includes(each.partition) ?? true))
+        const own = committed.filter((offset) => offset.topic === topic && (named?.includes(offset.partition) ?? true))
         const what = named === undefined ? `topic "${topic}"` : `these partitions of topic "${topic}"`
         const advice = `"samsa group lag ${groupId}" shows its offsets.`
         if (own.length === 0)

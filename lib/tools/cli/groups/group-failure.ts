@@ -27,7 +27,7 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   GROUP_SUBSCRIBED_TO_TOPIC: {
     exitCode: exit.conflict,
-    message: (group) => `group "${group}" has members that read the topic.`,
+    message: (group) => `group "${group}" has members that subscribe to the topic.`,
     advice: (group) => `Stop them first. "samsa group members ${group}" lists them.`,
   },
   COORDINATOR_LOAD_IN_PROGRESS: {
@@ -40,12 +40,12 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
     message: (group) =>
       `group "${group}" has no coordinator at the moment: __consumer_offsets needs more brokers, a leader, or more in-sync replicas.`,
     advice: () =>
-      '"samsa status" shows missing brokers, "samsa explain __consumer_offsets" the state of its partitions.',
+      '"samsa status" shows missing brokers, and "samsa explain __consumer_offsets" shows the state of its partitions.',
   },
   UNSTABLE_OFFSET_COMMIT: {
     exitCode: exit.conflict,
-    message: (group) => `an open transaction holds offsets of group "${group}", and they are not known until it ends.`,
-    advice: (group) => `"samsa group lag ${group}" names the transaction, and how to end it.`,
+    message: (group) => `group "${group}" has pending offset commits in an open transaction, so its offsets are unknown until the transaction ends.`,
+    advice: (group) => `"samsa group lag ${group}" shows the transaction and how to end it.`,
   },
   INVALID_GROUP_ID: {
     exitCode: exit.failed,
@@ -69,8 +69,8 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   INCONSISTENT_GROUP_PROTOCOL: {
     exitCode: exit.conflict,
-    message: (group) => `the members of group "${group}" use another protocol, or other assignors.`,
-    advice: (group) => `"samsa group describe ${group}" shows which. --group-protocol chooses the protocol.`,
+    message: (group) => `the members of group "${group}" use a different protocol or different assignors.`,
+    advice: (group) => `"samsa group describe ${group}" shows what they use. Select a protocol with --group-protocol.`,
   },
   OFFSET_OUT_OF_RANGE: {
     exitCode: exit.failed,
@@ -79,14 +79,14 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
 }
 
-/** An error of a command on a group as a failure. */
+/** Converts an error from a group operation to a Failure. */
 export function groupFailure(error: unknown, group: string): Failure {
-  const known = error instanceof AnswerError ? explanations[error.error] : undefined
-  if (!(error instanceof AnswerError) || known === undefined) return failureOf(named(error, { group }))
+  const explanation = error instanceof AnswerError ? explanations[error.error] : undefined
+  if (!(error instanceof AnswerError) || explanation === undefined) return failureOf(named(error, { group }))
   const detail = `${protocolError(error)}${error.detail === null ? '' : `\n${error.detail}`}`
   const missing = error.error === 'GROUP_ID_NOT_FOUND' ? ({ kind: 'group', name: group } as const) : undefined
-  return new Failure(known.exitCode, known.message(group), {
-    advice: known.advice(group),
+  return new Failure(explanation.exitCode, explanation.message(group), {
+    advice: explanation.advice(group),
     detail,
     cause: error,
     missing,

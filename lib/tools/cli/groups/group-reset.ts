@@ -24,15 +24,15 @@ import type { TopicPartitions } from '../parsers.ts'
 import { groupFailure } from './group-failure.ts'
 import { parseOffsets, type ResetTarget, resetTarget } from './reset-plan.ts'
 
-/** Shows where the group's offsets would move, and with `--execute` moves them. */
+/** Previews the group's new offsets, and commits them if `--execute` is given. */
 export async function groupReset(groupId: string, flags: GroupResetFlags): Promise<void> {
   refuseBoth(flags)
   const target = resetTarget(flags, Date.now())
   if (flags.topic !== undefined && flags.allTopics === true)
-    throw usageFailure('--topic and --all-topics exclude each other.', 'Use one of them.')
+    throw usageFailure('--topic and --all-topics cannot be used together.', 'Use one of them.')
   if (flags.topic === undefined && flags.allTopics !== true && target.kind !== 'file')
     throw usageFailure(
-      'the topics are missing.',
+      'no topics were specified.',
       'Use --topic TOPIC, --topic TOPIC:PARTITION,…, or --all-topics for all topics with committed offsets.',
     )
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -54,10 +54,10 @@ async function reset(
   const coordinator = new GroupCoordinator(cluster, groupId)
   const members = await memberCount(cluster, groupId, flags, timeoutMs)
   const plan = await makePlan(cluster, coordinator, target, flags, timeoutMs)
-  const refusal = members === 0 ? undefined : activeGroupFailure(groupId, members)
+  const rejection = members === 0 ? undefined : activeGroupFailure(groupId, members)
   const isExecuted = flags.execute === true
   if (isExecuted) {
-    if (refusal !== undefined) throw refusal
+    if (rejection !== undefined) throw rejection
     const offsets = plan.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
     throwError(await commitOffsets(coordinator, offsets, timeoutMs))
   }
@@ -76,22 +76,22 @@ async function reset(
     ),
   )
   if (isExecuted) say(`Set ${plural(plan.length, 'offset')} of group "${groupId}".`)
-  else if (refusal === undefined) say('Nothing was changed. Add --execute to apply this.')
-  else say(`Nothing was changed, and cannot be now: ${refusal.message}\n  ${refusal.advice ?? ''}`)
+  else if (rejection === undefined) say('Nothing was changed. Add --execute to apply this.')
+  else say(`Nothing was changed. The reset cannot be applied now: ${rejection.message}\n  ${rejection.advice ?? ''}`)
 }
 
 function signed(change: number): string {
   return change > 0 ? `+${change}` : String(change)
 }
 
-/** Members would overwrite new offsets with their own. */
+/** Creates the failure for a group with active members, which would overwrite the new offsets. */
 function activeGroupFailure(groupId: string, members: number): Failure {
   return new Failure(exit.conflict, `group "${groupId}" has ${plural(members, 'active member')}.`, {
-    advice: `Stop them first, and wait for their sessions to end. "samsa group members ${groupId}" lists them.`,
+    advice: `Stop them first, and wait for their sessions to expire. "samsa group members ${groupId}" lists them.`,
   })
 }
 
-/** The number of members. A group that does not exist yet has none, and can get offsets for named topics. */
+/** Counts the members. A group that does not exist has none, and its offsets can be set for explicitly named topics. */
 async function memberCount(
   cluster: Cluster,
   groupId: string,
@@ -116,36 +116,36 @@ async function makePlan(
   const committed = await fetchOffsets(coordinator, null, timeoutMs)
   const fromFile =
     target.kind === 'file'
-      ? new Map(parseOffsets(await readText(target.path), target.path).map((each) => [partitionKey(each), each]))
+      ? new Map(parseOffsets(await readText(target.path), target.path).map((entry) => [partitionKey(entry), entry]))
       : undefined
   const named = flags.topic === undefined ? undefined : await findPartitions(cluster, flags.topic, timeoutMs)
   const partitions =
     named === undefined
       ? [...(fromFile?.values() ?? committed)]
-      : named.filter((each) => fromFile?.has(partitionKey(each)) ?? true)
+      : named.filter((entry) => fromFile?.has(partitionKey(entry)) ?? true)
   if (partitions.length === 0)
     throw new Failure(exit.notFound, `group "${coordinator.groupId}" has no offsets to reset.`, {
-      advice: 'Name topics with --topic.',
+      advice: 'Specify topics with --topic.',
     })
   await checkPartitions(cluster, partitions, timeoutMs)
   const current = await currentOffsets(cluster, partitions, committed, target, timeoutMs)
-  const planned = current.map((each) => {
-    const offset = fromFile?.get(partitionKey(each))?.offset
-    return planOffset(offset === undefined ? (target as UniformTarget) : { kind: 'offset', value: offset }, each)
+  const planned = current.map((entry) => {
+    const offset = fromFile?.get(partitionKey(entry))?.offset
+    return planOffset(offset === undefined ? (target as UniformTarget) : { kind: 'offset', value: offset }, entry)
   })
-  const refusals = planned.filter((each) => typeof each === 'string')
-  const [refusal] = refusals
-  if (refusal !== undefined) {
+  const rejections = planned.filter((entry) => typeof entry === 'string')
+  const [rejection] = rejections
+  if (rejection !== undefined) {
     const others =
-      refusals.length === 1 ? '' : ` The same applies to ${plural(refusals.length - 1, 'other partition')}.`
-    throw new Failure(exit.failed, refusal, { advice: `Nothing was changed.${others}` })
+      rejections.length === 1 ? '' : ` The same applies to ${plural(rejections.length - 1, 'other partition')}.`
+    throw new Failure(exit.failed, rejection, { advice: `Nothing was changed.${others}` })
   }
   return planned
-    .filter((each) => typeof each !== 'string')
+    .filter((entry) => typeof entry !== 'string')
     .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
 }
 
-/** Raises Failure unless all partitions exist. */
+/** Throws Failure unless all partitions exist. */
 async function checkPartitions(
   cluster: Cluster,
   partitions: readonly NamedPartition[],
@@ -154,14 +154,14 @@ async function checkPartitions(
   const names = [...new Set(partitions.map(({ topic }) => topic))]
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
   for (const { topic, partition } of partitions) {
-    const found = topics.find(({ name }) => name === topic)
-    if (found === undefined || found.error !== 'NONE') {
+    const info = topics.find(({ name }) => name === topic)
+    if (info === undefined || info.error !== 'NONE') {
       throw new Failure(exit.notFound, `topic "${topic}" does not exist.`, {
         detail: answeredBy,
         advice: 'Its offsets can only be deleted, with "samsa group delete-offsets".',
       })
     }
-    if (partition >= found.partitions.length) throw noSuchPartition(topic, partition, found.partitions.length)
+    if (partition >= info.partitions.length) throw noSuchPartition(topic, partition, info.partitions.length)
   }
 }
 
@@ -171,14 +171,14 @@ async function findPartitions(
   timeoutMs: number,
 ): Promise<readonly NamedPartition[]> {
   const names = named.map(({ topic }) => topic)
-  const known = new Map(
+  const partitionsByTopic = new Map(
     (await existingTopics(cluster, names, timeoutMs)).map(({ name, partitions }) => [name, partitions]),
   )
   const all = named.flatMap(({ topic, partitions }) =>
-    (partitions ?? known.get(topic)?.map(({ partition }) => partition) ?? []).map((partition) => ({
+    (partitions ?? partitionsByTopic.get(topic)?.map(({ partition }) => partition) ?? []).map((partition) => ({
       topic,
       partition,
     })),
   )
-  return [...new Map(all.map((each) => [partitionKey(each), each])).values()]
+  return [...new Map(all.map((entry) => [partitionKey(entry), entry])).values()]
 }

@@ -19,17 +19,17 @@ export function memberJson({ clientHost, ...others }: GroupMember) {
 }
 
 /** A partition of a group, as `--json` prints it. */
-export function lagJson(each: PartitionLag, reasons: readonly LagReason[] | undefined) {
-  const { topic, partition, committed, start, end, lag, member } = each
+export function lagJson(partitionLag: PartitionLag, reasons: readonly LagReason[] | undefined) {
+  const { topic, partition, committed, start, end, lag, member } = partitionLag
   const reader = {
     memberId: member?.memberId ?? null,
     clientId: member?.clientId ?? null,
     host: member?.clientHost ?? null,
   }
-  return { topic, partition, committed, start, end, lag, reason: reasonOf(reasons, each), ...reader }
+  return { topic, partition, committed, start, end, lag, reason: reasonOf(reasons, partitionLag), ...reader }
 }
 
-/** One line about a group. */
+/** Formats a one-line summary of a group. */
 export function groupLine({ group, partitions }: GroupLag): string {
   const { groupId, type, state, members, groupEpoch, assignor, coordinator } = group
   const lag = totalLag(partitions)
@@ -45,10 +45,10 @@ export function groupLine({ group, partitions }: GroupLag): string {
   return `${styled(groupId, 'bold')}  ${parts.join(', ')}`
 }
 
-/** Why numbers of groups are unknown, or why their members wait: below a table. */
+/** Formats the notes below a lag table, which explain why a lag is unknown or why members are blocked. */
 export function reasonLines(reasons: ReadonlyMap<string, readonly LagReason[]>): readonly string[] {
-  const lines = [...reasons].flatMap(([group, each]) =>
-    each.map(({ partitions, text, advice }) => {
+  const lines = [...reasons].flatMap(([group, groupReasons]) =>
+    groupReasons.map(({ partitions, text, advice }) => {
       const places = Array.from(
         groupByTopic(partitions),
         ([topic, own]) => `${topic}/${ranges(own.map(({ partition }) => partition))}`,
@@ -58,16 +58,16 @@ export function reasonLines(reasons: ReadonlyMap<string, readonly LagReason[]>):
     }),
   )
   const more = lines.length - maxReasons
-  return more <= 1 ? lines : [...lines.slice(0, maxReasons), `So do ${more} more: "samsa group lag GROUP" shows them.`]
+  return more <= 1 ? lines : [...lines.slice(0, maxReasons), `… and ${more} more. "samsa group lag GROUP" shows them.`]
 }
 
-/** A state in colour. */
+/** Colors a group state for the terminal. */
 export function stateText(state: string): string {
   if (state === 'Stable') return styled(state, 'green')
   return state === 'Dead' || state === 'Empty' ? styled(state, 'dim') : styled(state, 'yellow')
 }
 
-/** `orders 0-3,5; payments 1`. */
+/** Formats an assignment, such as `orders 0-3,5; payments 1`. */
 export function partitionsText(assignment: GroupMember['assignment']): string {
   return assignment.map(({ topic, partitions }) => `${topic} ${ranges(partitions)}`).join('; ')
 }

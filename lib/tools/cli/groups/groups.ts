@@ -11,7 +11,7 @@ import { print, printJson, say, table } from '../output.ts'
 import { lagRows } from './lag-table.ts'
 
 function isSelected(selected: readonly string[] | undefined, value: string): boolean {
-  return selected?.some((each) => each.toLowerCase() === value.toLowerCase()) ?? true
+  return selected?.some((name) => name.toLowerCase() === value.toLowerCase()) ?? true
 }
 
 /** Lists groups. */
@@ -43,17 +43,17 @@ export async function groupList(flags: GroupListFlags): Promise<void> {
   })
 }
 
-/** Shows the lags of the groups that exist, and reports the others. */
+/** Shows the lag of the groups that exist, and reports an error for the others. */
 async function showLags(
   groupIds: readonly string[],
   flags: ClientFlags,
-  show: (found: readonly GroupLag[], reasons: ReadonlyMap<string, readonly LagReason[]>) => void,
+  show: (results: readonly GroupLag[], reasons: ReadonlyMap<string, readonly LagReason[]>) => void,
 ): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const outcomes = await groupLags(cluster, groupIds, timeoutMs)
-    const found = outcomes.flatMap(({ result }) => result ?? [])
-    const reasons = await lagReasons(cluster, found)
-    show(found, reasons)
+    const results = outcomes.flatMap(({ result }) => result ?? [])
+    const reasons = await lagReasons(cluster, results)
+    show(results, reasons)
     if (flags.json !== true) for (const line of reasonLines(reasons)) say(line)
     return reportFailures(
       outcomes.flatMap(({ name, error }) => (error === undefined ? [] : [groupFailure(error, name)])),
@@ -64,26 +64,26 @@ async function showLags(
 
 /** Shows groups, and their lag by topic. */
 export async function groupDescribe(groupIds: readonly string[], flags: ClientFlags): Promise<number> {
-  return showLags(groupIds, flags, (found) => {
+  return showLags(groupIds, flags, (results) => {
     if (flags.json === true) {
       printJson({
-        groups: found.map((each) => ({
-          ...groupJson(each.group),
-          lag: totalLag(each.partitions),
-          topics: byTopic(each),
+        groups: results.map((entry) => ({
+          ...groupJson(entry.group),
+          lag: totalLag(entry.partitions),
+          topics: byTopic(entry),
         })),
       })
       return
     }
-    if (found.length > 0) print(found.map((each) => describedText(each)).join('\n\n'))
+    if (results.length > 0) print(results.map((entry) => describedText(entry)).join('\n\n'))
   })
 }
 
-function describedText(each: GroupLag): string {
-  const topics = byTopic(each)
-  if (topics.length === 0) return groupLine(each)
+function describedText(entry: GroupLag): string {
+  const topics = byTopic(entry)
+  if (topics.length === 0) return groupLine(entry)
   return [
-    groupLine(each),
+    groupLine(entry),
     table(
       ['TOPIC', 'PARTITIONS', 'ASSIGNED', 'LAG'],
       topics.map(({ topic, partitions, assigned, lag }) => [topic, partitions, assigned, lag ?? '?']),
@@ -99,22 +99,22 @@ function byTopic(group: GroupLag) {
 
 /** Shows every partition of groups, with its offsets and member. */
 export async function groupLag(groupIds: readonly string[], flags: ClientFlags): Promise<number> {
-  return showLags(groupIds, flags, (found, reasons) => {
+  return showLags(groupIds, flags, (results, reasons) => {
     if (flags.json === true) {
-      const groups = found.map(({ group: { groupId, state }, partitions }) => {
+      const groups = results.map(({ group: { groupId, state }, partitions }) => {
         return {
           group: groupId,
           state,
           lag: totalLag(partitions),
-          partitions: partitions.map((each) => lagJson(each, reasons.get(groupId))),
+          partitions: partitions.map((partitionLag) => lagJson(partitionLag, reasons.get(groupId))),
         }
       })
       printJson({ groups })
       return
     }
-    const text = found.map((each) => {
-      if (each.partitions.length === 0) return groupLine(each)
-      const rows = each.partitions.map(({ topic, partition, committed, end, lag, member }) => [
+    const text = results.map((entry) => {
+      if (entry.partitions.length === 0) return groupLine(entry)
+      const rows = entry.partitions.map(({ topic, partition, committed, end, lag, member }) => [
         topic,
         partition,
         committed ?? '-',
@@ -123,7 +123,7 @@ export async function groupLag(groupIds: readonly string[], flags: ClientFlags):
         member?.memberId ?? '-',
         member === undefined ? '-' : `${member.clientId} ${member.clientHost}`,
       ])
-      return [groupLine(each), table(['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER', 'CLIENT'], rows)].join(
+      return [groupLine(entry), table(['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER', 'CLIENT'], rows)].join(
         '\n',
       )
     })
@@ -135,11 +135,11 @@ export async function groupLag(groupIds: readonly string[], flags: ClientFlags):
 export async function groupMembers(groupIds: readonly string[], flags: ClientFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const outcomes = await describeGroups(cluster, groupIds, timeoutMs)
-    const found = outcomes.flatMap(({ result }) => (result === undefined ? [] : [result]))
+    const results = outcomes.flatMap(({ result }) => (result === undefined ? [] : [result]))
     if (flags.json === true)
-      printJson({ groups: found.map((group) => ({ ...groupJson(group), members: group.members.map(memberJson) })) })
+      printJson({ groups: results.map((group) => ({ ...groupJson(group), members: group.members.map(memberJson) })) })
     else {
-      const text = found.map((group) => {
+      const text = results.map((group) => {
         if (group.members.length === 0) return `${groupLine({ group, partitions: [] })}\nIt has no members.`
         const rows = group.members.map((member) => [
           member.memberId,
@@ -165,7 +165,7 @@ export async function groupMembers(groupIds: readonly string[], flags: ClientFla
 }
 
 function isMoving({ assignment, target }: GroupMember): boolean {
-  const text = (each: GroupMember['assignment']): string =>
-    partitionsText([...each].sort((a, b) => (a.topic < b.topic ? -1 : 1)))
+  const text = (topics: GroupMember['assignment']): string =>
+    partitionsText([...topics].sort((a, b) => (a.topic < b.topic ? -1 : 1)))
   return target !== null && text(assignment) !== text(target)
 }

@@ -5,37 +5,37 @@ import { stateText } from './group-text.ts'
 import { count, duration } from '../../../common/quantities.ts'
 import { fittingTable } from '../output.ts'
 
-/** A topic of a group. `topic` is null for a group without offsets and partitions. */
+/** The lag of one group on one topic. `topic` is null for a group with no offsets and no assigned partitions. */
 export interface LagRow {
   readonly group: string
   readonly state: string
   readonly members: number
   readonly topic: string | null
   readonly partitions: number
-  /** Partitions with a member. */
+  /** The number of partitions that are assigned to a member. */
   readonly read: number
   readonly committed: number
   readonly end: number
-  /** null if unknown. */
+  /** The total lag, or null if it is unknown. */
   readonly lag: number | null
   /** Highest lag of a partition. */
   readonly worst: number | null
-  /** Why the lag of a partition is unknown, or why its reader waits; null if neither is so. */
+  /** Why a partition's lag is unknown or its consumer is blocked, or null if neither applies. */
   readonly reason: string | null
-  /** Since the previous look; null the first time. */
+  /** The rate since the previous sample, or null for the first sample. */
   readonly consumedPerSecond: number | null
   readonly producedPerSecond: number | null
 }
 
-/** The rows of a group. */
+/** Returns one row per topic of a group. */
 export function lagRows({ group, partitions }: GroupLag, reasons: readonly LagReason[] = []): readonly LagRow[] {
   const { groupId, state, members } = group
-  const known = { group: groupId, state, members: members.length, consumedPerSecond: null, producedPerSecond: null }
+  const common = { group: groupId, state, members: members.length, consumedPerSecond: null, producedPerSecond: null }
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   if (topics.length === 0)
     return [
       {
-        ...known,
+        ...common,
         topic: null,
         partitions: 0,
         read: 0,
@@ -47,24 +47,24 @@ export function lagRows({ group, partitions }: GroupLag, reasons: readonly LagRe
       },
     ]
   return topics.map((topic) => {
-    const own = partitions.filter((each) => each.topic === topic)
+    const own = partitions.filter((partitionLag) => partitionLag.topic === topic)
     const sum = (numbers: readonly (number | null)[]): number =>
-      numbers.reduce<number>((total, each) => total + (each ?? 0), 0)
+      numbers.reduce<number>((total, value) => total + (value ?? 0), 0)
     return {
-      ...known,
+      ...common,
       topic,
       partitions: own.length,
       read: own.filter(({ member }) => member !== undefined).length,
       committed: sum(own.map(({ committed }) => committed)),
       end: sum(own.map(({ end }) => end)),
       lag: totalLag(own),
-      reason: own.map((each) => reasonOf(reasons, each)).find((reason) => reason !== null) ?? null,
+      reason: own.map((partitionLag) => reasonOf(reasons, partitionLag)).find((reason) => reason !== null) ?? null,
       worst: own.reduce<number | null>((worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)), null),
     }
   })
 }
 
-/** Remembers the previous rows to compute rates. */
+/** Keeps the previous sample in order to compute rates. */
 export class LagHistory {
   readonly #previous = new Map<string, { readonly row: LagRow; readonly atMs: number }>()
 
@@ -89,7 +89,7 @@ export class LagHistory {
   }
 }
 
-/** Formats the rows, with rates once there are some, and without details for which `width` is too small. */
+/** Formats the rows, including rates if they are available. Less important columns are dropped to fit `width`. */
 export function lagTable(rows: readonly LagRow[], width = Infinity): string {
   const hasRates = rows.some(({ consumedPerSecond }) => consumedPerSecond !== null)
   const heading = [

@@ -15,11 +15,11 @@ import { reasonLines } from './group-text.ts'
 import { LagHistory, type LagRow, lagRows, lagTable } from './lag-table.ts'
 import { print, printJson, redraw, say, terminalWidth } from '../output.ts'
 
-/** Shows lag by topic or by partition. Without `--by`, partitions only of groups that are named. */
+/** Shows lag by topic or by partition. The default is by partition if groups are named, and by topic otherwise. */
 export async function lagBy(groupIds: readonly string[], flags: LagByFlags): Promise<number> {
   const isWatched = flags.watch === true || flags.interval !== undefined
   if (flags.by === 'partition' && isWatched)
-    throw usageFailure('--watch shows lag by topic, not by partition.', 'Leave out --by partition.')
+    throw usageFailure('--watch shows lag by topic, not by partition.', 'Omit --by partition.')
   const isByTopic = isWatched || groupIds.length === 0
   const by = flags.by ?? (isByTopic ? 'topic' : 'partition')
   if (by === 'topic') return lag(groupIds, flags)
@@ -31,7 +31,7 @@ export async function lagBy(groupIds: readonly string[], flags: LagByFlags): Pro
 export async function lag(groupIds: readonly string[], flags: LagFlags): Promise<number> {
   const { interval } = flags
   if (interval !== undefined && flags.watch !== true)
-    throw usageFailure(`--interval ${interval} has no effect without --watch.`, 'Add --watch, or leave it out.')
+    throw usageFailure(`--interval ${interval} has no effect without --watch.`, 'Add --watch, or omit --interval.')
   return withCluster(flags, async (cluster, timeoutMs) => {
     const ends = new ReadableEnds(cluster)
     const read = (): Promise<Snapshot> => takeSnapshot(cluster, groupIds, timeoutMs, ends)
@@ -64,15 +64,15 @@ async function takeSnapshot(
 ): Promise<Snapshot> {
   const ids = groupIds.length > 0 ? groupIds : await readableGroups(cluster, timeoutMs)
   const outcomes = await groupLags(cluster, ids, timeoutMs, ends)
-  // Without names, ignores groups that were deleted in the meantime.
+  // When listing all groups, ignore any that were deleted in the meantime.
   const failures = outcomes.flatMap(({ name, error }) =>
     error === undefined || (groupIds.length === 0 && error.error === 'GROUP_ID_NOT_FOUND')
       ? []
       : [groupFailure(error, name)],
   )
-  const found = outcomes.flatMap(({ result }) => result ?? [])
-  const reasons = await lagReasons(cluster, found)
-  return { rows: found.flatMap((each) => lagRows(each, reasons.get(each.group.groupId))), failures, reasons }
+  const lags = outcomes.flatMap(({ result }) => result ?? [])
+  const reasons = await lagReasons(cluster, lags)
+  return { rows: lags.flatMap((groupLag) => lagRows(groupLag, reasons.get(groupLag.group.groupId))), failures, reasons }
 }
 
 /** All groups that commit offsets. */
@@ -81,15 +81,15 @@ async function readableGroups(cluster: Cluster, timeoutMs: number): Promise<read
   return groups.filter(({ type }) => type === 'classic' || type === 'consumer').map(({ groupId }) => groupId)
 }
 
-/** The snapshot while the cluster does not answer. */
+/** Returns the snapshot to display while the cluster is not responding. */
 function failureSnapshot(error: unknown): Snapshot {
   if (!isTransient(error)) throw error
   return { rows: [], failures: [failureOf(error)], reasons: new Map() }
 }
 
 function show({ rows, failures, reasons }: Snapshot, history: LagHistory, flags: LagFlags): void {
-  const at = performance.now()
-  const rated = history.add(rows, at)
+  const nowMs = performance.now()
+  const rated = history.add(rows, nowMs)
   if (flags.json === true) {
     printJson({ time: new Date().toISOString(), groups: rated, errors: failures.map(({ message }) => message) })
     return

@@ -1,4 +1,4 @@
-/** What `samsa up` changes about a cluster that exists: more nodes, other client ports, other settings. */
+/** Applies the flags of `samsa up` to an existing cluster: additional nodes, new client ports, or new settings. */
 import type { UpFlags } from '../commands/up.ts'
 import { plural } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
@@ -18,58 +18,58 @@ export async function changedCluster(
   running: ReadonlySet<number>,
   flags: UpFlags,
 ): Promise<ClusterState> {
-  refuseDifferences(existing, running.size > 0, flags)
-  const ports = new PortSearch()
+  rejectConflictingFlags(existing, running.size > 0, flags)
+  const search = new PortSearch()
   const brokers = existing.nodes.filter(({ port }) => port !== null)
   const isMoved = running.size === 0 && flags.port !== undefined && flags.port !== brokers[0]?.port
   let nodes: readonly NodeState[] = existing.nodes
-  if (isMoved) nodes = await withNewClientPorts(existing, flags.port ?? defaultPort, ports)
-  else for (const node of existing.nodes) if (!running.has(node.id)) await keepPorts(node, ports)
+  if (isMoved) nodes = await withNewClientPorts(existing, flags.port ?? defaultPort, search)
+  else for (const node of existing.nodes) if (!running.has(node.id)) await keepPorts(node, search)
   const more = (flags.nodes ?? brokers.length) - brokers.length
   if (more > 0) {
     const highestId = Math.max(...nodes.map(({ id }) => id))
     const hasSeparateControllers = nodes.some(({ port }) => port === null)
     const nextPort = (await findFreePorts(Math.max(...nodes.map(({ port }) => port ?? 0)) + 1, more)) ?? 0
     const plan = planAdditions(highestId, more, hasSeparateControllers)
-    nodes = [...nodes, ...(await withPorts(existing.dir, plan, nextPort, ports))]
+    nodes = [...nodes, ...(await withPorts(existing.dir, plan, nextPort, search))]
   }
   const [before = 0, after = 0] = [existing.nodes, nodes].map(
-    (each) => each.find(({ port }) => port !== null)?.port ?? 0,
+    (layout) => layout.find(({ port }) => port !== null)?.port ?? 0,
   )
   const settings =
     flags.set === undefined
-      ? existing.settings.map((each) => (each.startsWith('advertised.') ? movePort(each, before, after) : each))
+      ? existing.settings.map((setting) => (setting.startsWith('advertised.') ? movePort(setting, before, after) : setting))
       : settingsOf(flags)
-  sayDropped(existing.settings, settings)
+  reportDroppedSettings(existing.settings, settings)
   return { ...existing, nodes, settings, host: flags.host ?? existing.host, bootstrap: bootstrapText(nodes) }
 }
 
-/** `--set` names all settings: those of earlier starts that it leaves out are gone. */
-function sayDropped(before: readonly string[], after: readonly string[]): void {
+/** Reports the settings of earlier starts that are dropped, because `--set` replaces all of them. */
+function reportDroppedSettings(before: readonly string[], after: readonly string[]): void {
   const keyOf = (setting: string): string => setting.slice(0, setting.indexOf('='))
   const keys = after.map(keyOf)
-  const dropped = before.filter((each) => !keys.includes(keyOf(each)))
-  if (dropped.length > 0) say(`No longer set, since --set replaces all settings: ${dropped.join(', ')}.`)
+  const dropped = before.filter((setting) => !keys.includes(keyOf(setting)))
+  if (dropped.length > 0) say(`--set replaces all earlier settings, so these no longer apply: ${dropped.join(', ')}.`)
 }
 
-async function keepPorts(node: NodeState, ports: PortSearch): Promise<void> {
-  if (node.port !== null) await ports.take(node.port, node.id, 'client')
-  await ports.take(node.peerPort, node.id, 'peer')
+async function keepPorts(node: NodeState, search: PortSearch): Promise<void> {
+  if (node.port !== null) await search.take(node.port, node.id, 'client')
+  await search.take(node.peerPort, node.id, 'peer')
 }
 
-/** The same nodes with other client ports. Peer ports stay, since the voters know each other by them. */
+/** Assigns new client ports. Peer ports do not change, because the quorum stores them as voter addresses. */
 async function withNewClientPorts(
   existing: ClusterState,
   first: number,
-  ports: PortSearch,
+  search: PortSearch,
 ): Promise<readonly NodeState[]> {
-  for (const { id, peerPort } of existing.nodes) await ports.take(peerPort, id, 'peer')
-  const placed = await withPorts(existing.dir, planOf(existing.nodes), first, ports)
+  for (const { id, peerPort } of existing.nodes) await search.take(peerPort, id, 'peer')
+  const placed = await withPorts(existing.dir, planOf(existing.nodes), first, search)
   return existing.nodes.map((node) => ({ ...node, port: placed.find(({ id }) => id === node.id)?.port ?? null }))
 }
 
-/** Raises Failure for flags that an existing cluster cannot follow. */
-function refuseDifferences(state: ClusterState, isRunning: boolean, flags: UpFlags): void {
+/** Throws Failure if the flags conflict with the existing cluster. */
+function rejectConflictingFlags(state: ClusterState, isRunning: boolean, flags: UpFlags): void {
   const brokers = state.nodes.filter(({ port }) => port !== null).length
   const controllers = state.nodes.length - brokers
   const advice = `Use another --dir for a new cluster, or delete this one and its data with "samsa down --wipe${dirFlag(flags.dir)}".`
@@ -107,9 +107,9 @@ function refuseDifferences(state: ClusterState, isRunning: boolean, flags: UpFla
     })
 }
 
-/** Raises Failure if a copy of a saved cluster would take the place of another cluster. */
-export function refuseCopyOver(found: ClusterState | undefined, { from, dir }: UpFlags): void {
-  if (found === undefined || from === undefined) return
+/** Throws Failure if `--from` would overwrite an existing cluster. */
+export function refuseCopyOver(existing: ClusterState | undefined, { from, dir }: UpFlags): void {
+  if (existing === undefined || from === undefined) return
   throw new Failure(exit.conflict, `there is already a cluster in ${dir}.`, {
     advice: `Use another --dir for the copy of "${from}", or delete this cluster with "samsa down --wipe${dirFlag(dir)}".`,
   })

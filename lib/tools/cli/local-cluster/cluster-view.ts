@@ -1,4 +1,4 @@
-/** The current state of a local cluster, from its processes and the answers of its nodes. */
+/** Collects the current state of a local cluster from its processes and by querying its nodes. */
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
@@ -16,33 +16,32 @@ import { clientOf } from '../../local-cluster/node-client.ts'
 import { acceptsConnections, downState, metadataOf } from '../../local-cluster/readiness.ts'
 
 /**
- * `running`: the node answers. `unresponsive`: its process exists, but does not answer (yet). `paused`: stopped by
- * SIGSTOP. `stopped`: stopped on purpose. `dead`: ended in any other way.
+ * The state of a node. `running`: the node responds. `unresponsive`: the process exists but does not respond (yet).
+ * `paused`: stopped by SIGSTOP. `stopped`: shut down on purpose. `dead`: exited in any other way.
  */
 export type Condition = 'running' | 'unresponsive' | 'paused' | 'stopped' | 'dead'
 
 /** A node, as `samsa status --json` prints it. null means unknown. */
 export interface NodeView extends NodeEntry {
   readonly state: Condition
-  /** Milliseconds. */
   readonly uptimeMs: number | null
   readonly residentBytes: number | null
-  /** null for a controller only. */
+  /** Null for a dedicated controller. */
   readonly fenced: boolean | null
   readonly quorumRole: 'leader' | 'voter' | 'observer' | null
-  /** End offset of its metadata log, and its distance from that of the leader. */
+  /** The end offset of the node's metadata log. `metadataLag` is its distance from the leader's. */
   readonly metadataOffset: number | null
   readonly metadataLag: number | null
   readonly partitionsLed: number | null
   readonly replicas: number | null
-  /** Active faults of `samsa chaos`; null if the node accepts none, or does not answer. */
+  /** Active faults injected by `samsa chaos`. Null if fault injection is disabled or the node does not respond. */
   readonly faults: readonly Fault[] | null
   readonly diskFull: boolean | null
-  /** Until its certificate ends; null without one. */
+  /** Days until the node's certificate expires, or null if it has none. */
   readonly certificateDays: number | null
 }
 
-/** The metadata quorum, which has a leader. */
+/** The state of a metadata quorum that has a leader. */
 export interface QuorumSummary {
   readonly leaderId: number
   readonly leaderEpoch: number
@@ -55,51 +54,51 @@ export interface ClusterView {
   readonly bootstrap: string
   readonly dir: string
   readonly clusterId: string
-  /** null without a majority of the voters. */
+  /** Null if a majority of the voters is unavailable. */
   readonly quorum: QuorumSummary | null
   readonly partitions: PartitionSummary | null
   readonly durability: DurabilityLevel | null
   /** Internal topics with too few replicas. */
   readonly lackingTopics: readonly LackingTopic[] | null
-  /** Nodes that let everyone do everything, though there are ACLs. */
+  /** Nodes that do not enforce the cluster's ACLs. */
   readonly ignoringAcls: readonly number[]
   readonly nodes: readonly NodeView[]
 }
 
-/** Asks all nodes at once. Takes about `timeoutMs` if one does not answer. */
+/** Queries all nodes concurrently. Takes about `timeoutMs` if a node does not respond. */
 export async function viewCluster(state: ClusterState, timeoutMs: number): Promise<ClusterView> {
   const processes = await findProcesses(state)
-  const found = await Promise.all(
+  const probes = await Promise.all(
     state.nodes.map(async (node) => {
       const process = processes.get(node.id)
       return { node, process, condition: await conditionOf(node, process, Math.min(timeoutMs, 2000)) }
     }),
   )
-  const answering = found
+  const responsive = probes
     .filter(({ node, condition }) => condition === 'running' && node.port !== null)
     .map(({ node }) => node)
-  const faults = await activeFaults({ ...state, nodes: answering }, timeoutMs)
-  const [answers, disks, ignoringAcls] = await Promise.all([
-    askCluster(upToDateFirst(answering, faults), timeoutMs),
+  const faults = await activeFaults({ ...state, nodes: responsive }, timeoutMs)
+  const [results, disks, ignoringAcls] = await Promise.all([
+    queryCluster(upToDateFirst(responsive, faults), timeoutMs),
     askFullDisks(state.nodes, Math.min(timeoutMs, 2000)),
-    nodesIgnoringAcls(answering, timeoutMs),
+    nodesIgnoringAcls(responsive, timeoutMs),
   ])
-  const { quorum } = answers
+  const { quorum } = results
   return {
     bootstrap: state.bootstrap,
     dir: state.dir,
     clusterId: state.clusterId,
     quorum: quorum === undefined ? null : summaryOf(quorum),
-    partitions: answers.summary ?? null,
-    durability: answers.durability ?? null,
-    lackingTopics: answers.lacking ?? null,
+    partitions: results.summary ?? null,
+    durability: results.durability ?? null,
+    lackingTopics: results.lacking ?? null,
     ignoringAcls,
-    nodes: found.map(({ node, process, condition }) => ({
+    nodes: probes.map(({ node, process, condition }) => ({
       ...toNodeEntry(node),
       state: condition,
       uptimeMs: process === undefined || node.startedAt === null ? null : Date.now() - node.startedAt,
       residentBytes: process?.residentBytes ?? null,
-      ...nodeStanding(node, answers),
+      ...nodeStanding(node, results),
       faults: faults.get(node.id) ?? null,
       diskFull: disks.get(node.id) ?? null,
       certificateDays: state.secure === true ? certificateDays(state.dir, node.id) : null,
@@ -107,18 +106,18 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
   }
 }
 
-async function conditionOf(node: NodeState, found: ProcessInfo | undefined, timeoutMs: number): Promise<Condition> {
-  const down = downState(node, found)
+async function conditionOf(node: NodeState, running: ProcessInfo | undefined, timeoutMs: number): Promise<Condition> {
+  const down = downState(node, running)
   if (down !== undefined) return down
-  const answers =
+  const responds =
     node.port === null
       ? await acceptsConnections(node.host, node.peerPort, timeoutMs)
       : (await metadataOf(node, timeoutMs)) !== undefined
-  return answers ? 'running' : 'unresponsive'
+  return responds ? 'running' : 'unresponsive'
 }
 
-/** Answers of the cluster; undefined where no node could answer. */
-interface ClusterAnswers {
+/** The results of the cluster-wide queries. A field is undefined if its query failed. */
+interface ClusterQueries {
   readonly quorum: QuorumDescription | undefined
   readonly brokers: readonly { readonly id: number; readonly fenced: boolean }[] | undefined
   readonly topics: readonly TopicInfo[] | undefined
@@ -127,8 +126,8 @@ interface ClusterAnswers {
   readonly lacking: readonly LackingTopic[] | undefined
 }
 
-async function askCluster(answering: readonly NodeState[], timeoutMs: number): Promise<ClusterAnswers> {
-  if (answering.length === 0)
+async function queryCluster(responsive: readonly NodeState[], timeoutMs: number): Promise<ClusterQueries> {
+  if (responsive.length === 0)
     return {
       quorum: undefined,
       brokers: undefined,
@@ -137,16 +136,16 @@ async function askCluster(answering: readonly NodeState[], timeoutMs: number): P
       durability: undefined,
       lacking: undefined,
     }
-  const cluster = clientOf(answering, timeoutMs)
-  // A separate connection, since answers arrive in order and this one can take long.
-  const quorumCluster = clientOf(answering, timeoutMs)
+  const cluster = clientOf(responsive, timeoutMs)
+  // Use a separate connection, because responses arrive in order and this request can be slow.
+  const quorumCluster = clientOf(responsive, timeoutMs)
   try {
     const [quorum, brokers, topics, durability] = await Promise.all([
-      // Without retries: the node itself waits for a leader if there can be one.
+      // No retries: the node itself waits for a leader if one can be elected.
       orUndefined(describeQuorum(quorumCluster, 0)),
       orUndefined(describeCluster(cluster, timeoutMs)),
       orUndefined(allTopics(cluster)),
-      orUndefined(durabilityLevel(cluster, answering[0]?.id ?? 0, timeoutMs)),
+      orUndefined(durabilityLevel(cluster, responsive[0]?.id ?? 0, timeoutMs)),
     ])
     const [summary, lacking] =
       topics === undefined
@@ -155,7 +154,7 @@ async function askCluster(answering: readonly NodeState[], timeoutMs: number): P
             orUndefined(summarizePartitions(cluster, topics, timeoutMs)),
             brokers === undefined
               ? undefined
-              : orUndefined(lackingTopics(cluster, topics, brokers.brokers, answering[0]?.id ?? 0, timeoutMs)),
+              : orUndefined(lackingTopics(cluster, topics, brokers.brokers, responsive[0]?.id ?? 0, timeoutMs)),
           ])
     return { quorum, brokers: brokers?.brokers, topics, summary, durability, lacking }
   } finally {
@@ -168,10 +167,10 @@ async function allTopics(cluster: Cluster): Promise<readonly TopicInfo[]> {
   return (await cluster.metadata(null)).topics
 }
 
-/** Turns a failure into undefined. The states of the nodes show its cause. */
-async function orUndefined<T>(answer: Promise<T>): Promise<T | undefined> {
+/** Converts a failure to undefined. The node states in the view already show the cause. */
+async function orUndefined<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer
+    return await request
   } catch {
     return undefined
   }
@@ -183,7 +182,7 @@ function summaryOf({ leaderId, leaderEpoch, highWatermark, voters }: QuorumDescr
 
 function nodeStanding(
   node: NodeState,
-  { quorum, brokers, topics }: ClusterAnswers,
+  { quorum, brokers, topics }: ClusterQueries,
 ): Omit<
   NodeView,
   keyof NodeEntry | 'state' | 'uptimeMs' | 'residentBytes' | 'faults' | 'diskFull' | 'certificateDays'
@@ -209,7 +208,7 @@ function nodeStanding(
   }
 }
 
-/** How far a metadata log that ends at `offset` is behind that of the leader. */
+/** Returns how far a metadata log that ends at `offset` lags behind the leader's log. */
 export function metadataLag(quorum: QuorumDescription, offset: number): number {
   const end = quorum.voters.find(({ id }) => id === quorum.leaderId)?.logEndOffset ?? quorum.highWatermark
   return Math.max(0, end - offset)
@@ -220,10 +219,10 @@ export function quorumReplicas(
   quorum: QuorumDescription,
 ): readonly (QuorumReplica & { readonly role: 'leader' | 'voter' | 'observer' })[] {
   return [
-    ...quorum.voters.map((each) => ({
-      ...each,
-      role: each.id === quorum.leaderId ? ('leader' as const) : ('voter' as const),
+    ...quorum.voters.map((replica) => ({
+      ...replica,
+      role: replica.id === quorum.leaderId ? ('leader' as const) : ('voter' as const),
     })),
-    ...quorum.observers.map((each) => ({ ...each, role: 'observer' as const })),
+    ...quorum.observers.map((replica) => ({ ...replica, role: 'observer' as const })),
   ]
 }

@@ -1,6 +1,6 @@
 /**
- * Makes a copied folder a separate cluster before its nodes start. A new cluster id keeps its nodes and those of the
- * original from taking each other for peers, and ports that are in use are replaced.
+ * Turns a copied cluster directory into an independent cluster before its nodes start. A new cluster id prevents its
+ * nodes from joining the original cluster, and ports that are in use are replaced.
  */
 import { existsSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
@@ -20,26 +20,26 @@ import { peerListener } from '../../local-cluster/node-config.ts'
 import { say } from '../output.ts'
 
 /**
- * Returns the state unchanged unless its folder is a copy. A copy becomes a separate cluster on the ports that
- * `assignPorts` chooses. No node of it may be running. Raises Failure.
+ * If the directory is a copy, turns it into an independent cluster on the ports that `assignPorts` chooses. Otherwise
+ * returns the state unchanged. No node of the copy may be running. Throws Failure.
  */
 export async function separateIfCopied(
   state: ClusterState,
   assignPorts: () => Promise<readonly NodeState[]>,
 ): Promise<ClusterState> {
   if (await isOriginalFolder(state.folder, state.dir)) return state
-  await refuseLinks(state)
+  await rejectLinks(state)
   const separate = await separateOn(await assignPorts(), state)
   await printSeparation(state, separate)
   return separate
 }
 
-/** The same for a folder that is known to be a copy, without a message. */
+/** Gives a directory that is known to be a copy a new cluster id and the given nodes. Prints nothing. */
 export async function separateOn(nodes: readonly NodeState[], state: ClusterState): Promise<ClusterState> {
   const { dir } = state
   const clusterId = systemRandom.uuid()
   for (const { id, dataDir } of state.nodes) if (existsSync(dataDir)) await separateData(dataDir, id, clusterId, nodes)
-  // The log may be a hard link to that of the original.
+  // Rotate the log file, because it may be a hard link to the original's.
   for (const { id } of nodes) await rename(logPath(dir, id), olderLogPath(dir, id)).catch(() => undefined)
   const separate = {
     ...state,
@@ -66,8 +66,8 @@ async function separateData(
   }
 }
 
-/** A copied symbolic link still leads to the data of the original. */
-async function refuseLinks({ dir, nodes }: ClusterState): Promise<void> {
+/** Rejects a symlinked data directory, which would still point to the original's data. */
+async function rejectLinks({ dir, nodes }: ClusterState): Promise<void> {
   for (const { dataDir } of nodes) {
     if (!existsSync(dataDir) || (await isInside(dir, dataDir))) continue
     throw new Failure(exit.conflict, `${dir} is a copy, but ${dataDir} is a link to data elsewhere.`, {
@@ -86,5 +86,5 @@ async function printSeparation(before: ClusterState, now: ClusterState): Promise
   say(`${now.dir} is ${what}: it is now a separate cluster with the id ${now.clusterId}.`)
   if (before.bootstrap !== now.bootstrap) say(`Its ports were in use. The new ones are ${now.bootstrap}.`)
   if (before.nodes.some(({ pid, stopped }) => pid !== null && !stopped))
-    say('It was copied while its nodes were running: their last writes may be missing.')
+    say('It was copied while its nodes were running, so the most recent writes may be missing.')
 }

@@ -28,7 +28,7 @@ import { readyMarkPaths } from '../../local-cluster/ready-mark.ts'
 /** How long to look for the active controller, which stops last. */
 const controllerMs = 500
 
-/** Stops every node, and returns when all processes have ended. */
+/** Stops every node, and returns when all processes have exited. */
 export async function down(flags: DownFlags): Promise<void> {
   if (flags.dryRun === true) return preview(flags)
   // Without a cluster there is no directory to lock, and none should be created.
@@ -55,7 +55,7 @@ export async function down(flags: DownFlags): Promise<void> {
   })
   if (stopped === undefined) return reportNoCluster(flags)
   const { state, outcomes } = stopped
-  if (flags.wipe === true) await rmdir(state.dir).catch(() => undefined) // It may hold files of the user.
+  if (flags.wipe === true) await rmdir(state.dir).catch(() => undefined) // This fails if the directory contains the user's own files.
   if (flags.json === true) {
     printJson({
       dir: state.dir,
@@ -84,34 +84,34 @@ async function preview(flags: DownFlags): Promise<void> {
   const would = nodes.map(({ id, pid }) => `stop node ${id} (pid ${pid}).`)
   const isWiped = flags.wipe === true && state !== undefined
   if (isWiped) would.push(`delete all data in ${state.dir}.`)
-  const orphans = 'whether nodes of a deleted folder still run, which it would end'
+  const orphans = 'whether nodes of a deleted directory are still running and would be stopped'
   const notChecked = [state === undefined ? orphans : 'whether they stop in time']
   if (state === undefined && flags.json !== true)
     return say(`There is no cluster in ${flags.dir}. Not checked: ${orphans}.`)
   showPreview({ json: { dir: resolve(flags.dir), wiped: isWiped, nodes }, would, notChecked }, flags)
 }
 
-/** Groups of nodes that stop together. The active controller is last, so that the others wait for no election. */
+/** Groups the nodes into shutdown stages. The active controller stops last, so that no node waits for an election. */
 async function inStopOrder(state: ClusterState): Promise<readonly (readonly NodeState[])[]> {
   const active = await activeController(state, controllerMs).catch(() => undefined)
   const rank = ({ id, roles }: NodeState): number => (id === active ? 2 : roles.includes('controller') ? 1 : 0)
-  return [0, 1, 2].map((each) => state.nodes.filter((node) => rank(node) === each))
+  return [0, 1, 2].map((stage) => state.nodes.filter((node) => rank(node) === stage))
 }
 
 async function reportNoCluster(flags: DownFlags): Promise<void> {
   const ended = await endNodesOfDeletedFolder(flags.dir)
-  if (ended.length > 0) say(`Ended ${plural(ended.length, 'node')} whose folder was deleted.`)
+  if (ended.length > 0) say(`Stopped ${plural(ended.length, 'node')} whose directory was deleted.`)
   await refuseRunningOrphans(flags.dir)
   if (flags.json === true) printJson({ dir: resolve(flags.dir), nodes: [] })
   else {
-    const found = defaultDir()
-    const isAbove = flags.wipe === true && found !== flags.dir && flags.dir === newClusterDir()
-    const other = isAbove ? ` "samsa down --wipe --dir ${found}" deletes the one above.` : ''
+    const nearest = defaultDir()
+    const isAbove = flags.wipe === true && nearest !== flags.dir && flags.dir === newClusterDir()
+    const other = isAbove ? ` "samsa down --wipe --dir ${nearest}" deletes the cluster in the parent directory.` : ''
     print(`There is no cluster in ${flags.dir}.${other}`)
   }
 }
 
-/** Deletes only files that "samsa up" made. */
+/** Deletes only the files that "samsa up" created. */
 async function wipe(state: ClusterState): Promise<void> {
   await Promise.all(
     state.nodes.map(async ({ id, dataDir }) => {

@@ -1,4 +1,6 @@
-/** Advice for a cluster that has grown to three or more nodes, but keeps settings and replicas of its smaller size. */
+/**
+ * Advice for a cluster that has grown to three or more nodes, but still has the settings and replicas of a smaller one.
+ */
 import type { Cluster } from '../../../client/cluster.ts'
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { describeQuorum } from '../../../client/admin/quorum.ts'
@@ -9,7 +11,7 @@ import { plural } from '../../../common/quantities.ts'
 
 const timeoutMs = 5000
 
-/** One line per setting to change. Settings that the user chose are respected. Raises AnswerError, ClientError. */
+/** Returns one line per suggested change, skipping settings that the user set. Throws AnswerError or ClientError. */
 export async function growthAdvice(state: ClusterState): Promise<readonly string[]> {
   const brokers = state.nodes.filter(({ port }) => port !== null)
   if (brokers.length < 3) return []
@@ -59,7 +61,7 @@ async function voterAdvice(cluster: Cluster, { dir, nodes }: ClusterState): Prom
   ]
 }
 
-/** Partitions stay where they are when brokers are added. */
+/** Suggests a reassignment, because partitions do not move to new brokers automatically. */
 async function emptyBrokerAdvice(cluster: Cluster, { dir, nodes }: ClusterState): Promise<readonly string[]> {
   const ids = nodes.filter(({ port }) => port !== null).map(({ id }) => id)
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))

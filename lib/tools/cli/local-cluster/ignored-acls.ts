@@ -1,16 +1,16 @@
-/** Finds nodes that let everyone do everything though the cluster has ACLs. */
+/** Finds nodes that have no authorizer even though the cluster has ACLs. */
 import { listAcls } from '../../../client/admin/acls.ts'
 import { AnswerError } from '../../../client/errors.ts'
 import { aclsIgnored } from '../../../common/acls.ts'
 import { everyAcl } from '../admin/acl-words.ts'
 import { askNodes, type NodePlace } from '../../local-cluster/node-client.ts'
 
-/** The ids of such nodes among `nodes`. */
+/** Returns the ids of the nodes that do not enforce the cluster's ACLs. */
 export async function nodesIgnoringAcls(
   nodes: readonly (NodePlace & { readonly id: number })[],
   timeoutMs: number,
 ): Promise<readonly number[]> {
-  const found = await Promise.all(
+  const results = await Promise.all(
     nodes.map(async (node) => {
       const ignores = await askNodes([node], timeoutMs, (cluster) => listAcls(cluster, everyAcl, timeoutMs)).then(
         () => false,
@@ -19,5 +19,5 @@ export async function nodesIgnoringAcls(
       return ignores ? [node.id] : []
     }),
   )
-  return found.flat()
+  return results.flat()
 }

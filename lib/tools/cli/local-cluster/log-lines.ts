@@ -2,9 +2,9 @@
 import { styled, type Style } from '../output.ts'
 import { clockTime } from '../../../common/quantities.ts'
 
-/** A line of a log with its time. */
+/** A log line and its timestamp. */
 export interface LogLine {
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the epoch. */
   readonly time: number
   readonly text: string
 }
@@ -18,7 +18,7 @@ const levels: ReadonlyMap<number, readonly [string, Style]> = new Map([
   [60, ['fatal', 'red']],
 ])
 
-/** Parses a line. Lines without a time, such as stack traces, get that of the previous line. */
+/** Parses a line. A line without a timestamp, such as part of a stack trace, inherits the previous line's. */
 export function parseLine(text: string, previousTime: number): LogLine {
   const fields = objectOf(text)
   const time =
@@ -26,7 +26,7 @@ export function parseLine(text: string, previousTime: number): LogLine {
   return { time: Number.isFinite(time) ? time : previousTime, text }
 }
 
-/** The line as time, node, level, message and further fields. Lines that are not JSON stay as they are. */
+/** Formats a line as time, node, level, message and remaining fields. A line that is not JSON is kept unchanged. */
 export function prettyLine({ text, time }: LogLine, nodeId: number): string {
   const fields = objectOf(text)
   const node = styled(`node ${nodeId}`, 'bold')
@@ -43,7 +43,7 @@ function objectOf(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
     return JSON.parse(text) as Readonly<Record<string, unknown>>
   } catch {
-    return undefined // An incomplete line, as after a kill.
+    return undefined // The line is incomplete, for example because the node was killed.
   }
 }
 

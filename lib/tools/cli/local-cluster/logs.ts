@@ -6,7 +6,7 @@ import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
 import { requireNode, requireState } from '../../local-cluster/cluster-state.ts'
 import { type LogLine, prettyLine, parseLine } from './log-lines.ts'
 
-/** Prints the last lines, and with `--follow` new ones. `--json` prints them as they were written. */
+/** Prints the last lines, and with `--follow` any new ones. `--json` prints the raw JSON lines. */
 export async function logs(nodeId: number | undefined, flags: LogsFlags): Promise<void> {
   const state = await requireState(flags.dir)
   const nodes = nodeId === undefined ? state.nodes : [requireNode(state, nodeId)]
@@ -32,7 +32,7 @@ function show(lines: readonly TailLine[], flags: LogsFlags): void {
   )
 }
 
-/** The tail of a growing log. When the log is large, the node renames it and starts a new file. */
+/** Follows the log file of a node across rotations. */
 class Tail {
   readonly #nodeId: number
   readonly #path: string
@@ -83,7 +83,9 @@ class Tail {
   }
 }
 
-/** At least the last `count` lines of a file, the last one perhaps incomplete, and the size of the file as `end`. */
+/**
+ * Reads at least the last `count` lines of a file, of which the final one may be incomplete. `end` is the file size.
+ */
 async function lastLines(
   path: string,
   count: number,
@@ -92,11 +94,11 @@ async function lastLines(
     const { bytes, size } = await readPart(path, -span)
     const lines = bytes.toString('utf8').split('\n')
     if (bytes.length === size) return { lines, end: size }
-    if (lines.length > count + 1) return { lines: lines.slice(1), end: size } // The first one is cut off.
+    if (lines.length > count + 1) return { lines: lines.slice(1), end: size } // The first line is partial.
   }
 }
 
-/** Reads up to 4 MB from an offset on, or the last `-from` bytes. A missing file counts as empty. */
+/** Reads up to 4 MB starting at `from`, or the last `-from` bytes if it is negative. A missing file reads as empty. */
 async function readPart(path: string, from: number): Promise<{ readonly bytes: Buffer; readonly size: number }> {
   const file = await open(path, 'r').catch(() => undefined)
   if (file === undefined) return { bytes: Buffer.alloc(0), size: 0 }

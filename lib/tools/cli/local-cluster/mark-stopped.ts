@@ -1,9 +1,9 @@
-/** Keeps in the state of a local cluster which nodes were stopped on purpose. */
+/** Records in the cluster state which nodes were stopped on purpose. */
 import { failureOf } from '../../common/failure.ts'
 import { type ClusterState, withNodes, writeState } from '../../local-cluster/cluster-state.ts'
 import { say } from '../output.ts'
 
-/** Records that these nodes were stopped on purpose. If that fails, prints a warning only. */
+/** Marks the nodes as stopped. If the state cannot be written, it only prints a warning. */
 export async function markStopped(state: ClusterState, ids: readonly number[]): Promise<void> {
   if (state.nodes.every(({ id, stopped }) => stopped || !ids.includes(id))) return
   try {

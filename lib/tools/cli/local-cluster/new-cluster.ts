@@ -20,22 +20,22 @@ export interface ClusterFlags {
   readonly set?: readonly (readonly [string, string])[]
 }
 
-/** `--set` as the state of a cluster stores it. */
+/** Converts `--set` to the KEY=VALUE strings that the cluster state stores. */
 export function settingsOf(flags: ClusterFlags): readonly string[] {
   return (flags.set ?? []).map(([key, value]) => `${key}=${value}`)
 }
 
-/** A new cluster in `dir`, an absolute path, that is not started yet. */
+/** Creates the state of a new cluster in `dir`, an absolute path, without starting it. */
 export async function newCluster(dir: string, flags: ClusterFlags): Promise<ClusterState> {
   return { ...(await layOut(dir, flags)), folder: await folderIdentity(dir) }
 }
 
-/** The same before its folder exists. */
+/** Plans a new cluster. Unlike `newCluster`, it does not require the directory to exist. */
 export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutCluster> {
-  const ports = new PortSearch()
+  const search = new PortSearch()
   const plan = planCluster(flags.nodes ?? defaultNodes, flags.controllers)
   const brokers = plan.filter(({ roles }) => roles.includes('broker')).length
-  const nodes = await withPorts(dir, plan, flags.port ?? (await portsNearDefault(brokers)), ports)
+  const nodes = await withPorts(dir, plan, flags.port ?? (await portsNearDefault(brokers)), search)
   return {
     version: 2,
     bootstrap: bootstrapText(nodes),
@@ -48,9 +48,9 @@ export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutC
   }
 }
 
-/** The first of `count` client ports: Kafka's, or the next free ones if something uses those. */
+/** Returns the first of `count` consecutive client ports: Kafka's default port, or the next free range. */
 async function portsNearDefault(count: number): Promise<number> {
   const first = (await findFreePorts(defaultPort, count)) ?? defaultPort
-  if (first !== defaultPort) say(`Port ${defaultPort} is in use, or one after it: taking ${first} instead (--port).`)
+  if (first !== defaultPort) say(`Port ${defaultPort} or one of the following ports is in use, so the cluster uses port ${first} (see --port).`)
   return first
 }

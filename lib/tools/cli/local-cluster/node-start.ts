@@ -19,16 +19,16 @@ import { parseInitialVoters } from '../../local-cluster/node-config.ts'
 import { markReady } from '../../local-cluster/ready-mark.ts'
 
 interface StartFlags extends NodeStartFlags {
-  /** Set by "samsa up", which starts the node in the cluster's directory. It records there when it is ready. */
+  /** Set by "samsa up", which starts the node in the cluster directory. The node writes its ready mark there. */
   readonly background?: true
 }
 
-/** How often a node looks whether its folder was deleted. */
+/** How often a background node checks whether its cluster directory has been deleted. */
 const folderCheckMs = 1000
 
 type Entries = Map<string, ConfigEntry>
 
-/** Runs a node until SIGINT, SIGTERM or SIGHUP. A second signal ends the process at once. */
+/** Runs a node until SIGINT, SIGTERM or SIGHUP. A second signal terminates the process immediately. */
 export async function nodeStart(flags: StartFlags): Promise<void> {
   const [{ resolveConfig, ConfigError }, { startNode }, { StartError }, { createLogger }] = await Promise.all([
     import('../../../config/resolve.ts'),
@@ -63,7 +63,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     })
     if (flags.background === true) {
       await recordReady(node)
-      endWithFolder(node.nodeId)
+      exitWhenDirectoryIsDeleted(node.nodeId)
     }
     limitHeapGrowth()
     collectWhenQuiet()
@@ -85,7 +85,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
   }
 }
 
-/** The working directory is that of the cluster. The command outlives this node, which it may kill. */
+/** Runs `samsa chaos` on this node's cluster. The child is detached, because it may kill this node. */
 async function runChaos(words: readonly string[]): Promise<CommandOutcome> {
   const program = process.argv[1] ?? ''
   const child = spawn(process.execPath, [program, 'chaos', ...words, '--dir', process.cwd()], {
@@ -104,26 +104,28 @@ async function chaosNews(): Promise<ChaosNews | undefined> {
 
 /** The log file that "samsa up" has opened as stdout, with rotation. */
 function backgroundLog(nodeId: number): LogFile {
-  // Relative paths, because the folder of the cluster may be renamed.
+  // The paths are relative, because the cluster directory may be renamed.
   const [path, olderPath] = [basename(logPath('.', nodeId)), basename(olderLogPath('.', nodeId))]
   return new LogFile({ fd: process.stdout.fd, path, olderPath, maxBytes: maxLogBytes })
 }
 
-/** Records that the node was ready. If that fails, it stops: after a loss of data it would look like a new node. */
+/**
+ * Writes the ready mark. If that fails, the node stops, because after data loss it would be mistaken for a new node.
+ */
 async function recordReady(node: RunningNode): Promise<void> {
   try {
     await markReady('.', node.nodeId)
   } catch (error) {
     await node.stop()
     throw new Failure(exit.failed, `node ${node.nodeId} cannot record that it is ready: ${messageOf(error)}`, {
-      advice: 'Check the permissions and free space of the directory of its cluster.',
+      advice: 'Check the permissions and free space of the cluster directory.',
       cause: error,
     })
   }
 }
 
-/** Ends the node after "rm -rf .samsa": nothing that it stores can be read again, and no command would find it. */
-function endWithFolder(nodeId: number): void {
+/** Exits after "rm -rf .samsa", because the node's data is gone and no command could find the node. */
+function exitWhenDirectoryIsDeleted(nodeId: number): void {
   let wasGone = false
   setInterval(() => {
     void wasDeleted('.', nodeId).then((isGone) => {
@@ -133,13 +135,13 @@ function endWithFolder(nodeId: number): void {
   }, folderCheckMs).unref()
 }
 
-/** Exits without a clean stop: only a restart can repair the node. */
+/** Exits without a graceful shutdown, because only a restart can recover the node. */
 function exitAfterFailure(error: Error): void {
   process.stderr.write(`samsa: the node failed: ${error.message}\n`)
   process.exit(exit.failed)
 }
 
-/** The sources of the configuration, of which later ones override earlier ones, and the encoding of the file. */
+/** Returns the config sources in order of increasing precedence, and the encoding of the config file. */
 async function configSources(
   flags: StartFlags,
 ): Promise<{ readonly sources: readonly Entries[]; readonly encoding: string }> {
@@ -176,7 +178,7 @@ async function parseConfigFile(name: string, text: string): Promise<ParsedConfig
   return (await import('../../../config/parse.ts')).parseProperties(name, text)
 }
 
-/** Resolves at the first SIGINT, SIGTERM or, unless under nohup, SIGHUP. The second ends the process. */
+/** Resolves on the first SIGINT, SIGTERM or (except under nohup) SIGHUP. A second signal exits the process. */
 function firstSignal(): Promise<string> {
   return new Promise((resolveSignal) => {
     let seen = false
@@ -193,14 +195,14 @@ function firstSignal(): Promise<string> {
 }
 
 /**
- * Whether `nohup` started this process. Node.js no longer ignores the signals that were ignored at its start, but bash
- * and zsh keep the path of the command that they have started in the variable `_`.
+ * Whether `nohup` started this process. Node.js resets ignored signals at startup, so this checks the variable `_`, in
+ * which bash and zsh store the path of the command that they started.
  */
 function isUnderNohup(): boolean {
   return basename(process.env['_'] ?? '') === 'nohup'
 }
 
-/** Ends the process by SIGHUP. At a normal exit, Node.js would reset the closed terminal, and abort. */
+/** Terminates the process with SIGHUP. On a normal exit, Node.js would try to reset the closed terminal and abort. */
 function exitBySighup(): void {
   process.removeAllListeners('SIGHUP')
   process.kill(process.pid, 'SIGHUP')

@@ -1,4 +1,4 @@
-/** `samsa page`: where the page of a local cluster is. */
+/** `samsa page`: prints the URL of a local cluster's web UI. */
 import type { DirFlags } from '../command.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { print, printJson, say, styled } from '../output.ts'
@@ -7,7 +7,7 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, pageAddress, requireState } from '../../local-cluster/cluster-state.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 
-/** Prints the address, and how to log in. */
+/** Prints the URL and, for a secure cluster, how to log in. */
 export async function page(flags: DirFlags): Promise<void> {
   const state = await requireState(flags.dir)
   const running = await findProcesses(state)
@@ -20,7 +20,7 @@ export async function page(flags: DirFlags): Promise<void> {
 
 function noPage({ dir }: ClusterState, isRunning: boolean): Failure {
   const advice = isRunning
-    ? '"samsa http" serves a page beside any cluster.'
+    ? '"samsa http" can serve the web UI for any cluster.'
     : `Start the cluster with "samsa up${dirFlag(dir)}".`
-  return new Failure(exit.unreachable, `no running node of the cluster in ${dir} serves a page.`, { advice })
+  return new Failure(exit.unreachable, `no running node of the cluster in ${dir} serves the web UI.`, { advice })
 }

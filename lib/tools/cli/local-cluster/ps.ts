@@ -33,7 +33,7 @@ export async function ps(flags: PsFlags): Promise<void> {
     )
 }
 
-/** Nothing for nodes that were started on their own, with a config file of that name. */
+/** Summarizes a cluster. Returns an empty list for standalone nodes whose config file only has a matching name. */
 async function clusterOf(dir: string, running: readonly RunningNode[]) {
   const state = await readState(running[0]?.folder ?? dir).catch(() => undefined)
   return state === undefined

@@ -30,7 +30,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   print(`Cluster ${view.clusterId} in ${dir}`)
   print(`Bootstrap: ${view.bootstrap}`)
   const page = pageAddress(nodes.filter(({ state }) => state === 'running'))
-  if (page !== undefined) print(`Page: ${page}`)
+  if (page !== undefined) print(`Web UI: ${page}`)
   print(quorumLine(view))
   if (partitions !== null) {
     const counts = [plural(partitions.topics, 'topic'), plural(partitions.partitions, 'partition')]
@@ -42,7 +42,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))
   const faulty = nodes.filter(({ faults }) => faults !== null && faults.length > 0)
   for (const { id, faults } of faulty)
-    print(styled(`Node ${id} has faults of "samsa chaos": ${(faults ?? []).map(describeFault).join('; ')}.`, 'yellow'))
+    print(styled(`Node ${id} has faults injected by "samsa chaos": ${(faults ?? []).map(describeFault).join('; ')}.`, 'yellow'))
   const down = nodes.filter(({ state }) => state === 'dead' || state === 'stopped').map(({ id }) => id)
   const full = describeFullDisks(fullDisks(view), down)
   if (full !== undefined) print(styled(full, 'red'))
@@ -56,8 +56,8 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
 
 function warningsOf({ dir, nodes, lackingTopics, ignoringAcls }: ClusterView): readonly string[] {
   const days = Math.min(...nodes.map(({ certificateDays }) => certificateDays ?? Infinity))
-  const renewal = `Certificates end in ${days} days: "samsa cert renew${dirFlag(dir)}".`
-  const ignored = `ACLs have no effect on ${nodeNames(ignoringAcls)}: set authorizer.class.name, and start again.`
+  const renewal = `Certificates expire in ${days} days. Run "samsa cert renew${dirFlag(dir)}".`
+  const ignored = `ACLs have no effect on ${nodeNames(ignoringAcls)}: set authorizer.class.name, and restart.`
   return [
     ...(lackingTopics ?? []).map((topic) => styled(describeLackingTopic(topic, dir), 'yellow')),
     ...(days < renewalDays ? [styled(renewal, 'yellow')] : []),
@@ -73,7 +73,7 @@ function problemsOf({ underReplicated, underMinIsr, offline }: PartitionSummary)
   ]
 }
 
-/** For acks=all. Topics can have their own min.insync.replicas and flush.messages. */
+/** Describes the broker defaults for acks=all. Topics can override min.insync.replicas and flush.messages. */
 function durabilityLine({ level, minInsyncReplicas }: DurabilityLevel): string {
   const where = level === 'flushed' ? 'on the disks' : 'in the page cache'
   return `acks=all: ${where} of all in-sync replicas, at least ${minInsyncReplicas}`
@@ -87,13 +87,13 @@ function quorumLine(view: ClusterView): string {
   const { quorum, nodes } = view
   if (quorum !== null)
     return `Quorum: leader node ${quorum.leaderId}, epoch ${quorum.leaderEpoch}, ${plural(quorum.voters.length, 'voter')} (${quorum.voters.join(', ')})`
-  const silent = nodes.filter((node) => node.state === 'unresponsive').map(({ id }) => id)
+  const unresponsive = nodes.filter((node) => node.state === 'unresponsive').map(({ id }) => id)
   const down = nodes.filter((node) => node.state !== 'running' && node.state !== 'unresponsive').map(({ id }) => id)
-  const nodesText = `${down.length === 0 ? '' : `; not running: ${down.join(', ')}`}${silent.length === 0 ? '' : `; not responding: ${silent.join(', ')}`}`
+  const nodesText = `${down.length === 0 ? '' : `; not running: ${down.join(', ')}`}${unresponsive.length === 0 ? '' : `; not responding: ${unresponsive.join(', ')}`}`
   const why =
     nodesText === '' && fullDisks(view).length > 0
       ? 'no leader, because the disks of voters are full'
-      : 'no majority of the voters answers'
+      : 'a majority of the voters is not responding'
   return `Quorum: ${styled(why, 'red')}${nodesText}. Metadata cannot change.`
 }
 
@@ -109,7 +109,7 @@ const columns = [
   ...['NODE', 'STATE', 'ADDRESS', 'ROLES', 'QUORUM', 'METADATA', 'LAG'],
   ...['LEADERS', 'REPLICAS', 'PID', 'UPTIME', 'MEMORY'],
 ]
-/** Left out of narrow terminals, in this order. */
+/** The columns to drop on a narrow terminal, in this order. */
 const spareColumns = ['METADATA', 'ROLES', 'MEMORY', 'UPTIME', 'PID']
 
 function row(node: NodeView): readonly (string | number)[] {

@@ -9,23 +9,23 @@ import { requireSaved } from '../saved/saved-clusters.ts'
 import { changedCluster, refuseCopyOver } from './changed-cluster.ts'
 import { layOut } from './new-cluster.ts'
 
-/** Shows what `samsa up` with these flags would do to the cluster in `dir`, an absolute path. Raises Failure. */
+/** Shows what `samsa up` with these flags would do to the cluster in `dir`, an absolute path. Throws Failure. */
 export async function previewUp(dir: string, flags: UpFlags): Promise<void> {
-  const found = await readState(dir)
-  refuseCopyOver(found, flags)
+  const existing = await readState(dir)
+  refuseCopyOver(existing, flags)
   const saved = flags.from === undefined ? undefined : await requireSaved(flags.from)
-  const running = new Set(found === undefined ? [] : (await findProcesses(found)).keys())
+  const running = new Set(existing === undefined ? [] : (await findProcesses(existing)).keys())
   const state =
-    found === undefined
+    existing === undefined
       ? await layOut(dir, { ...flags, ...(saved === undefined ? {} : { nodes: saved.nodes }) })
-      : await changedCluster(found, running, flags)
+      : await changedCluster(existing, running, flags)
   await validateConfigs(state)
   const starting = state.nodes.filter(({ id }) => !running.has(id))
   const would = starting.map((node) => `start node ${node.id} on ${addressOf(node)}, with its data in ${node.dataDir}.`)
   if (flags.from !== undefined) would.unshift(`copy the saved cluster "${flags.from}".`)
-  if (flags.topics !== undefined) would.push(`create and change topics as ${flags.topics} says.`)
+  if (flags.topics !== undefined) would.push(`apply the topics in ${flags.topics}.`)
   const json = { ...toClusterEntry(state), starting: starting.map(({ id }) => id) }
-  showPreview({ json, would, notChecked: ['whether the nodes can use their folders'] }, flags)
+  showPreview({ json, would, notChecked: ['whether the nodes can use their directories'] }, flags)
 }
 
 function addressOf({ host, port, peerPort }: NodeState): string {

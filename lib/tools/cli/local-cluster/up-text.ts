@@ -1,4 +1,4 @@
-/** What `samsa up` prints about a cluster. */
+/** Formats the output of `samsa up`. */
 import { bootstrapText, type ClusterState, pageAddress } from '../../local-cluster/cluster-state.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { hostListeners } from '../../local-cluster/host-listeners.ts'
@@ -12,22 +12,22 @@ interface TextFlags {
   readonly wait: boolean
 }
 
-/** Addresses, users and nodes; with `--wait` also durability and advice. */
+/** Prints addresses, users and nodes. With `--wait`, it also prints the durability level and any advice. */
 export async function showCluster(state: ClusterState, flags: TextFlags, status: string): Promise<void> {
   print(`${styled('Samsa', 'bold')} ${status}: ${plural(state.nodes.length, 'node')}`)
   print(`Bootstrap: ${styled(state.bootstrap, 'bold')}`)
   const page = pageAddress(state.nodes)
-  if (page !== undefined) print(`Page:      ${styled(page, 'bold')}`)
+  if (page !== undefined) print(`Web UI:    ${styled(page, 'bold')}`)
   if (page !== undefined && state.secure === true)
     print(`Log in:    samsa user settings ${adminUser} --for page${dirFlag(flags.dir)}`)
   const outside = state.nodes.flatMap(({ port }) => (port === null ? [] : hostListeners(state.host, port)))
   if (outside.length > 0) {
-    print(`Elsewhere: ${styled(outside.map(({ address }) => address).join(','), 'bold')}`)
+    print(`External:  ${styled(outside.map(({ address }) => address).join(','), 'bold')}`)
     if (state.secure !== true)
-      say('Whoever reaches these addresses can read and change everything: --secure lets\nonly users in.')
+      say('Anyone who can reach these addresses can read and change everything.\nUse --secure to require authentication.')
   }
   if (state.secure === true) {
-    print(`Users:     ${adminUser}, as which samsa logs in here, and ${appUser} for applications`)
+    print(`Users:     ${adminUser} for samsa commands, and ${appUser} for applications`)
     print(`Settings:  samsa user settings ${appUser} --for ${Object.keys(settingsFor).join('|')}${dirFlag(flags.dir)}`)
   }
   print('')
@@ -52,7 +52,7 @@ export async function showCluster(state: ClusterState, flags: TextFlags, status:
   }
 }
 
-/** Commands to try on a new cluster. */
+/** Suggests commands to try on a new cluster. */
 export function sayNext({ nodes }: ClusterState, flags: TextFlags): void {
   const samsa = process.env['npm_command'] === 'exec' ? 'npx samsa' : 'samsa'
   const dir = dirFlag(flags.dir)
@@ -64,10 +64,10 @@ export function sayNext({ nodes }: ClusterState, flags: TextFlags): void {
     'status',
     'down',
   ]
-  say(`\nNext:\n${commands.map((each) => `  ${samsa} ${each}${each.includes('<') ? '' : dir}`).join('\n')}`)
+  say(`\nNext:\n${commands.map((command) => `  ${samsa} ${command}${command.includes('<') ? '' : dir}`).join('\n')}`)
 }
 
-/** After Ctrl-C: nodes have processes of their own. */
+/** Explains after Ctrl-C that the nodes are separate processes and keep running. */
 export function sayInterrupted({ dir }: TextFlags): void {
-  say(`\nNodes that have started go on in the background; "samsa down${dirFlag(dir)}" stops them.`)
+  say(`\nNodes that have started keep running in the background; "samsa down${dirFlag(dir)}" stops them.`)
 }

@@ -40,14 +40,14 @@ import { sayInterrupted, sayNext, showCluster } from './up-text.ts'
 export async function up(flags: UpFlags): Promise<number> {
   if (flags.controllers !== undefined && flags.controllers % 2 === 0) {
     throw usageFailure(
-      `${flags.controllers} controllers survive no more failures than ${flags.controllers - 1}.`,
+      `${flags.controllers} controllers tolerate no more failures than ${flags.controllers - 1}.`,
       'Use an odd number: 1, 3 or 5.',
     )
   }
   refuseReservedKeys(flags.set ?? [])
   if (flags.host !== undefined) await checkHost(flags.host)
   if (flags.topics !== undefined && !flags.wait)
-    throw usageFailure('--topics needs nodes that are ready.', 'Leave out --no-wait.')
+    throw usageFailure('--topics must wait until the nodes are ready.', 'Omit --no-wait.')
   const applyTopics =
     flags.topics === undefined ? undefined : await (await import('../admin/topic-apply.ts')).prepareTopics(flags.topics)
   const dir = resolve(flags.dir)
@@ -58,13 +58,13 @@ export async function up(flags: UpFlags): Promise<number> {
   const startedAt = performance.now()
   onInterrupt(() => {
     sayInterrupted(flags)
-    // As without a listener, so that a shell script ends too.
+    // Re-raise the signal, so that a calling shell script is interrupted too.
     process.kill(process.pid, 'SIGINT')
   })
   const { state, started, isNew } = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
   const ids = state.nodes.map(({ id }) => id)
   if (flags.wait) {
-    // Loads the client while the nodes start.
+    // Imported here, so that the client loads while the nodes are starting.
     const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
     const brokers = state.nodes.flatMap(({ id, port }) => (port === null ? [] : [id]))
     await waitUntilReady(state, ids, brokers, flags.timeout * 1000)
@@ -87,31 +87,34 @@ export async function up(flags: UpFlags): Promise<number> {
   return exitCode
 }
 
-/** `started` is the number of nodes that were not running. */
+/** Creates or updates the cluster, and starts the nodes that are not running. `started` is their number. */
 async function startDownNodes(
   dir: string,
   flags: UpFlags,
 ): Promise<{ readonly state: ClusterState; readonly started: number; readonly isNew: boolean }> {
-  const found = await readState(dir)
-  if (found === undefined) {
+  const previous = await readState(dir)
+  if (previous === undefined) {
     await endNodesOfDeletedFolder(dir)
     await refuseOrphans(dir)
   }
-  const stored = flags.from === undefined ? found : await copyOfSaved(flags.from, found, flags)
+  const stored = flags.from === undefined ? previous : await copyOfSaved(flags.from, previous, flags)
   const running = new Set((await findProcesses({ dir, nodes: stored?.nodes ?? [] })).keys())
   await untilKilledAreGone((stored?.nodes ?? []).filter(({ id }) => !running.has(id)))
   const existing = stored === undefined ? undefined : await existingCluster(stored, running, flags)
-  if (existing !== undefined && running.size === 0) refuseLostQuorum(existing, flags)
+  if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
   const state = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
   if (flags.set !== undefined) await validateConfigs(state)
-  if (found === undefined) await writeGitignore(dir)
+  if (previous === undefined) await writeGitignore(dir)
   if (state.secure === true) await (await import('../security/prepare-security.ts')).prepareSecurity(state)
   const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
   const after = down.length > 0 ? await startNodes(await withHttpPorts(state, down), down) : state
-  return { state: after, started: down.length, isNew: found === undefined }
+  return { state: after, started: down.length, isNew: previous === undefined }
 }
 
-/** Gives nodes that are about to start their HTTP ports, unless `--set` decides. The old one may be in use by now. */
+/**
+ * Assigns HTTP ports to the nodes that are about to start, unless `--set` configures the listener. A node's previous
+ * port may have been taken in the meantime.
+ */
 async function withHttpPorts(state: ClusterState, ids: readonly number[]): Promise<ClusterState> {
   const isOff = state.settings.some((setting) => setting.startsWith('samsa.http.listener='))
   const search = new PortSearch()
@@ -124,12 +127,12 @@ async function withHttpPorts(state: ClusterState, ids: readonly number[]): Promi
   return withNodes(state, ids, ({ id }) => ({ httpPort: ports.get(id) ?? null }))
 }
 
-async function copyOfSaved(name: string, found: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {
-  refuseCopyOver(found, flags)
+async function copyOfSaved(name: string, previous: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {
+  refuseCopyOver(previous, flags)
   return (await import('../saved/copy-cluster.ts')).copySaved(name, resolve(flags.dir))
 }
 
-/** The cluster in the directory before this start. A copy of another cluster becomes a separate one. */
+/** Returns the cluster as it was before this start. A copy of another cluster is first made independent. */
 async function existingCluster(
   stored: ClusterState,
   running: ReadonlySet<number>,
@@ -139,13 +142,13 @@ async function existingCluster(
     stored,
     stored.nodes.map(({ id }) => id),
   )
-  // With running nodes the folder cannot be a copy, whatever its identity says.
+  // A directory with running nodes cannot be a copy, regardless of its stored identity.
   return running.size > 0
     ? { ...state, folder: await folderIdentity(state.dir) }
     : separateIfCopied(state, () => portsForCopy(state, flags))
 }
 
-/** The nodes of a copy, on the ports of the original if those are free and --port does not ask for others. */
+/** Assigns ports to a copy. It keeps the original's ports if they are free and --port does not override them. */
 async function portsForCopy({ dir, nodes }: ClusterState, flags: UpFlags): Promise<readonly NodeState[]> {
   const all = nodes.flatMap(({ port, peerPort }) => (port === null ? [peerPort] : [port, peerPort]))
   const isFree = await Promise.all(all.map(async (port) => typeof (await tryListen(port)) === 'number'))
@@ -155,8 +158,8 @@ async function portsForCopy({ dir, nodes }: ClusterState, flags: UpFlags): Promi
   return onOtherPorts(dir, nodes, first)
 }
 
-/** Refuses to start voters that have all lost their data: they would wait for each other forever. Raises Failure. */
-function refuseLostQuorum({ nodes }: ClusterState, flags: UpFlags): void {
+/** Throws Failure if all initial voters have lost their data, because they would wait for each other forever. */
+function rejectLostQuorum({ nodes }: ClusterState, flags: UpFlags): void {
   const voters = nodes.filter(({ directoryId }) => directoryId !== null)
   if (voters.some(({ dataDir }) => existsSync(dataDir)) || !voters.some(({ wasReady }) => wasReady)) return
   throw new Failure(

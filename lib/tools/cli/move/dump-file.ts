@@ -1,6 +1,7 @@
 /**
- * The format of dumps: a line with topics and groups, then the records, then a line that shows if something is missing.
- * Records are lines as `consume --json` prints them, or Kafka's batches, each behind a line with its place and size.
+ * The dump file format: a header line with topics and groups, the records, and a trailer line that detects truncation.
+ * Records are either JSON lines, as `consume --json` prints them, or Kafka record batches, each preceded by a line with
+ * its partition, offset and size.
  */
 import { crc32c } from '../../../common/crc32c.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
@@ -11,52 +12,52 @@ import type { topicsFile } from '../../admin/topics-file/write.ts'
 /** How records are written. */
 export type DumpFormat = 'json' | 'batches'
 
-/** Committed offset of a group, as in the cluster that was dumped. */
+/** A group's committed offset in the source cluster. */
 export interface DumpedOffset extends NamedPartition {
   readonly offset: number
   readonly metadata: string
 }
 
-/** The first line. */
+/** The first line of a dump. */
 export interface DumpHeader {
   readonly dump: { readonly version: 1; readonly format: DumpFormat; readonly time: string }
-  /** As in a topics file. */
+  /** The topics, in the format of a topics file. */
   readonly topics: ReturnType<typeof topicsFile>['topics']
   readonly groups: Readonly<Record<string, readonly DumpedOffset[]>>
 }
 
-/** The last line. The checksum is the CRC-32C of everything before it. */
+/** The last line of a dump. The checksum is the CRC-32C of everything before it. */
 interface DumpEnd {
   readonly end: { readonly records: number; readonly crc32c: number }
 }
 
 const nothing = Buffer.alloc(0)
-/** Larger batches are written from where they are. */
+/** Batches of at least this size are written without being copied to the buffer. */
 const copiedBytes = 32 * 1024
 
-/** Collects a dump in memory, until its chunks are taken. */
+/** Buffers a dump in memory until the caller takes the chunks. */
 export class DumpWriter {
   readonly out = new ByteOutput()
   #chunks: Buffer[] = []
   #checksum = 0
 
-  /** Adds a line. */
+  /** Appends a value as a line of JSON. */
   line(value: object): void {
     this.out.text(`${JSON.stringify(value)}\n`)
   }
 
-  /** Adds a batch, which must not change any more. */
+  /** Appends a batch. The caller must not modify it afterwards. */
   batch(bytes: Buffer): void {
     if (bytes.length < copiedBytes) this.out.write(bytes)
     else this.#chunks.push(this.out.take(), bytes)
   }
 
-  /** Whether it is time to take the chunks. */
+  /** Whether the caller should `take` the buffered chunks. */
   get isFull(): boolean {
     return this.#chunks.length > 0 || !this.out.write(nothing)
   }
 
-  /** What was added since the last call. */
+  /** Returns the chunks added since the last call, and includes them in the checksum. */
   take(): readonly Buffer[] {
     const chunks = [...this.#chunks, this.out.take()].filter(({ length }) => length > 0)
     this.#chunks = []
@@ -64,66 +65,66 @@ export class DumpWriter {
     return chunks
   }
 
-  /** The last line, once all chunks are taken. */
+  /** Returns the trailer line. Call it after all chunks have been taken. */
   end(records: number): Buffer {
     const end: DumpEnd = { end: { records, crc32c: this.#checksum } }
     return Buffer.from(`${JSON.stringify(end)}\n`)
   }
 }
 
-/** Splits a dump into lines and bytes. */
+/** Reads a dump as lines and byte ranges, and computes its checksum. */
 export class DumpReader {
   readonly #input: AsyncIterator<Buffer>
   #buffer: Buffer = Buffer.alloc(0)
-  #at = 0
-  /** Start of what was taken last. */
+  #position = 0
+  /** The buffer position at which the most recently returned item starts. */
   #taken = 0
   #checksum = 0
-  /** Up to where the buffer is in the checksum. */
+  /** The buffer position up to which the checksum has been computed. */
   #summed = 0
 
   constructor(input: AsyncIterable<Buffer>) {
     this.#input = input[Symbol.asyncIterator]()
   }
 
-  /** The next line without its end, if it is buffered. */
+  /** Returns the next line without its newline, or undefined if no complete line is buffered. */
   line(): Buffer | undefined {
-    const end = this.#buffer.indexOf(10, this.#at)
+    const end = this.#buffer.indexOf(10, this.#position)
     return end < 0 ? undefined : this.#take(end, end + 1)
   }
 
-  /** Reads on until there is another line; undefined at the end of the input. */
+  /** Returns the next line, reading more input if necessary. Returns undefined at the end of the input. */
   async nextLine(): Promise<Buffer | undefined> {
     for (;;) {
       const line = this.line()
-      if (line !== undefined || !(await this.#read(this.#buffer.length - this.#at + 1))) return line
+      if (line !== undefined || !(await this.#read(this.#buffer.length - this.#position + 1))) return line
     }
   }
 
-  /** The next `size` bytes, which may be changed; undefined if the input ends before. */
+  /** Returns the next `size` bytes, which the caller may modify, or undefined if the input ends first. */
   async bytes(size: number): Promise<Buffer | undefined> {
-    const missing = size - (this.#buffer.length - this.#at)
+    const missing = size - (this.#buffer.length - this.#position)
     if (missing > 0 && !(await this.#read(missing))) return undefined
-    this.#sum(this.#at + size)
-    return this.#take(this.#at + size, this.#at + size)
+    this.#sum(this.#position + size)
+    return this.#take(this.#position + size, this.#position + size)
   }
 
-  /** Whether the line taken last ends a dump with so many records, and all bytes before it are right. */
+  /** Whether `line`, the most recently returned line, is a trailer with this record count and a matching checksum. */
   isEnd(line: Buffer, records: number): boolean {
     const end = parseLine<DumpEnd>(line)?.end
     return end?.records === records && end.crc32c === this.#sum(this.#taken)
   }
 
   #take(end: number, next: number): Buffer {
-    this.#taken = this.#at
-    this.#at = next
+    this.#taken = this.#position
+    this.#position = next
     return this.#buffer.subarray(this.#taken, end)
   }
 
-  /** False if the input ends before there are `count` more bytes. */
+  /** Reads at least `count` more bytes. Returns false if the input ends first. */
   async #read(count: number): Promise<boolean> {
-    this.#sum(this.#at)
-    const parts: Buffer[] = [this.#buffer.subarray(this.#at)]
+    this.#sum(this.#position)
+    const parts: Buffer[] = [this.#buffer.subarray(this.#position)]
     for (let missing = count; missing > 0;) {
       const next = await this.#input.next()
       if (next.done === true) break
@@ -132,7 +133,7 @@ export class DumpReader {
     }
     const isComplete = parts.reduce((sum, { length }) => sum + length, 0) >= count + (parts[0]?.length ?? 0)
     this.#buffer = Buffer.concat(parts)
-    this.#at = this.#taken = this.#summed = 0
+    this.#position = this.#taken = this.#summed = 0
     return isComplete
   }
 
@@ -143,7 +144,7 @@ export class DumpReader {
   }
 }
 
-/** Parses a line that this module's format defines; undefined if it is no JSON. */
+/** Parses a line of a dump. Returns undefined if it is not valid JSON. */
 export function parseLine<T>(line: Buffer): T | undefined {
   try {
     return JSON.parse(line.toString()) as T
@@ -152,28 +153,28 @@ export function parseLine<T>(line: Buffer): T | undefined {
   }
 }
 
-/** Reads the first line. Raises Failure. */
+/** Reads the first line. Throws Failure. */
 export async function readHeader(reader: DumpReader, name: string): Promise<DumpHeader> {
   const line = await reader.nextLine()
   if (line === undefined) throw cutShort(name, 0)
   let header: Partial<DumpHeader> | null = null
   if (line.toString('latin1', 0, 8) === '{"dump":') header = parseLine<DumpHeader>(line) ?? null
-  if (header?.dump === undefined) throw usageFailure(`${name} is not a dump.`, 'Expected a file of "samsa dump".')
+  if (header?.dump === undefined) throw usageFailure(`${name} is not a dump.`, 'Expected a file written by "samsa dump".')
   if (header.dump.version !== 1)
-    throw new Failure(exit.failed, `${name} was written by a newer version of Samsa.`, { advice: 'Update this one.' })
+    throw new Failure(exit.failed, `${name} was written by a newer version of Samsa.`, { advice: 'Upgrade Samsa to restore it.' })
   return header as DumpHeader
 }
 
-/** A dump that is not as it was written. */
+/** Creates the failure for a corrupt dump. */
 export function damaged(name: string, records: number): Failure {
-  return new Failure(exit.failed, `${name} is damaged after ${records} records.`, {
-    advice: 'Copy the file again, or dump again. The topics have the records up to there, but groups have no offsets.',
+  return new Failure(exit.failed, `${name} is corrupt after ${records} records.`, {
+    advice: 'Copy the file again, or create a new dump. The records up to that point were restored, but group offsets were not.',
   })
 }
 
-/** A dump without its last line. */
+/** Creates the failure for a dump that has no trailer line. */
 export function cutShort(name: string, records: number): Failure {
-  return new Failure(exit.failed, `${name} ends too early: it was cut short, after ${records} records.`, {
-    advice: 'Dump again. The topics have the records up to there, but groups have no offsets.',
+  return new Failure(exit.failed, `${name} is truncated after ${records} records.`, {
+    advice: 'Create a new dump. The records up to that point were restored, but group offsets were not.',
   })
 }

@@ -1,4 +1,4 @@
-/** Files and pipes for dumps, compressed by the ending of their names, and recognized by their first bytes. */
+/** Reads and writes dump files and pipes. Compression is chosen by file extension, and detected by magic bytes. */
 import { createReadStream, createWriteStream } from 'node:fs'
 import { PassThrough, type Transform, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -6,13 +6,13 @@ import * as zlib from 'node:zlib'
 import { readFailure, systemCode, usageFailure, writeFailure } from '../../common/failure.ts'
 import { inputName } from '../../common/input.ts'
 
-/** Functions of node:zlib from 22.15. */
+/** The Zstandard functions that node:zlib has had since Node.js 22.15. */
 interface NodeZstd {
   createZstdCompress(): Transform
   createZstdDecompress(): Transform
 }
 
-/** Writes chunks to a file, or to standard output for `-`. Raises Failure. */
+/** Writes chunks to a file, or to standard output for `-`. Throws Failure. */
 export async function writeChunks(chunks: AsyncIterable<Buffer>, file: string): Promise<void> {
   const transform = compressor(file)
   const isStandard = file === '-'
@@ -20,7 +20,7 @@ export async function writeChunks(chunks: AsyncIterable<Buffer>, file: string): 
   let failure: unknown
   output.once('error', (error) => (failure = error))
   try {
-    // Standard output stays open: a failure of the source is not one of the output.
+    // Leave stdout open, so that an error in the source is not reported as an output error.
     await pipeline(chunks, transform, output, { end: !isStandard })
   } catch (error) {
     throw error === failure && systemCode(error) !== undefined ? writeFailure(file, error) : error
@@ -32,7 +32,7 @@ function compressor(file: string): Transform {
   return file.endsWith('.zst') ? zstd(file).createZstdCompress() : new PassThrough()
 }
 
-/** Reads a file, or standard input for `-`, decompressed. Raises Failure. */
+/** Reads a file, or standard input for `-`, decompressed. Throws Failure. */
 export async function* readChunks(file: string): AsyncGenerator<Buffer> {
   const input = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 1024 * 1024 })
   const name = inputName(file)
@@ -52,9 +52,9 @@ export async function* readChunks(file: string): AsyncGenerator<Buffer> {
     await done
   } catch (error) {
     const code = systemCode(error)
-    // The reader reports a missing end.
+    // The input is truncated, which the dump reader reports.
     if (code === 'Z_BUF_ERROR') return
-    if (code?.startsWith('Z') === true) throw usageFailure(`${name} is damaged: ${String(error)}.`)
+    if (code?.startsWith('Z') === true) throw usageFailure(`${name} is corrupt: ${String(error)}.`)
     throw error instanceof Error && 'syscall' in error ? readFailure(file, error) : error
   }
 }
@@ -69,7 +69,7 @@ function zstd(name: string): NodeZstd {
   if (createZstdCompress !== undefined && createZstdDecompress !== undefined)
     return { createZstdCompress, createZstdDecompress }
   throw usageFailure(
-    `${name} needs Node.js 22.15 or later, which has Zstandard.`,
-    'Use a name that ends in .gz, or a pipe through "zstd".',
+    `${name} needs Node.js 22.15 or later, for Zstandard support.`,
+    'Use a file name that ends in .gz, or pipe the dump through "zstd".',
   )
 }

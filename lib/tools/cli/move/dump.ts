@@ -1,4 +1,4 @@
-/** `samsa dump`: topics, configs, offsets of groups and records as one file. */
+/** `samsa dump`: exports topics, configs, group offsets and records to one file. */
 import type { DumpFlags } from '../commands/dump.ts'
 import { baseOffset, recordCount } from '../../../common/record-batch.ts'
 import { offsetsByGroup } from '../../../client/admin/offsets-by-group.ts'
@@ -18,25 +18,25 @@ import { type DumpFormat, DumpWriter } from './dump-file.ts'
 import { writeChunks } from './dump-streams.ts'
 import { loadRecordMap } from './record-map.ts'
 
-/** What is dumped of each partition. */
+/** The range to dump from each partition. */
 interface Span {
   readonly from: Start
   readonly until: Start
 }
 
-/** What was written so far. */
+/** Counts of the records and bytes written so far. */
 interface Tally {
   records: number
   bytes: number
 }
 
-/** Writes a dump, and returns the exit code. */
+/** Writes a dump, and prints a summary. */
 export async function dump(names: readonly string[], flags: DumpFlags): Promise<void> {
   if (names.length === 0 && flags.all !== true)
-    throw usageFailure('the topics are missing.', 'Name them, or use --all.')
-  if (names.length > 0 && flags.all === true) throw usageFailure('--all and names of topics exclude each other.')
+    throw usageFailure('no topics were specified.', 'List them, or use --all.')
+  if (names.length > 0 && flags.all === true) throw usageFailure('--all cannot be used together with topic names.')
   if (flags.map !== undefined && flags.format === 'batches')
-    throw usageFailure('--map needs --format json.', '"samsa restore --map" also changes the records of batches.')
+    throw usageFailure('--map needs --format json.', '--map needs --format json.')
   if (flags.to === '-' && flags.json === true) throw usageFailure('--json needs --to FILE.')
   const span = { from: parsePlace('--from', flags.from), until: parsePlace('--until', flags.until) }
   const change = await loadRecordMap(flags.map)
@@ -65,12 +65,12 @@ async function* dumpChunks(
   const missing = names?.find((name) => !states.has(name))
   if (missing !== undefined) throw noSuchTopic(missing)
   const writer = new DumpWriter()
-  // Before the ends of the partitions, so that no group is ahead of the records.
+  // Read the group offsets before the end offsets, so that no group is ahead of the dumped records.
   const offsets = await offsetsByGroup(cluster, new Set(states.keys()), timeoutMs)
   const groups = Object.fromEntries(
-    Array.from(offsets, ([group, each]) => [
+    Array.from(offsets, ([group, groupOffsets]) => [
       group,
-      each.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
+      groupOffsets.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
     ]),
   )
   const { topics } = topicsFile(states.values())
@@ -108,10 +108,10 @@ async function rangesOf(
     rangesFrom(cluster, whole, from, timeoutMs),
     rangesFrom(cluster, whole, until, timeoutMs),
   ])
-  return ranges.map((range, at) => ({ ...range, to: rests[at]?.from ?? range.to }))
+  return ranges.map((range, index) => ({ ...range, to: rests[index]?.from ?? range.to }))
 }
 
-/** Adds the records to the writer. Yields their number whenever its chunk should be taken. */
+/** Appends the records to the writer. Whenever the writer should be drained, yields the number of records added. */
 async function* copyRanges(
   cluster: Cluster,
   ranges: readonly Range[],

@@ -1,4 +1,4 @@
-/** Offsets of groups that move with their topics: the same records have other offsets in another cluster. */
+/** Translates group offsets for restored topics, in which the same records have different offsets. */
 import { addTo } from '../../../common/lists.ts'
 import { throwError } from '../../../client/admin/changes.ts'
 import { commitOffsets } from '../../../client/admin/group-offsets.ts'
@@ -18,14 +18,14 @@ interface TranslatedOffset extends NamedPartition {
 }
 
 /**
- * Finds the new offsets while records are copied. A group continues with the first record that it has not read and that
- * was copied; if there is none, at the end.
+ * Computes the new offsets while records are copied. A group resumes at the first copied record that it has not
+ * consumed, or at the end of the partition if there is none.
  */
 export class MovedOffsets {
   readonly #offsets: readonly TranslatedOffset[]
   readonly #byPartition = new Map<string, TranslatedOffset[]>()
 
-  /** `ends` has the ends of the partitions before the copy. */
+  /** `ends` holds the end offsets of the target partitions before the copy. */
   constructor(groups: Readonly<Record<string, readonly DumpedOffset[]>>, ends: ReadonlyMap<string, number>) {
     this.#offsets = Object.entries(groups).flatMap(([groupId, offsets]) =>
       offsets.map(({ offset, ...place }) => ({
@@ -35,19 +35,19 @@ export class MovedOffsets {
         offset: ends.get(partitionKey(place)) ?? 0,
       })),
     )
-    for (const each of this.#offsets) addTo(this.#byPartition, partitionKey(each), each)
+    for (const entry of this.#offsets) addTo(this.#byPartition, partitionKey(entry), entry)
   }
 
-  /** Records were copied. */
+  /** Updates the offsets after a run of consecutive records has been copied. */
   copied(partition: NamedPartition, { source, target, length }: CopiedRun): void {
-    for (const each of this.#byPartition.get(partitionKey(partition)) ?? [])
-      if (each.source > source) each.offset = Math.max(each.offset, target + Math.min(each.source - source, length))
+    for (const entry of this.#byPartition.get(partitionKey(partition)) ?? [])
+      if (entry.source > source) entry.offset = Math.max(entry.offset, target + Math.min(entry.source - source, length))
   }
 
-  /** Commits all offsets. Returns the groups that have members, or fail for another reason. */
+  /** Commits all offsets. Returns the errors of the groups that failed, for example because they have members. */
   async commit(cluster: Cluster, timeoutMs: number): Promise<ReadonlyMap<string, AnswerError>> {
     const groups = new Map<string, TranslatedOffset[]>()
-    for (const each of this.#offsets) addTo(groups, each.groupId, each)
+    for (const entry of this.#offsets) addTo(groups, entry.groupId, entry)
     const outcomes = await eachGroup([...groups.keys()], async (groupId) => {
       const coordinator = new GroupCoordinator(cluster, groupId)
       throwError(await commitOffsets(coordinator, groups.get(groupId) ?? [], timeoutMs))

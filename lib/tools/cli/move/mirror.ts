@@ -18,7 +18,7 @@ import { loadRecordMap } from './record-map.ts'
 import { programRefusal, warnOfMissingTransactions } from '../program-refusal.ts'
 import { joinedTopics, renaming, requireRenamed } from './renames.ts'
 
-/** How often new topics, partitions and configs are looked for. */
+/** How often the source is checked for new topics, partitions and configs. */
 const topicsMs = 30_000
 const statusMs = 500
 
@@ -27,13 +27,13 @@ export async function mirror(flags: MirrorFlags): Promise<number> {
   const { from, to } = flags
   if (from === undefined && to === undefined)
     throw usageFailure(
-      'the source or the target is missing.',
-      'Name the source with --from, the target with --to, or both.',
+      'neither a source nor a target was specified.',
+      'Specify the source with --from, the target with --to, or both.',
     )
-  const at = (bootstrap: string | undefined, addressFlag: string) =>
+  const withBootstrap = (bootstrap: string | undefined, addressFlag: string) =>
     bootstrap === undefined ? flags : { ...flags, bootstrap, addressFlag }
-  return withCluster(at(from, '--from'), (source, timeoutMs) =>
-    withCluster(at(to, '--to'), async (target) => {
+  return withCluster(withBootstrap(from, '--from'), (source, timeoutMs) =>
+    withCluster(withBootstrap(to, '--to'), async (target) => {
       await warnOfMissingTransactions(target, timeoutMs)
       return new MirrorCommand(source, target, flags, timeoutMs).run().catch((error: unknown) => {
         const topics = flags.topics === undefined ? '' : ` on ${flags.topics.join(',')}`
@@ -69,14 +69,14 @@ class MirrorCommand {
     const [source, target] = await Promise.all([this.#clusterId(this.#source), this.#clusterId(this.#target)])
     this.#isWithin = source === target
     if (this.#isWithin && rename === undefined)
-      throw usageFailure('source and target are the same cluster.', 'Use --rename to copy topics there.')
+      throw usageFailure('source and target are the same cluster.', 'Use --rename to copy topics within one cluster.')
     requireRenamed(rename, [...(await this.#states()).keys()])
     this.#requireSeparate(Object.keys(await this.#topics()))
     if (this.#flags.dryRun === true) return this.#preview(await this.#topics())
     const isTransactional = await hasTransactions(this.#target)
-    if (!isTransactional) say('The target has no transactions: after a failure, some records may be copied twice.')
+    if (!isTransactional) say('The target does not support transactions, so some records may be copied twice after a failure.')
     else if (exitAtEnd !== true)
-      say('Consumers in the target need isolation.level=read_committed: others may read some records twice.')
+      say('Consumers in the target must use isolation.level=read_committed, or they may read some records twice.')
     const interrupted = onInterrupt(() => this.#stop(), ['SIGINT', 'SIGTERM'])
     try {
       while (!this.#isStopped) {
@@ -113,7 +113,7 @@ class MirrorCommand {
     return (await cluster.retry(this.#timeoutMs, () => cluster.metadata([]))).clusterId
   }
 
-  /** The topics of the source, as a topics file has them. */
+  /** Returns the source topics in the format of a topics file. */
   async #topics(): Promise<ReturnType<typeof topicsFile>['topics']> {
     const states = await this.#states()
     return topicsFile((this.#isWithin ? this.#withoutCopies(states) : states).values()).topics
@@ -127,36 +127,36 @@ class MirrorCommand {
     return states
   }
 
-  /** Within one cluster, a copy is no source: it would be copied again and again. */
+  /** Excludes the copies when mirroring within one cluster, because they would otherwise be copied endlessly. */
   #withoutCopies<T>(topics: ReadonlyMap<string, T>): ReadonlyMap<string, T> {
     const copies = new Set(Array.from(topics.keys(), renaming(this.#flags.rename)))
     const sources = new Map([...topics].filter(([name]) => !copies.has(name)))
     const copy = [...topics.keys()].find((name) => copies.has(name))
     if (copy !== undefined && (sources.size === 0 || this.#flags.topics !== undefined))
       throw usageFailure(
-        `topic "${copy}" would be copied onto itself, again and again.`,
-        'Within one cluster, give each topic another name with --rename, and leave out the copies with --topics.',
+        `topic "${copy}" would be copied onto itself endlessly.`,
+        'Within one cluster, give each topic a different name with --rename, and exclude the copies with --topics.',
       )
     return sources
   }
 
-  /** Topics with the same copy would share its position, and miss records. */
+  /** Rejects topics that are renamed to the same target, because they would share one position and skip records. */
   #requireSeparate(topics: readonly string[]): void {
     const [joined] = joinedTopics(topics, renaming(this.#flags.rename))
     if (joined === undefined) return
     const [name, olds] = joined
-    throw usageFailure(`${olds.join(' and ')} would both become ${name}.`, 'Give each topic a name of its own.')
+    throw usageFailure(`${olds.join(' and ')} would both become ${name}.`, 'Give each topic a distinct name.')
   }
 
   async #applyTopics(topics: ReturnType<typeof topicsFile>['topics'], isDryRun = false): Promise<number> {
     const rename = renaming(this.#flags.rename)
     const renamed = Object.fromEntries(Object.entries(topics).map(([name, topic]) => [rename(name), topic]))
-    const wanted = parseTopics(JSON.stringify({ topics: renamed })).topics.map((topic) => ({
+    const declared = parseTopics(JSON.stringify({ topics: renamed })).topics.map((topic) => ({
       ...topic,
       where: 'source',
     }))
     const { brokers } = await describeCluster(this.#target, this.#timeoutMs)
-    const failures = await applyTopics(this.#target, wanted, brokers.length, this.#timeoutMs, isDryRun)
+    const failures = await applyTopics(this.#target, declared, brokers.length, this.#timeoutMs, isDryRun)
     return reportFailures(failures, this.#flags)
   }
 

@@ -1,4 +1,4 @@
-/** `--map FILE`: a program that changes or drops records on their way. */
+/** `--map FILE`: loads a user's function that transforms or drops records while they are copied. */
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { ChangedRecord, RecordMap } from '../../../client/api/records.ts'
@@ -6,7 +6,7 @@ import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts
 import type { RecordChange } from '../../../client/producer/copy-records.ts'
 import { exit, Failure, readFailure, systemCode, usageFailure } from '../../common/failure.ts'
 
-/** Loads the file. Raises Failure. */
+/** Loads the file. Throws Failure. */
 export async function loadRecordMap(file: string | undefined): Promise<RecordChange | undefined> {
   if (file === undefined) return undefined
   let module: { readonly default?: unknown }
@@ -20,7 +20,7 @@ export async function loadRecordMap(file: string | undefined): Promise<RecordCha
   const map = module.default
   if (typeof map !== 'function')
     throw usageFailure(
-      `--map ${file} has no function as its default export.`,
+      `the default export of --map ${file} is not a function.`,
       'Write "export default (record) => record", or "module.exports = (record) => record" in a .cjs file.',
     )
   return changeOf(file, map as RecordMap)
@@ -41,7 +41,7 @@ function changeOf(file: string, map: RecordMap): RecordChange {
       })
       if (changed === null) return []
       const all = Array.isArray(changed) ? (changed as readonly ChangedRecord[]) : [changed as ChangedRecord]
-      return all.map((each) => encoded(each, record))
+      return all.map((result) => encoded(result, record))
     } catch (error) {
       throw new Failure(
         exit.failed,
@@ -62,7 +62,7 @@ function encoded({ key, value, headers = [], timestamp }: ChangedRecord, from: C
     timestamp: timestamp ?? from.timestamp,
     key: bytesOf('key', key ?? null),
     value: bytesOf('value', value),
-    headers: pairs.map(([name, each]) => ({ key: name, value: bytesOf(`header ${name}`, each) })),
+    headers: pairs.map(([name, headerValue]) => ({ key: name, value: bytesOf(`header ${name}`, headerValue) })),
   }
 }
 
@@ -70,5 +70,5 @@ function bytesOf(what: string, value: unknown): Buffer | null {
   if (value === null) return null
   if (typeof value === 'string') return Buffer.from(value)
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length)
-  throw new TypeError(`the ${what} is neither text, bytes nor null`)
+  throw new TypeError(`the ${what} must be a string, a Buffer or null`)
 }

@@ -7,11 +7,11 @@ import type { Producer } from '../../../client/producer/producer.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import { cutShort, damaged, type DumpFormat, type DumpReader, parseLine } from './dump-file.ts'
 
-/** What happens to the records on their way. */
+/** How records are transformed and tracked while they are restored. */
 export interface CopyOptions {
   readonly change: RecordChange | undefined
   readonly rename: (topic: string) => string
-  /** Called in order for each partition, under its new name. */
+  /** Called for each run of written records, in order per partition, with the partition's new topic name. */
   readonly copied: (partition: NamedPartition, run: CopiedRun) => void
 }
 
@@ -22,13 +22,13 @@ interface Pending {
   bytes: number
 }
 
-/** Batches of this size are written, and more than `maxPendingBytes` never waits. */
+/** A partition's records are written when they reach this size, or when the total reaches `maxPendingBytes`. */
 const batchBytes = 256 * 1024
 const maxPendingBytes = 32 * 1024 * 1024
 
-/** Reads the part behind the header. */
+/** Reads the records that follow the header of a dump, and produces them. */
 export class RecordsOfDump {
-  /** Records that were read. */
+  /** The number of records read so far. */
   count = 0
   readonly #reader: DumpReader
   readonly #format: DumpFormat
@@ -44,13 +44,13 @@ export class RecordsOfDump {
     this.#options = options
   }
 
-  /** Copies all records, or until `isStopped`. Raises Failure if the dump is not as it was written. */
+  /** Copies all records, or stops early when `isStopped` returns true. Throws Failure if the dump is corrupt. */
   async copy(name: string, isStopped: () => boolean): Promise<void> {
     while (!isStopped()) {
       const line = this.#reader.line() ?? (await this.#reader.nextLine())
       const isEnd = line?.toString('latin1', 0, 7) === '{"end":'
       if (line === undefined || isEnd) {
-        for (const each of this.#pending.values()) await this.#write(each)
+        for (const buffered of this.#pending.values()) await this.#write(buffered)
         if (line === undefined) throw cutShort(name, this.count)
         if (this.#reader.isEnd(line, this.count)) return
         throw damaged(name, this.count)
@@ -85,7 +85,7 @@ export class RecordsOfDump {
     pending.bytes += line.length
     this.#pendingBytes += line.length
     if (pending.bytes >= batchBytes) await this.#write(pending)
-    else if (this.#pendingBytes >= maxPendingBytes) for (const each of this.#pending.values()) await this.#write(each)
+    else if (this.#pendingBytes >= maxPendingBytes) for (const buffered of this.#pending.values()) await this.#write(buffered)
   }
 
   async #write(pending: Pending): Promise<void> {
@@ -100,7 +100,7 @@ export class RecordsOfDump {
   }
 }
 
-/** The line before a batch. */
+/** The line that precedes a batch. */
 interface BatchLine extends NamedPartition {
   readonly records: number
   readonly bytes: number

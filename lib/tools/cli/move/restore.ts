@@ -21,7 +21,7 @@ import { showPreview } from '../dry-run.ts'
 
 /** Restores a dump, and returns the exit code. */
 export async function restore(file: string, flags: RestoreFlags): Promise<number> {
-  if (file === '-' && process.stdin.isTTY) throw usageFailure('the file is missing.', 'Name it, or use a pipe.')
+  if (file === '-' && process.stdin.isTTY) throw usageFailure('no dump file was specified.', 'Pass a file name, or pipe a dump to standard input.')
   const change = await loadRecordMap(flags.map)
   const name = file === '-' ? 'standard input' : `"${file}"`
   const reader = new DumpReader(readChunks(file))
@@ -73,23 +73,25 @@ export async function restore(file: string, flags: RestoreFlags): Promise<number
   })
 }
 
-/** Topics that become one are merged. Their offsets of groups have no counterpart then, and are left out. */
+/** Applies `--rename` to the header. Topics with the same new name are merged, and their group offsets are dropped. */
 function renamed(header: DumpHeader, rename: (topic: string) => string): DumpHeader {
   const topics = new Map(Object.entries(header.topics).map(([name, topic]) => [rename(name), topic]))
   const joined = new Map(joinedTopics(Object.keys(header.topics), rename))
   for (const [name, olds] of joined) {
     const all = olds.flatMap((old) => header.topics[old] ?? [])
     topics.set(name, { ...all[0], partitions: Math.max(...all.map(({ partitions }) => partitions)) })
-    say(`${olds.join(' and ')} become one topic, ${name}; the offsets of groups in it are left out.`)
+    say(`${olds.join(' and ')} are merged into ${name}; their group offsets are not restored.`)
   }
   const groups = Object.entries(header.groups).map(([group, offsets]) => {
-    const moved = offsets.map((each) => ({ ...each, topic: rename(each.topic) }))
+    const moved = offsets.map((offset) => ({ ...offset, topic: rename(offset.topic) }))
     return [group, moved.filter(({ topic }) => !joined.has(topic))] as const
   })
   return { ...header, topics: Object.fromEntries(topics), groups: Object.fromEntries(groups) }
 }
 
-/** Returns the ends of all partitions, or the exit code of a dry run, or if a topic cannot be created. */
+/**
+ * Creates the topics, and returns the end offset of each partition. Returns an exit code after a dry run or a failure.
+ */
 async function createTopics(
   cluster: Cluster,
   { topics, groups }: DumpHeader,
@@ -102,21 +104,21 @@ async function createTopics(
   if (mistake !== undefined) throw usageFailure(`${file}: ${mistake.text}`)
   const { brokers } = await describeCluster(cluster, timeoutMs)
   const overrides = Object.fromEntries(flags.config ?? [])
-  const wanted = parsed.topics.map((topic) => ({ ...topic, configs: { ...topic.configs, ...overrides }, where: file }))
-  if (flags.append !== true) await requireEmpty(cluster, wanted, timeoutMs)
-  const failures = await applyTopics(cluster, wanted, brokers.length, timeoutMs, flags.dryRun)
+  const declared = parsed.topics.map((topic) => ({ ...topic, configs: { ...topic.configs, ...overrides }, where: file }))
+  if (flags.append !== true) await requireEmpty(cluster, declared, timeoutMs)
+  const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, flags.dryRun)
   if (failures.length > 0) return reportFailures(failures, flags)
   if (flags.dryRun === true) {
     const would = [
-      ...wanted.map((topic) => `restore topic "${topic.name}".`),
+      ...declared.map((topic) => `restore topic "${topic.name}".`),
       ...Object.keys(groups).map((group) => `set the offsets of group "${group}".`),
     ]
-    const json = { topics: wanted.length, groups: Object.keys(groups).length }
+    const json = { topics: declared.length, groups: Object.keys(groups).length }
     showPreview({ json, would, notChecked: ['the records', 'whether you may write them'] }, flags)
     return exit.ok
   }
-  const bounds = await boundsOf(cluster, wanted, timeoutMs)
-  return new Map(bounds.map((each) => [partitionKey(each), each.end ?? 0]))
+  const bounds = await boundsOf(cluster, declared, timeoutMs)
+  return new Map(bounds.map((bound) => [partitionKey(bound), bound.end ?? 0]))
 }
 
 interface SizedTopic {
@@ -132,13 +134,13 @@ function boundsOf(cluster: Cluster, topics: readonly SizedTopic[], timeoutMs: nu
 }
 
 async function requireEmpty(cluster: Cluster, topics: readonly SizedTopic[], timeoutMs: number): Promise<void> {
-  const { topics: known } = await cluster.retry(timeoutMs, () => cluster.metadata(topics.map(({ name }) => name)))
-  const existing = known
+  const { topics: infos } = await cluster.retry(timeoutMs, () => cluster.metadata(topics.map(({ name }) => name)))
+  const existing = infos
     .filter(({ error }) => error === 'NONE')
     .map(({ name, partitions }) => ({ name, partitions: partitions.length }))
   const full = (await boundsOf(cluster, existing, timeoutMs)).find(({ start, end }) => start !== end)
   if (full === undefined) return
-  throw new Failure(exit.conflict, `topic "${full.topic}" has records already.`, {
+  throw new Failure(exit.conflict, `topic "${full.topic}" already has records.`, {
     advice: 'Delete it, choose another name with --rename, or add the records with --append.',
   })
 }

@@ -5,7 +5,7 @@ import { Progress } from '../output.ts'
 import type { Move } from '../../admin/reassign/planner.ts'
 import { overallProgress, viewReassignments } from './progress.ts'
 
-/** `elsewhere`: the reassignment has ended, but the partition has other replicas than requested. */
+/** The state of a move. `elsewhere` means that the reassignment ended with replicas other than the requested ones. */
 export type MoveState = 'done' | 'underWay' | 'elsewhere'
 
 /** States by partition key. */
@@ -18,10 +18,10 @@ export function keysIn(states: MoveStates, state: MoveState): readonly string[] 
 
 const pollMs = 500
 
-/** How long `elsewhere` must last to be believed: the broker that answers may not know the reassignment yet. */
+/** How long `elsewhere` must persist to be trusted, because the responding broker may have stale metadata. */
 const confirmationMs = 3000
 
-/** Waits until the moves have ended, for `waitMs` at most. Shows the progress. */
+/** Waits up to `waitMs` for the moves to finish, and shows their progress. */
 export async function waitForMoves(
   cluster: Cluster,
   moves: readonly Move[],
@@ -58,7 +58,7 @@ async function statesOf(
   )
   const replicas = new Map(
     topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map((each) => [partitionKey({ topic, partition: each.partition }), each.replicas.join()]),
+      partitions.map((info) => [partitionKey({ topic, partition: info.partition }), info.replicas.join()]),
     ),
   )
   return new Map(

@@ -1,11 +1,11 @@
-/** What `samsa reassign execute` can know before it asks for moves. */
+/** Predicts which moves the cluster would reject, for `samsa reassign execute --dry-run`. */
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { AnswerError } from '../../../client/errors.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Move } from '../../admin/reassign/planner.ts'
 
-/** The moves that the cluster would refuse, since a partition or a broker does not exist, by partition key. */
+/** Returns the errors for moves whose partition or broker does not exist, keyed by partition. */
 export async function expectedRefusals(
   cluster: Cluster,
   moves: readonly Move[],

@@ -12,17 +12,17 @@ export function planJson(plan: readonly Assignment[]) {
   return { version: 1, partitions: plan.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })) }
 }
 
-/** Parses a plan. Ignores log directories, since a node has only one. Raises Failure. */
+/** Parses a plan. Ignores log directories, since a node has only one. Throws Failure. */
 export function parsePlan(text: string, file: string): readonly Assignment[] {
   const fail = (problem: string): Failure =>
     usageFailure(`${inputName(file)} is not a valid plan: ${problem}`, 'Create one with "samsa reassign plan --json".')
   const value = parseJson(text, fail)
   const list = isObject(value) ? value['partitions'] : undefined
-  if (!Array.isArray(list)) throw fail('it has no list "partitions".')
-  return readEntries(list, fail, (each: unknown, at) => {
-    const found = assignmentOf(each)
-    if (typeof found === 'string') throw fail(`entry ${at + 1} of "partitions" ${found}`)
-    return [found]
+  if (!Array.isArray(list)) throw fail('it has no "partitions" list.')
+  return readEntries(list, fail, (entry: unknown, index) => {
+    const assignment = assignmentOf(entry)
+    if (typeof assignment === 'string') throw fail(`entry ${index + 1} of "partitions" ${assignment}`)
+    return [assignment]
   })
 }
 

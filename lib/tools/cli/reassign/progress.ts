@@ -6,7 +6,7 @@ import { type ReplicaSize, replicaSizes } from '../../../client/admin/log-dirs.t
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
 
-/** A new replica. `bytes` is null if its node does not answer. */
+/** A replica that is being added. `bytes` is null if its node does not respond. */
 export interface NewReplica {
   readonly broker: number
   readonly inSync: boolean
@@ -25,35 +25,35 @@ const maxSizesMs = 3000
 
 /** All reassignments in progress. */
 export async function viewReassignments(cluster: Cluster, timeoutMs: number): Promise<readonly ReassignmentView[]> {
-  const found = await listReassignments(cluster, timeoutMs)
-  if (found.length === 0) return []
+  const reassignments = await listReassignments(cluster, timeoutMs)
+  if (reassignments.length === 0) return []
   const { topics } = await cluster.retry(timeoutMs, () =>
-    cluster.metadata([...new Set(found.map(({ topic }) => topic))]),
+    cluster.metadata([...new Set(reassignments.map(({ topic }) => topic))]),
   )
   const partitions = new Map(
     topics.flatMap(({ name: topic, partitions: all }) =>
-      all.map((each) => [partitionKey({ topic, partition: each.partition }), each]),
+      all.map((info) => [partitionKey({ topic, partition: info.partition }), info]),
     ),
   )
-  const leaderOf = (each: Reassignment): number => partitions.get(partitionKey(each))?.leader ?? -1
-  const brokers = new Set(found.flatMap((each) => [leaderOf(each), ...each.adding]).filter((id) => id >= 0))
+  const leaderOf = (reassignment: Reassignment): number => partitions.get(partitionKey(reassignment))?.leader ?? -1
+  const brokers = new Set(reassignments.flatMap((reassignment) => [leaderOf(reassignment), ...reassignment.adding]).filter((id) => id >= 0))
   const sizes = new Map(
     await Promise.all(
       [...brokers].map(async (id) => {
-        const held = found.filter((each) => leaderOf(each) === id || each.adding.includes(id))
+        const held = reassignments.filter((reassignment) => leaderOf(reassignment) === id || reassignment.adding.includes(id))
         return [
           id,
-          new Map((await sizesOn(cluster, id, held, timeoutMs)).map((each) => [partitionKey(each), each.sizeBytes])),
+          new Map((await sizesOn(cluster, id, held, timeoutMs)).map((size) => [partitionKey(size), size.sizeBytes])),
         ] as const
       }),
     ),
   )
-  return found.map((each) => {
-    const leader = leaderOf(each)
-    const isr = partitions.get(partitionKey(each))?.isr ?? []
-    const bytesOn = (id: number): number | null => sizes.get(id)?.get(partitionKey(each)) ?? null
-    const newReplicas = each.adding.map((broker) => ({ broker, inSync: isr.includes(broker), bytes: bytesOn(broker) }))
-    return { ...each, leader: leader < 0 ? null : leader, leaderBytes: bytesOn(leader), newReplicas }
+  return reassignments.map((reassignment) => {
+    const leader = leaderOf(reassignment)
+    const isr = partitions.get(partitionKey(reassignment))?.isr ?? []
+    const bytesOn = (id: number): number | null => sizes.get(id)?.get(partitionKey(reassignment)) ?? null
+    const newReplicas = reassignment.adding.map((broker) => ({ broker, inSync: isr.includes(broker), bytes: bytesOn(broker) }))
+    return { ...reassignment, leader: leader < 0 ? null : leader, leaderBytes: bytesOn(leader), newReplicas }
   })
 }
 
@@ -71,14 +71,14 @@ async function sizesOn(
   }
 }
 
-/** `in sync`, `42%, 430 MB of 1.0 GB`, or `?`. */
+/** Formats the progress of a replica as `in sync`, `42%, 430 MB of 1.0 GB`, or `?`. */
 export function replicaProgress({ leaderBytes }: ReassignmentView, { inSync, bytes: size }: NewReplica): string {
   if (inSync) return 'in sync'
   if (size === null || leaderBytes === null) return '?'
   return `${percent(size, leaderBytes)}, ${bytes(size)} of ${bytes(leaderBytes)}`
 }
 
-/** One line for all: `2 partitions in progress, 42%, 860 MB of 2.0 GB`. */
+/** Formats the total progress, such as `2 partitions in progress, 42%, 860 MB of 2.0 GB`. */
 export function overallProgress(views: readonly ReassignmentView[]): string {
   let [done, all] = [0, 0]
   for (const { leaderBytes, newReplicas } of views) {
@@ -91,7 +91,7 @@ export function overallProgress(views: readonly ReassignmentView[]): string {
   return all === 0 ? what : `${what}, ${percent(done, all)}, ${bytes(done)} of ${bytes(all)}`
 }
 
-/** At most 99%, because the replica is not in sync yet. */
+/** Formats a percentage, capped at 99% because the replica is not in sync yet. */
 function percent(part: number, whole: number): string {
   return `${whole === 0 ? 99 : Math.min(99, Math.floor((100 * part) / whole))}%`
 }

@@ -24,7 +24,7 @@ import { keysIn, type MoveStates, waitForMoves } from './execution.ts'
 import { setThrottleRate, removeThrottle, setThrottle, throttleRate } from './throttle.ts'
 import { assignmentsOf, requestedMoves, requestsPlan } from '../../admin/reassign/requested-plan.ts'
 
-/** Shows what would move. */
+/** Prints the moves that the flags would cause. */
 export async function reassignPlan(flags: ReassignPlanFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const moves = await requestedMoves(cluster, flags, timeoutMs)
@@ -57,11 +57,11 @@ export async function reassignPlan(flags: ReassignPlanFlags): Promise<void> {
 /** Executes the plan in a file, or the one that the flags request. */
 export async function reassignExecute(file: string | undefined, flags: ReassignExecuteFlags): Promise<number> {
   if (file !== undefined && requestsPlan(flags))
-    throw usageFailure('a plan file and options for a plan exclude each other.', 'Use one of them.')
+    throw usageFailure('a plan file cannot be used together with planning options.', 'Use one of them.')
   if (file === undefined && !requestsPlan(flags))
     throw usageFailure(
-      'the plan is missing.',
-      'Name a plan file ("-" is standard input), or use the options of "samsa reassign plan".',
+      'no plan was specified.',
+      'Pass a plan file ("-" is standard input), or use the options of "samsa reassign plan".',
     )
   const plan = file === undefined ? undefined : parsePlan(await readText(file), file)
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -79,18 +79,18 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
         flags,
       )
       const [first] = refused
-      if (first !== undefined) throw refusalOf(first, refused.size)
+      if (first !== undefined) throw rejectionFailure(first, refused.size)
       return exit.ok
     }
     if (flags.throttle !== undefined) await setThrottle(cluster, flags.throttle, moves, timeoutMs)
-    const refusals = await requestMoves(cluster, moves, timeoutMs)
-    const accepted = moves.filter((move) => !refusals.has(partitionKey(move)))
+    const rejections = await requestMoves(cluster, moves, timeoutMs)
+    const accepted = moves.filter((move) => !rejections.has(partitionKey(move)))
     const waitMs = flags.wait === undefined ? 0 : flags.wait === true ? Infinity : flags.wait * 1000
     const states = await waitForMoves(cluster, accepted, waitMs, timeoutMs)
     if (flags.throttle !== undefined && (await listReassignments(cluster, timeoutMs)).length === 0)
       await removeThrottle(cluster, timeoutMs)
-    showExecuted(moves, refusals, states, flags)
-    return exitCodeOf(refusals, states, flags)
+    showExecuted(moves, rejections, states, flags)
+    return exitCodeOf(rejections, states, flags)
   })
 }
 
@@ -101,29 +101,29 @@ function previewMoves(moves: readonly Move[], flags: ReassignExecuteFlags): void
       `move ${topic}/${partition} from brokers ${before.join(',')} to ${replicas.join(',')}.`,
   )
   if (throttle !== undefined && moves.length > 0)
-    would.push(`hold each broker to ${bytes(throttle)}/s for this, until it is done.`)
+    would.push(`throttle each broker to ${bytes(throttle)}/s until the reassignment completes.`)
   const partitions = moves.map(({ topic, partition, before, replicas }) => ({ topic, partition, before, replicas }))
   showPreview({ json: { partitions, throttle: throttle ?? null }, would, notChecked: [permission] }, flags)
 }
 
-/** The moves of a plan. The cluster refuses those of unknown partitions. */
+/** Converts a plan to moves. Unknown partitions are left for the cluster to reject. */
 async function movesOf(cluster: Cluster, plan: readonly Assignment[], timeoutMs: number): Promise<readonly Move[]> {
   const now = new Map(
-    (await assignmentsOf(cluster, null, timeoutMs)).map((each) => [partitionKey(each), each.replicas]),
+    (await assignmentsOf(cluster, null, timeoutMs)).map((assignment) => [partitionKey(assignment), assignment.replicas]),
   )
-  return plan.map((each) => ({ ...each, before: now.get(partitionKey(each)) ?? [] }))
+  return plan.map((assignment) => ({ ...assignment, before: now.get(partitionKey(assignment)) ?? [] }))
 }
 
 function showExecuted(
   moves: readonly Move[],
-  refusals: ReadonlyMap<string, AnswerError>,
+  rejections: ReadonlyMap<string, AnswerError>,
   states: MoveStates,
   flags: ReassignExecuteFlags,
 ): void {
   const left = keysIn(states, 'underWay').length
   if (flags.json === true) {
     const partitions = moves.map((move) => {
-      const error = refusals.get(partitionKey(move))
+      const error = rejections.get(partitionKey(move))
       const state = error !== undefined ? 'refused' : (states.get(partitionKey(move)) ?? 'underWay')
       const { topic, partition, before, replicas } = move
       return { topic, partition, before, replicas, state, error: error?.error ?? null, message: error?.message ?? null }
@@ -141,47 +141,47 @@ function showExecuted(
 }
 
 function exitCodeOf(
-  refusals: ReadonlyMap<string, AnswerError>,
+  rejections: ReadonlyMap<string, AnswerError>,
   states: MoveStates,
   flags: ReassignExecuteFlags,
 ): number {
-  const [refused] = refusals
-  if (refused !== undefined) throw refusalOf(refused, refusals.size)
+  const [refused] = rejections
+  if (refused !== undefined) throw rejectionFailure(refused, rejections.size)
   const [replaced, ...others] = keysIn(states, 'elsewhere')
   if (replaced !== undefined) {
     const more = others.length === 0 ? '' : ` (and ${plural(others.length, 'other', 'others')})`
     throw new Failure(
       exit.conflict,
-      `partition ${slashed(replaced)}${more} has other replicas than requested: the reassignment was cancelled or changed, or the topic deleted.`,
+      `partition ${formatPartitionKey(replaced)}${more} does not have the requested replicas: the reassignment was cancelled or changed, or the topic was deleted.`,
     )
   }
   const left = keysIn(states, 'underWay').length
   if (flags.wait === undefined || left === 0) return exit.ok
   throw new Failure(
     exit.unreachable,
-    `${left} of ${plural(states.size, 'partition')} ${left === 1 ? 'is' : 'are'} not finished in time.`,
+    `${left} of ${plural(states.size, 'partition')} did not finish in time.`,
     {
       advice:
-        'The reassignment continues. "samsa reassign status" shows its progress, "samsa reassign cancel" cancels it.',
+        'The reassignment continues. "samsa reassign status" shows its progress, and "samsa reassign cancel" cancels it.',
     },
   )
 }
 
-function refusalOf([key, error]: readonly [string, AnswerError], count: number): Failure {
-  const more = count === 1 ? '' : ` (${plural(count - 1, 'other was', 'others were')} refused too)`
+function rejectionFailure([key, error]: readonly [string, AnswerError], count: number): Failure {
+  const more = count === 1 ? '' : ` (${plural(count - 1, 'other was', 'others were')} rejected too)`
   const exitCode =
     error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
       ? exit.notFound
       : error.error.endsWith('AUTHORIZATION_FAILED')
         ? exit.denied
         : exit.failed
-  return new Failure(exitCode, `cannot reassign ${slashed(key)}: ${error.message}${more}`, {
+  return new Failure(exitCode, `cannot reassign ${formatPartitionKey(key)}: ${error.message}${more}`, {
     detail: protocolError(error),
     cause: error,
   })
 }
 
-function slashed(key: string): string {
+function formatPartitionKey(key: string): string {
   return key.replace(/-(\d+)$/, '/$1')
 }
 
@@ -208,7 +208,7 @@ export async function reassignStatus(flags: ReassignStatusFlags): Promise<void> 
 
 function statusRow(view: ReassignmentView): (string | number)[] {
   const progress = view.newReplicas.map(
-    (each) => (view.newReplicas.length === 1 ? '' : `${each.broker}: `) + replicaProgress(view, each),
+    (replica) => (view.newReplicas.length === 1 ? '' : `${replica.broker}: `) + replicaProgress(view, replica),
   )
   return [
     view.topic,
@@ -226,21 +226,21 @@ export async function reassignCancel(file: string | undefined, flags: ReassignCa
   const named = plan === undefined ? undefined : new Set(plan.map(partitionKey))
   return withCluster(flags, async (cluster, timeoutMs) => {
     const underWay = (await listReassignments(cluster, timeoutMs)).filter(
-      (each) => (named?.has(partitionKey(each)) ?? true) && (flags.topics?.includes(each.topic) ?? true),
+      (reassignment) => (named?.has(partitionKey(reassignment)) ?? true) && (flags.topics?.includes(reassignment.topic) ?? true),
     )
     if (flags.dryRun === true) {
       const would = underWay.map(({ topic, partition }) => `cancel the reassignment of ${topic}/${partition}.`)
       const json = { cancelled: underWay.map(({ topic, partition }) => ({ topic, partition })), errors: [] }
       return showPreview({ json, would, notChecked: [permission] }, flags)
     }
-    const refusals = await requestMoves(
+    const rejections = await requestMoves(
       cluster,
       underWay.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
       timeoutMs,
     )
     // Ignores reassignments that have finished in the meantime.
-    const failed = new Map([...refusals].filter(([, { error }]) => error !== 'NO_REASSIGNMENT_IN_PROGRESS'))
-    const cancelled = underWay.filter((each) => !refusals.has(partitionKey(each)))
+    const failed = new Map([...rejections].filter(([, { error }]) => error !== 'NO_REASSIGNMENT_IN_PROGRESS'))
+    const cancelled = underWay.filter((reassignment) => !rejections.has(partitionKey(reassignment)))
     if ((await listReassignments(cluster, timeoutMs)).length === 0) await removeThrottle(cluster, timeoutMs)
     if (flags.json === true) {
       const errors = Array.from(failed, ([key, { error, message }]) => ({ partition: key, error, message }))
@@ -248,6 +248,6 @@ export async function reassignCancel(file: string | undefined, flags: ReassignCa
     } else if (underWay.length === 0) say('No partition is being reassigned.')
     else print(`Cancelled ${plural(cancelled.length, 'reassignment')}.`)
     const [first] = failed
-    if (first !== undefined) throw refusalOf(first, failed.size)
+    if (first !== undefined) throw rejectionFailure(first, failed.size)
   })
 }

@@ -1,6 +1,6 @@
 /**
- * Throttles reassignments as kafka-reassign-partitions does: with rates for leaders and followers, and in each topic a
- * list of the replicas that send or receive. Other replicas are not throttled.
+ * Throttles reassignments as kafka-reassign-partitions does: it sets leader and follower rates, and lists the sending
+ * and receiving replicas in each topic's config. Other replicas are not throttled.
  */
 import type { Cluster } from '../../../client/cluster.ts'
 import { alterConfigs, type ConfigResource, describeConfigs } from '../../../client/admin/configs.ts'
@@ -13,7 +13,7 @@ const [senders, receivers] = [
   'follower.replication.throttled.replicas',
 ] as const
 
-/** The default for all brokers, so that it also applies to those that start later. */
+/** The cluster-wide default, so that the throttle also applies to brokers that start later. */
 const allBrokers: ConfigResource = { type: 'broker', name: '' }
 
 /** Throttles these moves and all reassignments in progress. The rate is per broker. */
@@ -39,10 +39,10 @@ export async function setThrottle(
     })),
   ].filter(({ to }) => to.length > 0)
   const names = (partition: number, ids: readonly number[]): string[] => ids.map((id) => `${partition}:${id}`)
-  for (const topic of new Set(all.map((each) => each.topic))) {
-    const ours = all.filter((each) => each.topic === topic)
+  for (const topic of new Set(all.map((move) => move.topic))) {
+    const ours = all.filter((move) => move.topic === topic)
     const listOf = (side: 'from' | 'to'): string =>
-      [...new Set(ours.flatMap((each) => names(each.partition, each[side])))].join(',')
+      [...new Set(ours.flatMap((move) => names(move.partition, move[side])))].join(',')
     await alterConfigs(
       cluster,
       { type: 'topic', name: topic },
@@ -91,11 +91,11 @@ export async function removeThrottle(cluster: Cluster, timeoutMs: number): Promi
       await alterConfigs(
         cluster,
         resource,
-        set.map((each) => ({ name: each.name, value: null })),
+        set.map((config) => ({ name: config.name, value: null })),
         timeoutMs,
       )
   }
-  // The rate goes last, so that a removal that fails halfway can be repeated.
+  // Remove the rate last, so that a removal that fails halfway can be repeated.
   await setThrottleRate(cluster, null, timeoutMs)
   return rate
 }

@@ -1,7 +1,7 @@
-/** Flags of `samsa consume`. */
+/** Maps the `--isolation` flag of `samsa consume` to the client's isolation level. */
 import type { ConsumeFlags } from '../commands/consume.ts'
 
-/** The isolation as clients name it. */
+/** Returns the client's name for the selected isolation level. */
 export function isolationOf({ isolation }: ConsumeFlags): 'readCommitted' | 'readUncommitted' {
   return isolation.endsWith('uncommitted') ? 'readUncommitted' : 'readCommitted'
 }

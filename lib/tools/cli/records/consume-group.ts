@@ -56,7 +56,7 @@ export async function consumeGroup(
       onTruncation: (truncation) => say(`samsa: ${truncationText(truncation)}`),
       onRetry: (error) => {
         if (flags.verbose === true) return say(`samsa: ${error.message} Retrying.`)
-        // Says once why the group cannot start.
+        // Report only once why the consumer cannot join its group.
         if (hasWarned || consumer.assignment.length > 0 || performance.now() - startedAt < timeoutMs) return
         hasWarned = true
         void withLikelyCause(groupFailure(error, group), flags).then((failure) =>
@@ -64,7 +64,7 @@ export async function consumeGroup(
         )
       },
     })
-    // A stopped member commits and leaves, so that the others need not wait for its session to end.
+    // On a signal, commit and leave the group, so that other members need not wait for the session timeout.
     const interrupted = onInterrupt(() => void consumer.close(), ['SIGINT', 'SIGTERM'])
     const stopReport = flags.quiet === true ? undefined : reportWaiting(cluster, consumer, group)
     const watching =
@@ -83,10 +83,10 @@ export async function consumeGroup(
   })
 }
 
-/** Where to start partitions without a committed offset. */
+/** Returns the position at which to start partitions that have no committed offset. */
 function offsetResetOf({ from, partition }: ConsumeFlags): 'earliest' | 'latest' {
   if (partition !== undefined)
-    throw usageFailure('--partition and --group exclude each other.', 'The group assigns the partitions.')
+    throw usageFailure('--partition and --group cannot be used together.', 'The group assigns the partitions.')
   if (from === 'beginning' || from === 'start' || from === 'earliest') return 'earliest'
   if (from === 'end' || from === 'latest') return 'latest'
   throw usageFailure(
@@ -114,7 +114,7 @@ async function endsOf(
     partitions.map(({ partition }) => ({ topic: name, partition, timestamp: latestTimestamp })),
   )
   const ends = await listOffsets(cluster, queries, timeoutMs, isolation)
-  return new Map(ends.map((each) => [partitionKey(each), each.offset]))
+  return new Map(ends.map((entry) => [partitionKey(entry), entry.offset]))
 }
 
 /** Closes the consumer when the group has committed all records up to these end offsets. */
@@ -129,7 +129,7 @@ async function closeAtEnd(
       if (consumer.isIdle && consumer.assignment.length > 0) {
         await consumer.commit()
         const committed = new Map(
-          (await fetchOffsets(coordinator, null, timeoutMs)).map((each) => [partitionKey(each), each.offset]),
+          (await fetchOffsets(coordinator, null, timeoutMs)).map((entry) => [partitionKey(entry), entry.offset]),
         )
         if ([...ends].every(([key, end]) => end === 0 || (committed.get(key) ?? -1) >= end))
           return await consumer.close()
@@ -168,7 +168,7 @@ function namesOf(partitions: readonly NamedPartition[]): string {
   return topics
     .map(
       (topic) =>
-        `${topic} ${ranges(partitions.filter((each) => each.topic === topic).map(({ partition }) => partition))}`,
+        `${topic} ${ranges(partitions.filter((entry) => entry.topic === topic).map(({ partition }) => partition))}`,
     )
     .join('; ')
 }

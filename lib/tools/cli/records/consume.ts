@@ -1,4 +1,4 @@
-/** `samsa consume` without a group. consume-group.ts has the rest. */
+/** `samsa consume`. With `--group`, it delegates to consume-group.ts. */
 import type { ConsumeFlags } from '../commands/consume.ts'
 import type { Isolation } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -15,7 +15,7 @@ import { ByteOutput, say } from '../output.ts'
 import { formatWriter, jsonLines, type RecordWriter, valueLines } from './record-format.ts'
 import { consumeGroup } from './consume-group.ts'
 
-/** Parses the value of an option that is a place in partitions. Raises Failure. */
+/** Parses the position given with `--from` or `--until`. Throws Failure. */
 export function parsePlace(option: '--from' | '--until', text: string): Start {
   const start = parseStart(text, Date.now())
   if (start !== undefined) return start
@@ -28,11 +28,11 @@ export function parsePlace(option: '--from' | '--until', text: string): Start {
 /** Prints records until it is interrupted, or until `--max` or `--exit-at-end` ends it. */
 export async function consume(topics: readonly string[], flags: ConsumeFlags): Promise<number> {
   const write = writerOf(flags)
-  if (flags.group === '') throw usageFailure('--group is empty.', 'Use the name of a group.')
+  if (flags.group === '') throw usageFailure('--group is empty.', 'Specify a group name.')
   if (flags.group !== undefined) return consumeGroup(topics, flags.group, write, flags)
   const [topic = '', another] = topics
   if (another !== undefined)
-    throw usageFailure('several topics need --group GROUP.', 'Without a group, name one topic.')
+    throw usageFailure('several topics need --group GROUP.', 'Without a group, specify one topic.')
   if (flags.groupProtocol !== undefined || flags.instance !== undefined)
     throw usageFailure('--group-protocol and --instance need --group GROUP.')
   const start = parsePlace('--from', flags.from)
@@ -113,7 +113,7 @@ async function copy(
   await out.flush()
 }
 
-/** The next chunk. Flushes the output if it has to wait. */
+/** Returns the next chunk, and flushes the output first if no chunk is ready. */
 async function nextOrFlush(consumer: Consumer, out: ByteOutput): ReturnType<Consumer['next']> {
   const next = consumer.next()
   let ready = false
@@ -140,7 +140,7 @@ async function partitionsOf(
   return Array.from(new Set(selected ?? all), (partition) => ({ topic, partition }))
 }
 
-/** Says which records were deleted. Raises Failure for an offset beyond all ends. */
+/** Warns if the start offset has been deleted. Throws Failure if it is beyond the end of every partition. */
 export function checkOffset(start: Start, whole: readonly Range[]): void {
   if (start.kind !== 'offset') return
   const { offset } = start

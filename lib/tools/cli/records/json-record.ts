@@ -1,6 +1,6 @@
 /**
- * Parses a line of JSON into a record. Keys, values and headers that are not strings keep their text as typed, which
- * JSON.parse alone would change: long integers, 1.10, the order of keys, duplicate keys.
+ * Parses a line of JSON into a record. Keys, values and headers that are not strings keep their original text, because
+ * a round trip through JSON.parse would alter long integers, `1.10`, key order and duplicate keys.
  */
 import type { ProducerRecord } from '../../../client/producer/producer.ts'
 import { type Failure, usageFailure } from '../../common/failure.ts'
@@ -11,7 +11,7 @@ import { inPairs, partsOf } from '../../../common/json-text.ts'
 type Field = 'value' | 'key' | 'headers' | 'partition' | 'timestamp' | 'offset'
 type Header = NonNullable<ProducerRecord['headers']>[number]
 
-/** The known fields: those of `consume --json`, and those of `kcat -J`. Null: ignored, because the copy has its own. */
+/** The fields of `consume --json` and `kcat -J`. Null marks a field that describes the source record and is ignored. */
 const fieldNames: ReadonlyMap<string, Field | null> = new Map<string, Field | null>([
   ['value', 'value'],
   ['payload', 'value'],
@@ -26,8 +26,8 @@ const fieldNames: ReadonlyMap<string, Field | null> = new Map<string, Field | nu
   ['broker', null],
 ])
 
-/** JSON as typed, and parsed. */
-class TypedJson {
+/** A JSON value together with its original text. */
+class RawJson {
   readonly text: string
   readonly parsed: unknown
 
@@ -39,7 +39,7 @@ class TypedJson {
 
 type Fields = ReadonlyMap<Field, unknown>
 
-/** Parses a line. `base` has what the command line sets for all records. Raises Failure with the line number. */
+/** Parses a line. `base` holds the fields that flags set for all records. Throws a Failure with the line number. */
 export function jsonRecord(line: Buffer, number: number, base: Omit<ProducerRecord, 'value'>): ProducerRecord {
   const invalid = utf8Problem(line)
   if (invalid !== undefined) throw usageFailure(`line ${number} ${invalid.text}.`, encodingAdvice)
@@ -52,13 +52,13 @@ export function jsonRecord(line: Buffer, number: number, base: Omit<ProducerReco
   }
 }
 
-/** What is wrong with a line; the message follows "line 1". */
+/** An error in a line. The message is printed after "line N". */
 class FieldError extends Error {}
 
 function badLine(text: string, number: number, problem: string): Failure {
   return usageFailure(
     `line ${number} ${problem}: ${text.length > 60 ? `${text.slice(0, 60)}…` : text}`,
-    'Expected an object per line, of which only the value is required: {"key": "k", "value": "v", "headers": {"h": "x"}, "partition": 0, "timestamp": 0}',
+    'Expected one object per line, in which only "value" is required: {"key": "k", "value": "v", "headers": {"h": "x"}, "partition": 0, "timestamp": 0}',
   )
 }
 
@@ -78,7 +78,7 @@ function recordOf(fields: Fields, base: Omit<ProducerRecord, 'value'>): Producer
   return record
 }
 
-/** The fields, parsed if that loses nothing, else as TypedJson. */
+/** Returns the fields of a line: parsed values where that is lossless, and RawJson otherwise. */
 function fieldsOf(text: string): Fields {
   const fields = new Map<Field, unknown>()
   const object = parseObject(text)
@@ -92,10 +92,10 @@ function fieldsOf(text: string): Fields {
     fields.set(field, value)
   }
   // JSON.parse keeps only the last of several fields with the same name.
-  return isExact && text.match(fieldPattern)?.length === fields.size ? fields : typedFieldsOf(text, object)
+  return isExact && text.match(fieldPattern)?.length === fields.size ? fields : rawFieldsOf(text, object)
 }
 
-/** Names of fields that are not ignored; they may be those of a nested object. */
+/** Matches the names of the fields that are used, including false matches inside nested objects. */
 const fieldPattern = /"(?:value|payload|key|headers|partition|timestamp|ts|offset)"\s*:/g
 
 function parseObject(text: string): Readonly<Record<string, unknown>> {
@@ -110,35 +110,37 @@ function parseObject(text: string): Readonly<Record<string, unknown>> {
   throw new FieldError('is not a JSON object')
 }
 
-/** Whether the parsed value has all that matters of its text. */
+/** Whether the parsed value can be used without its original text. */
 function isKept(field: Field, value: unknown): boolean {
   if (typeof value === 'string' || value === null) return true
   return field === 'headers' ? Array.isArray(value) && value.length === 0 : field !== 'value' && field !== 'key'
 }
 
-/** As `fieldsOf`, but slower: it splits the text itself. */
-function typedFieldsOf(text: string, object: Readonly<Record<string, unknown>>): Fields {
+/** The slow path of `fieldsOf`, which splits the text in order to preserve the original of each value. */
+function rawFieldsOf(text: string, object: Readonly<Record<string, unknown>>): Fields {
   const fields = new Map<Field, unknown>()
   const parts = partsOf(text)
-  for (let at = 0; at < parts.length; at += 2) {
-    const name = JSON.parse(parts[at] ?? '') as string
+  for (let index = 0; index < parts.length; index += 2) {
+    const name = JSON.parse(parts[index] ?? '') as string
     const field = fieldNames.get(name) ?? undefined
     if (field === undefined) continue
     if (fields.has(field)) throw new FieldError(`has more than one "${field}"`)
     const value = object[name]
-    fields.set(field, isKept(field, value) ? value : new TypedJson(parts[at + 1] ?? '', value))
+    fields.set(field, isKept(field, value) ? value : new RawJson(parts[index + 1] ?? '', value))
   }
   return fields
 }
 
-/** A key, value or header: the text of a string, bytes from `{"base64": "…"}`, other JSON as typed. */
+/**
+ * Encodes a key, value or header: a string as UTF-8, `{"base64": "…"}` as bytes, and other JSON as its original text.
+ */
 function bytesOf(value: unknown): Buffer | null {
   if (typeof value === 'string') {
     if (/[\uD800-\uDFFF]/.test(value) && /\p{Surrogate}/u.test(value))
-      throw new FieldError('has half a character (a lone \\ud800 to \\udfff)')
+      throw new FieldError('has an unpaired surrogate (\\ud800 to \\udfff)')
     return Buffer.from(value)
   }
-  if (!(value instanceof TypedJson)) return null
+  if (!(value instanceof RawJson)) return null
   const { text, parsed } = value
   if (typeof parsed !== 'object' || parsed === null || !('base64' in parsed)) return Buffer.from(text)
   const { base64 } = parsed
@@ -147,16 +149,16 @@ function bytesOf(value: unknown): Buffer | null {
   return Buffer.from(base64, 'base64')
 }
 
-/** A record with an offset was read from Kafka, and its timestamp is in milliseconds. */
+/** Parses a timestamp. A record with an offset was consumed from Kafka, so its timestamp is always in milliseconds. */
 function timestampOf(value: unknown, wasRead: boolean): number | undefined {
   if (value === undefined) return undefined
   if (wasRead && Number.isSafeInteger(value) && Number(value) >= -1) return Number(value)
   const time =
     typeof value === 'number' ? epochMs(value) : typeof value === 'string' ? parseTime(value, Date.now()) : undefined
   if (time !== undefined) return time
-  // The first day of 1970, and -1 for no timestamp.
+  // Small integers are milliseconds on the first day of 1970, and -1 means no timestamp.
   if (Number.isInteger(value) && Number(value) >= -1) return Number(value)
-  throw new FieldError('has a timestamp that is not a time')
+  throw new FieldError('has an invalid timestamp')
 }
 
 function partitionOf(value: unknown): number | undefined {
@@ -166,10 +168,10 @@ function partitionOf(value: unknown): number | undefined {
   throw new FieldError('has a partition that is not a number')
 }
 
-/** Headers as `{"h": "x"}`, `[{"key": "h", "value": "x"}]`, `[["h", "x"]]`, or `["h", "x"]` as kcat has them. */
+/** Parses headers written as `{"h": "x"}`, `[{"key": "h", "value": "x"}]`, `[["h", "x"]]`, or kcat's `["h", "x"]`. */
 function headersOf(value: unknown): readonly Header[] {
   if (typeof value === 'string') throw new FieldError('has headers that are not an object')
-  if (!(value instanceof TypedJson)) return []
+  if (!(value instanceof RawJson)) return []
   const parts = partsOf(value.text)
   if (value.text.startsWith('{') || parts.every((part) => part.startsWith('"'))) return inPairs(parts).map(headerOf)
   return parts.map((part) => {
@@ -184,5 +186,5 @@ function headerOf([key, json, ...more]: readonly string[]): Header {
   if (key?.startsWith('"') !== true || json === undefined || more.length > 0)
     throw new FieldError('has a header without key and value')
   const value: unknown = JSON.parse(json)
-  return { key: JSON.parse(key) as string, value: bytesOf(isKept('value', value) ? value : new TypedJson(json, value)) }
+  return { key: JSON.parse(key) as string, value: bytesOf(isKept('value', value) ? value : new RawJson(json, value)) }
 }

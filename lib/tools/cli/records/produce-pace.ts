@@ -1,21 +1,21 @@
-/** Keeps `samsa produce` at the pace of the cluster, and says what makes it slow. */
+/** Applies backpressure to `samsa produce`, and reports why producing is slow. */
 import type { Millis } from '../../../common/ids.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { SendWindow } from './send-window.ts'
 
-/** Delays that are worth a word. */
+/** The total delay after which the user is told the reason. */
 const noticeableMs = 3000
-/** Below this, in bytes a second, nothing but the network or a disk is the reason. */
+/** Without a quota, a rate below this (in bytes per second) indicates a slow network or disk. */
 const slowRate = 1e6
 
-/** For one run of the command. */
+/** Paces one run of `samsa produce`. */
 export class ProducePace {
   readonly #now: () => Millis
   readonly #say: (text: string) => void
   readonly #window: SendWindow
   #pausedMs = 0
   #waitedMs = 0
-  #hasTold = false
+  #hasWarned = false
 
   /** `now` is a monotonic clock, and `say` prints a message. */
   constructor(now: () => Millis, say: (text: string) => void) {
@@ -24,21 +24,21 @@ export class ProducePace {
     this.#window = new SendWindow(now)
   }
 
-  /** Counts a record of about this size, and waits until there is room for another. */
+  /** Registers a sent record of about this size. If it returns a promise, await it before sending the next record. */
   sent(size: number): Promise<void> | undefined {
     const room = this.#window.sent(size)
     return room === undefined ? undefined : this.#waitFor(room)
   }
 
-  /** Counts records that are stored or have failed. */
+  /** Registers records that were acknowledged or have failed. */
   finished(records: number): void {
     this.#window.finished(records)
   }
 
-  /** A broker pauses this client because of a quota. */
+  /** Registers time for which a broker throttled this client. */
   paused(ms: Millis): void {
     this.#pausedMs += ms
-    if (this.#pausedMs >= noticeableMs) this.#tell('this is slowed down by a quota; "samsa quota list" shows it.')
+    if (this.#pausedMs >= noticeableMs) this.#warnOnce('this producer is being throttled by a quota; "samsa quota list" shows it.')
   }
 
   async #waitFor(room: Promise<void>): Promise<void> {
@@ -47,11 +47,11 @@ export class ProducePace {
     this.#waitedMs += this.#now() - since
     const rate = this.#window.bytesPerSecond
     if (this.#waitedMs >= noticeableMs && this.#pausedMs === 0 && rate < slowRate)
-      this.#tell(`the cluster stores only ${bytes(rate)}/s: the network or a disk is slow.`)
+      this.#warnOnce(`the cluster stores only ${bytes(rate)}/s: the network or a disk is slow.`)
   }
 
-  #tell(text: string): void {
-    if (!this.#hasTold) this.#say(`samsa: ${text}`)
-    this.#hasTold = true
+  #warnOnce(text: string): void {
+    if (!this.#hasWarned) this.#say(`samsa: ${text}`)
+    this.#hasWarned = true
   }
 }

@@ -8,18 +8,20 @@ import type { Millis } from '../../../common/ids.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
 
-/** The longest that Kafka allows by default: people may type the records. */
-const openMs = 900_000
+/** The transaction timeout. It is Kafka's default maximum, because the user may be typing the records. */
+const transactionTimeoutMs = 900_000
 
-/** Ctrl-C aborts the transaction, so that readers do not wait for its timeout. */
+/**
+ * Creates the transactional producer. Ctrl-C aborts the transaction, so that consumers need not wait for its timeout.
+ */
 export function newTransactions(cluster: Cluster, options: Partial<ProducerOptions>, timeoutMs: Millis) {
   const id = `samsa-produce-${systemRandom.uuid()}`
-  const transactions = new TransactionalProducer(cluster, id, openMs, options, timeoutMs)
+  const transactions = new TransactionalProducer(cluster, id, transactionTimeoutMs, options, timeoutMs)
   process.once('SIGINT', () => void transactions.abort().finally(() => process.exit(exit.interrupted)))
   return transactions
 }
 
-/** Begins the transaction. Raises Failure. */
+/** Begins the transaction. Throws Failure. */
 export async function beginTransaction(
   transactions: TransactionalProducer,
   cluster: Cluster,

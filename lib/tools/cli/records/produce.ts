@@ -34,7 +34,7 @@ interface Tally {
   readonly partitions: Map<number, { partition: number; records: number; firstOffset: number; lastOffset: number }>
 }
 
-/** Writes every line as a record. After a failure, finishes the records that are already sent. */
+/** Writes every line as a record. After a failure, it still waits for the records that are in flight. */
 export async function produce(topic: string, files: readonly string[], flags: ProduceFlags): Promise<void> {
   if (flags.transaction === true && flags.acks !== 'all') throw usageFailure('--transaction needs --acks all.')
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -127,14 +127,14 @@ async function sendAll(
   for (const file of files.length === 0 ? ['-'] : files) {
     const input = lines(open(file))
     let hasWarned = format.json
-    for await (const some of format.json ? objectLines(input, inputName(file)) : input) {
-      const problem = hasWarned ? undefined : textProblem(some)
+    for await (const batch of format.json ? objectLines(input, inputName(file)) : input) {
+      const problem = hasWarned ? undefined : textProblem(batch)
       if (problem !== undefined) {
         say(`samsa: ${problem}`)
         hasWarned = true
       }
-      for (const [index, line] of some.texts.entries()) {
-        const record = read(line, some.first + index)
+      for (const [index, line] of batch.texts.entries()) {
+        const record = read(line, batch.first + index)
         if (record === undefined) continue
         const room = producer.append(topic, record)
         if (room !== undefined) await room
@@ -146,15 +146,15 @@ async function sendAll(
   }
 }
 
-/** What is wrong with lines as text, if anything. Their bytes are stored all the same: values may be binary. */
-function textProblem(some: Lines): string | undefined {
-  const { first, texts } = some
+/** Returns a warning if the lines are not valid text. They are still stored unchanged, because values may be binary. */
+function textProblem(batch: Lines): string | undefined {
+  const { first, texts } = batch
   const start = first === 1 ? texts[0] : undefined
   if (texts.length === 1 && start?.includes(13) === true)
-    return 'line 1 has carriage returns. They do not end lines, so it is one record.'
+    return 'line 1 has carriage returns. They are not treated as line endings, so the line is stored as one record.'
   const advice = `Its bytes are stored unchanged.\n  ${encodingAdvice}`
   if (start?.[0] === 0 || start?.[1] === 0) return `line 1 ${nulProblem}. ${advice}`
-  const index = findInvalidUtf8(some)
+  const index = findInvalidUtf8(batch)
   const problem = utf8Problem(texts[index] ?? Buffer.alloc(0))
   return problem === undefined ? undefined : `line ${first + index} ${problem.text}. ${advice}`
 }
@@ -172,7 +172,7 @@ async function* openFile(file: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Replaces escapes that shells leave as they are. */
+/** Expands the escapes `\t` and `\0`, which shells pass through literally. */
 function unescaped(text: string): string {
   return text.replaceAll('\\t', '\t').replaceAll('\\0', '\0')
 }
@@ -188,13 +188,13 @@ function tallyOutcome(tally: Tally, outcome: BatchOutcome): void {
   tally.bytes += outcome.bytes
   const { partition, baseOffset, records } = outcome
   const last = baseOffset < 0 ? -1 : baseOffset + records - 1
-  const known = tally.partitions.get(partition)
-  if (known === undefined)
+  const existing = tally.partitions.get(partition)
+  if (existing === undefined)
     tally.partitions.set(partition, { partition, records, firstOffset: baseOffset, lastOffset: last })
   else {
-    known.records += records
-    known.lastOffset = Math.max(known.lastOffset, last)
-    known.firstOffset = Math.min(known.firstOffset, baseOffset)
+    existing.records += records
+    existing.lastOffset = Math.max(existing.lastOffset, last)
+    existing.firstOffset = Math.min(existing.firstOffset, baseOffset)
   }
 }
 

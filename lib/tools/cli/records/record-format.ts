@@ -39,7 +39,7 @@ const verbs: Readonly<Record<string, Piece>> = {
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '0': '\0', '\\': '\\' }
 
-/** Makes a writer for a format. Raises Failure for an unknown verb. */
+/** Compiles a `--format` string to a writer. Throws Failure for an unknown placeholder. */
 export function formatWriter(format: string): RecordWriter {
   const pieces: Piece[] = []
   const text = (literal: string): void => {
@@ -56,7 +56,7 @@ export function formatWriter(format: string): RecordWriter {
       const piece = verb !== undefined && Object.hasOwn(verbs, verb) ? verbs[verb] : undefined
       if (piece === undefined)
         throw usageFailure(
-          `--format does not know "%${verb ?? ''}".`,
+          `--format has an unknown placeholder "%${verb ?? ''}".`,
           `Use ${Object.keys(verbs)
             .map((name) => `%${name}`)
             .join(' ')}.`,

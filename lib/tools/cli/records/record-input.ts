@@ -25,24 +25,24 @@ export interface Lines {
 }
 
 /**
- * Splits a stream into lines, several at a time, without their ends (LF or CRLF) and byte-order marks. The last line
- * needs no newline.
+ * Splits a stream into batches of lines, removing line endings (LF or CRLF) and byte-order marks. The last line does
+ * not need a newline.
  */
 export async function* lines(input: AsyncIterable<Buffer>): AsyncGenerator<Lines> {
   let first = 1
   let rest: Buffer[] = []
   for await (const chunk of utf16ToUtf8(input)) {
-    const found: Buffer[] = []
+    const texts: Buffer[] = []
     let from = 0
-    for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, from)) {
-      const line = chunk.subarray(from, at)
-      found.push(unmarked(rest.length === 0 ? line : Buffer.concat([...rest, line])))
+    for (let index = chunk.indexOf(10); index >= 0; index = chunk.indexOf(10, from)) {
+      const line = chunk.subarray(from, index)
+      texts.push(unmarked(rest.length === 0 ? line : Buffer.concat([...rest, line])))
       rest = []
-      from = at + 1
+      from = index + 1
     }
     if (from < chunk.length) rest.push(chunk.subarray(from))
-    if (found.length > 0) yield { first, texts: found }
-    first += found.length
+    if (texts.length > 0) yield { first, texts: texts }
+    first += texts.length
   }
   if (rest.length > 0) yield { first, texts: [unmarked(Buffer.concat(rest))] }
 }
@@ -66,7 +66,7 @@ export function findInvalidUtf8({ texts }: Lines): number {
   return isUtf8(first) && isUtf8(rest) ? -1 : texts.findIndex((line) => !isUtf8(line))
 }
 
-/** Makes a parser for single lines. It returns undefined for blank lines without a record, and raises Failure. */
+/** Creates a line parser, which returns undefined for a blank line that holds no record, and may throw Failure. */
 export function recordReader(format: InputFormat): (line: Buffer, lineNumber: number) => ProducerRecord | undefined {
   const base: Omit<ProducerRecord, 'value'> = {
     ...(format.key === undefined ? {} : { key: Buffer.from(format.key) }),
@@ -84,21 +84,21 @@ export function recordReader(format: InputFormat): (line: Buffer, lineNumber: nu
   }
   const separator = Buffer.from(format.keySeparator)
   return (line, number) => {
-    const at = line.indexOf(separator)
-    if (at < 0 && isBlank(line)) return undefined
-    if (at < 0)
+    const index = line.indexOf(separator)
+    if (index < 0 && isBlank(line)) return undefined
+    if (index < 0)
       throw usageFailure(
         `line ${number} has no key separator "${format.keySeparator}": ${shortened(line)}`,
-        'Every line needs one. Without --key-separator, lines are values only; --key sets one key for all.',
+        'Every line needs one. Without --key-separator, lines are values only; --key sets the same key for all records.',
       )
-    return { ...base, key: line.subarray(0, at), value: valueOf(line.subarray(at + separator.length)) }
+    return { ...base, key: line.subarray(0, index), value: valueOf(line.subarray(index + separator.length)) }
   }
 }
 
 function isBlank(line: Buffer): boolean {
-  let at = 0
-  while (line[at] === 32 || line[at] === 9) at++
-  return at === line.length
+  let index = 0
+  while (line[index] === 32 || line[index] === 9) index++
+  return index === line.length
 }
 
 function shortened(line: Buffer): string {

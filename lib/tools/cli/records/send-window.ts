@@ -1,20 +1,20 @@
 /**
- * Bounds the records that wait for an acknowledgement to what the cluster stores in a few seconds. Behind a quota or a
- * slow network, acknowledgements then keep coming, which shows that it is worth waiting for more.
+ * Limits the unacknowledged bytes to what the cluster stores in a few seconds. Under a quota or on a slow network,
+ * acknowledgements then keep arriving, so a slow cluster is not mistaken for a stalled one.
  */
 import type { Millis } from '../../../common/ids.ts'
 
-/** Always allowed. A very slow network needs some seconds for it. */
-const leastBytes = 32 * 1024
-const memoryMs = 3000
+/** The minimum window. Even this much takes a few seconds on a very slow network. */
+const minWindowBytes = 32 * 1024
+const decayMs = 3000
 
-/** Counts records, whose sizes are known only roughly. */
+/** Tracks the records in flight, using their approximate sizes. */
 export class SendWindow {
   readonly #now: () => Millis
   #sentRecords = 0
   #sentBytes = 0
   #storedRecords = 0
-  /** Bytes of the last seconds; older ones count less and less. */
+  /** An exponentially decaying sum of recently acknowledged bytes. */
   #recentBytes = 0
   #recentAt: Millis
   #waiting: (() => void)[] = []
@@ -25,33 +25,33 @@ export class SendWindow {
     this.#recentAt = now()
   }
 
-  /** Adds a record. If it returns a promise, wait for that before the next one. */
+  /** Adds a record. If it returns a promise, the caller must await it before sending the next record. */
   sent(bytes: number): Promise<void> | undefined {
     this.#sentRecords++
     this.#sentBytes += bytes
     return this.#isFull() ? new Promise((resolve) => this.#waiting.push(resolve)) : undefined
   }
 
-  /** Removes records that are stored or have failed. */
+  /** Removes records that were acknowledged or have failed. */
   finished(records: number): void {
     const now = this.#now()
     this.#storedRecords += records
     const bytes = records * (this.#sentBytes / Math.max(1, this.#sentRecords))
-    // As if they had arrived evenly since the last time.
-    const elapsed = Math.max(now - this.#recentAt, 1e-3) / memoryMs
+    // Assume that the bytes were acknowledged evenly since the previous call.
+    const elapsed = Math.max(now - this.#recentAt, 1e-3) / decayMs
     const remaining = Math.exp(-elapsed)
     this.#recentBytes = this.#recentBytes * remaining + (bytes * (1 - remaining)) / elapsed
     this.#recentAt = now
-    if (!this.#isFull()) for (const go of this.#waiting.splice(0)) go()
+    if (!this.#isFull()) for (const resume of this.#waiting.splice(0)) resume()
   }
 
-  /** What was stored in the last seconds. */
+  /** The throughput over the last few seconds. */
   get bytesPerSecond(): number {
-    return (this.#recentBytes * 1000) / memoryMs
+    return (this.#recentBytes * 1000) / decayMs
   }
 
   #isFull(): boolean {
     const waiting = ((this.#sentRecords - this.#storedRecords) * this.#sentBytes) / this.#sentRecords
-    return waiting > leastBytes + this.#recentBytes
+    return waiting > minWindowBytes + this.#recentBytes
   }
 }

@@ -1,4 +1,4 @@
-/** Copies the data of a cluster between its folder and that of a saved one. */
+/** Copies cluster data to and from the directory of a saved cluster. */
 import { constants } from 'node:fs'
 import { cp, rm } from 'node:fs/promises'
 import { basename } from 'node:path'
@@ -8,15 +8,15 @@ import { writeFailure } from '../../common/failure.ts'
 import { requireSaved } from './saved-clusters.ts'
 
 /**
- * Copies the data of all nodes, and then the state, so that there is never a cluster without data. File systems that
- * can share blocks between files do so. Raises Failure.
+ * Copies the data of all nodes, using copy-on-write where the file system supports it. The state file is written last,
+ * so that a cluster never exists without its data. Throws Failure.
  */
 export async function copyCluster(from: ClusterState, dir: string): Promise<void> {
   const nodes = from.nodes.map((node) => ({
     ...node,
     dataDir: dataPath(dir, node.id),
     pid: null,
-    // The original may be running: "up" finds another one.
+    // The original may still be using this port, so "up" assigns a new one.
     httpPort: null,
     stopped: true,
   }))
@@ -26,7 +26,7 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
         recursive: true,
         dereference: true,
         mode: constants.COPYFILE_FICLONE,
-        // Space for a full disk, which every node reserves anew.
+        // Skip the disk reserve file, which every node recreates.
         filter: (path) => basename(path) !== 'samsa-reserve',
       })
     if (from.secure === true) await cp(securityPath(from.dir), securityPath(dir), { recursive: true })
@@ -37,7 +37,10 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
   }
 }
 
-/** Copies a saved cluster into a folder without one. It must be made separate before it starts. Raises Failure. */
+/**
+ * Copies a saved cluster into a directory that has no cluster. The copy needs a new identity before it starts. Throws
+ * Failure.
+ */
 export async function copySaved(name: string, dir: string): Promise<ClusterState> {
   const saved = await requireSaved(name)
   await copyCluster(await requireState(saved.dir), dir)

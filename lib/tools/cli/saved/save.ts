@@ -19,30 +19,30 @@ import {
   type SavedMark,
 } from './saved-clusters.ts'
 
-/** Saves the cluster, or lists what is saved. */
+/** Saves the cluster, deletes a saved one, or lists the saved clusters. */
 export async function save(name: string | undefined, flags: SaveFlags): Promise<void> {
   if (name === undefined) {
     if (flags.delete !== undefined) return deleteSaved(flags.delete, flags)
     return list(flags)
   }
   if (!/^\w[\w.-]*$/.test(name))
-    throw usageFailure(`"${name}" cannot be the name of a saved cluster.`, 'Use letters, digits, ".", "_" and "-".')
+    throw usageFailure(`"${name}" is not a valid name for a saved cluster.`, 'Use letters, digits, ".", "_" and "-".')
   const startedAt = performance.now()
   const dir = join(savedFolder(), name)
-  if ((await savedClusters()).some((each) => each.name === name))
-    throw new Failure(exit.conflict, `"${name}" is saved already.`, {
+  if ((await savedClusters()).some((saved) => saved.name === name))
+    throw new Failure(exit.conflict, `a saved cluster named "${name}" already exists.`, {
       advice: `Choose another name, or delete it with "samsa save --delete ${name}".`,
     })
   const { nodes, isRunning } = await copyToNewFolder(await requireState(flags.dir), dir)
   if (flags.json === true) printJson(await requireSaved(name))
   else {
-    const pause = isRunning ? '; its nodes were paused meanwhile' : ''
+    const pause = isRunning ? '; its nodes were paused during the copy' : ''
     print(`Saved ${plural(nodes, 'node')} as "${name}" in ${duration(performance.now() - startedAt)}${pause}.`)
     say(`Start copies with "samsa up --from ${name}" or "samsa exec --from ${name} -- COMMAND".`)
   }
 }
 
-/** The folder gets its name when it is complete. */
+/** Copies the cluster to a temporary directory, and renames that directory once the copy is complete. */
 async function copyToNewFolder(
   { dir }: ClusterState,
   saved: string,
@@ -52,7 +52,8 @@ async function copyToNewFolder(
   await writeFile(join(saved, '..', '.gitignore'), '*\n')
   try {
     return await withDirectoryLock(dir, async () => {
-      // No folder has that identity: whatever starts from here is a copy, even in the folder of the original.
+      // This identity matches no directory, so a cluster started from it is always treated as a copy, even in the
+      // original's directory.
       const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
       const isRunning = await whilePaused(state, () => copyCluster(state, unfinished))
       const mark: SavedMark = {
@@ -72,15 +73,15 @@ async function copyToNewFolder(
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
- * Pauses all running nodes at the same time: their files are then as after a crash of all, which loses no acknowledged
- * record. Returns whether any was running.
+ * Runs `work` while all nodes are paused. Their files then look as they would after a simultaneous crash, which loses
+ * no acknowledged record. Returns whether any node was running.
  */
 async function whilePaused(state: ClusterState, work: () => Promise<void>): Promise<boolean> {
-  const found = [...(await findProcesses(state)).values()]
-  const pids = found.filter(({ paused }) => !paused).map(({ pid }) => pid)
+  const processes = [...(await findProcesses(state)).values()]
+  const pids = processes.filter(({ paused }) => !paused).map(({ pid }) => pid)
   const isPaused = async (): Promise<boolean> =>
     [...(await findProcesses(state)).values()].every(({ paused }) => paused)
-  // Ended by a signal, this process would leave them paused.
+  // Ignore signals, because exiting now would leave the nodes paused.
   const ignore = (): void => undefined
   for (const name of signals) process.on(name, ignore)
   try {
@@ -91,13 +92,13 @@ async function whilePaused(state: ClusterState, work: () => Promise<void>): Prom
     for (const pid of pids) signal(pid, 'SIGCONT')
     for (const name of signals) process.off(name, ignore)
   }
-  return found.length > 0
+  return processes.length > 0
 }
 
 async function list(flags: SaveFlags): Promise<void> {
   const saved = await savedClusters()
   if (flags.json === true) printJson({ saved })
-  else if (saved.length === 0) say('Nothing is saved. "samsa save NAME" saves the running cluster.')
+  else if (saved.length === 0) say('There are no saved clusters. "samsa save NAME" saves the running cluster.')
   else print(table(['NAME', 'NODES', 'SAVED'], saved.map(rowOf)))
 }
 

@@ -1,26 +1,26 @@
-/** The folder with the clusters that `samsa save` has saved: `.samsa/saved`, here or in a folder above. */
+/** Finds the clusters that `samsa save` stored in `.samsa/saved`, in the current directory or a parent. */
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 
-/** Formats of saved clusters that this version reads. */
+/** The newest format of saved clusters that this version can read. */
 export const savedVersion = 1
 
 /** A saved cluster, as `--json` prints it. */
 export interface SavedCluster {
   readonly name: string
-  /** Absolute. */
+  /** An absolute path. */
   readonly dir: string
   readonly nodes: number
-  /** In ISO 8601. */
+  /** An ISO 8601 timestamp. */
   readonly savedAt: string
 }
 
 /** Contents of saved.json in the folder of a saved cluster. */
 export type SavedMark = Omit<SavedCluster, 'name' | 'dir'> & { readonly version: number }
 
-/** Not below SAMSA_DIR, which `samsa exec` removes. */
+/** Returns the directory of saved clusters. It ignores SAMSA_DIR, which `samsa exec` deletes afterwards. */
 export function savedFolder(): string {
   const ofDir = (dir: string): string => resolve(dir, '.samsa', 'saved')
   for (let dir = resolve('.'); ; dir = resolve(dir, '..')) {
@@ -34,18 +34,18 @@ export function markPath(dir: string): string {
   return join(dir, 'saved.json')
 }
 
-/** All saved clusters, by name. */
+/** Returns all saved clusters, sorted by name. */
 export async function savedClusters(): Promise<readonly SavedCluster[]> {
   const folder = savedFolder()
   const names = (await readdir(folder).catch(() => [])).sort()
   return (await Promise.all(names.map((name) => savedIn(name, join(folder, name))))).flat()
 }
 
-/** Finds a saved cluster by its name, or by a path with a slash. Raises Failure. */
+/** Finds a saved cluster by its name, or by a path with a slash. Throws Failure. */
 export async function requireSaved(name: string): Promise<SavedCluster> {
-  const [found] = await savedIn(name, name.includes('/') ? resolve(name) : join(savedFolder(), name))
-  if (found !== undefined) return found
-  const names = (await savedClusters()).map((each) => each.name)
+  const [saved] = await savedIn(name, name.includes('/') ? resolve(name) : join(savedFolder(), name))
+  if (saved !== undefined) return saved
+  const names = (await savedClusters()).map((cluster) => cluster.name)
   const advice = names.length > 0 ? `Use one of ${names.join(', ')}.` : 'Save a running cluster with "samsa save NAME".'
   throw new Failure(exit.notFound, `there is no saved cluster "${name}".`, {
     advice: similarName(name, names) ?? advice,

@@ -7,11 +7,11 @@ import { print, printJson } from '../output.ts'
 import { renewCertificates } from './prepare-security.ts'
 import { certificateOf } from '../../local-cluster/security-files.ts'
 
-/** Gives all nodes new certificates of the same authority, so that clients need nothing new. */
+/** Issues new certificates to all nodes from the same CA, so that clients need no changes. */
 export async function certRenew(flags: DirFlags): Promise<number> {
   const state = await requireState(flags.dir)
   if (state.secure !== true)
-    throw new Failure(exit.conflict, `the cluster in ${flags.dir} has no certificates of "samsa up --secure".`)
+    throw new Failure(exit.conflict, `the cluster in ${flags.dir} has no certificates, because it was created without --secure.`)
   await withDirectoryLock(state.dir, () => renewCertificates(state))
   const nodes = state.nodes.map(({ id }) => {
     const validTo = certificateOf(state.dir, id)?.validTo

@@ -1,5 +1,5 @@
-/** A certificate authority for the nodes of one cluster, and their certificates. */
-// The library below needs it to be there first.
+/** Creates the certificate authority (CA) of a cluster, and issues node certificates. */
+// @peculiar/x509 requires this polyfill to be loaded first.
 import 'reflect-metadata'
 import {
   BasicConstraintsExtension,
@@ -19,24 +19,24 @@ import { nodeSubject } from '../../local-cluster/security-files.ts'
 /** A certificate with its private key, both in PEM. */
 export interface KeyPair {
   readonly certificate: string
-  /** PKCS #8, which Java reads too. */
+  /** In PKCS #8 format, which Java can also read. */
   readonly key: string
 }
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
 
 const dayMs = 24 * 60 * 60 * 1000
-/** An hour in the past, for clocks that are behind. */
+/** Returns a validity period that starts an hour ago, to allow for clock skew. */
 const validity = (days: number): { readonly notBefore: Date; readonly notAfter: Date } => ({
   notBefore: new Date(Date.now() - dayMs / 24),
   notAfter: new Date(Date.now() + days * dayMs),
 })
 
 const authorityDays = 3650
-/** Some clients accept no more than 825. */
+/** Some clients reject certificates that are valid for more than 825 days. */
 const nodeDays = 800
 
-/** A new authority. */
+/** Creates a self-signed CA. */
 export async function createAuthority(name: string): Promise<KeyPair> {
   const keys = await newKeys()
   const certificate = await X509CertificateGenerator.createSelfSigned({
@@ -53,7 +53,7 @@ export async function createAuthority(name: string): Promise<KeyPair> {
   return pairOf(certificate, keys)
 }
 
-/** A certificate for a node that is reached by these host names and addresses, as a server and as a client. */
+/** Issues a node certificate for these host names and addresses, valid for both server and client authentication. */
 export async function issueNodeCertificate(authority: KeyPair, hosts: readonly string[]): Promise<KeyPair> {
   const keys = await newKeys()
   const signingKey = await webcrypto.subtle.importKey(
@@ -85,7 +85,7 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
 }
 
-/** Positive, as the standard demands. */
+/** Generates a random serial number, which must be positive (RFC 5280). */
 function newSerial(): string {
   const bytes = randomBytes(16)
   bytes[0] = ((bytes[0] ?? 0) & 0x3f) | 0x40

@@ -1,16 +1,16 @@
-/** Settings by which clients log in, to paste into programs. */
+/** Generates connection settings for various clients, to be pasted into applications. */
 
-/** A login. */
+/** A user's credentials, and the CA to trust. */
 export interface Login {
   readonly user: string
   readonly password: string
-  /** Certificate of the authority in PEM. */
+  /** The CA certificate in PEM format. */
   readonly authority: string
 }
 
 const module = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 
-/** For Kafka's Java clients and tools, and `--command-config`. */
+/** Formats a properties file for Kafka's Java clients and tools, and for `--command-config`. */
 export function javaSettings({ user, password, authority }: Login): string {
   return `security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-512
@@ -20,25 +20,25 @@ ssl.truststore.certificates=${authority.trim().replaceAll('\n', '\\n')}
 `
 }
 
-/** What the texts are made of. */
-export interface ClientPlace {
+/** The values that are substituted into the settings templates. */
+export interface ConnectionDetails {
   readonly bootstrap: string
   readonly user: string
   readonly password: string
-  /** Absolute path of the authority's certificate. */
+  /** Absolute path of the CA certificate. */
   readonly authorityPath: string
-  /** Address of the page, such as `http://127.0.0.1:9592`. */
+  /** URL of the web UI, such as `http://127.0.0.1:9592`. */
   readonly page: string
 }
 
-/** The login as HTTP has it. */
+/** Encodes credentials for HTTP Basic authentication. */
 export function basicLogin({ user, password }: Pick<Login, 'user' | 'password'>): string {
   return Buffer.from(`${user}:${password}`).toString('base64')
 }
 
-/** By the names for `--for`. */
-export const settingsFor: Readonly<Record<string, (place: ClientPlace) => string>> = {
-  // Browsers do not send what follows the #.
+/** The settings templates, keyed by the value of `--for`. */
+export const settingsFor: Readonly<Record<string, (place: ConnectionDetails) => string>> = {
+  // The credentials go in the URL fragment, which browsers do not send to the server.
   page: ({ page, ...login }) => `${page}/#login=${encodeURIComponent(basicLogin(login))}`,
   curl: ({ page, user, password }) => `curl -u ${user}:${password} ${page}/topics`,
   java: ({ bootstrap, user, password, authorityPath }) => `bootstrap.servers=${bootstrap}

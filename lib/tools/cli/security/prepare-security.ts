@@ -1,4 +1,4 @@
-/** Creates the files of `samsa up --secure`: an authority, certificates of the nodes, and the first users. */
+/** Creates the files of `samsa up --secure`: a CA, node certificates, and the initial users. */
 import { randomBytes, type X509Certificate } from 'node:crypto'
 import { mkdir, readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
@@ -25,8 +25,8 @@ import {
   renewalDays,
 } from '../../local-cluster/security-files.ts'
 
-/** What `app` may do at first. */
-const appRights = [
+/** The initial permissions of the user `app`. */
+const appPermissions = [
   ['read,write,create', '*'],
   ['read', 'group', '*'],
   ['write', 'transactional-id', '*'],
@@ -36,17 +36,17 @@ const authorityKeyPath = (dir: string): string => join(securityPath(dir), 'ca.ke
 
 const writePrivate = (path: string, text: string): Promise<void> => writeAtomically(path, text, 0o600)
 
-/** Creates what is missing, and renews certificates that end soon or lack an address. Raises Failure. */
+/** Creates any missing files, and renews certificates that expire soon or do not cover an address. Throws Failure. */
 export async function prepareSecurity(state: ClusterState): Promise<void> {
   const { dir } = state
   await mkdir(securityPath(dir), { recursive: true, mode: 0o700 })
   const authority = (await readAuthority(dir)) ?? (await newAuthority(state))
   if ((await readIfExists(initialRecordsPath(dir))) === undefined) await createUsers(dir, authority.certificate)
-  const nodes = state.nodes.filter((node) => !isFit(certificateOf(dir, node.id), hostsOf(state, node)))
+  const nodes = state.nodes.filter((node) => !isUsable(certificateOf(dir, node.id), hostsOf(state, node)))
   await issue(state, nodes, authority)
 }
 
-/** Changes the password in the client config of the user, if the cluster has one. Raises Failure. */
+/** Updates the password in the user's stored client config, if there is one. Throws Failure. */
 export async function keepPassword(dir: string, user: string, password: string): Promise<void> {
   const path = clientConfigPath(dir, user)
   const authority = await readIfExists(authorityPath(dir))
@@ -54,7 +54,7 @@ export async function keepPassword(dir: string, user: string, password: string):
     await writePrivate(path, javaSettings({ user, password, authority }))
 }
 
-/** Issues new certificates for all nodes, which read them by themselves. Raises Failure. */
+/** Issues new certificates for all nodes, which reload them automatically. Throws Failure. */
 export async function renewCertificates(state: ClusterState): Promise<void> {
   const authority = await readAuthority(state.dir)
   if (authority !== undefined) await issue(state, state.nodes, authority)
@@ -82,7 +82,9 @@ async function newAuthority({ dir, clusterId }: ClusterState): Promise<KeyPair> 
   return authority
 }
 
-/** Passwords are only in the client configs. The cluster gets its first users and their rights as records. */
+/**
+ * Creates the initial users and ACLs as metadata records. Plaintext passwords are stored only in the client configs.
+ */
 async function createUsers(dir: string, authority: string): Promise<void> {
   const credentials = []
   for (const name of [adminUser, appUser]) {
@@ -90,7 +92,7 @@ async function createUsers(dir: string, authority: string): Promise<void> {
     await writePrivate(clientConfigPath(dir, name), javaSettings({ user: name, password, authority }))
     credentials.push(...scramCredentials({ name, password, salt: randomBytes(16) }))
   }
-  const acls = appRights.flatMap((words) => parseAcls([appUser, 'to', ...words]))
+  const acls = appPermissions.flatMap((words) => parseAcls([appUser, 'to', ...words]))
   const records = [
     ...credentials.map((credential) => ({ type: 'scramCredential', ...credential })),
     ...acls.map((acl): Acl & { type: 'acl' } => ({ type: 'acl', permission: 'allow', ...acl })),
@@ -105,7 +107,7 @@ function hostsOf({ host }: ClusterState, node: NodeState): readonly string[] {
   return [...new Set(['localhost', '127.0.0.1', '::1', node.host, hostname(), ...hosts])]
 }
 
-function isFit(certificate: X509Certificate | undefined, hosts: readonly string[]): boolean {
+function isUsable(certificate: X509Certificate | undefined, hosts: readonly string[]): boolean {
   return (
     certificate !== undefined &&
     daysLeft(certificate) >= renewalDays &&

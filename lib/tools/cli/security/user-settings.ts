@@ -17,23 +17,23 @@ import { authorityPath } from '../../local-cluster/security-files.ts'
 /** How long nodes may take to list the users. */
 const usersMs = 3000
 
-/** Shows settings to paste into a program. */
+/** Prints client settings to paste into an application. */
 export async function userSettings(user: string, flags: SettingsFlags): Promise<number> {
   const settings = Object.hasOwn(settingsFor, flags.for) ? settingsFor[flags.for] : undefined
   if (settings === undefined)
     throw usageFailure(`there are no settings for "${flags.for}".`, `Use ${Object.keys(settingsFor).join(', ')}.`)
   const state = await requireState(flags.dir)
   if (state.secure !== true)
-    throw new Failure(exit.conflict, `clients of the cluster in ${flags.dir} need no login.`, {
+    throw new Failure(exit.conflict, `clients of the cluster in ${flags.dir} do not need to authenticate.`, {
       advice: `They need only its address: ${state.bootstrap}.`,
     })
-  await refuseUnknown(user, state)
+  await rejectUnknownUser(user, state)
   const outside = state.nodes.flatMap(({ port }) => (port === null ? [] : hostListeners(state.host, port).slice(0, 1)))
   const bootstrap = outside.length === 0 ? state.bootstrap : outside.map(({ address }) => address).join(',')
   const password = await passwordOf(state.dir, user)
   const page = pageAddress(state.nodes)
   if (page === undefined && ['page', 'curl'].includes(flags.for))
-    throw new Failure(exit.notFound, `no node of the cluster in ${flags.dir} has a page.`)
+    throw new Failure(exit.notFound, `no node of the cluster in ${flags.dir} serves the web UI.`)
   const place = { bootstrap, user, authorityPath: authorityPath(state.dir), page: page ?? '' }
   const text = settings({ ...place, password: password ?? 'PASSWORD' })
   if (flags.json === true) printJson({ user, bootstrap, authority: authorityPath(state.dir) })
@@ -42,8 +42,8 @@ export async function userSettings(user: string, flags: SettingsFlags): Promise<
   return exit.ok
 }
 
-/** Nodes that are down cannot say who exists: then the settings are shown all the same. */
-async function refuseUnknown(user: string, { nodes }: ClusterState): Promise<void> {
+/** Throws Failure if the user does not exist. The check is skipped if the cluster is unreachable. */
+async function rejectUnknownUser(user: string, { nodes }: ClusterState): Promise<void> {
   const users = await askNodes(nodes, usersMs, (cluster) => listUsers(cluster, [], usersMs)).catch(() => undefined)
   if (users?.some(({ name }) => name === user) === false)
     throw noUser(
@@ -52,7 +52,7 @@ async function refuseUnknown(user: string, { nodes }: ClusterState): Promise<voi
     )
 }
 
-/** Only the passwords that "samsa up" has made are in its directory. */
+/** Returns a user's password if it is stored, which is the case only for the users that "samsa up" created. */
 export async function passwordOf(dir: string, user: string): Promise<string | undefined> {
   if (!/^[\w.-]+$/.test(user)) return undefined
   const text = await readFile(clientConfigPath(dir, user), 'utf8').catch(() => '')

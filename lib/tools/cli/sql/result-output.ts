@@ -4,12 +4,12 @@ import { textOf } from '../../../sql/values.ts'
 import { ByteOutput, cutOff, styled, terminalWidth } from '../output.ts'
 import { visible } from '../../common/visible-text.ts'
 
-/** The table gets its columns from this many rows. */
+/** The number of rows from which the table's columns and widths are determined. */
 const firstRows = 1000
-/** A table that waits for more rows is printed after this time. */
+/** The longest time for which rows are buffered before the table is printed. */
 const maxWaitMs = 300
 
-/** Rows come in parts; a column that is new later is not in the table any more. */
+/** Prints rows as they arrive. A column that first appears after the table's heading has been printed is omitted. */
 export class ResultOutput {
   readonly #isJson: boolean
   readonly #out = new ByteOutput()
@@ -32,7 +32,7 @@ export class ResultOutput {
     if (this.#columns !== undefined || this.#waiting.length >= firstRows || isLong) await this.end()
   }
 
-  /** Prints what is left. */
+  /** Prints the buffered rows. */
   async end(): Promise<void> {
     if (this.#waiting.length === 0) return
     const cells = (row: ResultRow, name: string): string => visible(textOf(row[name] ?? null))

@@ -18,9 +18,9 @@ import { FetchedRecord } from '../../../sql/fetched-record.ts'
 
 /** How late a record may be before its window closes. */
 const graceMs = 5000
-/** Without records for this long, time goes on with the clock, so that the last window closes. */
+/** After this long without records, event time advances with the wall clock, so that the last window closes. */
 const idleMs = 5000
-/** How often a query that goes on prints what has changed. */
+/** How often a continuous query prints its changes. */
 const printMs = 200
 
 /** Prints the result of a query. */
@@ -28,17 +28,17 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
   const text = given === '-' ? await readText('-') : given
   if (/^\s*show\s+(tables|topics)\s*;?\s*$/i.test(text)) return showTopics(flags)
   const nowMs = Date.now()
-  const understood = <T>(read: () => T): T => {
+  const withSqlErrors = <T>(read: () => T): T => {
     try {
       return read()
     } catch (error) {
       throw error instanceof SqlError ? pointingAt(text, error) : error
     }
   }
-  const query = understood(() => parseQuery(text))
+  const query = withSqlErrors(() => parseQuery(text))
   const follows = flags.follow === true || query.follows
-  const start = understood(() => startOf(query, nowMs))
-  const run = understood(() => new QueryRun(query, follows, nowMs))
+  const start = withSqlErrors(() => startOf(query, nowMs))
+  const run = withSqlErrors(() => new QueryRun(query, follows, nowMs))
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { source, join } = query
     const ended = new AbortController()
@@ -66,13 +66,13 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
       interrupted.removeListeners()
       ended.abort()
     }
-    if (run.late > 0) say(`samsa: ${plural(run.late, 'record')} came too late for a window, and did not count.`)
+    if (run.late > 0) say(`samsa: ${plural(run.late, 'record')} arrived after the window had closed, and ${run.late === 1 ? 'was' : 'were'} ignored.`)
     for (const doubt of run.doubts) say(`samsa: ${doubt}`)
     return interrupted.happened() ? exit.interrupted : exit.ok
   })
 }
 
-/** `show tables` */
+/** Runs `show tables`. */
 function showTopics(flags: SqlFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
@@ -95,7 +95,7 @@ function startOf({ since }: Query, nowMs: number): Start {
   return { kind: 'time', timestamp }
 }
 
-/** The message, with the query and a mark below the word that it is about. */
+/** Creates a failure that shows the query with the offending token underlined. */
 function pointingAt(text: string, { message, at, end }: SqlError): Failure {
   const lineStart = text.lastIndexOf('\n', at - 1) + 1
   const [line = ''] = text.slice(lineStart).split('\n')
@@ -103,7 +103,7 @@ function pointingAt(text: string, { message, at, end }: SqlError): Failure {
   return usageFailure(message, `${line}\n${mark}`)
 }
 
-/** Reads to the ends that the partitions had when the query began. */
+/** Reads up to the end offsets that the partitions had when the query started. */
 async function readAll(
   cluster: Cluster,
   ranges: readonly Range[],
@@ -136,14 +136,14 @@ async function follow(
   output: ResultOutput,
   ended: AbortController,
 ): Promise<void> {
-  /** Partitions that are not read up to where they ended at first: until then, their old records are not late. */
-  const unread = new Map(ranges.filter(({ from, to }) => from < to).map((each) => [partitionKey(each), each.to]))
+  /** The initial end offsets of partitions that are still catching up. No window closes until all have caught up. */
+  const unread = new Map(ranges.filter(({ from, to }) => from < to).map((range) => [partitionKey(range), range.to]))
   let newest = -Infinity
-  let heardAt = performance.now()
+  let lastRecordAt = performance.now()
   const print = async (): Promise<void> => {
     if (!run.hasWindows) return output.write(run.take())
     if (unread.size > 0) return
-    const isIdle = performance.now() - heardAt > idleMs
+    const isIdle = performance.now() - lastRecordAt > idleMs
     await output.write(run.close((isIdle ? Date.now() : newest) - graceMs))
   }
   const printing = (async () => {
@@ -154,7 +154,7 @@ async function follow(
     }
   })()
   for await (const chunk of readRanges(cluster, ranges, true, ended.signal)) {
-    heardAt = performance.now()
+    lastRecordAt = performance.now()
     for (const record of chunk.records) {
       newest = Math.max(newest, record.timestamp)
       run.add(new FetchedRecord(chunk, record))
@@ -163,7 +163,7 @@ async function follow(
   }
   ended.abort()
   await printing
-  // What came while the last rows were written.
+  // Print any records that arrived while the last rows were being written.
   await print()
   await output.end()
 }

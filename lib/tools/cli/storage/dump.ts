@@ -18,17 +18,17 @@ export async function logDump(
   return withLogs(flags, async (source) => {
     const [replica] = await source.find(topic, partition)
     if (replica === undefined) throw new Failure(exit.notFound, `${topic}/${partition} has no replica.`)
-    let at = flags.from ?? -1
+    let offset = flags.from ?? -1
     let left = flags.max ?? Infinity
     for (let isFirst = true; ; isFirst = false) {
-      const page = await source.read(replica, at)
+      const page = await source.read(replica, offset)
       if (isFirst) printHeading(replica, page, flags)
       for (const batch of page.batches) {
         if (left-- <= 0) return
         await printBatch(replica, batch, flags)
       }
-      if (page.nextOffset >= page.storedEndOffset || page.nextOffset <= at) return
-      at = page.nextOffset
+      if (page.nextOffset >= page.storedEndOffset || page.nextOffset <= offset) return
+      offset = page.nextOffset
     }
   })
 }
@@ -36,20 +36,20 @@ export async function logDump(
 function printHeading({ topic, partition, nodeId }: StoredReplica, page: LogPage, flags: LogDumpFlags): void {
   const { logStartOffset, highWatermark, storedEndOffset, sizeBytes, isDamaged, segments } = page
   if (flags.json === true) {
-    const known = {
+    const summary = {
       logStartOffset,
       highWatermark: highWatermark < 0 ? null : highWatermark,
       storedEndOffset,
       sizeBytes,
       isDamaged,
     }
-    printJson({ log: { topic, partition, node: nodeId, ...known, segments } })
+    printJson({ log: { topic, partition, node: nodeId, ...summary, segments } })
     return
   }
   const watermark = highWatermark < 0 ? '' : `, high watermark ${highWatermark}`
   const extent = `offsets ${logStartOffset} to ${storedEndOffset}${watermark}, ${bytes(sizeBytes)} in ${plural(segments.length, 'segment')}`
   print(`${styled(`${topic}/${partition}`, 'bold')}  on node ${nodeId}: ${extent}`)
-  if (isDamaged) print(styled('The log is damaged: some stored data is missing.', 'red'))
+  if (isDamaged) print(styled('The log is corrupt: some stored data is missing.', 'red'))
   print(
     styled(columns(['BASE', 'LAST', 'RECORDS', 'EPOCH', 'CODEC', 'BYTES', 'MAX TIMESTAMP', 'PRODUCER', '']), 'bold'),
   )
@@ -58,9 +58,9 @@ function printHeading({ topic, partition, nodeId }: StoredReplica, page: LogPage
 const widths = [10, 10, 8, 6, 7, 9, 25, 24, 0]
 
 function columns(cells: readonly (string | number)[]): string {
-  const aligned = cells.map((cell, at) => {
-    const width = widths[at] ?? 0
-    return at < 4 || at === 5 ? String(cell).padStart(width) : String(cell).padEnd(width)
+  const aligned = cells.map((cell, index) => {
+    const width = widths[index] ?? 0
+    return index < 4 || index === 5 ? String(cell).padStart(width) : String(cell).padEnd(width)
   })
   return aligned.join(' ').trimEnd()
 }
@@ -69,7 +69,7 @@ async function printBatch({ topic, partition }: StoredReplica, raw: Buffer, flag
   const batch = storedBatch(raw)
   const records = flags.records === true && batch.isSound ? await storedRecords(raw, topic, partition) : undefined
   if (flags.json === true) {
-    printJson({ batch, ...(records === undefined ? {} : { records: records.map((each) => recordJson(each, batch)) }) })
+    printJson({ batch, ...(records === undefined ? {} : { records: records.map((record) => recordJson(record, batch)) }) })
     return
   }
   const { producerId, producerEpoch, baseSequence, lastSequence } = batch
@@ -109,7 +109,7 @@ function markerOf({ key }: ConsumedRecord, batch: StoredBatch): string | undefin
 
 function recordJson(record: ConsumedRecord, batch: StoredBatch) {
   const { offset, timestamp, key, value, headers } = record
-  const shown = headers.map((each) => ({ key: each.key, value: bytesJson(each.value) }))
+  const shown = headers.map((header) => ({ key: header.key, value: bytesJson(header.value) }))
   const marker = batch.isControl ? { marker: markerOf(record, batch) ?? null } : {}
   return { offset, timestamp, key: bytesJson(key), value: bytesJson(value), headers: shown, ...marker }
 }

@@ -18,7 +18,7 @@ export interface StoredReplica {
 
 /** Access to stored logs. */
 export interface LogSource {
-  /** Finds replicas, leaders first. undefined means all topics or partitions. Raises Failure. */
+  /** Finds replicas, leaders first. An undefined argument selects all topics or partitions. Throws Failure. */
   find(topic: string | undefined, partition: number | undefined): Promise<readonly StoredReplica[]>
   read(replica: StoredReplica, from: number): Promise<LogPage>
   verify(replica: StoredReplica, onProgress: (bytes: number) => void): Promise<readonly StoredFault[]>
@@ -27,11 +27,11 @@ export interface LogSource {
 /** How long a node may take to verify a log. */
 const verifyMs = 3_600_000
 
-/** Runs `work` on the logs that the flags select. Raises Failure. */
+/** Runs `work` on the logs that the flags select. Throws Failure. */
 export async function withLogs<T>(flags: LogFlags, work: (source: LogSource) => Promise<T>): Promise<T> {
   const directory = flags.data ?? ((await isNodeDirectory(flags.dir)) ? flags.dir : undefined)
   if (directory !== undefined) {
-    const ifRunning = 'Leave out --data to ask the node, or stop it first.'
+    const ifRunning = 'Omit --data to query the running node, or stop it first.'
     return withStoppedNode(directory, (node) => work(stoppedNode(node, directory)), ifRunning)
   }
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -50,17 +50,17 @@ export async function withLogs<T>(flags: LogFlags, work: (source: LogSource) => 
 function runningNodes(cluster: Cluster, flags: LogFlags, timeoutMs: number): LogSource {
   return {
     async find(topic, partition) {
-      const found = await existingTopics(cluster, topic === undefined ? null : [topic], timeoutMs)
-      const partitions = found[0]?.partitions.length ?? 0
+      const topics = await existingTopics(cluster, topic === undefined ? null : [topic], timeoutMs)
+      const partitions = topics[0]?.partitions.length ?? 0
       if (topic !== undefined && partition !== undefined && partition >= partitions)
         throw noSuchPartition(topic, partition, partitions)
-      const replicas = found.flatMap((each) =>
-        each.partitions
-          .filter((one) => partition === undefined || one.partition === partition)
-          .flatMap((one) =>
-            [one.leader, ...one.replicas.filter((id) => id !== one.leader)]
-              .filter((id) => id >= 0 && !one.offline.includes(id) && (flags.node === undefined || id === flags.node))
-              .map((nodeId) => ({ nodeId, topic: each.name, partition: one.partition })),
+      const replicas = topics.flatMap((info) =>
+        info.partitions
+          .filter((candidate) => partition === undefined || candidate.partition === partition)
+          .flatMap((candidate) =>
+            [candidate.leader, ...candidate.replicas.filter((id) => id !== candidate.leader)]
+              .filter((id) => id >= 0 && !candidate.offline.includes(id) && (flags.node === undefined || id === flags.node))
+              .map((nodeId) => ({ nodeId, topic: info.name, partition: candidate.partition })),
           ),
       )
       if (replicas.length === 0 && topic !== undefined) throw noReplica(topic, partition, flags)
@@ -93,17 +93,17 @@ function stoppedNode(node: StoppedNode, directory: string): LogSource {
       advice: `"samsa storage verify --data ${directory}" lists its logs.`,
     })
   const logOf = ({ topic, partition }: StoredReplica) => {
-    const log = node.logs.find((each) => topicOf(each) === topic && each.topicPartition.partition === partition)
+    const log = node.logs.find((stored) => topicOf(stored) === topic && stored.topicPartition.partition === partition)
     if (log === undefined) throw noLog(`${topic}/${partition}`)
     return log
   }
   return {
     find(topic, partition) {
       const replicas = node.logs
-        .map((each) => ({ nodeId: node.nodeId, topic: topicOf(each), partition: each.topicPartition.partition }))
+        .map((stored) => ({ nodeId: node.nodeId, topic: topicOf(stored), partition: stored.topicPartition.partition }))
         .filter(
-          (each) =>
-            (topic === undefined || each.topic === topic) && (partition === undefined || each.partition === partition),
+          (stored) =>
+            (topic === undefined || stored.topic === topic) && (partition === undefined || stored.partition === partition),
         )
       if (replicas.length > 0 || topic === undefined) return Promise.resolve(replicas)
       throw noLog(partition === undefined ? topic : `${topic}/${partition}`)
@@ -116,9 +116,9 @@ function stoppedNode(node: StoppedNode, directory: string): LogSource {
   }
 }
 
-/** Errors of the store have a kind, and messages for users. */
+/** Converts a storage error, which has a `kind` and a user-facing message, to a Failure. */
 function storeFailure(error: unknown): Failure {
   return error instanceof Error && 'kind' in error
-    ? new Failure(exit.failed, error.message, { advice: '"samsa storage verify" shows all damage.', cause: error })
+    ? new Failure(exit.failed, error.message, { advice: '"samsa storage verify" reports all corruption.', cause: error })
     : failureOf(error)
 }

@@ -10,7 +10,7 @@ import { withStoppedNode } from './stopped-directory.ts'
 
 const maxListedPartitions = 20
 
-/** Shows the plan, and carries it out with --execute. */
+/** Prints the recovery plan, and executes it if --execute is given. */
 export async function quorumRecover(flags: RecoverFlags): Promise<void> {
   const { data, metadataFrom } = flags
   await withStoppedNode(data, (node) =>
@@ -46,7 +46,7 @@ function planLines({ clusterId, nodeId, removedVoters, metadata, topics, partiti
     '',
     'What may be lost:',
     '- Changes of topics, configs, users and ACLs that are not in this metadata, and records that were written while this node was down.',
-    ...(metadata.isTruncated ? ['- The end of this metadata log is corrupt, and is left out.'] : []),
+    ...(metadata.isTruncated ? ['- The end of this metadata log is corrupt, and is discarded.'] : []),
     ...(atRisk.length === 0
       ? [`- In this metadata, node ${nodeId} has all acknowledged records of ${plural(partitions, 'partition')}.`]
       : [

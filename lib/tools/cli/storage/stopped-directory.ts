@@ -12,7 +12,7 @@ export async function withStoppedNode<T>(
 ): Promise<T> {
   if (!(await isNodeDirectory(directory))) {
     throw new Failure(exit.notFound, `directory "${directory}" is not the data directory of a node.`, {
-      advice: 'Name the directory of one node, such as .samsa/node-1.',
+      advice: 'Specify the directory of one node, such as .samsa/node-1.',
     })
   }
   const node = await openStoppedNode(directory).catch((error: unknown) => {

@@ -12,44 +12,44 @@ interface VerifiedReplica extends StoredReplica {
   readonly faults: readonly { readonly from: number; readonly to: number; readonly fault: string }[]
 }
 
-/** Verifies logs, and lists damage. */
+/** Verifies logs, and lists any corruption. */
 export async function logVerify(target: TopicOrPartition | undefined, flags: LogFlags): Promise<number> {
   return withLogs(flags, async (source) => {
     const replicas = [...(await source.find(target?.topic, target?.partition))].sort(byName)
     const verified: VerifiedReplica[] = []
-    for (const [at, replica] of replicas.entries()) {
-      const of = replicas.length === 1 ? '' : `, log ${at + 1} of ${replicas.length}`
+    for (const [index, replica] of replicas.entries()) {
+      const of = replicas.length === 1 ? '' : `, log ${index + 1} of ${replicas.length}`
       verified.push(
         await verify(source, replica, `${replica.topic}/${replica.partition} on node ${replica.nodeId}${of}`),
       )
     }
-    const damaged = verified.filter(({ faults }) => faults.length > 0)
-    if (flags.json === true) printJson({ logs: verified.map(({ nodeId, ...each }) => ({ ...each, node: nodeId })) })
+    const corrupt = verified.filter(({ faults }) => faults.length > 0)
+    if (flags.json === true) printJson({ logs: verified.map(({ nodeId, ...log }) => ({ ...log, node: nodeId })) })
     else if (verified.length === 0) say('There are no logs.')
     else {
       const result = (faults: number): string =>
         faults === 0 ? styled('ok', 'green') : styled(plural(faults, 'error'), 'red')
-      const shown = verified.filter((each) => target !== undefined || each.bytes > 0 || each.faults.length > 0)
+      const shown = verified.filter((log) => target !== undefined || log.bytes > 0 || log.faults.length > 0)
       if (shown.length > 0)
         print(
           table(
             ['LOG', 'NODE', 'READ', 'RESULT'],
-            shown.map((each) => [
-              `${each.topic}/${each.partition}`,
-              each.nodeId,
-              bytes(each.bytes),
-              result(each.faults.length),
+            shown.map((log) => [
+              `${log.topic}/${log.partition}`,
+              log.nodeId,
+              bytes(log.bytes),
+              result(log.faults.length),
             ]),
           ),
         )
       if (shown.length < verified.length) say(`${plural(verified.length - shown.length, 'empty log')} not shown.`)
-      for (const each of damaged)
-        for (const { from, to, fault } of each.faults)
+      for (const log of corrupt)
+        for (const { from, to, fault } of log.faults)
           print(
-            `${each.topic}/${each.partition} on node ${each.nodeId}${from < 0 ? '' : `, offsets ${from} to ${to}`}: ${fault}`,
+            `${log.topic}/${log.partition} on node ${log.nodeId}${from < 0 ? '' : `, offsets ${from} to ${to}`}: ${fault}`,
           )
     }
-    return damaged.length === 0 ? exit.ok : exit.failed
+    return corrupt.length === 0 ? exit.ok : exit.failed
   })
 }
 

@@ -8,7 +8,7 @@ import { print, printJson } from '../output.ts'
 import { loadProgram } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
 
-/** Prints the parts of a program. Needs no cluster. */
+/** Prints the sub-topologies of a stream application. It does not connect to a cluster. */
 export async function streamDescribe(file: string, flags: StreamDescribeFlags): Promise<number> {
   const graph = await loadProgram(file)
   const { parts } = localPlan(graph)
@@ -27,8 +27,8 @@ export async function streamDescribe(file: string, flags: StreamDescribeFlags): 
     printJson({ program: graph.name, parts: described })
     return exit.ok
   }
-  for (const [at, { reads, steps, state, writes }] of described.entries()) {
-    if (at > 0) print('')
+  for (const [index, { reads, steps, state, writes }] of described.entries()) {
+    if (index > 0) print('')
     print(`reads   ${reads.join(', ')}`)
     if (steps.length > 0) print(`steps   ${steps.join(', ')}`)
     for (const { name, topic } of state) print(`state   ${name}, kept in ${topic}`)
@@ -37,7 +37,7 @@ export async function streamDescribe(file: string, flags: StreamDescribeFlags): 
   return exit.ok
 }
 
-/** undefined for topics. */
+/** Describes an operator. Returns undefined for sources and sinks, which are listed as topics. */
 function stepText({ kind, name }: Step): string | undefined {
   switch (kind) {
     case 'stream':
@@ -55,7 +55,7 @@ function stepText({ kind, name }: Step): string | undefined {
   }
 }
 
-/** Raises Failure. */
+/** Plans the application as if every topic had one partition. Throws Failure. */
 function localPlan(graph: Graph): Plan {
   try {
     return planOf(graph, () => 1)

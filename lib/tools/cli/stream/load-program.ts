@@ -1,10 +1,10 @@
-/** Loads the file of a stream processor. */
+/** Loads a stream application from a file. */
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Graph } from '../../streams/core/graph.ts'
 import { exit, Failure, readFailure, systemCode, usageFailure } from '../../common/failure.ts'
 
-/** The program that the file exports. Raises Failure. */
+/** Returns the graph of the application that the file exports. Throws Failure. */
 export async function loadProgram(file: string): Promise<Graph> {
   let module: { readonly default?: unknown }
   try {
@@ -12,12 +12,12 @@ export async function loadProgram(file: string): Promise<Graph> {
   } catch (error) {
     throw loadFailure(file, error)
   }
-  // It comes from the package that the file imports, perhaps another installation than this one.
+  // `instanceof` cannot be used, because the file may import a different installation of this package.
   const program = module.default as { readonly graph?: Graph } | undefined
   if (program?.graph?.steps !== undefined) return program.graph
   throw usageFailure(
-    `${file} has no program as its default export.`,
-    'Write "export default" and the program, such as the result of program(\'fraud\').',
+    `the default export of ${file} is not a stream application.`,
+    'Export the result of program(), as in "export default program(\'fraud\')".',
   )
 }
 
@@ -27,7 +27,7 @@ function loadFailure(file: string, error: unknown): Failure {
     return readFailure(file, Object.assign(new Error(), { code: 'ENOENT' }))
   const advice =
     code === 'ERR_UNKNOWN_FILE_EXTENSION'
-      ? 'Node.js runs TypeScript from version 22.18 on. Use a JavaScript file, or set NODE_OPTIONS="--import tsx" with tsx installed.'
+      ? 'Running TypeScript requires Node.js 22.18 or later. Use a JavaScript file, or set NODE_OPTIONS="--import tsx" with tsx installed.'
       : undefined
   const detail = error instanceof Error ? error.stack : undefined
   return new Failure(exit.failed, `${file} cannot be loaded: ${String(error)}`, { advice, detail, cause: error })

@@ -1,4 +1,4 @@
-/** Several processes that run the same program. */
+/** Runs a stream application in several processes, for `--processes`. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { allocatorSettings } from '../../../node/start/garbage-collection.ts'
 import { exit } from '../../common/failure.ts'
@@ -8,13 +8,13 @@ import { say } from '../output.ts'
 const restartMs = 500
 
 /**
- * Runs this command line again in so many processes, until it is interrupted. One that was killed is started again. If
- * one fails, the others are stopped, and its exit code is returned.
+ * Runs this command line in `count` child processes until it is interrupted. A child that is killed is restarted. If a
+ * child fails, the others are stopped and its exit code is returned.
  */
 export async function runProcesses(count: number): Promise<number> {
   const words = process.argv.slice(1)
-  const at = words.findIndex((word) => word.startsWith('--processes'))
-  words.splice(at, words[at]?.includes('=') === true ? 1 : 2)
+  const index = words.findIndex((word) => word.startsWith('--processes'))
+  words.splice(index, words[index]?.includes('=') === true ? 1 : 2)
   const running = new Set<ChildProcess>()
   let isStopped = false
   const stop = (): void => {
@@ -39,7 +39,7 @@ export async function runProcesses(count: number): Promise<number> {
         return code ?? exit.failed
       }
       if (isStopped) break
-      say(`samsa: process ${child.pid} was ended by ${signal}. Starting it again.`)
+      say(`samsa: process ${child.pid} was killed by ${signal}. Restarting it.`)
       await new Promise((resolve) => setTimeout(resolve, restartMs))
     }
     return exit.ok

@@ -45,18 +45,18 @@ export async function streamReset(file: string, flags: StreamResetFlags): Promis
       if (to === 'latest') await commitEnds(cluster, plan, timeoutMs)
     }
     if (json === true) printJson({ program: plan.program, executed: execute, topics: names, state })
-    else if (execute) say(`Deleted. "${plan.program}" begins at the ${to} record.`)
+    else if (execute) say(`Deleted. "${plan.program}" will start at the ${to} record.`)
     else say('Nothing was deleted. Add --execute to delete this.')
     return exit.ok
   })
 }
 
-/** Processes that have ended count as members for 10 s more. */
+/** Waits until the group is empty. A process that has exited remains a member for another 10 s. */
 async function untilStopped(cluster: Cluster, group: string, timeoutMs: number): Promise<void> {
   const giveUpAt = performance.now() + timeoutMs
   for (let isFirst = true; ; isFirst = false) {
     const members = await describeGroup(cluster, group, timeoutMs).then(
-      (found) => found.members.length,
+      (description) => description.members.length,
       (error: unknown) => {
         if (error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND') return 0
         throw error
@@ -65,15 +65,15 @@ async function untilStopped(cluster: Cluster, group: string, timeoutMs: number):
     if (members === 0) return
     if (performance.now() > giveUpAt)
       throw new Failure(exit.conflict, `"${group}" is running.`, { advice: 'Stop it first.' })
-    if (isFirst) say(`Waiting until "${group}" has ended.`)
+    if (isFirst) say(`Waiting until "${group}" has stopped.`)
     await cluster.delay(500)
   }
 }
 
 async function commitEnds(cluster: Cluster, plan: Plan, timeoutMs: number): Promise<void> {
   const inputs = plan.parts.flatMap((part) => part.inputs.filter(({ kind }) => kind === 'stream'))
-  const known = await Promise.all(inputs.map(({ topic }) => cluster.topic(topic)))
-  const queries = known.flatMap(({ name, partitions }) =>
+  const infos = await Promise.all(inputs.map(({ topic }) => cluster.topic(topic)))
+  const queries = infos.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition, timestamp: latestTimestamp })),
   )
   const ends = await listOffsets(cluster, queries, timeoutMs)

@@ -12,19 +12,19 @@ import { runProcesses } from './processes.ts'
 import { programRefusal, warnOfMissingTransactions } from '../program-refusal.ts'
 import { programFailure } from './program-failure.ts'
 
-/** Runs the program, in this process or in several. */
+/** Runs the application in this process, or in several child processes. */
 export async function streamRun(file: string, flags: StreamRunFlags): Promise<number> {
   const { processes = 1, standby = false, verbose = false, dir } = flags
   const graph = await loadProgram(file)
   if (processes > 1) return runProcesses(processes)
   keepHeapSmall()
   const ended = new AbortController()
-  // Started with --processes: ends with the process that started it.
+  // A child started by --processes exits together with its parent.
   process.once('disconnect', () => ended.abort())
   try {
     await withCluster(flags, async (cluster, timeoutMs) => {
       await warnOfMissingTransactions(cluster, timeoutMs)
-      // Until here there is nothing to finish, and a signal ends the process as usual.
+      // Before this point there is nothing to clean up, so a signal simply terminates the process.
       const interrupted = onInterrupt(() => ended.abort(), ['SIGINT', 'SIGTERM'])
       await runTasks(graph, {
         cluster,

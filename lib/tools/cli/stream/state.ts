@@ -12,27 +12,29 @@ import { print, printJson, table } from '../output.ts'
 import { isoTime } from '../time.ts'
 import { withCluster } from '../with-cluster.ts'
 
-/** Prints what the operators of a program know, of all keys or of one. The program may run anywhere, or not at all. */
+/**
+ * Prints operator state for one key or all keys. It reads the changelog topics, so the application need not be running.
+ */
 export async function streamState(name: string, key: string | undefined, flags: ClientFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const committed = await fetchNotes(cluster, name, timeoutMs)
     const shapes = lastShapes(committed)
     if (shapes === undefined)
-      throw new Failure(exit.notFound, `program "${name}" has no state.`, {
+      throw new Failure(exit.notFound, `application "${name}" has no state.`, {
         advice:
           committed.length === 0
-            ? 'Use the name of a program that has run, not of its file.'
-            : 'If it last ran with an earlier version of Samsa, run it with this one.',
+            ? 'Specify the name of an application that has run, not its file name.'
+            : 'If it last ran with an earlier version of Samsa, run it once with this version.',
       })
-    const found: (StoredRow & { readonly state: string })[] = []
+    const entries: (StoredRow & { readonly state: string })[] = []
     for (const [state, shape] of Object.entries(shapes).sort(([a], [b]) => (a < b ? -1 : 1))) {
       const topic = shape.by === 'table' ? shape.topic : internalTopic(name, state, 'changelog')
       const ranges = await rangesOf(cluster, topic, timeoutMs)
       const used = shape.by === 'table' ? ranges.map((range) => processed(range, committed)) : ranges
-      for (const row of await readRows(cluster, used, shape, key)) found.push({ state, ...row })
+      for (const row of await readRows(cluster, used, shape, key)) entries.push({ state, ...row })
     }
     if (flags.json === true) {
-      const rows = found.map(({ state, key: of, window, time, value }) => ({
+      const rows = entries.map(({ state, key: of, window, time, value }) => ({
         state,
         key: of,
         ...(window && { window: { start: isoTime(window.start), end: isoTime(window.end) } }),
@@ -46,7 +48,7 @@ export async function streamState(name: string, key: string | undefined, flags: 
       if (window !== undefined) return `${isoTime(window.start)}/${isoTime(window.end)}`
       return time === undefined ? '-' : isoTime(time)
     }
-    const rows = found.map((row) => [row.state, row.key, timeOf(row), row.value.toString()])
+    const rows = entries.map((row) => [row.state, row.key, timeOf(row), row.value.toString()])
     print(table(['STATE', 'KEY', 'TIME', 'VALUE'], rows))
     return exit.ok
   })
@@ -61,7 +63,7 @@ async function rangesOf(cluster: Cluster, topic: string, timeoutMs: number): Pro
   )
 }
 
-/** Of the topic of a table, what the program has processed. */
+/** Limits the range of a table's source topic to the records that the application has processed. */
 function processed(range: Range, committed: readonly CommittedNotes[]): Range {
   const last = committed.find(({ topic, partition }) => topic === range.topic && partition === range.partition)
   return { ...range, to: Math.min(range.to, Math.max(range.from, last?.offset ?? range.from)) }

@@ -12,7 +12,9 @@ import { plural } from '../../../common/quantities.ts'
 import { print, printJson, table } from '../output.ts'
 import { isoTime } from '../time.ts'
 
-/** Prints how far a program is. All of it stands in the group's offsets, so it may run anywhere. */
+/**
+ * Prints an application's progress. It reads only the group's committed offsets, so the application may run anywhere.
+ */
 export async function streamStatus(name: string, flags: ClientFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const group = await describeGroup(cluster, name, timeoutMs).catch((error: unknown) => {
@@ -20,14 +22,14 @@ export async function streamStatus(name: string, flags: ClientFlags): Promise<nu
     })
     const committed = await fetchNotes(cluster, name, timeoutMs)
     const bounds = await partitionBounds(cluster, committed, timeoutMs, 'readCommitted')
-    const partitions = committed.map((notes, at) => {
+    const partitions = committed.map((notes, index) => {
       const times = notes.metadata.split(' ').map(timeOf)
-      const lag = Math.max(0, (bounds[at]?.end ?? notes.offset) - notes.offset)
+      const lag = Math.max(0, (bounds[index]?.end ?? notes.offset) - notes.offset)
       return { ...notes, lag, time: Math.min(...times) }
     })
     const topics = Array.from(groupByTopic(partitions), ([topic, all]) => {
-      const sum = (of: (each: (typeof partitions)[number]) => number): number =>
-        all.reduce((total, each) => total + of(each), 0)
+      const sum = (of: (partition: (typeof partitions)[number]) => number): number =>
+        all.reduce((total, partition) => total + of(partition), 0)
       const times = all.map(({ time }) => time).filter(Number.isFinite)
       return {
         topic,
@@ -43,14 +45,14 @@ export async function streamStatus(name: string, flags: ClientFlags): Promise<nu
     if (flags.json === true) printJson({ program: name, state: group.state, processes, topics })
     else {
       print(`${name}: ${group.state}, ${plural(processes, 'process', 'processes')}\n`)
-      const rows = topics.map((each) => [
-        each.topic,
-        each.partitions,
-        each.lag,
-        each.time ?? '-',
-        each.late,
-        each.unmatched,
-        each.failed,
+      const rows = topics.map((row) => [
+        row.topic,
+        row.partitions,
+        row.lag,
+        row.time ?? '-',
+        row.late,
+        row.unmatched,
+        row.failed,
       ])
       print(table(['TOPIC', 'PARTITIONS', 'LAG', 'TIME', 'LATE', 'UNMATCHED', 'FAILED'], rows))
     }

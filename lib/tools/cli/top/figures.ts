@@ -1,20 +1,20 @@
-/** What `samsa top` shows, from two readings of the metrics of each node. */
+/** Computes the statistics of `samsa top` from two samples of each node's metrics. */
 
-/** The metrics of a node at one time: values by name and labels. */
+/** A sample of one node's metrics. */
 export interface Reading {
-  /** Monotonic. */
+  /** The monotonic time of the sample. */
   readonly atMs: number
   readonly series: readonly Series[]
 }
 
-/** A value of `/metrics`. */
+/** One time series of `/metrics`, with its current value. */
 export interface Series {
   readonly name: string
   readonly labels: Readonly<Record<string, string>>
   readonly value: number
 }
 
-/** A node; rates are per second. */
+/** The statistics of a node. Rates are per second. */
 export interface NodeFigures {
   readonly url: string
   readonly leaders: number
@@ -22,14 +22,14 @@ export interface NodeFigures {
   readonly recordsIn: number
   readonly bytesIn: number
   readonly bytesOut: number
-  /** Upper bound of the bucket in which the 99th percentile lies; null without requests. */
+  /** The upper bound of the histogram bucket that contains the 99th percentile, or null if there were no requests. */
   readonly produceP99Ms: number | null
-  /** Share of a core. */
+  /** CPU usage as a fraction of one core. */
   readonly cpu: number
   readonly memoryBytes: number
 }
 
-/** A topic, summed over the nodes; rates are per second. */
+/** The statistics of a topic, summed over all nodes. Rates are per second. */
 export interface TopicFigures {
   readonly topic: string
   readonly recordsIn: number
@@ -57,19 +57,19 @@ type Labels = Readonly<Record<string, string>>
 
 /** The sum of all series of a name with these labels. */
 function sum({ series }: Reading, name: string, labels: Labels = {}): number {
-  const wanted = Object.entries(labels)
+  const required = Object.entries(labels)
   return series
-    .filter((each) => each.name === name && wanted.every(([key, value]) => each.labels[key] === value))
+    .filter((entry) => entry.name === name && required.every(([key, value]) => entry.labels[key] === value))
     .reduce((total, { value }) => total + value, 0)
 }
 
 function rate(before: Reading, now: Reading, name: string, labels?: Labels): number {
   const seconds = (now.atMs - before.atMs) / 1000
-  // A restart sets counters back.
+  // Counters reset when a node restarts, so the difference can be negative.
   return Math.max(0, sum(now, name, labels) - sum(before, name, labels)) / seconds
 }
 
-/** The figures of a node. */
+/** Computes the statistics of a node. */
 export function nodeFigures(url: string, before: Reading, now: Reading): NodeFigures {
   return {
     url,
@@ -90,21 +90,21 @@ function percentile99(before: Reading, now: Reading): number | null {
     sum(now, name + suffix, labels) - sum(before, name + suffix, labels)
   const all = added('_count', { request: 'Produce' })
   if (all <= 0) return null
-  const bounds = now.series.flatMap((each) =>
-    each.name === `${name}_bucket` && each.labels['request'] === 'Produce' ? [each.labels['le'] ?? ''] : [],
+  const bounds = now.series.flatMap((entry) =>
+    entry.name === `${name}_bucket` && entry.labels['request'] === 'Produce' ? [entry.labels['le'] ?? ''] : [],
   )
-  const found = bounds.find((le) => added('_bucket', { request: 'Produce', le }) >= all * 0.99)
-  return found === undefined || found === '+Inf' ? Infinity : Number(found) * 1000
+  const bound = bounds.find((le) => added('_bucket', { request: 'Produce', le }) >= all * 0.99)
+  return bound === undefined || bound === '+Inf' ? Infinity : Number(bound) * 1000
 }
 
-/** A group that has something to read. */
+/** A consumer group that has lag. */
 export interface GroupFigures {
   readonly group: string
   readonly members: number
   readonly lag: number
 }
 
-/** Those with the highest lag first. Each node tells the groups that it coordinates. */
+/** Returns the lagging groups, highest lag first. Each node reports the groups that it coordinates. */
 export function groupFigures(readings: readonly Reading[]): readonly GroupFigures[] {
   return readings
     .flatMap((reading) =>
@@ -117,33 +117,33 @@ export function groupFigures(readings: readonly Reading[]): readonly GroupFigure
     .sort((a, b) => b.lag - a.lag)
 }
 
-/** A client that quotas hold back, on one node. */
+/** A client that is throttled by a quota on one node. */
 export interface ThrottledFigures {
   readonly clientId: string
   readonly user: string
-  /** Kafka's name of the quota. */
+  /** Kafka's name for the quota. */
   readonly quota: string
-  /** Share of the time. */
+  /** The fraction of time for which the client was throttled. */
   readonly paused: number
 }
 
-/** Those that had to pause most first. */
+/** Returns the throttled clients, most throttled first. */
 export function throttledFigures(before: Reading, now: Reading): readonly ThrottledFigures[] {
   const name = 'samsa_client_throttled_seconds_total'
   return now.series
-    .flatMap(({ name: each, labels }) => {
-      const paused = each === name ? rate(before, now, name, labels) : 0
+    .flatMap(({ name: seriesName, labels }) => {
+      const paused = seriesName === name ? rate(before, now, name, labels) : 0
       const { client_id: clientId = '', user = '', quota = '' } = labels
       return paused > 0 ? [{ clientId, user, quota, paused }] : []
     })
     .sort((a, b) => b.paused - a.paused)
 }
 
-/** The busiest topics first. */
+/** Returns the statistics of all topics, busiest first. */
 export function topicFigures(pairs: readonly (readonly [before: Reading, now: Reading])[]): readonly TopicFigures[] {
   const topics = new Set(
     pairs.flatMap(([, { series }]) =>
-      series.flatMap((each) => (each.name === traffic.bytesIn ? [each.labels['topic'] ?? ''] : [])),
+      series.flatMap((entry) => (entry.name === traffic.bytesIn ? [entry.labels['topic'] ?? ''] : [])),
     ),
   )
   const total = (name: string, topic: string): number =>

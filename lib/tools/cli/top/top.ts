@@ -1,4 +1,4 @@
-/** `samsa top`: what nodes and topics are doing, from the metrics that the nodes serve. */
+/** `samsa top`: shows node and topic activity, based on the nodes' metrics endpoints. */
 import type { TopFlags } from '../commands/top.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { readings } from '../interruption.ts'
@@ -23,10 +23,10 @@ import {
   topicFigures,
 } from './figures.ts'
 
-const answerMs = 3000
+const requestTimeoutMs = 3000
 const topicsShown = 10
 
-/** Shows the figures, on a terminal until it is interrupted. */
+/** Shows the statistics. On a terminal, it refreshes them until it is interrupted. */
 export async function top(given: readonly string[], flags: TopFlags): Promise<number> {
   const urls = given.length > 0 ? given : await urlsOf(flags.dir)
   const isWatched = process.stdout.isTTY && flags.json !== true
@@ -35,7 +35,7 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
   let before: ReadonlyMap<string, Reading> | undefined
   for await (const now of readings(flags.interval * 1000, () => readAll(urls, headers))) {
     if (before === undefined && now.size === 0)
-      throw new Failure(exit.unreachable, `no node answers at ${urls.join(', ')}.`, {
+      throw new Failure(exit.unreachable, `no node is responding at ${urls.join(', ')}.`, {
         advice: '"samsa status" shows the nodes of a cluster.',
       })
     const pairs = [...now].flatMap(([url, reading]) => {
@@ -48,7 +48,7 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
     const nodes = pairs.map(([url, earlier, reading]) => nodeFigures(url, earlier, reading))
     const topics = topicFigures(pairs.map(([, earlier, reading]) => [earlier, reading]))
     const throttled = pairs.flatMap(([url, earlier, reading]) =>
-      throttledFigures(earlier, reading).map((each) => ({ url, ...each })),
+      throttledFigures(earlier, reading).map((client) => ({ url, ...client })),
     )
     const groups = groupFigures([...now.values()])
     if (flags.json === true) printJson({ nodes, topics, groups, throttled })
@@ -62,17 +62,17 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
   return exit.interrupted
 }
 
-/** Raises Failure. */
+/** Returns the HTTP URLs of a local cluster's nodes. Throws Failure. */
 async function urlsOf(dir: string): Promise<readonly string[]> {
   const { nodes } = await requireState(dir)
   const urls = nodes.flatMap(({ host, httpPort }) => (httpPort === null ? [] : [`http://${host}:${httpPort}`]))
   if (urls.length > 0) return urls
   throw new Failure(exit.notFound, `the nodes in ${dir} have no HTTP listener.`, {
-    advice: `They get one at their next start: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)}".`,
+    advice: `Restart them to enable it: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)}".`,
   })
 }
 
-/** The metrics of all nodes that answer. */
+/** Samples the metrics of all nodes that respond. */
 async function readAll(
   urls: readonly string[],
   headers: Readonly<Record<string, string>>,
@@ -80,7 +80,7 @@ async function readAll(
   const readings = await Promise.all(
     urls.map(async (url) => {
       try {
-        const response = await fetch(new URL('/metrics', url), { headers, signal: AbortSignal.timeout(answerMs) })
+        const response = await fetch(new URL('/metrics', url), { headers, signal: AbortSignal.timeout(requestTimeoutMs) })
         const series = parseMetrics(await response.text())
         return response.ok ? [[url, { atMs: performance.now(), series }] as const] : []
       } catch {
@@ -108,15 +108,15 @@ function throttledLines(throttled: readonly (ThrottledFigures & { readonly url: 
       url.replace('http://', ''),
       `${Math.round(paused * 100)} %`,
     ])
-  return ['', ...fittingTable([], ['SLOWED CLIENT', 'USER', 'QUOTA', 'NODE', 'TIME IN PAUSES'], rows).split('\n')]
+  return ['', ...fittingTable([], ['THROTTLED CLIENT', 'USER', 'QUOTA', 'NODE', 'TIME THROTTLED'], rows).split('\n')]
 }
 
 function screen(urls: readonly string[], nodes: readonly NodeFigures[], topics: readonly TopicFigures[]): string[] {
   const perSecond = (value: number): string => `${bytes(Math.round(value))}/s`
   const rows = urls.map((url) => {
-    const node = nodes.find((each) => each.url === url)
+    const node = nodes.find((stats) => stats.url === url)
     const name = url.replace('http://', '')
-    if (node === undefined) return [name, 'no answer', '', '', '', '', '', '', '']
+    if (node === undefined) return [name, 'no response', '', '', '', '', '', '', '']
     const { produceP99Ms: p99 } = node
     return [
       name,
@@ -133,7 +133,7 @@ function screen(urls: readonly string[], nodes: readonly NodeFigures[], topics: 
   const heading = ['NODE', 'CPU', 'MEMORY', 'LEADS', 'UNDER-REPLICATED', 'RECORDS/S', 'IN', 'OUT', 'PRODUCE P99']
   const busiest = topics
     .slice(0, topicsShown)
-    .map((each) => [each.topic, count(Math.round(each.recordsIn)), perSecond(each.bytesIn), perSecond(each.bytesOut)])
+    .map((stats) => [stats.topic, count(Math.round(stats.recordsIn)), perSecond(stats.bytesIn), perSecond(stats.bytesOut)])
   return [
     ...fittingTable(['MEMORY', 'UNDER-REPLICATED'], heading, rows).split('\n'),
     ...(busiest.length === 0

@@ -25,27 +25,27 @@ export async function transactionList(flags: TransactionListFlags): Promise<void
     else {
       print(
         table(
-          ['TRANSACTION', 'STATE', 'PRODUCER', 'OPEN FOR', 'READERS WAIT IN'],
-          listed.map((each) => [nameOf(each), each.state, each.producerId, ageOf(each), heldText(each)]),
+          ['TRANSACTION', 'STATE', 'PRODUCER', 'OPEN FOR', 'BLOCKS CONSUMERS AT'],
+          listed.map((transaction) => [nameOf(transaction), transaction.state, transaction.producerId, ageOf(transaction), heldText(transaction)]),
         ),
       )
       const hanging = listed.find(({ state }) => state === 'Hanging')
       if (hanging !== undefined)
         say(
-          `No coordinator ends hanging transactions: "samsa transaction abort --producer ${hanging.producerId}" does.`,
+          `No coordinator will complete a hanging transaction. Abort it with "samsa transaction abort --producer ${hanging.producerId}".`,
         )
     }
   })
 }
 
-/** Shows the transactions of some ids. */
+/** Shows the latest transaction of each transactional id. */
 export async function transactionDescribe(ids: readonly string[], flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const all = await listTransactions(cluster, timeoutMs)
-    const found = ids.flatMap((id) => all.filter(({ transactionalId }) => transactionalId === id))
-    if (flags.json === true) printJson({ transactions: found.map(toJson) })
-    else for (const each of found) print(describedText(each))
-    const missing = ids.find((id) => !found.some(({ transactionalId }) => transactionalId === id))
+    const selected = ids.flatMap((id) => all.filter(({ transactionalId }) => transactionalId === id))
+    if (flags.json === true) printJson({ transactions: selected.map(toJson) })
+    else for (const transaction of selected) print(describedText(transaction))
+    const missing = ids.find((id) => !selected.some(({ transactionalId }) => transactionalId === id))
     if (missing !== undefined) throw noSuchTransaction(missing)
   })
 }
@@ -57,21 +57,21 @@ export async function transactionAbort(id: string | undefined, flags: Transactio
     throw usageFailure('expected either a transactional id or --producer.', '"samsa transaction list" shows both.')
   return withCluster(flags, async (cluster, timeoutMs) => {
     const all = await listTransactions(cluster, timeoutMs)
-    const found = all.find(({ transactionalId, producerId, state }) =>
+    const selected = all.find(({ transactionalId, producerId, state }) =>
       id === undefined ? producerId === producer && state === 'Hanging' : transactionalId === id,
     )
-    if (found === undefined)
+    if (selected === undefined)
       throw id === undefined ? notFound(`producer ${producer} has no hanging transaction.`) : noSuchTransaction(id)
     if (flags.dryRun === true) {
-      const open = isOpenTransaction(found) ? [found] : []
-      const would = open.map((each) => `abort ${nameOf(each)}, and fence its producer.`)
+      const open = isOpenTransaction(selected) ? [selected] : []
+      const would = open.map((transaction) => `abort ${nameOf(transaction)}, and fence its producer.`)
       return showPreview({ json: { aborted: open.map(toJson) }, would, notChecked: [permission] }, flags)
     }
-    if (!isOpenTransaction(found)) say(`Transaction "${id}" is not open.`)
-    else if (id === undefined) await abortHanging(cluster, found.partitions)
+    if (!isOpenTransaction(selected)) say(`Transaction "${id}" is not open.`)
+    else if (id === undefined) await abortHanging(cluster, selected.partitions)
     else await abortTransaction(cluster, id, timeoutMs)
-    if (flags.json === true) printJson({ aborted: isOpenTransaction(found) ? [toJson(found)] : [] })
-    else if (isOpenTransaction(found)) print(`Aborted ${nameOf(found)}.`)
+    if (flags.json === true) printJson({ aborted: isOpenTransaction(selected) ? [toJson(selected)] : [] })
+    else if (isOpenTransaction(selected)) print(`Aborted ${nameOf(selected)}.`)
   })
 }
 
@@ -91,7 +91,7 @@ function ageOf(info: TransactionInfo): string {
   return info.since === null || !isOpenTransaction(info) ? '-' : duration(Math.max(0, Date.now() - info.since))
 }
 
-/** `orders/0 at 17`: readers of committed records wait there. */
+/** Formats the positions at which the transaction blocks read_committed consumers, such as `orders/0 at 17`. */
 function heldText({ partitions }: TransactionInfo): string {
   const held = partitions.map(({ topic, partition, firstOffset }) => `${topic}/${partition} at ${firstOffset}`)
   return held.length === 0 ? '-' : held.join(', ')
@@ -99,14 +99,14 @@ function heldText({ partitions }: TransactionInfo): string {
 
 function describedText(info: TransactionInfo): string {
   const { state, producerId, producerEpoch, coordinator, timeoutMs, partitions } = info
-  const timeout = timeoutMs === null ? '' : `, aborted after ${duration(timeoutMs)}`
+  const timeout = timeoutMs === null ? '' : `, times out after ${duration(timeoutMs)}`
   const age = isOpenTransaction(info) ? `, open for ${ageOf(info)}${timeout}` : ''
   const epoch = producerEpoch < 0 ? '' : ` (epoch ${producerEpoch})`
   return [
     `${nameOf(info)}: ${state}${age}`,
     `  producer ${producerId}${epoch}, coordinator node ${coordinator}`,
     ...partitions.map(
-      ({ topic, partition, firstOffset }) => `  readers of ${topic}/${partition} wait at offset ${firstOffset}`,
+      ({ topic, partition, firstOffset }) => `  blocks consumers of ${topic}/${partition} at offset ${firstOffset}`,
     ),
   ].join('\n')
 }
