@@ -219,7 +219,7 @@ t.test('one replica, three, two, a broker less, under load', async (t) => {
   assertMatch(
     t,
     await waiting,
-    { code: 6, stderr: /partition t\/\d \(and 1 other\) has other replicas than requested/ },
+    { code: 6, stderr: /partition t\/\d \(and 1 other\) does not have the requested replicas/ },
     'the waiting command ends',
   )
   await phase('taken back')

@@ -9,7 +9,7 @@ export interface DryRunFlags extends ClientFlags {
 }
 
 /** A `notChecked` entry. For most changes, the Kafka protocol cannot check permissions without applying the change. */
-export const permission = 'whether you may do this'
+export const permission = 'whether you have permission'
 
 /** The changes that a command would make. */
 export interface Preview {

@@ -26,7 +26,7 @@ function helpWidth(): number {
   return Math.min(columns > 0 ? columns : 100, maxWidth)
 }
 
-/** Formats the help of a command, also for narrow terminals. */
+/** Formats the help of a command, adapting it to the terminal's width. */
 export class CliHelp extends Help {
   override helpWidth = helpWidth()
   override minWidthToWrap = 20
@@ -49,7 +49,7 @@ export class CliHelp extends Help {
   }
 }
 
-/** Formats the help of the program. */
+/** Formats the help of the root command. */
 export class ProgramHelp extends CliHelp {
   readonly #sections: readonly HelpSection[]
   #listsAll: boolean
@@ -90,6 +90,9 @@ export class ProgramHelp extends CliHelp {
     ].join('\n')
   }
 }
+
+/** The description of `--map`, which several commands have. */
+export const recordMapHelp = 'JavaScript file whose default export is called for each record to transform or drop it'
 
 /** Wraps a paragraph for help, and indents all its lines but the first. */
 export function paragraph(text: string): string {

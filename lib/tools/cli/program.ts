@@ -28,6 +28,7 @@ import { addPs } from './commands/ps.ts'
 import { addQuorum } from './commands/quorum.ts'
 import { addQuota } from './commands/quota.ts'
 import { addReassign } from './commands/reassign.ts'
+import { addRestore } from './commands/restore.ts'
 import { addSave } from './commands/save.ts'
 import { addStatus } from './commands/status.ts'
 import { addFormerLog, addStorage } from './commands/storage.ts'
@@ -54,7 +55,7 @@ const sections: readonly Section[] = [
   { heading: 'Use it', commands: [addTopic, addProduce, addConsume, addGroup, addSql], isOnFrontPage: true },
   { heading: 'See what happens', commands: [addExplain, addChaos], isOnFrontPage: true },
   { heading: 'Look inside', commands: [addPs, addPage, addHttp, addTop, addTransaction, addStorage] },
-  { heading: 'Move and process data', commands: [addStream, addConnect, addDump, addMirror, addSave] },
+  { heading: 'Move and process data', commands: [addStream, addConnect, addDump, addRestore, addMirror, addSave] },
   { heading: 'Settings and security', commands: [addConfig, addUser, addAcl, addQuota, addCert] },
   { heading: 'Nodes and replicas', commands: [addNode, addCluster, addQuorum, addLeader, addReassign] },
   { heading: formerNames, commands: [addLag, addFormerLog] },

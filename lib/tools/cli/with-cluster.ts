@@ -35,9 +35,9 @@ import { describeDownNode, downNodes } from '../local-cluster/readiness.ts'
 /** A bootstrap list, and where it comes from. */
 export interface Bootstrap {
   readonly addresses: string
-  /** Completes "The address is …". */
+  /** Where the addresses came from. It is printed after "The address is ". */
   readonly origin: string
-  /** Set if the list is that of the cluster in `--dir`. */
+  /** Set if the addresses belong to the local cluster in `--dir`. */
   readonly state?: ClusterState
 }
 

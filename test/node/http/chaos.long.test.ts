@@ -25,7 +25,7 @@ t.test('kills a leader through its own HTTP API, and watches and restarts it fro
   t.equal(up.code, 0, up.stderr)
   const { bootstrap, nodes } = JSON.parse(up.stdout) as Cluster
   const urls = new Map(nodes.map(({ id, host, httpPort }) => [id, `http://${host}:${httpPort}`]))
-  assertMatch(t, (await samsa(['up', ...dir])).stdout, containing(`Page:      ${urls.get(1)}`))
+  assertMatch(t, (await samsa(['up', ...dir])).stdout, containing(`Web UI:    ${urls.get(1)}`))
   const [first = ''] = urls.values()
   await askAt(first)('POST', '/api/topics', { name: 'orders', partitions: 1 })
 

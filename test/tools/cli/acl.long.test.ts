@@ -7,7 +7,7 @@ import { assertExcludes, assertMatch, assertThrows } from '../../support/asserti
 import { runCommand } from '../../support/commands.ts'
 import { startNodeProcess } from '../../support/node-process.ts'
 
-t.test('words and ACLs', (t) => {
+t.test('parses and formats the command-line syntax of ACLs', (t) => {
   const allow = (text: string): Acl[] => parseAcls(text.split(' ')).map((acl) => ({ ...acl, permission: 'allow' }))
   const words = {
     'app to write orders': 'allow app to write topic orders',
@@ -24,7 +24,7 @@ t.test('words and ACLs', (t) => {
   t.end()
 })
 
-t.test('ACLs and users of a node', async (t) => {
+t.test('creates, lists and removes ACLs and users on a running node', async (t) => {
   const node = await startNodeProcess({
     set: { 'authorizer.class.name': standardAuthorizer, 'super.users': 'User:ANONYMOUS' },
   })
@@ -53,7 +53,7 @@ t.test('ACLs and users of a node', async (t) => {
     await run('acl remove app'),
     'Removed: allow app to read topic orders\nRemoved: deny app to write topic orders from 10.0.0.1\n',
   )
-  assertMatch(t, await run('acl remove app', 5), 'samsa: there is no ACL "app".\n  "samsa acl list" shows all.\n')
+  assertMatch(t, await run('acl remove app', 5), 'samsa: there is no ACL "app".\n  "samsa acl list" shows all ACLs.\n')
   assertMatch(t, await run('acl list'), 'There are no ACLs.\n')
   assertMatch(t, await run('user create app --generate'), /^[\w-]{24}$/m)
   await run('user create app --generate', 6)
@@ -67,5 +67,5 @@ t.test('ACLs and users of a node', async (t) => {
     users: [{ name: 'app', mechanisms: ['SCRAM-SHA-256', 'SCRAM-SHA-512'] }],
   })
   await run('user delete app')
-  assertMatch(t, await run('user password app', 5), 'samsa: there is no user "app".\n  "samsa user list" shows all.\n')
+  assertMatch(t, await run('user password app', 5), 'samsa: there is no user "app".\n  "samsa user list" shows all users.\n')
 })

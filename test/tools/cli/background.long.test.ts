@@ -1,4 +1,4 @@
-/** `samsa up`, `status`, `logs`, `down` with one node, and `node start`: real processes of the built program. */
+/** Tests `samsa up`, `status`, `logs`, `down` and `node start` with one node, using the built executable. */
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
@@ -44,7 +44,7 @@ async function folderOf(
   return { dir, run, port: String(await freePort()) }
 }
 
-t.test('up, again, status, down, up: the shape, the data, no process left', async (t) => {
+t.test('up is idempotent, down leaves no process, and a restart keeps ports and data', async (t) => {
   const { dir, run, port } = await folderOf(t)
   const advertised = `advertised.listeners=PLAINTEXT://localhost:${port}`
   const sets = ['--set', 'num.partitions=3', '--set', advertised]
@@ -117,7 +117,7 @@ t.test('up, again, status, down, up: the shape, the data, no process left', asyn
   const down = await run('down')
   await rename(state, `${state}.away`)
   const orphans = await run('up')
-  assertMatch(t, orphans, { code: 6, stderr: /cluster.json is missing, but there is data of its nodes: node-1/ })
+  assertMatch(t, orphans, { code: 6, stderr: /cluster.json is missing, but node data still exists: node-1/ })
   await rename(`${state}.away`, state)
   assertMatch(
     t,
@@ -127,7 +127,7 @@ t.test('up, again, status, down, up: the shape, the data, no process left', asyn
   t.notOk(isRunning(node.pid ?? 0), 'no process is left')
   const stopped = await run('status', '--json')
   assertMatch(t, { code: stopped.code, state: shapeOf(stopped.stdout).nodes[0]?.state }, { code: 3, state: 'stopped' })
-  assertMatch(t, (await run('status')).stdout, /no majority of the voters answers; not running: 1/)
+  assertMatch(t, (await run('status')).stdout, /a majority of the voters is not responding; not running: 1/)
   const again = shapeOf((await run('up', '--json')).stdout)
   t.equal(again.nodes[0]?.port, Number(port), 'the next start uses the same port')
   assertMatch(
@@ -147,7 +147,7 @@ t.test('up, again, status, down, up: the shape, the data, no process left', asyn
     containing(`"host":"localhost","port":${otherPort}`),
   )
   t.not(third.nodes[0]?.pid, again.nodes[0]?.pid)
-  assertMatch(t, (await run('topic', 'list', '-q')).stdout, 'kept\n', 'also after kill -9')
+  assertMatch(t, (await run('topic', 'list', '-q')).stdout, 'kept\n', 'the topic survives kill -9')
   await run('down')
   await rm(join(dir, 'c', 'node-1'), { recursive: true })
   assertMatch(t, await run('up'), { code: 6, stderr: /^samsa: the metadata of the cluster in .+ is lost/ })
@@ -158,7 +158,7 @@ t.test('up, again, status, down, up: the shape, the data, no process left', asyn
   t.equal((await run('status')).code, 5)
 })
 
-t.test('a node that stops too slowly is killed; a paused one is resumed to stop', async (t) => {
+t.test('down kills a node that shuts down too slowly, and resumes a paused node to stop it', async (t) => {
   const { run, port } = await folderOf(t)
   const start = async () =>
     shapeOf((await run('up', '--nodes', '1', '--port', port, '--json')).stdout).nodes[0]?.pid ?? 0
@@ -181,7 +181,7 @@ t.test('a node that stops too slowly is killed; a paused one is resumed to stop'
   t.notOk(isRunning(second))
 })
 
-t.test('a producer survives kill -9 of its node: every line once, in order', async (t) => {
+t.test('a producer writes every line once and in order when its node is killed', async (t) => {
   const { run, port } = await folderOf(t)
   const first = shapeOf((await run('up', '--nodes', '1', '--port', port, '--json')).stdout)
   await run('topic', 'create', 'lines', '--partitions', '1')
@@ -195,7 +195,7 @@ t.test('a producer survives kill -9 of its node: every line once, in order', asy
     '--input',
     'lines',
   ])
-  const lines = Array.from({ length: 20_000 }, (_, at) => `line ${at}`)
+  const lines = Array.from({ length: 20_000 }, (_, index) => `line ${index}`)
   const write = (from: number, to: number) => producer.process.stdin?.write(`${lines.slice(from, to).join('\n')}\n`)
   write(0, 5000)
   await until(
@@ -213,7 +213,7 @@ t.test('a producer survives kill -9 of its node: every line once, in order', asy
   t.ok((await run('consume', 'lines', '--exit-at-end')).stdout === `${lines.join('\n')}\n`)
 })
 
-t.test('reasons why a cluster cannot start', async (t) => {
+t.test('up explains why a cluster cannot start', async (t) => {
   const { dir, run, port } = await folderOf(t)
   const server = createServer()
   await new Promise<void>((done) => server.listen(Number(port), '127.0.0.1', done))
@@ -230,7 +230,7 @@ t.test('reasons why a cluster cannot start', async (t) => {
   assertMatch(
     t,
     { code: even.code, stderr: even.stderr },
-    { code: 2, stderr: 'samsa: 2 controllers survive no more failures than 1.\n  Use an odd number: 1, 3 or 5.\n' },
+    { code: 2, stderr: 'samsa: 2 controllers tolerate no more failures than 1.\n  Use an odd number: 1, 3 or 5.\n' },
   )
   const own = await run('up', '--set', 'node.id=7')
   assertMatch(
@@ -239,7 +239,7 @@ t.test('reasons why a cluster cannot start', async (t) => {
     {
       code: 2,
       stderr:
-        'samsa: Samsa sets node.id itself.\n  To choose it, write a config file and run "samsa node start --config FILE".\n',
+        'samsa: node.id is managed by Samsa, and cannot be set here.\n  To set it, write a config file and run "samsa node start --config FILE".\n',
     },
   )
   const bad = await run('up', '--nodes', '1', '--port', port, '--set', 'num.partitons=3')
@@ -255,13 +255,13 @@ t.test('reasons why a cluster cannot start', async (t) => {
   await removeFolder(join(dir, 'c'))
 })
 
-t.test('nodes do not hold the terminal or pipe of "up"', async (t) => {
+t.test('nodes do not keep the terminal or pipe of "up" open', async (t) => {
   const { dir, run, port } = await folderOf(t)
   const up = await runChild('/bin/sh', [
     '-c',
     `"${process.execPath}" "${program}" up -d --nodes 1 --port ${port} --set num.partitions=2 --dir "${join(dir, 'c')}" | cat`,
   ])
-  assertMatch(t, up.stdout, /Samsa is ready after .+: 1 node\nBootstrap: 127\.0\.0\.1:\d+/, 'the pipe ends')
+  assertMatch(t, up.stdout, /Samsa is ready after .+: 1 node\nBootstrap: 127\.0\.0\.1:\d+/, 'the pipe is closed')
   assertMatch(t, up.stdout, /Durability: acknowledged records are in the page cache/)
   assertMatch(t, up.stderr, /Next:\n.+topic create/)
   t.equal((await run('status')).code, 0)
@@ -279,22 +279,22 @@ t.test('nodes do not hold the terminal or pipe of "up"', async (t) => {
     t,
     await run('down'),
     { stdout: /^Node 1 \(pid \d+\) stopped/ },
-    'also if a Ctrl-C kept its pid from the file',
+    'the node is found even if Ctrl-C prevented its pid from being recorded',
   )
   assertMatch(t, await run('up', '--no-wait', '--set', 'num.io.threads=3'), {
     code: 0,
-    stderr: 'No longer set, since --set replaces all settings: num.partitions=2.\n',
+    stderr: '--set replaces all earlier settings, so these no longer apply: num.partitions=2.\n',
   })
   await run('down', '--wipe')
   const stopped = await startChild(process.execPath, [program, 'up', '--port', port, '--dir', join(dir, 'c')])
   await until('it starts', () => existsSync(state))
   stopped.process.kill('SIGINT')
   assertMatch(t, await stopped.ended, { signal: 'SIGINT' })
-  assertMatch(t, stopped.stderr(), /go on in the background; "samsa down --dir .+" stops them/)
+  assertMatch(t, stopped.stderr(), /keep running in the background; "samsa down --dir .+" stops them/)
 })
 
 const otherLoopback = process.platform === 'linux' ? {} : { skip: 'only Linux has 127.0.0.2 without a setup' }
-t.test('a cluster is found from below and by ps, ignored by git, and reachable at --host', otherLoopback, async (t) => {
+t.test('a cluster is found from a subdirectory and by ps, is ignored by git, and listens on --host', otherLoopback, async (t) => {
   const folder = await temporaryFolder()
   const below = join(folder, 'below')
   await mkdir(below)
@@ -309,11 +309,11 @@ t.test('a cluster is found from below and by ps, ignored by git, and reachable a
     stderr: /this machine has no address "192.0.2.1"/,
   })
   const up = await run('up --nodes 1 --port 0 --host 127.0.0.2', folder)
-  const [, port = ''] = /^Elsewhere: 127\.0\.0\.2:(\d+)$/m.exec(up.stdout) ?? []
+  const [, port = ''] = /^External: {2}127\.0\.0\.2:(\d+)$/m.exec(up.stdout) ?? []
   assertMatch(
     t,
     { code: up.code, port, stderr: up.stderr },
-    { code: 0, port: /\d/, stderr: /--secure lets\nonly users in/ },
+    { code: 0, port: /\d/, stderr: /\nUse --secure to require authentication/ },
   )
   assertMatch(
     t,
@@ -345,7 +345,7 @@ t.test('a cluster is found from below and by ps, ignored by git, and reachable a
   t.strictSame(await readdir(folder), ['below'])
 })
 
-t.test('node start: config file, flags, signals', async (t) => {
+t.test('node start reads a config file and flags, and shuts down on signals', async (t) => {
   const dir = await temporaryFolder()
   t.teardown(() => removeFolder(dir))
   const port = await freePort()
@@ -392,22 +392,22 @@ t.test('every command has a description, examples and exit codes in its help', a
   t.equal((await samsa(['--version'])).stdout, `${version}\n`)
   assertMatch(t, await samsa(['up', '--help']), { code: 0, stdout: /^Usage: samsa up/ })
   const check = (command: Command, path: string): void => {
-    for (const each of command.commands) if (each.name() !== 'complete') check(each, `${path} ${each.name()}`)
+    for (const child of command.commands) if (child.name() !== 'complete') check(child, `${path} ${child.name()}`)
     if (command.commands.length > 0) return
     let help = ''
     command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp()
-    assertMatch(t, help, /\n\n[a-z].+\n[^]*\nExamples?:\n {2}.*samsa .+[^]*\nExit codes: 0 done; /, path)
+    assertMatch(t, help, /\n\n[a-z].+\n[^]*\nExamples?:\n {2}.*samsa .+[^]*\nExit codes: 0 success; /, path)
   }
   const whole = makeProgram(true)
   check(whole, 'samsa')
   const names = whole.commands.map((command) => command.name()).filter((name) => name !== 'complete')
   const help = whole.helpInformation()
   const unlisted = names.filter((name) => !new RegExp(`^ {2}${name}\\b`, 'm').test(help))
-  t.strictSame(unlisted, [], 'programs find each command in a line of its own')
-  const page = pageSection('docs/command-line.md', '## The commands')
+  t.strictSame(unlisted, [], 'the help lists each command on its own line')
+  const page = pageSection('docs/command-line.md', '## Command overview')
   const described = [...page.matchAll(/^\| (`\w+`(?:, `\w+`)*) \|/gm)].flatMap(
     ([, row = '']) => row.match(/\w+/g) ?? [],
   )
   const current = names.filter((name) => name !== 'lag' && name !== 'log')
-  t.strictSame(described.sort(), current.sort(), 'the page has a table of all commands but those with new names')
+  t.strictSame(described.sort(), current.sort(), 'the docs list all commands except aliases')
 })

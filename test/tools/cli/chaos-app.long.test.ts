@@ -1,4 +1,4 @@
-/** `samsa chaos app` and `samsa exec --faults` with real processes: the verdict, messages, and what is left behind. */
+/** Tests `samsa chaos app` and `samsa exec --faults` with real processes: verdicts, messages and cleanup. */
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 const env = { SAMSA_DIR: join(folder, 'samsa'), TMPDIR: folder, NO_COLOR: '1' }
 
-/** Commits the offset of an order, works on it, and sends the invoice. */
+/** A faulty application that commits an order's offset before it processes the order and sends the invoice. */
 const billing = `
 const { Kafka, logLevel } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
 const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: logLevel.NOTHING })
@@ -65,7 +65,7 @@ t.test('explains why an application cannot be checked', async (t) => {
   t.strictSame(await leftBehind(), [], 'nothing is left')
 })
 
-t.test('a topic is missing in a running cluster', async (t) => {
+t.test('chaos app reports a topic that is missing from a running cluster', async (t) => {
   const dir = join(folder, 'running')
   t.equal((await samsa(['up', '--nodes', '1', '--port', '0', '--dir', dir], { env })).code, 0)
   t.teardown(() => samsa(['down', '--wipe', '--dir', dir], { env }))
@@ -74,11 +74,11 @@ t.test('a topic is missing in a running cluster', async (t) => {
     t,
     await samsa(words, { env }),
     { code: 5, stderr: /topic "orders" does not exist/ },
-    'and the command ends',
+    'the command exits',
   )
 })
 
-t.test('a suite while nodes fail', async (t) => {
+t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {
   const ran = await samsa(['exec', '--faults', 'pause', '--seed', '1', '--', 'sh', '-c', 'sleep 4; exit 7'], { env })
   assertMatch(t, ran, { code: 7, stderr: /faults while the command ran \(--seed 1\):\n +\d\.\d s to .*: pause node 1/ })
 })

@@ -1,4 +1,4 @@
-/** `samsa chaos run` on three nodes: its verdict, the same verdict from its history, and an interrupt. */
+/** Tests `samsa chaos run` on three nodes: its verdict, rechecking its history, and interruption. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -18,7 +18,7 @@ interface VerdictShape {
   readonly faults: readonly { readonly kind: string }[]
 }
 
-t.test('kill, pause and stop under load pass, and "check" agrees', async (t) => {
+t.test('a run with kill, pause and stop faults passes, and "chaos check" gives the same verdict', async (t) => {
   const folder = await temporaryFolder()
   const dir = join(folder, 'c')
   const run = (command: string) =>
@@ -70,8 +70,8 @@ t.test('kill, pause and stop under load pass, and "check" agrees', async (t) => 
   await writeFile(
     spoiled,
     lines
-      .map((line, at) =>
-        at === acked ? line.replace(/"offset":(\d+)/, (_, offset) => `"offset":${Number(offset) + 1}`) : line,
+      .map((line, index) =>
+        index === acked ? line.replace(/"offset":(\d+)/, (_, offset) => `"offset":${Number(offset) + 1}`) : line,
       )
       .join('\n'),
   )
@@ -96,7 +96,7 @@ t.test('kill, pause and stop under load pass, and "check" agrees', async (t) => 
     code: 6,
     stderr: /needs all nodes to be running[^]*chaos start 2/,
   })
-  assertMatch(t, await run('chaos run --faults kil'), { code: 2 }, 'wrong words are named first')
+  assertMatch(t, await run('chaos run --faults kil'), { code: 2 }, 'invalid arguments are reported first')
   assertMatch(t, await run('chaos start 2'), { code: 0 })
 
   const words = [
@@ -127,7 +127,7 @@ t.test('kill, pause and stop under load pass, and "check" agrees', async (t) => 
     t,
     child.stdout(),
     /0 anomalies in [\d,]+ records[^]* transactions?: [\d,]+ committed[^]*Interrupted before the last fault/,
-    'the verdict so far',
+    'a partial verdict is printed',
   )
   const { nodes } = JSON.parse((await run('status --json')).stdout) as {
     readonly nodes: readonly { readonly state: string }[]

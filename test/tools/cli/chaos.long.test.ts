@@ -1,4 +1,4 @@
-/** `samsa chaos` on real nodes: each fault, its effect, and its end. */
+/** Tests each fault of `samsa chaos` on real nodes: injecting it, its effect, and healing it. */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -64,9 +64,9 @@ async function clusterOf(t: Test, up: string) {
     const { topics } = JSON.parse(await must(`topic describe t --json --bootstrap ${addressesWithout(without)}`)) as {
       topics: [{ partitionList: PartitionShape[] }]
     }
-    const found = topics[0].partitionList[index]
-    if (found === undefined) throw new Error(`there is no partition ${index}`)
-    return found
+    const info = topics[0].partitionList[index]
+    if (info === undefined) throw new Error(`there is no partition ${index}`)
+    return info
   }
   return {
     folder,
@@ -83,13 +83,13 @@ async function clusterOf(t: Test, up: string) {
 }
 
 t.test(
-  'links: an isolated leader, a deaf controller, a split and slow links; others take over, and all is healed',
+  'other nodes take over during network faults, and heal removes all of the faults',
   async (t) => {
     const { run, must, outcomes, status, partition, inSync, refused } = await clusterOf(t, '')
     await must('topic create t --partitions 3 --replication-factor 3')
     await inSync(0)
 
-    await refused('chaos kill leader:t', 2, /topic "t" has 3 partitions\.\n +Name one, such as leader:t\/0\./)
+    await refused('chaos kill leader:t', 2, /topic "t" has 3 partitions\.\n +Specify one, such as leader:t\/0\./)
     const isolated = await outcomes('chaos isolate leader:t/0')
     const id = isolated.nodes[0]?.id ?? 0
     assertMatch(t, isolated, {
@@ -131,7 +131,7 @@ t.test(
     assertMatch(
       t,
       await outcomes(`chaos heal ${one}`),
-      { nodes: [1, 2, 3].map((each) => ({ id: each, changed: true, faults: [] })) },
+      { nodes: [1, 2, 3].map((nodeId) => ({ id: nodeId, changed: true, faults: [] })) },
       'both ends are healed',
     )
     await inSync(0)
@@ -149,14 +149,14 @@ t.test(
     )
     await must('topic create slow --partitions 1 --replication-factor 3')
     await refused('chaos kill leader:slo/0', 5, /topic "slo" does not exist\.\n/)
-    // A command does not wait long for the names, and the machine may be busy.
+    // The lookup of similar names has a short timeout, so it may fail on a busy machine.
     await until('a suggestion', async () => /Did you mean "slow"\?/.test((await run('chaos kill leader:slo/0')).stderr))
     await must('chaos heal')
     t.equal((await run('status')).code, 0)
   },
 )
 
-t.test('disks and clocks: a leader with a full disk hands over, and returns without a restart', async (t) => {
+t.test('a leader with a full disk hands over leadership, and recovers without a restart', async (t) => {
   const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(t, '')
   await must('topic create t --partitions 1 --replication-factor 3')
   const file = join(folder, 'lines')
@@ -169,7 +169,7 @@ t.test('disks and clocks: a leader with a full disk hands over, and returns with
     return leader !== full && !isr.includes(full)
   })
   t.equal((await partition(0, full)).endOffset, 6)
-  t.equal((await status()).nodes.find(({ id }) => id === full)?.state, 'running', 'it neither ended nor was fenced')
+  t.equal((await status()).nodes.find(({ id }) => id === full)?.state, 'running', 'the node did not exit and was not fenced')
   await must('chaos heal')
   await inSync(0)
   t.strictSame(
@@ -214,7 +214,7 @@ t.test('disks and clocks: a leader with a full disk hands over, and returns with
   await refused('chaos split 1/2,4', 5, /there is no node 4/)
   assertMatch(t, await must('chaos heal 1'), /is not running, and has no faults/)
   await must('chaos start 1')
-  assertMatch(t, await must('chaos heal 1'), /had no faults/, 'faults end with the process')
+  assertMatch(t, await must('chaos heal 1'), /had no faults/, 'a restart clears the faults')
   await must('chaos pause 2')
   await refused('chaos disk-full 2', 6, /node 2 is paused\.\n +Resume it with "samsa chaos resume 2 /)
   assertMatch(t, await must('chaos heal'), /Node 2 .+ is paused, and keeps its faults/)
@@ -224,10 +224,10 @@ t.test('disks and clocks: a leader with a full disk hands over, and returns with
   t.equal((await run('status')).code, 0)
 })
 
-t.test('nodes that refuse faults, and controllers without a client listener', async (t) => {
+t.test('chaos handles nodes that have fault injection disabled, and dedicated controllers', async (t) => {
   const { must, status, refused } = await clusterOf(t, '--nodes 2 --controllers 1')
   const controller = (await status()).nodes.find(({ port }) => port === null)?.id ?? 0
-  assertMatch(t, await must(`chaos isolate ${controller}`), /is isolated/, 'at the other ends of its links')
+  assertMatch(t, await must(`chaos isolate ${controller}`), /is isolated/, 'the fault is applied by its peers')
   await until('the quorum is lost', async () => (await status()).quorum === null)
   assertMatch(t, await must(`chaos heal ${controller}`), /Node 1 .+ has its links to node \d healed/)
   await until('the quorum is back', async () => (await status()).quorum !== null)
@@ -247,7 +247,7 @@ t.test('nodes that refuse faults, and controllers without a client listener', as
   )
 })
 
-t.test('invalid arguments', async (t) => {
+t.test('chaos rejects invalid arguments', async (t) => {
   t.strictSame([parseDelay('200ms'), parseDelay('1.5s'), parseDelay('7')], [200, 1500, 7])
   t.strictSame([parseLoss('5%'), parseLoss('0.25'), parseLoss('100%')], [0.05, 0.25, 1])
   t.strictSame([parseSkew('+30s'), parseSkew('-500ms'), parseSkew('2h'), parseSkew('0')], [30_000, -500, 7_200_000, 0])
@@ -290,7 +290,7 @@ t.test('invalid arguments', async (t) => {
   })
 })
 
-t.test('descriptions of faults', async (t) => {
+t.test('describes each kind of fault', async (t) => {
   t.strictSame(
     [
       describeFault({ kind: 'cut', peers: 'all', direction: 'both' }),

@@ -1,4 +1,4 @@
-/** A local cluster of several nodes: up, status, chaos, quorum, and the loss of the majority. */
+/** Tests a local cluster of several nodes: up, status, chaos, quorum commands, and the loss of the majority. */
 import { rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -60,10 +60,10 @@ async function clusterOf(t: Test) {
   return { dir, run, must, json, status: async () => JSON.parse((await run('status --json')).stdout) as Shape }
 }
 
-/** The first tests share a cluster: each leaves it usable. */
+/** The first tests share one cluster, so each of them must leave it usable. */
 const shared = await clusterOf(t)
 
-t.test('three nodes: up, status, kill and start, pause and resume, stop, down and up', async (t) => {
+t.test('status tracks three nodes through kill, start, pause, resume, stop, down and up', async (t) => {
   const { dir, run, must, json, status } = shared
   const up = await json('up --port 0')
   assertMatch(
@@ -160,7 +160,7 @@ t.test('three nodes: up, status, kill and start, pause and resume, stop, down an
   assertMatch(t, await must('topic list -q'), /after\nkept/)
 })
 
-t.test('without a majority, commands name the nodes that are down', async (t) => {
+t.test('without a majority, commands list the nodes that are down', async (t) => {
   const { dir, run, must } = shared
   await must('topic create spread --partitions 3 --replication-factor 1')
   const alive = await run('cluster unregister 2')
@@ -192,26 +192,26 @@ t.test('without a majority, commands name the nodes that are down', async (t) =>
   assertMatch(
     t,
     { code: status.code, stdout: status.stdout },
-    { code: 3, stdout: /no majority of the voters answers; not running: 2, 3/ },
+    { code: 3, stdout: /a majority of the voters is not responding; not running: 2, 3/ },
   )
   await must('chaos kill 1')
   const alone = await run('chaos start 1')
   assertMatch(
     t,
     { code: alone.code, stderr: alone.stderr },
-    { code: 3, stderr: /node 1 is running, and waits for a majority of the voters\.\n +Node 2 is dead/ },
+    { code: 3, stderr: /node 1 is running, and is waiting for a majority of the voters\.\n +Node 2 is dead/ },
   )
   await must('chaos start 2')
   // The first request may have been executed after all.
   await must('topic create orders --if-not-exists')
-  // Its only replicas would go with the disk in the next test.
+  // Otherwise the topic's only replicas would be lost with the disk in the next test.
   await must('topic delete spread')
 })
 
-t.test('voters: add, remove, transfer leadership, lose a disk', async (t) => {
+t.test('voters can be added and removed, transfer leadership, and rejoin after losing a disk', async (t) => {
   const { run, must, json, status } = shared
   const voters = async () => (await status()).quorum?.voters
-  // The test before leaves a node dead.
+  // The previous test leaves one node dead.
   await must('up')
   await json('up --nodes 5')
   t.strictSame(await voters(), [1, 2, 3])
@@ -248,7 +248,7 @@ t.test('voters: add, remove, transfer leadership, lose a disk', async (t) => {
       JSON.parse(await must('quorum describe --json')) as {
         readonly replicas: readonly { readonly id: number; readonly directoryId: string }[]
       }
-    ).replicas.find((each) => each.id === id)?.directoryId
+    ).replicas.find((replica) => replica.id === id)?.directoryId
   const lost = await directoryOf(2)
   const before = (await status()).nodes
   await must('chaos kill 2')
@@ -266,11 +266,11 @@ t.test('voters: add, remove, transfer leadership, lose a disk', async (t) => {
   assertMatch(t, await must('topic list -q'), /^five$/m)
 })
 
-t.test('a cluster that grows from one to three nodes gets advice until it is complete', async (t) => {
+t.test('up prints advice for a cluster that grows from one to three nodes until the advice is followed', async (t) => {
   const { run, must, status } = await clusterOf(t)
   assertExcludes(t, (await run('up --nodes 1 --port 0')).stderr, /To make full use/)
   await must('topic create orders --partitions 6')
-  // The next port may be in use; if it already is, listening fails.
+  // Occupy the next port. It does not matter if listening fails because the port is already in use.
   const other = createServer().on('error', () => undefined)
   other.listen(((await status()).nodes[0]?.port ?? 0) + 1, '127.0.0.1')
   t.teardown(() => other.close())
@@ -305,7 +305,7 @@ t.test('a cluster that grows from one to three nodes gets advice until it is com
   t.strictSame((await status()).quorum?.voters, [1, 2, 3])
 })
 
-t.test('separate controllers', async (t) => {
+t.test('up starts a cluster with dedicated controllers', async (t) => {
   const { must, json } = await clusterOf(t)
   const up = await json('up --nodes 2 --controllers 3 --port 0')
   assertMatch(

@@ -45,7 +45,7 @@ async function output(command: string, input = ''): Promise<string> {
 
 const json = async (command: string, input = ''): Promise<unknown> => JSON.parse(await output(command, input))
 
-t.test('topics: create, list, describe, alter, delete', async (t) => {
+t.test('creates, lists, describes, alters and deletes topics', async (t) => {
   t.equal(
     await output('topic create a b --partitions 2 --config retention.ms=5000'),
     'Created topic "a": 2 partitions, 1 replica.\nCreated topic "b": 2 partitions, 1 replica.\n',
@@ -76,7 +76,7 @@ t.test('topics: create, list, describe, alter, delete', async (t) => {
   assertMatch(t, await run('topic create a'), {
     code: 6,
     stdout: '',
-    stderr: 'samsa: topic "a" already exists.\n  --if-not-exists accepts that.\n',
+    stderr: 'samsa: topic "a" already exists.\n  Use --if-not-exists to ignore existing topics.\n',
   })
   assertMatch(t, await json('topic create a c --if-not-exists --json'), {
     topics: [
@@ -107,7 +107,7 @@ t.test('topics: create, list, describe, alter, delete', async (t) => {
   assertMatch(t, await run('topic describe b'), { code: 5, stderr: /^samsa: topic "b" does not exist/ })
 })
 
-t.test('failures are explained; --verbose adds the protocol error', async (t) => {
+t.test('explains failures, and adds the protocol error with --verbose', async (t) => {
   assertMatch(t, await run('topic create many --replication-factor 5'), {
     code: 1,
     stderr:
@@ -148,17 +148,17 @@ t.test('failures are explained; --verbose adds the protocol error', async (t) =>
   const viaEnvironment = await runCommand(['topic', 'list', '--timeout', '0.5', '--dir', folder], {
     env: { SAMSA_BOOTSTRAP: `127.0.0.1:${closed}` },
   })
-  t.equal(viaEnvironment.code, 3, 'the environment names the cluster')
+  t.equal(viaEnvironment.code, 3, 'SAMSA_BOOTSTRAP selects the cluster')
   for (const command of ['topic create b@d', 'tpic', `topic list ${unreachable}`])
     assertExcludes(t, (await run(command)).stderr, /^\s+at /m, 'no stack trace')
 })
 
-t.test('--timeout holds while nothing listens yet', async (t) => {
+t.test('retries for up to --timeout while no broker is listening yet', async (t) => {
   const port = await freePort()
   const words = ['topic', 'list', '-q', '--bootstrap', `127.0.0.1:${port}`]
   const listing = await startChild(process.execPath, [program, ...words])
   await until('the command says what it waits for', () =>
-    /^samsa: cannot reach .+: connection refused.*\n {2}Trying again for up to 15 s/.test(listing.stderr()),
+    /^samsa: cannot reach .+: connection refused.*\n {2}Retrying for up to 15 s/.test(listing.stderr()),
   )
   const forwarder = createServer((socket) => {
     socket.pipe(connect(node.port, '127.0.0.1')).pipe(socket)
@@ -167,7 +167,7 @@ t.test('--timeout holds while nothing listens yet', async (t) => {
   assertMatch(t, await listing.ended, { code: 0 })
 })
 
-t.test('configs of topics, groups, brokers and the cluster', async (t) => {
+t.test('describes, sets and unsets configs of topics, groups, brokers and the cluster', async (t) => {
   await output('topic create cfg')
   t.equal(
     await output('config set topic cfg retention.ms=1000 cleanup.policy=compact'),
@@ -213,7 +213,7 @@ t.test('configs of topics, groups, brokers and the cluster', async (t) => {
   assertMatch(
     t,
     refused,
-    { code: 1, stderr: /the cluster refused: Cannot update[^]*start the nodes again/ },
+    { code: 1, stderr: /the cluster rejected the request: Cannot update[^]*restart the nodes/ },
     'not a topic',
   )
   assertMatch(t, await output('config describe broker 1'), /listeners .*static/)
@@ -238,7 +238,7 @@ t.test('configs of topics, groups, brokers and the cluster', async (t) => {
   })
 })
 
-t.test('reassignments and elections on a single node', async (t) => {
+t.test('runs reassignment and election commands on a single node', async (t) => {
   await output('topic create moved --partitions 2')
   const partition = { leader: 1, replicas: [1], isr: [1], elr: [], lastKnownElr: [], adding: [], removing: [] }
   assertMatch(t, await json('topic describe moved --json'), {
@@ -269,11 +269,11 @@ t.test('reassignments and elections on a single node', async (t) => {
     ['reassign plan --drain 7', 5, /broker 7 does not exist\. Brokers: 1\./],
     ['reassign plan --brokers 2', 5, /broker 2 does not exist\. Live brokers: 1\./],
     ['reassign plan --topics nope', 5, /topic "nope" does not exist/],
-    ['reassign execute', 2, /the plan is missing/],
+    ['reassign execute', 2, /no plan was specified/],
     ['reassign execute nope.json', 5, /file "nope.json" does not exist/],
     ['reassign execute .', 1, /cannot read "\.": it is a directory/],
-    ['reassign execute - --drain 1', 2, /a plan file and options for a plan exclude each other/, '{}'],
-    ['reassign execute -', 2, /standard input is not a valid plan: it has no list "partitions"/, '{}'],
+    ['reassign execute - --drain 1', 2, /a plan file cannot be used together with planning options/, '{}'],
+    ['reassign execute -', 2, /standard input is not a valid plan: it has no "partitions" list/, '{}'],
     ['reassign execute - --throttle fast', 2, /Expected a number of bytes/, '{}'],
     [
       'reassign execute - --verbose',
@@ -306,7 +306,7 @@ t.test('reassignments and elections on a single node', async (t) => {
 })
 
 t.test('60,000 lines are read back completely, and in order per partition', async (t) => {
-  const lines = Array.from({ length: 60_000 }, (_, at) => `${at} ${'x'.repeat(at % 90)}`)
+  const lines = Array.from({ length: 60_000 }, (_, index) => `${index} ${'x'.repeat(index % 90)}`)
   await writeFile(join(folder, 'lines.txt'), `${lines.join('\n')}\n`)
   await output('topic create file --partitions 6')
   const begun = performance.now()
@@ -329,7 +329,7 @@ t.test('60,000 lines are read back completely, and in order per partition', asyn
   const got = (await readFile(join(folder, 'back.txt'), 'utf8')).trimEnd().split('\n')
   t.ok(got.length === lines.length && [...got].sort().join('\n') === [...lines].sort().join('\n'), 'every line, once')
   for (const [partition, { length }] of (
-    await Promise.all([0, 1, 2, 3, 4, 5].map((each) => output(`consume file -e -p ${each}`)))
+    await Promise.all([0, 1, 2, 3, 4, 5].map((partition) => output(`consume file -e -p ${partition}`)))
   )
     .map((text) =>
       text
@@ -338,7 +338,7 @@ t.test('60,000 lines are read back completely, and in order per partition', asyn
         .map((line) => Number.parseInt(line, 10)),
     )
     .map(
-      (numbers, at) => [at, numbers.filter((each, index) => index > 0 && each <= (numbers[index - 1] ?? 0))] as const,
+      (numbers, partition) => [partition, numbers.filter((number, index) => index > 0 && number <= (numbers[index - 1] ?? 0))] as const,
     ))
     t.equal(length, 0, `partition ${partition} is in order`)
   const head = await runChild(
@@ -347,10 +347,10 @@ t.test('60,000 lines are read back completely, and in order per partition', asyn
     { cwd: folder },
   )
   t.equal(head.stdout.trimEnd().split('\n').length, 2)
-  t.equal(head.stderr, '', 'a reader that stops early is no failure')
+  t.equal(head.stderr, '', 'a closed pipe is not an error')
 })
 
-t.test('lines with keys, headers, tombstones, codecs, partitions', async (t) => {
+t.test('produces lines with keys, headers, tombstones, codecs and explicit partitions', async (t) => {
   await output('topic create keys --partitions 3')
   assertMatch(t, await run('produce keys --key-separator :', 'a:1\nb:2:3\nc:'), {
     code: 0,
@@ -389,7 +389,7 @@ t.test('lines with keys, headers, tombstones, codecs, partitions', async (t) => 
   })
 })
 
-t.test('JSON in and out', async (t) => {
+t.test('round-trips records through JSON input and output', async (t) => {
   await output('topic create json --partitions 1')
   const input = [
     { key: 'k', value: 'v', headers: { h: 'x' }, timestamp: 1_700_000_000_000 },
@@ -398,7 +398,7 @@ t.test('JSON in and out', async (t) => {
     { key: { base64: '/w==' }, value: 'bytes', timestamp: 1_700_000_000_003 },
   ]
   const typed = '{"id":1000000000000000003,"price":1.10,"by":{"10":"a","9":"b"}}'
-  const lines = [...input.map((each) => JSON.stringify(each)), `{"value":${typed},"timestamp":1700000000.0049}`]
+  const lines = [...input.map((record) => JSON.stringify(record)), `{"value":${typed},"timestamp":1700000000.0049}`]
   const said = await json('produce json --json', `\uFEFF${lines.join('\r\n')}\r\n\r\n`)
   assertMatch(t, said, {
     topic: 'json',
@@ -440,13 +440,13 @@ t.test('JSON in and out', async (t) => {
   assertMatch(t, await run('produce json --json', '{"key":"x"}\n'), { code: 2, stderr: /line 1 has no "value"/ })
 })
 
-t.test('consume: --from, --max, --exit-at-end', async (t) => {
+t.test('consume honors --from, --max and --exit-at-end', async (t) => {
   await output('topic create from --partitions 2')
   for (const partition of [0, 1])
     await output(
       `produce from --json -p ${partition}`,
-      Array.from({ length: 10 }, (_, at) =>
-        JSON.stringify({ value: `${partition}${at}`, timestamp: 1_700_000_000_000 + at }),
+      Array.from({ length: 10 }, (_, index) =>
+        JSON.stringify({ value: `${partition}${index}`, timestamp: 1_700_000_000_000 + index }),
       ).join('\n'),
     )
   const values = async (flags: string): Promise<string[]> =>
@@ -472,12 +472,12 @@ t.test('consume: --from, --max, --exit-at-end', async (t) => {
     code: 2,
     stderr: /--from "yesterday" is not a valid position/,
   })
-  assertMatch(t, await run('consume from --format %z'), { code: 2, stderr: /--format does not know "%z"/ })
+  assertMatch(t, await run('consume from --format %z'), { code: 2, stderr: /--format has an unknown placeholder "%z"/ })
   assertMatch(t, await run('consume from -p 2'), { code: 5, stderr: /has no partition 2/ })
   assertMatch(t, await run('consume nope'), { code: 5, stderr: /topic "nope" does not exist/ })
 })
 
-t.test('completions: scripts, words, topics', async (t) => {
+t.test('prints completion scripts, and completes commands and topic names', async (t) => {
   for (const shell of ['bash', 'zsh', 'fish']) assertMatch(t, await output(`completion ${shell}`), /samsa complete --/)
   t.equal((await runChild('/bin/bash', ['-n'], { input: await output('completion bash') })).code, 0)
   assertMatch(t, await run('completion tcsh'), { code: 2, stderr: /"tcsh" is not supported/ })

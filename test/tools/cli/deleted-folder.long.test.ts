@@ -1,4 +1,4 @@
-/** Clusters beside each other without --port, and `rm -rf .samsa`, as people start afresh. */
+/** Tests running several clusters without --port, and deleting a running cluster with `rm -rf .samsa`. */
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ t.teardown(async () => {
   await removeFolder(folder)
 })
 
-t.test('the second cluster takes the next free ports; --port refuses, and leaves no folder', async (t) => {
+t.test('a second cluster uses the next free ports, but a conflicting --port fails and leaves no directory', async (t) => {
   const ports: number[] = []
   for (const place of places) {
     const { code, stdout } = await run(place, 'up', '--nodes', '1', '--json')
@@ -36,7 +36,7 @@ t.test('the second cluster takes the next free ports; --port refuses, and leaves
   t.notOk(existsSync(join(folder, '.samsa')))
 })
 
-t.test('nodes end soon after their folder is deleted, and not when it is moved', async (t) => {
+t.test('nodes exit soon after their directory is deleted, but not when it is moved', async (t) => {
   const [one, two] = places
   await rename(join(one, '.samsa'), join(one, 'moved'))
   await rm(join(two, '.samsa'), { recursive: true, force: true, maxRetries: 5 })
@@ -46,7 +46,7 @@ t.test('nodes end soon after their folder is deleted, and not when it is moved',
   assertMatch(t, await run(one, 'topic', 'create', 't'), { code: 0 })
 })
 
-t.test('after "rm -rf .samsa", "up" and "down" find the nodes at once', async (t) => {
+t.test('after "rm -rf .samsa", "up" and "down" stop the orphaned nodes immediately', async (t) => {
   const [one] = places
   for (const command of ['up', 'down']) {
     await rm(join(one, '.samsa'), { recursive: true, force: true, maxRetries: 5 })

@@ -1,4 +1,4 @@
-/** `--dry-run` of commands that change a cluster: each says what would change, and changes nothing. */
+/** Tests that `--dry-run` reports what each command would change, and changes nothing. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,17 +11,17 @@ import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { runCommand } from '../../support/commands.ts'
 
-/** Commands that change something without `--dry-run`, and why. */
+/** The modifying commands that have no `--dry-run`, with the reason. */
 const without: Readonly<Record<string, string>> = {
   'samsa produce': 'writes records',
 }
 
 t.setTimeout(480_000)
 
-t.test('each command that changes a cluster has it', (t) => {
+t.test('every command that modifies a cluster has --dry-run', (t) => {
   const lacking = (command: SamsaCommand, path: string): string[] =>
     command.commands.length > 0
-      ? command.commands.flatMap((each) => lacking(each as SamsaCommand, `${path} ${each.name()}`))
+      ? command.commands.flatMap((child) => lacking(child as SamsaCommand, `${path} ${child.name()}`))
       : changing.has(command.name()) && !command.options.some(({ long }) => long === '--dry-run')
         ? [path]
         : []
@@ -29,7 +29,7 @@ t.test('each command that changes a cluster has it', (t) => {
   t.end()
 })
 
-t.test('changes of a cluster', async (t) => {
+t.test('--dry-run reports changes to a running cluster without applying them', async (t) => {
   const cluster = await createCluster({
     topics: { orders: { partitions: 1 } },
     set: { 'authorizer.class.name': standardAuthorizer, 'super.users': 'User:ANONYMOUS' },
@@ -80,7 +80,7 @@ t.test('changes of a cluster', async (t) => {
     )
     assertMatch(t, JSON.parse((await run(`${command} --dry-run --json`)).stdout), { dryRun: true }, command)
   }
-  // What the change itself would be refused for.
+  // A dry run fails in the cases where the real command would.
   for (const [command, code] of Object.entries({
     'group delete nobody': 5,
     'user create app': 6,
@@ -96,7 +96,7 @@ t.test('changes of a cluster', async (t) => {
   t.equal(await state(), before)
 })
 
-t.test('a cluster that does not exist yet', async (t) => {
+t.test('--dry-run does not create a cluster that does not exist yet', async (t) => {
   const cwd = await mkdtemp(join(tmpdir(), 'samsa-dry-run-'))
   t.teardown(() => rm(cwd, { recursive: true }))
   const port = await freePort()

@@ -1,4 +1,4 @@
-/** What dumps keep, and what becomes of those that are not complete. */
+/** Tests what `samsa dump` and `samsa restore` preserve, and how they handle incomplete dumps. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -28,13 +28,13 @@ async function recordsOf(topic: string, count: number) {
     autoOffsetReset: 'earliest',
     headers: bytes,
   })
-  const found = []
+  const results = []
   for await (const { partition, timestamp, key, value, headers } of consumer) {
-    found.push(JSON.stringify([partition, timestamp, key, value, headers]))
-    if (found.length === count) break
+    results.push(JSON.stringify([partition, timestamp, key, value, headers]))
+    if (results.length === count) break
   }
   await consumer.close()
-  return found.sort()
+  return results.sort()
 }
 
 t.before(async () => {
@@ -63,7 +63,7 @@ t.before(async () => {
 })
 
 for (const format of ['json', 'batches'])
-  t.test(`${format}: everything that a record has, and groups go on at the same record`, async (t) => {
+  t.test(`${format}: restore preserves all record fields, and groups resume at the same record`, async (t) => {
     assertMatch(t, await run(`dump all --format ${format} --to ${format}.gz`), { code: 0 })
     assertMatch(t, await run(`restore ${format}.gz --rename all=${format}`), { code: 0 })
     t.strictSame(await recordsOf(format, 9), await recordsOf('all', 9))
@@ -81,7 +81,7 @@ for (const format of ['json', 'batches'])
     await admin.close()
   })
 
-t.test('a dump that is cut short or damaged', async (t) => {
+t.test('restore rejects a truncated or corrupt dump', async (t) => {
   for (const format of ['json', 'batches']) {
     await run(`dump all --format ${format} --to whole`)
     const whole = await readFile(join(folder, 'whole'))
@@ -89,58 +89,58 @@ t.test('a dump that is cut short or damaged', async (t) => {
     await writeFile(join(folder, 'short'), withoutEnd)
     assertMatch(t, await run(`restore short --rename all=short-${format}`), {
       code: 1,
-      out: 'samsa: "short" ends too early: it was cut short, after 9 records.\n  Dump again. The topics have the records up to there, but groups have no offsets.\n',
+      out: 'samsa: "short" is truncated after 9 records.\n  Create a new dump. The records up to that point were restored, but group offsets were not.\n',
     })
     await writeFile(join(folder, 'short.gz'), gzipSync(whole).subarray(0, -20))
     assertMatch(t, await run(`restore short.gz --rename all=shorter-${format}`), {
       code: 1,
-      out: /^samsa: "short\.gz" ends too early: it was cut short, after \d+ records?\./,
+      out: /^samsa: "short\.gz" is truncated after \d+ records?\./,
     })
-    const at = whole.indexOf('1.10')
-    whole[at] = 0x32
+    const index = whole.indexOf('1.10')
+    whole[index] = 0x32
     await writeFile(join(folder, 'damaged'), whole)
     assertMatch(t, await run(`restore damaged --rename all=damaged-${format}`), {
       code: 1,
-      out: /^samsa: "damaged" is damaged after \d+ records?\./,
+      out: /^samsa: "damaged" is corrupt after \d+ records?\./,
     })
   }
   await writeFile(join(folder, 'other'), 'hello\n')
   assertMatch(t, await run('restore other'), {
     code: 2,
-    out: 'samsa: "other" is not a dump.\n  Expected a file of "samsa dump".\n',
+    out: 'samsa: "other" is not a dump.\n  Expected a file written by "samsa dump".\n',
   })
   assertMatch(t, await run('restore none'), { code: 5, out: 'samsa: file "none" does not exist.\n' })
 })
 
-t.test('a topic that does not exist, with standard output as the file', async (t) => {
+t.test('dump fails for a missing topic when it writes to standard output', async (t) => {
   assertMatch(t, await run('dump alll'), {
     code: 5,
     out: /^samsa: topic "alll" does not exist\.\n +Did you mean "all"\?/,
   })
 })
 
-t.test('topics that have records are left alone', async (t) => {
+t.test('restore does not write to a topic that already has records', async (t) => {
   await run('dump all --to again')
   assertMatch(t, await run('restore again'), {
     code: 6,
-    out: 'samsa: topic "all" has records already.\n  Delete it, choose another name with --rename, or add the records with --append.\n',
+    out: 'samsa: topic "all" already has records.\n  Delete it, choose another name with --rename, or add the records with --append.\n',
   })
   assertMatch(t, await run('restore again --rename all=json --append'), { code: 0 })
   t.equal((await recordsOf('json', 18)).length, 18)
 })
 
-t.test('renames that fit no topic are refused, and no topic is copied onto itself', async (t) => {
+t.test('rejects a rename that matches no topic, and never mirrors a topic onto itself', async (t) => {
   await run('dump all json --to two')
   assertMatch(t, await run('restore two --rename all.*=x-*'), {
     code: 2,
-    out: 'samsa: --rename all.*=x-* fits no topic.\n  Before the "=" is the whole name of a topic, or "*" for all others.\n',
+    out: 'samsa: --rename all.*=x-* matches no topic.\n  The part before "=" must be a full topic name, or "*" for all remaining topics.\n',
   })
   const joined = await run('restore two --rename all=one --rename json=one')
-  assertMatch(t, joined, { code: 0, out: containing('all and json become one topic, one') })
+  assertMatch(t, joined, { code: 0, out: containing('all and json are merged into one') })
   t.equal((await recordsOf('one', 27)).length, 27)
   const mirror = `mirror --exit-at-end --from ${cluster.bootstrap}`
   for (const [flags, out] of [
-    ['--topics all --rename al*=x-*', '--rename al*=x-* fits no topic.'],
+    ['--topics all --rename al*=x-*', '--rename al*=x-* matches no topic.'],
     ['--topics all,json --rename all=x', 'topic "json" would be copied onto itself'],
     ['--topics all,json --rename all=json --rename json=all', 'topic "all" would be copied onto itself'],
     ['--topics all,json --rename *=x', 'all and json would both become x.'],
@@ -155,13 +155,13 @@ t.test('renames that fit no topic are refused, and no topic is copied onto itsel
   }
 })
 
-t.test('wrong --map files', async (t) => {
+t.test('reports invalid --map files', async (t) => {
   await writeFile(join(folder, 'none.mjs'), 'export const a = 1')
   await writeFile(join(folder, 'throws.mjs'), 'export default (record) => record.no.such')
   assertMatch(t, await run('dump all --map no.mjs --to x'), { code: 5, out: 'samsa: file "no.mjs" does not exist.\n' })
   assertMatch(t, await run('dump all --map none.mjs --to x'), {
     code: 2,
-    out: 'samsa: --map none.mjs has no function as its default export.\n  Write "export default (record) => record", or "module.exports = (record) => record" in a .cjs file.\n',
+    out: 'samsa: the default export of --map none.mjs is not a function.\n  Write "export default (record) => record", or "module.exports = (record) => record" in a .cjs file.\n',
   })
   assertMatch(t, await run('dump all --map throws.mjs --to x'), {
     code: 1,

@@ -1,4 +1,4 @@
-/** `samsa exec` with real commands: what reaches them, and what is left behind. */
+/** Tests `samsa exec` with real commands: what is passed to them, and what is cleaned up. */
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -28,7 +28,7 @@ const lineOf = (child: Child) =>
     60_000,
   )
 
-t.test('arguments, streams, address and exit code; the logs stay when the command fails', async (t) => {
+t.test('passes arguments, streams, address and exit code through, and keeps the logs if the command fails', async (t) => {
   const child = await startExec(
     ['--env', 'KAFKA_URL'],
     'cat; echo "$KAFKA_BROKERS $KAFKA_URL $1"; samsa topic create t; exit 7',
@@ -46,7 +46,7 @@ t.test('arguments, streams, address and exit code; the logs stay when the comman
   await removeFolder(dir)
 })
 
-t.test('signals, to two at once', async (t) => {
+t.test('forwards signals to the command, with two instances running concurrently', async (t) => {
   const [trapping, other] = await Promise.all([
     startExec([], 'trap "echo trapped; exit 3" TERM; echo "$KAFKA_BROKERS"; while :; do sleep 0.05; done'),
     startExec(['--'], 'echo "$KAFKA_BROKERS"; sleep 1000'),
@@ -60,7 +60,7 @@ t.test('signals, to two at once', async (t) => {
   t.strictSame([other.stderr(), await readdir(folder)], ['', []])
 })
 
-t.test('another program may take a port before the node does', async (t) => {
+t.test('retries the start if another process takes a port before the node binds it', async (t) => {
   const child = await startExec([], 'echo "$KAFKA_BROKERS"')
   const planned = await until('the ports are chosen', async () => {
     const [name = ''] = await readdir(folder)
@@ -77,7 +77,7 @@ t.test('another program may take a port before the node does', async (t) => {
   t.not(child.stdout(), `${planned.bootstrap}\n`)
 })
 
-t.test('nothing is left after SIGKILL: neither a paused node, nor what the command has started', async (t) => {
+t.test('cleans up paused nodes and child processes after it is killed with SIGKILL', async (t) => {
   const child = await startExec([], 'samsa chaos pause 1 >&2; sleep 1000 & echo "$$ $! $SAMSA_DIR"; wait')
   const [shell, sleep, dir = ''] = (await lineOf(child)).split(' ')
   const state = JSON.parse(await readFile(join(dir, 'cluster.json'), 'utf8')) as ClusterState
@@ -88,7 +88,7 @@ t.test('nothing is left after SIGKILL: neither a paused node, nor what the comma
   await until('the folder is gone', async () => (await readdir(folder)).length === 0)
 })
 
-t.test('a test can kill the leader of a topic, which is there from the start', async (t) => {
+t.test('a command can kill the leader of a topic that --topics created', async (t) => {
   const elsewhere = await temporaryFolder()
   t.teardown(() => removeFolder(elsewhere))
   const topics = join(elsewhere, 'topics.yaml')

@@ -1,4 +1,4 @@
-/** The texts of `samsa explain`: events, and diagnoses with advice. */
+/** Tests the output of `samsa explain`: event descriptions, and diagnoses with advice. */
 import t from 'tap'
 import type {
   CurrentBroker,
@@ -52,7 +52,7 @@ function textOf(
   return describeEvent({ ...none, before, after: { ...before, ...after }, ...why }, previousEpoch).text
 }
 
-t.test('leaders', (t) => {
+t.test('describes leader changes and their causes', (t) => {
   t.equal(
     textOf(
       { leader: 2, isr: [2, 3] },
@@ -98,7 +98,7 @@ t.test('leaders', (t) => {
   t.end()
 })
 
-t.test('in-sync replicas', (t) => {
+t.test('describes ISR changes and their causes', (t) => {
   t.equal(
     textOf({ isr: [1, 2] }, { reason: 'leaderAsked' }),
     'node 3 left the ISR: it fell behind the leader, node 1. In sync: 1, 2.',
@@ -137,7 +137,7 @@ t.test('in-sync replicas', (t) => {
   t.end()
 })
 
-t.test('reassignments, and events of whole topics', (t) => {
+t.test('describes reassignments and topic-level events', (t) => {
   t.equal(
     textOf({ replicas: [1, 2, 3, 4], addingReplicas: [4], removingReplicas: [3] }, { reason: 'reassignment' }),
     'reassignment started, adding node 4, removing node 3: a reassignment was requested.',
@@ -212,7 +212,7 @@ function diagnosisOf(state: Partial<PartitionState>, brokers: readonly CurrentBr
   return { health, text, advice: advice.join('\n') }
 }
 
-t.test('diagnoses', (t) => {
+t.test('diagnoses a partition\'s health, and suggests a fix', (t) => {
   t.strictSame(
     diagnosisOf(
       {},
@@ -232,7 +232,7 @@ t.test('diagnoses', (t) => {
   assertMatch(
     t,
     two.advice,
-    /Node 2 has been fenced.+It holds all acknowledged records\.\nNode 3 is alive, but its disk is full[^]*acks=all are refused: min\.insync\.replicas requires 2 in-sync replicas, but there is 1\.[^]*start node 2/,
+    /Node 2 has been fenced.+It holds all acknowledged records\.\nNode 3 is alive, but its disk is full[^]*acks=all are rejected: min\.insync\.replicas requires 2 in-sync replicas, but there is 1\.[^]*start node 2/,
   )
   const none = diagnosisOf({ leader: -1, isr: [], elr: [1, 2] }, [broker(1, fenced), broker(2, fenced), broker(3)])
   t.equal(none.health, 'offline')

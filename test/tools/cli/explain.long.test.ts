@@ -27,7 +27,7 @@ interface Shape {
   }[]
 }
 
-t.test('leaders, and why they changed', async (t) => {
+t.test('explain shows each leader change and its cause', async (t) => {
   const folder = await temporaryFolder()
   const dir = join(folder, 'c')
   const run = (...words: string[]) => runCommand([...words, '--dir', dir], { env: { SAMSA_BOOTSTRAP: '' } })
@@ -99,7 +99,7 @@ t.test('leaders, and why they changed', async (t) => {
     healed.events.map(({ offset }) => offset).sort((a, b) => a - b),
   )
 
-  // A leader that is stopped hands over first.
+  // A leader that shuts down gracefully hands over leadership first.
   const next = healed.partitions[0]?.state.leader ?? 0
   await must('chaos', 'stop', String(next))
   const stopped = await explained('orders/0', '--since', '1m')
@@ -128,6 +128,6 @@ t.test('leaders, and why they changed', async (t) => {
   })
   assertMatch(t, stale, {
     code: 0,
-    stderr: new RegExp(`No majority of the voters answers[^]*Node ${other} is dead: "samsa chaos start ${other}`),
+    stderr: new RegExp(`A majority of the voters is not responding[^]*Node ${other} is dead: "samsa chaos start ${other}`),
   })
 })

@@ -1,4 +1,4 @@
-/** Copied, renamed and linked folders of clusters, and odd names. */
+/** Tests cluster directories that are copied, renamed or symlinked, or have special characters in their names. */
 import { existsSync } from 'node:fs'
 import { cp, link, mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -24,7 +24,7 @@ interface Shape {
   }[]
 }
 
-/** A folder for the folders of clusters. Those in `names` are stopped after the test. */
+/** Creates a parent directory for clusters. The clusters in `names` are stopped after the test. */
 async function workshop(t: Test, names: readonly string[], below = '') {
   const top = await temporaryFolder()
   const home = join(top, below)
@@ -49,7 +49,7 @@ async function workshop(t: Test, names: readonly string[], below = '') {
 
 const copyOf = (from: string, to: string) => cp(from, to, { recursive: true, preserveTimestamps: true })
 
-t.test('a copy becomes a separate cluster, also if it starts before its original', async (t) => {
+t.test('a copy becomes a separate cluster, even if it starts before the original', async (t) => {
   const { home, run, must, shape, records } = await workshop(t, ['a', 'b', 'c'])
   const original = await shape('a', 'up --port 0')
   await must('a', 'topic create kept --partitions 3')
@@ -64,7 +64,7 @@ t.test('a copy becomes a separate cluster, also if it starts before its original
     t,
     { code: apart.code, stderr: apart.stderr },
     { code: 3, stderr: /no broker of the cluster in .+ is running/ },
-    'although the original answers on the ports in the state of the copy',
+    'even though the original is listening on the ports that the copy recorded',
   )
   assertMatch(t, await run('b', 'chaos start 1'), { code: 6, stderr: /is a copy of another cluster,/ })
   const up = await run('b', 'up --json')
@@ -110,7 +110,7 @@ t.test('a copy becomes a separate cluster, also if it starts before its original
   t.notOk(existsSync(join(home, 'c')))
 })
 
-t.test('a renamed folder starts at its new path, also from an earlier release, and through a link', async (t) => {
+t.test('a renamed cluster starts at its new path, including from an older state file and through a symlink', async (t) => {
   // Characters that are special in properties files, lists and shells.
   const { home, must, shape, records } = await workshop(t, ['a', 'b', 'link'], ' a, b #=\\t "é\' ')
   const before = await shape('a', 'up --nodes 1 --port 0')
@@ -128,7 +128,7 @@ t.test('a renamed folder starts at its new path, also from an earlier release, a
     },
     'found while it runs',
   )
-  // More than one table, so that files are created and deleted.
+  // Write more than one LevelDB table, so that files are created and deleted.
   await must('b', 'produce kept', `${'x'.repeat(900_000)}\n`.repeat(20))
   t.strictSame(await readdir(join(home, 'a')), [], 'nothing is written to the old path')
   assertMatch(t, await must('b', 'down'), /stopped/)
@@ -142,7 +142,7 @@ t.test('a renamed folder starts at its new path, also from an earlier release, a
   t.equal((await records('b')).length, 21)
   await must('b', 'down')
 
-  // A state of an earlier release.
+  // Simulate a state file of an earlier release.
   const { folder: _, ...old } = state
   await writeFile(
     join(home, 'b', 'cluster.json'),

@@ -18,7 +18,7 @@ function fill(): void {
   closeSync(file)
 }
 
-/** Nodes reserve space a second after their start, in 16 files. */
+/** Nodes create their disk reserve, in 16 files, one second after they start. */
 async function reserved(): Promise<void> {
   const last = join(cluster, 'node-1', 'samsa-reserve', '15')
   const bytes = Math.ceil(Number(reserve) / 16)
@@ -36,12 +36,12 @@ await run('create topics', ['topic', 'create', 'big', 'small'])
 await run('first', ['produce', 'small'], 'hello\n')
 if (reserve !== '0') await reserved()
 fill()
-// Enough to make each node need a new block.
+// Write enough that every node must allocate a new block.
 await run('produce', ['produce', 'big', '--timeout', '3'], `${'x'.repeat(1000)}\n`.repeat(2000))
 await run('status', ['status'])
 await run('json', ['status', '--json'])
 await run('consume', ['consume', 'small', '--exit-at-end'])
-// More metadata than fits into the blocks that the files have.
+// Write more metadata than fits in the blocks that are already allocated.
 await run('create other', ['topic', 'create', 'other', '--partitions', '200', '--timeout', '5'])
 await run('delete big', ['topic', 'delete', 'big', '--timeout', '5'])
 rmSync(filler)

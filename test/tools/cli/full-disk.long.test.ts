@@ -1,4 +1,4 @@
-/** A cluster on a full disk: commands name the disk and its nodes. */
+/** Tests that commands report a full disk and the affected nodes. */
 import { spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import t, { type Test } from 'tap'
@@ -39,20 +39,20 @@ async function saidOnFullDisk(t: Test, nodes: number, reserveBytes: number): Pro
   return said
 }
 
-t.test('without a reserve, changes are refused', { skip }, async (t) => {
+t.test('without a disk reserve, writes to a full disk are rejected', { skip }, async (t) => {
   const said = await saidOnFullDisk(t, 3, 0)
-  // The leader refuses, or says that too few replicas are in sync because of theirs.
+  // The leader either rejects the write itself, or reports too few in-sync replicas because their disks are full.
   assertMatch(
     t,
     said['produce'],
-    /the disk of nodes? [^]* is full[^]*Free some space, and the nodes continue\.[^]*exit [13]/i,
+    /the disk of nodes? [^]* is full[^]*Free some space, and the nodes will resume\.[^]*exit [13]/i,
   )
-  assertMatch(t, said['status'], /The disk of nodes 1, 2 and 3 is full\. Free some space, and the nodes continue\./)
-  assertExcludes(t, said['status'], /no majority of the voters answers/, 'all nodes are running')
+  assertMatch(t, said['status'], /The disk of nodes 1, 2 and 3 is full\. Free some space, and the nodes will resume\./)
+  assertExcludes(t, said['status'], /a majority of the voters is not responding/, 'all nodes are running')
   assertMatch(t, said['json'], /("diskFull":true[^]*){3}/)
-  // A controller that cannot write refuses, or resigns.
+  // A controller that cannot write either rejects the change or resigns.
   const refusal =
-    /^samsa: [^\n]*(?:the disk of node \d is full|no active controller)[^\n]*\n  The disk of nodes 1, 2 and 3 is full\. Free some space, and the nodes continue\./
+    /^samsa: [^\n]*(?:the disk of node \d is full|no active controller)[^\n]*\n  The disk of nodes 1, 2 and 3 is full\. Free some space, and the nodes will resume\./
   assertMatch(t, said['create other'], refusal)
   assertMatch(t, said['delete big'], refusal)
 })
@@ -62,12 +62,12 @@ t.test('with a reserve, reads work, and a topic can be deleted to free space', {
   assertMatch(
     t,
     said['produce'],
-    /the disk of node 1 is full[^]*Free some space, and the node continues\.[^]*exit [13]/,
+    /the disk of node 1 is full[^]*Free some space, and the node will resume\.[^]*exit [13]/,
   )
   assertMatch(
     t,
     said['status'],
-    /Quorum: leader node 1,[^]*The disk of node 1 is full\. Free some space, and the node continues\./,
+    /Quorum: leader node 1,[^]*The disk of node 1 is full\. Free some space, and the node will resume\./,
   )
   assertMatch(t, said['consume'], /^hello\n/)
   assertMatch(

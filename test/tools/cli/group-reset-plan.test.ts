@@ -9,21 +9,21 @@ import { type PartitionOffsets, planOffset } from '../../../lib/client/admin/off
 import { parseOffsets, resetTarget } from '../../../lib/tools/cli/groups/reset-plan.ts'
 import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 
-t.test('topics and partitions', async (t) => {
+t.test('parses topics with optional partition lists', async (t) => {
   t.strictSame(topicPartitions('orders'), [{ topic: 'orders', partitions: undefined }])
   t.strictSame(topicPartitions('orders:0,3,0'), [{ topic: 'orders', partitions: [0, 3] }])
   for (const wrong of ['', ':1', 'orders:', 'orders:x', 'orders:1,', 'a:b:1'])
     assertThrows(t, () => topicPartitions(wrong), /Expected TOPIC/, wrong)
 })
 
-t.test('exactly one target', async (t) => {
+t.test('requires exactly one reset target', async (t) => {
   t.strictSame(resetTarget({ byDuration: 1000 }, 5000), { kind: 'time', timestamp: 4000 })
   t.strictSame(resetTarget({ toOffset: 0 }, 5000), { kind: 'offset', value: 0 })
   assertThrows(t, () => resetTarget({}, 0), /is missing/)
   assertThrows(t, () => resetTarget({ toLatest: true, shiftBy: -1 }, 0), /more than one/)
 })
 
-t.test('an offset outside the log moves to its nearest end, with a note', async (t) => {
+t.test('clamps an out-of-range offset to the nearest end of the log, and adds a note', async (t) => {
   const current: PartitionOffsets = { topic: 'a', partition: 0, start: 10, end: 20, committed: 15, atTime: null }
   const after = (to: Parameters<typeof planOffset>[0], more: Partial<PartitionOffsets> = {}): unknown => {
     const plan = planOffset(to, { ...current, ...more })
@@ -41,7 +41,7 @@ t.test('an offset outside the log moves to its nearest end, with a note', async 
   assertMatch(t, after({ kind: 'latest' }, { end: null }), /no leader/)
 })
 
-t.test('offsets from a file', async (t) => {
+t.test('reads offsets from CSV and JSON files', async (t) => {
   const two = [
     { topic: 'a', partition: 0, offset: 5 },
     { topic: 'b', partition: 12, offset: 0 },
@@ -73,13 +73,13 @@ t.test('offsets from a file', async (t) => {
     'the output of lag',
   )
   const wrong: readonly (readonly [string, RegExp])[] = [
-    ['', /no offsets in it/],
+    ['', /contains no offsets/],
     ['a,0', /line 1/],
     ['a,0,5\na,x,1', /line 2/],
     ['a,0,-1', /line 1/],
     ['a,0,5\na,0,6', /twice/],
     ['{', /invalid JSON/],
-    ['{}', /has no list/],
+    ['{}', /has no "offsets" list/],
     ['{"offsets":[{"topic":"a"}]}', /entry 1/],
     ['{"offsets":[null]}', /entry 1/],
     ['{"groups":[{"partitions":[]},{"partitions":[]}]}', /several groups/],
@@ -87,7 +87,7 @@ t.test('offsets from a file', async (t) => {
   for (const [text, said] of wrong) assertThrows(t, () => parseOffsets(text, 'f'), said, text)
 })
 
-t.test('lag shrinks, stays, or grows', async (t) => {
+t.test('the lag table shows rates and catch-up time for shrinking, constant and growing lag', async (t) => {
   const row = (committed: number, end: number): LagRow => ({
     group: 'g',
     state: 'Stable',

@@ -1,4 +1,4 @@
-/** `samsa group`, `lag`, `consume --group` and `log` on three real nodes, also when members and coordinators die. */
+/** Tests `samsa group`, `lag`, `consume --group` and `log` on three nodes, including member and coordinator crashes. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -47,10 +47,10 @@ async function output(command: string, input = ''): Promise<string> {
 const json = async <T>(command: string, input = ''): Promise<T> =>
   JSON.parse(await output(`${command} --json`, input)) as T
 const numbers = (from: number, to: number): string =>
-  Array.from({ length: to - from }, (_, at) => `${from + at}\n`).join('')
+  Array.from({ length: to - from }, (_, index) => `${from + index}\n`).join('')
 const linesOf = (text: string): number[] => text.split('\n').slice(0, -1).map(Number)
 const sorted = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b)
-const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, at) => from + at)
+const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index)
 
 interface Groups {
   readonly groups: readonly {
@@ -60,7 +60,7 @@ interface Groups {
   }[]
 }
 
-/** A member in the background. */
+/** Starts a group member in the background. */
 async function member(command: string): Promise<Child> {
   const child = await startChild(process.execPath, [program, ...command.split(' ')], {
     env: { ...process.env, SAMSA_BOOTSTRAP: bootstrap(), NO_COLOR: '1' },
@@ -69,7 +69,7 @@ async function member(command: string): Promise<Child> {
   return child
 }
 
-t.test('a group continues at its offsets, and is shown with its lag', async (t) => {
+t.test('a group resumes from its committed offsets, and its lag is shown', async (t) => {
   await output('topic create t --partitions 4 --replication-factor 3')
   await output('produce t -q --codec lz4', numbers(0, 400))
   t.strictSame(sorted(linesOf(await output('consume t --group g --max 150'))).length, 150)
@@ -114,11 +114,11 @@ t.test('a group continues at its offsets, and is shown with its lag', async (t) 
   })
 })
 
-t.test('offsets are reset after a preview, and only without members', async (t) => {
+t.test('group reset previews by default, and is rejected while the group has members', async (t) => {
   const committed = async (): Promise<number> =>
     (
       await json<{ groups: { partitions: { committed: number | null }[] }[] }>('group lag g')
-    ).groups[0]?.partitions.reduce((sum, each) => sum + (each.committed ?? 0), 0) ?? -1
+    ).groups[0]?.partitions.reduce((sum, partition) => sum + (partition.committed ?? 0), 0) ?? -1
   assertMatch(t, await run('group reset g --all-topics --to-earliest'), {
     code: 0,
     stdout: /AFTER/,
@@ -153,12 +153,12 @@ t.test('offsets are reset after a preview, and only without members', async (t) 
     ) ?? []
   t.equal(
     await committed(),
-    sizes.reduce((sum, each) => sum + each, 0),
+    sizes.reduce((sum, size) => sum + size, 0),
   )
   const refused: readonly (readonly [command: string, code: number, said: RegExp])[] = [
-    ['group reset g', 2, /the new position is missing/],
-    ['group reset g --to-latest', 2, /the topics are missing/],
-    ['group reset g --all-topics --to-latest --to-earliest', 2, /more than one new position/],
+    ['group reset g', 2, /no target position was specified/],
+    ['group reset g --to-latest', 2, /no topics were specified/],
+    ['group reset g --all-topics --to-latest --to-earliest', 2, /more than one target position/],
     ['group reset g --topic t --to-offset x', 2, /--to-offset/],
     ['group reset g --topic nope --to-latest', 5, /topic "nope" does not exist/],
     ['group reset g --topic t:9 --to-latest', 5, /has no partition 9: its partitions are 0 to 3/],
@@ -175,7 +175,7 @@ t.test('offsets are reset after a preview, and only without members', async (t) 
 })
 
 t.test(
-  'members share partitions; after the death of one and of the coordinator, every record is read and committed',
+  'members share partitions, and every record is read and committed after a member and the coordinator crash',
   async (t) => {
     const [one, two] = await Promise.all([
       member('consume t --group shared --from end'),
@@ -194,12 +194,12 @@ t.test(
     })
     assertMatch(t, await run('group reset shared --all-topics --to-earliest'), {
       code: 0,
-      stderr: /Nothing was changed, and cannot be now: group "shared" has 2 active members/,
+      stderr: /Nothing was changed\. The reset cannot be applied now: group "shared" has 2 active members/,
     })
     assertMatch(t, await run('group delete shared'), { code: 6, stderr: /has active members/ })
     assertMatch(t, await run('group delete-offsets shared --topic t'), {
       code: 6,
-      stderr: /has members that read the topic/,
+      stderr: /has members that subscribe to the topic/,
     })
     const read = (): number[] => sorted([...linesOf(one.stdout()), ...linesOf(two.stdout())])
     await output('produce t -q --partition 0', numbers(1000, 1100))
@@ -230,7 +230,7 @@ t.test(
   },
 )
 
-t.test('lag --watch', async (t) => {
+t.test('lag --watch prints updates until it is interrupted', async (t) => {
   await output('consume t --group w --exit-at-end')
   const watching = await member('lag --watch --interval 0.2 --json')
   const seen = () =>
@@ -254,7 +254,7 @@ t.test('lag --watch', async (t) => {
   assertMatch(t, await within('its end', patient.ended, 10_000), { code: 130 })
 })
 
-t.test('a misspelt name gets a hint', async (t) => {
+t.test('suggests a similar name for a misspelled one', async (t) => {
   await output('topic create payments')
   await output('consume payments --group billing --exit-at-end')
   for (const command of ['produce payment', 'consume paymets', 'topic describe paiments'])
@@ -267,7 +267,7 @@ t.test('a misspelt name gets a hint', async (t) => {
   assertMatch(t, await run('group describe biling'), { code: 5, stderr: /Did you mean "billing"\?/ })
 })
 
-t.test('stored logs: the batches of every replica, and their checks', async (t) => {
+t.test('dumps and verifies the stored batches of every replica', async (t) => {
   await output('topic create d --replication-factor 3')
   await output('produce d -q --codec gzip --key k', 'a\nb\n')
   await output('produce d -q', 'c\n')

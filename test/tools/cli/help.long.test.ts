@@ -1,17 +1,17 @@
-/** The pages of `samsa --help`: short on a terminal, complete for programs. */
+/** Tests `samsa --help`, which is short on a terminal and complete when piped. */
 import { stripVTControlCharacters } from 'node:util'
 import t from 'tap'
 import { makeProgram } from '../../../lib/tools/cli/program.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { samsa } from '../../support/node-process.ts'
 
-/** The commands in a help page: lines under a heading that begin with a name. */
+/** Returns the command names that a help page lists. */
 function listed(page: string): readonly string[] {
   const lines = page.slice(page.search(/^Run a cluster:$/m)).split('\n')
   return lines.flatMap((line) => /^ {2}([a-z]+)(?: \[command\])?(?: {2,}|$)/.exec(line)?.[1] ?? [])
 }
 
-t.test('the front page has a dozen commands, and fits on a screen', async (t) => {
+t.test('the front page lists twelve commands, and fits on one screen', async (t) => {
   const { code, stdout, stderr } = await samsa([])
   assertMatch(t, { code, stdout }, { code: 2, stdout: '' })
   t.equal(listed(stderr).length, 12)
@@ -22,7 +22,7 @@ t.test('the front page has a dozen commands, and fits on a screen', async (t) =>
   t.ok(narrow.stderr.split('\n').every((line) => line.length <= 60))
 })
 
-t.test('programs find every command in a line of its own, also under names that it had before', async (t) => {
+t.test('piped help lists every command on its own line, including aliases', async (t) => {
   const names = makeProgram()
     .commands.map((command) => command.name())
     .filter((name) => name !== 'complete')
@@ -31,7 +31,7 @@ t.test('programs find every command in a line of its own, also under names that 
   for (const former of ['lag', 'log']) t.ok(names.includes(former))
 })
 
-t.test('help is wrapped where the terminal is narrow', async (t) => {
+t.test('help is wrapped on a narrow terminal', async (t) => {
   const { stdout } = await samsa(['produce', '--help'], { env: { COLUMNS: '60' } })
   const [help = ''] = stdout.split('\nExamples:')
   t.strictSame(

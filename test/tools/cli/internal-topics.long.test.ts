@@ -6,7 +6,7 @@ import { runCommand } from '../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.test('too few brokers for a group, and replicas that were removed', { timeout: 240_000 }, async (t) => {
+t.test('status reports an offsets topic that has too few brokers or too few replicas', { timeout: 240_000 }, async (t) => {
   const folder = await temporaryFolder()
   const run = (command: string) =>
     runCommand([...command.split(' '), '--dir', join(folder, 'c')], { env: { SAMSA_BOOTSTRAP: '' } })
@@ -43,7 +43,7 @@ t.test('too few brokers for a group, and replicas that were removed', { timeout:
     t,
     await must('status'),
     containing(
-      `${name} has only 1 replica in 4 partitions, but should have 2 replicas (offsets.topic.replication.factor). Its replicas were chosen by hand`,
+      `${name} has only 1 replica in 4 partitions, but should have 2 replicas (offsets.topic.replication.factor). Its replicas were assigned manually`,
     ),
   )
   await must(`config set topic ${name} samsa.raise.replicas=true`)

@@ -1,4 +1,4 @@
-/** The command file of the package, without a build and in an old Node.js; and the code that it keeps. */
+/** Tests the package's executable: its errors without a build or on an old Node.js, and its compile cache. */
 import { readFileSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -7,7 +7,7 @@ import { assertMatch, containing } from '../../support/assertions.ts'
 import { runChild } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.test('it says what is missing', async (t) => {
+t.test('the launcher reports a missing build or an unsupported Node.js version', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   await mkdir(join(folder, 'bin/runtime'), { recursive: true })
@@ -32,7 +32,7 @@ t.test('it says what is missing', async (t) => {
   assertMatch(t, await runChild(process.execPath, [resolve('bin/samsa.cjs'), '--version']), { code: 0, stdout: /^\d/ })
 })
 
-t.test('compiled code is kept, and used only if it is intact and of this program', async (t) => {
+t.test('the compile cache is used only if it is intact and matches the program', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })
@@ -59,9 +59,9 @@ t.test('compiled code is kept, and used only if it is intact and of this program
 
   const program = sourceOf(help)
   await writeFile(program, (await readFile(program, 'utf8')).replace('Run a cluster', 'RUN A CLUSTER'))
-  assertMatch(t, await run('--help'), { stdout: containing('RUN A CLUSTER') }, 'another program of the same length')
+  assertMatch(t, await run('--help'), { stdout: containing('RUN A CLUSTER') }, 'a changed program of the same length invalidates the cache')
 
   await rm(compiled, { recursive: true })
   await writeFile(compiled, '')
-  assertMatch(t, await run('--help'), works, 'where nothing can be kept')
+  assertMatch(t, await run('--help'), works, 'it works if the cache cannot be written')
 })

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/moving.md: their output is as the page says, but for sizes and times. */
+/** Runs the examples in docs/moving.md, and compares their output with the page, ignoring sizes and times. */
 import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -12,7 +12,7 @@ t.setTimeout(240_000)
 const plain = (output: string): string =>
   output.replaceAll(/[\d.]+ [kM]?B\b/g, 'SIZE').replaceAll(/[\d.]+ m?s\b/g, 'TIME')
 
-t.test('docs/moving.md', async (t) => {
+t.test('the examples in docs/moving.md print the documented output', async (t) => {
   const topics = { orders: { partitions: 2 }, payments: {} }
   const [kafka, local] = await Promise.all([createCluster({ topics }), createCluster()])
   const folder = await temporaryFolder()
@@ -53,6 +53,6 @@ t.test('docs/moving.md', async (t) => {
   }
   const there = new Admin({ bootstrapServers: local.bootstrap })
   const offsets = (await there.listGroupOffsets('billing')).map(({ topic, nextOffset }) => [topic, nextOffset])
-  t.strictSame(Object.fromEntries(offsets), { orders: 40, 'last-orders': 0, 'live-orders': 40 }, 'groups go on')
+  t.strictSame(Object.fromEntries(offsets), { orders: 40, 'last-orders': 0, 'live-orders': 40 }, 'group offsets are translated')
   await there.close()
 })

@@ -1,4 +1,4 @@
-/** Nodes survive problems with their log: full disks, lost readers, closed terminals, large files. */
+/** Tests that nodes survive logging problems: full disks, closed pipes, closed terminals and large files. */
 import { execFile } from 'node:child_process'
 import { stat, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
@@ -28,7 +28,7 @@ t.test('a node survives the loss of its log reader, and stops cleanly when its t
   node.child.process.stdout?.destroy()
   node.child.process.stderr?.destroy()
   // A frame with an invalid length makes the node log a line.
-  for (let at = 0; at < 3; at++) {
+  for (let index = 0; index < 3; index++) {
     await new Promise((closed) =>
       connect(node.port, '127.0.0.1')
         .on('error', () => undefined)
@@ -48,7 +48,7 @@ t.test('a node survives the loss of its log reader, and stops cleanly when its t
   assertMatch(t, again.child.stdout(), /"signal":"SIGHUP","msg":"stopping"[^]*"msg":"stopped"/)
 })
 
-t.test('a node under nohup survives the end of its terminal', async (t) => {
+t.test('a node under nohup keeps running when its terminal closes', async (t) => {
   const words = [process.execPath, program, ...nodeArguments(await folderOf(t), await freePort())]
   const node = await startChild('bash', ['-c', 'nohup "$0" "$@"', ...words])
   await until('the node is ready', () => node.stdout().includes('node is ready'))
@@ -58,7 +58,7 @@ t.test('a node under nohup survives the end of its terminal', async (t) => {
   assertMatch(t, node.stdout(), /"signal":"SIGTERM","msg":"stopping"/)
 })
 
-t.test('a command ends quietly when its reader stops, and reports other output errors', async (t) => {
+t.test('a command exits silently on a closed pipe, and reports other output errors', async (t) => {
   const shell = (command: string) => promisify(execFile)('/bin/sh', ['-c', command], { encoding: 'utf8' })
   const help = `"${process.execPath}" "${program}" topic create --help`
   t.strictSame(await shell(`{ ${help}; echo "code $?" >&2; } | true`), { stdout: '', stderr: 'code 0\n' })
@@ -69,7 +69,7 @@ t.test('a command ends quietly when its reader stops, and reports other output e
     })
 })
 
-t.test('a large log is rotated, and "samsa logs" follows', async (t) => {
+t.test('a large log file is rotated, and "samsa logs" follows it across the rotation', async (t) => {
   const dir = join(await folderOf(t), 'c')
   const run = (...words: string[]) => runCommand([...words, '--dir', dir], { env: { SAMSA_BOOTSTRAP: '' } })
   t.teardown(() => run('down', '--wipe', '--grace', '1'))
@@ -89,7 +89,7 @@ t.test('a large log is rotated, and "samsa logs" follows', async (t) => {
   assertMatch(t, all, /before\n[^]*node is ready/, 'across both files')
   assertMatch(t, all, containing(follower.stdout()), 'each line once')
 
-  // A log of an earlier release.
+  // Simulate an oversized log file of an earlier release.
   await run('down')
   await writeFile(join(dir, 'node-1.log'), before + before)
   t.equal((await run('up')).code, 0)
@@ -98,7 +98,7 @@ t.test('a large log is rotated, and "samsa logs" follows', async (t) => {
   t.equal(await stat(dir).catch(() => undefined), undefined, 'nothing is left')
 })
 
-t.test('nodes survive a full disk that holds their log', { skip: noSmallDisk }, async (t) => {
+t.test('nodes keep running when the disk that holds their log file is full', { skip: noSmallDisk }, async (t) => {
   const folder = await folderOf(t)
   const script = `
     set -e; mount -t tmpfs -o size=200m none "$PWD"; cd "$PWD"; samsa() { "$NODE" "$SAMSA" "$@" --dir c; }

@@ -1,20 +1,20 @@
-/** Runs the commands of the pages that people read first, each page on a cluster on which nothing else ran. */
+/** Runs the commands in the introductory documentation pages, each page on a fresh cluster. */
 import t from 'tap'
 import { type PageRun, runPage } from '../../support/page-run.ts'
 import { pageSection } from '../../support/pages.ts'
 
 t.setTimeout(480_000)
-// Most of the time, they wait for nodes.
+// The pages run concurrently, because they spend most of their time waiting for nodes.
 t.jobs = 3
 
 const packed = 'test/integration/package.long.test.ts packs and installs'
 const otherTools = 'needs tools of other languages'
 const aMinute = 'takes a minute; test/tools/cli/chaos-run.long.test.ts has short ones'
 const transactions = 'needs a transaction that hangs; test/tools/cli/transactions.long.test.ts'
-/** In a shell, the addresses of the cluster. */
+/** A shell expression for the cluster's bootstrap addresses. */
 const addresses = `"$(grep -om1 '127[^"]*' .samsa/cluster.json)"`
 
-/** The first program below a heading. */
+/** Returns the first JavaScript example below a heading. */
 const firstProgram = (path: string, heading: string): string =>
   /^```js\n([^]*?)^```/m.exec(pageSection(path, heading))?.[1] ?? ''
 
@@ -24,7 +24,7 @@ const pages: Readonly<Record<string, PageRun>> = {
     instead: {
       'samsa up': 'samsa up --set log.cleaner.backoff.ms=500',
       'kill %1 %2': 'kill %1 %2; wait',
-      // Without a majority, "another" may have been created all the same, and would be counted.
+      // Without a majority, "another" may still have been created, and would be counted.
       'samsa up --nodes 4': 'samsa topic delete another; samsa up --nodes 4',
       'sleep 20; samsa storage dump prices/0': 'samsa storage dump prices/0',
     },
@@ -107,6 +107,10 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa up --topics FILE': 'samsa up --topics topics.yaml',
       'samsa up --topics': 'samsa up --topics topics.yaml',
     },
+  },
+  'docs/explain.md': {
+    before: ['samsa up'],
+    omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain.test.ts' },
   },
   'docs/chaos.md': {
     before: ['samsa up'],

@@ -1,4 +1,4 @@
-/** `samsa produce` behind a quota, and on a cluster that cannot have transactions. */
+/** Tests `samsa produce` under a quota, and on a cluster that cannot run transactions. */
 import { join } from 'node:path'
 import t from 'tap'
 import { SendWindow } from '../../../lib/tools/cli/records/send-window.ts'
@@ -10,7 +10,7 @@ import { within } from '../../support/waiting.ts'
 
 t.setTimeout(240_000)
 
-t.test('as much is sent ahead as the cluster stores in a few seconds', async (t) => {
+t.test('limits the data in flight to what the cluster stores in a few seconds', async (t) => {
   for (const rate of [10e3, 100e3, 100e6]) {
     let now = 0
     const window = new SendWindow(() => now)
@@ -28,7 +28,7 @@ t.test('as much is sent ahead as the cluster stores in a few seconds', async (t)
   }
 })
 
-t.test('a quota slows the command down, and it says so', async (t) => {
+t.test('produce slows down under a quota, and reports the throttling', async (t) => {
   const folder = await temporaryFolder()
   const node = await startNodeProcess({
     dataDir: join(folder, 'data'),
@@ -42,14 +42,14 @@ t.test('a quota slows the command down, and it says so', async (t) => {
     runCommand(command.split(' '), { input, env: { SAMSA_BOOTSTRAP: node.address } })
   await run('topic create t')
   await run('quota set each client write 50kB')
-  const lines = Array.from({ length: 600 }, (_, at) => `${at} ${'x'.repeat(1000)}\n`).join('')
-  // Without its patience, the command would give up on what is not stored after two seconds.
+  const lines = Array.from({ length: 600 }, (_, index) => `${index} ${'x'.repeat(1000)}\n`).join('')
+  // If the timeout did not restart on progress, the command would fail records that are not stored in two seconds.
   const { code, stderr } = await run('produce t --timeout 2', lines)
-  assertMatch(t, { code, stderr }, { code: 0, stderr: /slowed down by a quota[^]*600 records/ })
+  assertMatch(t, { code, stderr }, { code: 0, stderr: /throttled by a quota[^]*600 records/ })
   t.equal((await run('consume t --exit-at-end')).stdout, lines)
 })
 
-t.test('a transaction that cannot begin ends in time, and names the setting', async (t) => {
+t.test('a transaction that cannot begin fails within the timeout, and the error mentions the setting', async (t) => {
   const folder = await temporaryFolder()
   const setting = 'transaction.state.log.replication.factor'
   const run = (command: string, input = '') =>

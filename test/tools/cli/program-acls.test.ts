@@ -1,4 +1,4 @@
-/** `samsa acl allow USER to run …`: the rules that a program needs. */
+/** Tests the ACLs that `samsa acl allow USER to run …` derives for an application. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ const rulesOf = async (...words: string[]): Promise<readonly string[]> =>
     describeAcl({ ...acl, permission: 'allow' }).replace('allow app to ', ''),
   )
 
-t.test('the topics are those of the file, or named', async (t) => {
+t.test('takes the topics from the application file or from the command line', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-acls-'))
   t.teardown(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'orders.json')
@@ -30,6 +30,6 @@ t.test('the topics are those of the file, or named', async (t) => {
     'read topic fraud-* from 10.0.0.7',
   )
   includes(await rulesOf('mirror', 'copies'), 'write transactional-id copies-*', 'read topic *')
-  await assertRejects(t, rulesOf('stream', 'fraud'), /the topics of program "fraud" are not known/)
+  await assertRejects(t, rulesOf('stream', 'fraud'), /cannot determine the topics of stream application "fraud"/)
   await assertRejects(t, rulesOf('party', 'fraud'), /expected "run", then stream, connect or mirror/)
 })

@@ -6,7 +6,7 @@ import { assertMatch, assertRejects, assertThrows, containing } from '../../supp
 import { runCommand } from '../../support/commands.ts'
 import { startNodeProcess } from '../../support/node-process.ts'
 
-t.test('words and quotas', (t) => {
+t.test('parses and formats the command-line syntax of quotas', (t) => {
   const words = {
     'user app write 10MB read 1500': 'user app write 10MB read 1500',
     'user app client import time 20% changes 0.5': 'user app client import time 20% changes 0.5',
@@ -28,7 +28,7 @@ t.test('words and quotas', (t) => {
   t.end()
 })
 
-t.test('quotas of a node', async (t) => {
+t.test('sets, lists and removes quotas on a running node', async (t) => {
   const node = await startNodeProcess()
   t.teardown(() => node.stop())
   const run = async (text: string, code = 0): Promise<string> => {
@@ -59,7 +59,7 @@ t.test('quotas of a node', async (t) => {
   assertMatch(
     t,
     await run('quota list'),
-    containing('Client "loader" of ANONYMOUS is slowed by its quota "write" on node 1, for '),
+    containing('Client "loader" of ANONYMOUS has been throttled by its "write" quota on node 1 for '),
   )
   await assertRejects(t, send(), /has not acknowledged .* This client is throttled by a quota/)
   await run('quota remove each client write')

@@ -13,7 +13,7 @@ import { chooseSeed, type Seeded, seeded } from '../../support/seed.ts'
 
 const brokers = (...ids: readonly number[]): PlanBroker[] => ids.map((id) => ({ id, rack: null }))
 const topic = (...replicas: readonly (readonly number[])[]): Assignment[] =>
-  replicas.map((each, partition) => ({ topic: 'a', partition, replicas: each }))
+  replicas.map((ids, partition) => ({ topic: 'a', partition, replicas: ids }))
 const balanced: Pick<PlanGoal, 'replicationFactor' | 'isBalanced'> = { replicationFactor: undefined, isBalanced: true }
 const keep: typeof balanced = { replicationFactor: undefined, isBalanced: false }
 
@@ -21,7 +21,7 @@ const keep: typeof balanced = { replicationFactor: undefined, isBalanced: false 
 const shown = (moves: readonly Move[]): string[] =>
   moves.map(({ partition, before, replicas }) => `${partition}: ${before.join()} > ${replicas.join()}`)
 
-t.test('a drained broker: its replicas go to the least loaded brokers, the others stay', async (t) => {
+t.test('draining a broker moves only its replicas, to the least loaded brokers', async (t) => {
   t.strictSame(shown(planMoves(topic([1, 2], [2, 3], [3, 1], [1, 2]), { brokers: brokers(1, 2, 4), ...keep })), [
     '1: 2,3 > 2,4',
     '2: 3,1 > 1,4',
@@ -29,11 +29,11 @@ t.test('a drained broker: its replicas go to the least loaded brokers, the other
   t.strictSame(
     shown(planMoves(topic([1, 2], [2, 1]), { brokers: brokers(1, 2, 3), ...keep })),
     [],
-    'without replicas to move nothing changes, however uneven',
+    'an uneven cluster is not rebalanced by draining an empty broker',
   )
 })
 
-t.test('more or fewer replicas: the preferred leader stays', async (t) => {
+t.test('changing the replication factor keeps the preferred leader', async (t) => {
   t.strictSame(
     shown(planMoves(topic([1], [2], [1]), { brokers: brokers(1, 2, 3), replicationFactor: 3, isBalanced: false })),
     ['0: 1 > 1,3,2', '1: 2 > 2,3,1', '2: 1 > 1,2,3'],
@@ -46,7 +46,7 @@ t.test('more or fewer replicas: the preferred leader stays', async (t) => {
   )
 })
 
-t.test('balanced: a new broker gets its share of replicas and preferred leaders', async (t) => {
+t.test('balancing gives a new broker its share of replicas and preferred leaders', async (t) => {
   const moves = planMoves(topic([1, 2], [2, 1], [1, 2], [2, 1], [1, 2], [2, 1]), {
     brokers: brokers(1, 2, 3),
     ...balanced,
@@ -64,7 +64,7 @@ t.test('balanced: a new broker gets its share of replicas and preferred leaders'
   )
 })
 
-t.test('replicas of a partition are in different racks', async (t) => {
+t.test('places the replicas of a partition in different racks', async (t) => {
   const racked: PlanBroker[] = [
     [1, 'x'],
     [2, 'x'],
@@ -78,7 +78,7 @@ t.test('replicas of a partition are in different racks', async (t) => {
     t.equal(new Set(replicas.map((id) => (id < 3 ? 'x' : 'y'))).size, 2)
 })
 
-/** Partitions at random on up to six brokers, the last of which may be new. */
+/** Generates random assignments on up to six brokers, the last of which may be empty. */
 function randomPartitions(random: Seeded, ids: readonly number[]): Assignment[] {
   const factor = 1 + random.below(Math.min(3, ids.length))
   return Array.from({ length: random.below(40) }, (_, partition) => {
@@ -89,12 +89,12 @@ function randomPartitions(random: Seeded, ids: readonly number[]): Assignment[] 
 }
 
 t.test(
-  'any plan: the right number of distinct replicas on allowed brokers, balanced, and a second plan moves nothing',
+  'every plan has the right number of distinct replicas on allowed brokers, is balanced, and is idempotent',
   async (t) => {
     const random = seeded(chooseSeed())
     const sums = { moves: 0, untouched: 0, racked: 0, balanced: 0, widened: 0, narrowed: 0 }
     for (let round = 0; round < 300; round++) {
-      const ids = Array.from({ length: 2 + random.below(5) }, (_, at) => at + 1)
+      const ids = Array.from({ length: 2 + random.below(5) }, (_, index) => index + 1)
       const partitions = randomPartitions(random, ids.slice(0, 1 + random.below(ids.length)))
       const racks = random.below(2) === 0 ? 0 : 2 + random.below(2)
       const all = ids.map((id): PlanBroker => ({ id, rack: racks === 0 ? null : `rack-${id % racks}` }))
@@ -103,11 +103,11 @@ t.test(
       const moves = planMoves(partitions, goal)
       const say = `SEED=${random.seed}, round ${round}`
       const after = partitions.map(
-        (each): Assignment => moves.find(({ partition }) => partition === each.partition) ?? each,
+        (assignment): Assignment => moves.find(({ partition }) => partition === assignment.partition) ?? assignment,
       )
-      for (const [at, { replicas }] of after.entries()) {
-        const wanted = factor ?? partitions[at]?.replicas.length
-        if (replicas.length !== wanted || new Set(replicas).size !== wanted || replicas.some((id) => !ids.includes(id)))
+      for (const [index, { replicas }] of after.entries()) {
+        const expected = factor ?? partitions[index]?.replicas.length
+        if (replicas.length !== expected || new Set(replicas).size !== expected || replicas.some((id) => !ids.includes(id)))
           throw new Error(`${say}: ${replicas.join()}`)
         const spread = new Set(replicas.map((id) => (racks === 0 ? id : id % racks))).size
         if (
@@ -140,7 +140,7 @@ t.test(
   },
 )
 
-t.test('plan files are those of kafka-reassign-partitions', async (t) => {
+t.test('plan files use the format of kafka-reassign-partitions', async (t) => {
   const plan = topic([1, 2], [2, 3])
   t.strictSame(parsePlan(JSON.stringify(planJson(plan)), 'file'), plan)
   const theirs =
@@ -149,8 +149,8 @@ t.test('plan files are those of kafka-reassign-partitions', async (t) => {
   const entry = (more: string): string => `{"partitions":[{"topic":"a","partition":0,"replicas":[1]},{${more}}]}`
   for (const [text, message] of [
     ['{', /^file is not a valid plan: invalid JSON/],
-    ['[]', /no list "partitions"/],
-    ['{"partitions":{}}', /no list "partitions"/],
+    ['[]', /no "partitions" list/],
+    ['{"partitions":{}}', /no "partitions" list/],
     ['null', /no list/],
     [entry('"topic":"a","partition":0,"replicas":[1]'), /a\/0 appears twice/],
     [entry('"partition":0,"replicas":[1]'), /entry 2 .* has no "topic"/],

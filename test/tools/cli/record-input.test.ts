@@ -1,4 +1,4 @@
-/** The input of `samsa produce`: line ends, encodings and JSON, as editors and programs save them. */
+/** Tests the input of `samsa produce`: line endings, encodings and JSON. */
 import t from 'tap'
 import type { ProducerRecord } from '../../../lib/client/producer/producer.ts'
 import { objectLines } from '../../../lib/tools/cli/records/json-document.ts'
@@ -17,7 +17,7 @@ const plain: InputFormat = {
 const asJson = recordReader({ ...plain, json: true })
 
 async function* chunksOf(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
-  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
+  for (let index = 0; index < bytes.length; index += size) yield bytes.subarray(index, index + size)
 }
 
 async function linesOf(bytes: Buffer, size = bytes.length): Promise<readonly string[]> {
@@ -29,9 +29,9 @@ async function linesOf(bytes: Buffer, size = bytes.length): Promise<readonly str
 const json = (line: string | Buffer): ProducerRecord | undefined => asJson(Buffer.from(line), 7)
 const valueOf = (line: string): string | undefined => json(line)?.value?.toString()
 
-t.test('line ends, byte-order marks and UTF-16 are no data', async (t) => {
+t.test('strips line endings and byte-order marks, and converts UTF-16', async (t) => {
   const text = 'größe\n\n日本\nlast'
-  const wanted = text.split('\n')
+  const expected = text.split('\n')
   const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le')
   const forms: Readonly<Record<string, Buffer>> = {
     plain: Buffer.from(text),
@@ -42,14 +42,14 @@ t.test('line ends, byte-order marks and UTF-16 are no data', async (t) => {
     'UTF-16BE': Buffer.from(utf16).swap16(),
   }
   for (const [name, bytes] of Object.entries(forms))
-    for (const size of [2, 3, 7, bytes.length]) t.strictSame(await linesOf(bytes, size), wanted, `${name}, ${size}`)
+    for (const size of [2, 3, 7, bytes.length]) t.strictSame(await linesOf(bytes, size), expected, `${name}, ${size}`)
   t.strictSame(await linesOf(Buffer.from('a\rb\n')), ['a\rb'], 'other carriage returns are data')
   await assertRejects(t, linesOf(Buffer.concat([utf16, Buffer.from([0])])), {
     message: /^the text after line 3 is not UTF-16/,
   })
 })
 
-t.test('the first line that is not UTF-8', async (t) => {
+t.test('finds the first line that is not valid UTF-8', async (t) => {
   const bytes = Buffer.from('aa\nbb\nc\xe9\n\xe9\n', 'latin1')
   for await (const { first, texts } of lines(chunksOf(bytes, bytes.length))) {
     t.equal(findInvalidUtf8({ first, texts }), 2)
@@ -68,11 +68,11 @@ t.test('the first line that is not UTF-8', async (t) => {
   t.equal(decodeText(Buffer.from(text, 'utf16le').swap16(), 'f'), text, 'UTF-16 without a mark, as in config files')
   assertThrows(t, () => decodeText(Buffer.from('a\nb\0'), 'f'), { message: /^f: line 2 has a NUL/ })
   assertThrows(t, () => decodeText(Buffer.from('ab', 'utf16le').subarray(1), 'f'), {
-    message: /^f: the text is not UTF-16/,
+    message: /^f: the text starts like UTF-16, but is not valid UTF-16/,
   })
 })
 
-t.test('keys and blank lines', async (t) => {
+t.test('splits keys from values, and handles blank lines', async (t) => {
   const read = recordReader({ ...plain, keySeparator: '\t' })
   t.strictSame(read(Buffer.from('k\tv\t'), 1), { key: Buffer.from('k'), value: Buffer.from('v\t') })
   t.strictSame(read(Buffer.from('\t'), 1), { key: Buffer.from(''), value: Buffer.from('') })
@@ -81,7 +81,7 @@ t.test('keys and blank lines', async (t) => {
   t.strictSame(recordReader(plain)(Buffer.from(''), 1), { value: Buffer.from('') }, 'an empty value')
 })
 
-t.test('JSON keeps its text', async (t) => {
+t.test('preserves the original text of JSON values', async (t) => {
   const values = [
     '1000000000000000003',
     '1.10',
@@ -101,11 +101,11 @@ t.test('JSON keeps its text', async (t) => {
   t.equal(json('  '), undefined)
 })
 
-t.test('JSON documents: arrays, indented objects, old Mac line ends', async (t) => {
+t.test('reads JSON arrays, indented objects, and files with CR line endings', async (t) => {
   const read = async (text: string): Promise<readonly string[]> => {
     const found: string[] = []
     for await (const { first, texts } of objectLines(lines(chunksOf(Buffer.from(text), 5)), 'f'))
-      for (const [at, line] of texts.entries()) if (line.length > 0) found.push(`${first + at} ${String(line)}`)
+      for (const [index, line] of texts.entries()) if (line.length > 0) found.push(`${first + index} ${String(line)}`)
     return found
   }
   const [a, b] = ['{"value":1.10}', '{"value":"]"}']
@@ -118,12 +118,12 @@ t.test('JSON documents: arrays, indented objects, old Mac line ends', async (t) 
     ['{\n  "value": 1\n}\n{\n}', '1 {"value": 1}', '4 {}'],
     ['[]'],
   ]
-  for (const [text, ...wanted] of documents) t.strictSame(await read(text), wanted, text)
+  for (const [text, ...expected] of documents) t.strictSame(await read(text), expected, text)
   for (const cut of [`[${a},`, `[${a}`, '{\n"value":', '['])
-    await assertRejects(t, read(cut), { message: 'the JSON ends before it is complete.' }, cut)
+    await assertRejects(t, read(cut), { message: 'the JSON input is incomplete.' }, cut)
 })
 
-t.test('fields of other tools', async (t) => {
+t.test('accepts the JSON fields of other tools', async (t) => {
   const headers = [
     { key: 'a', value: Buffer.from('1') },
     { key: 'a', value: null },
@@ -152,7 +152,7 @@ t.test('fields of other tools', async (t) => {
     t.strictSame(json(`{"value":"","${none}":null}`), { value: Buffer.from('') })
 })
 
-t.test('timestamps', async (t) => {
+t.test('parses timestamps in all supported formats', async (t) => {
   const times: readonly (readonly [string, number])[] = [
     ['1797606469272.4567', 1_797_606_469_272],
     ['1797606469', 1_797_606_469_000],
@@ -168,11 +168,11 @@ t.test('timestamps', async (t) => {
     t.equal(json(`{"offset":7,"value":"","timestamp":${ms}}`)?.timestamp, ms, `${ms} of a record that was read`)
 })
 
-t.test('what is not understood is refused with its line', async (t) => {
+t.test('rejects invalid input, and reports its line number', async (t) => {
   const wrong: readonly (readonly [string | Buffer, RegExp])[] = [
     ['nonsense', /is not JSON: nonsense/],
-    [Buffer.from('{"value":"é"}', 'utf16le'), /has a NUL character, as UTF-16 without/],
-    [Buffer.from('{"value":1}', 'utf16le'), /has a NUL character, as UTF-16 without/],
+    [Buffer.from('{"value":"é"}', 'utf16le'), /has a NUL character; it may be UTF-16 without/],
+    [Buffer.from('{"value":1}', 'utf16le'), /has a NUL character; it may be UTF-16 without/],
     ['[{"value":1}]', /is not a JSON object/],
     ['{"key":"x"}', /has no "value"/],
     ['{"value":1,"Key":2}', /has an unknown field "Key"/],
@@ -180,11 +180,11 @@ t.test('what is not understood is refused with its line', async (t) => {
     ['{"value":1,"value":2}', /has more than one "value"/],
     ['{"value":1,"payload":2}', /has more than one "value"/],
     ['{"value":{"base64":"a b"}}', /has invalid base64/],
-    ['{"value":"\\ud83d"}', /has half a character/],
+    ['{"value":"\\ud83d"}', /has an unpaired surrogate/],
     ['{"value":1,"partition":"a"}', /has a partition that is not a number/],
     ['{"value":1,"partition":-1}', /has a partition that is not a number/],
-    ['{"value":1,"timestamp":"01/02/2026"}', /has a timestamp that is not a time/],
-    ['{"value":1,"timestamp":-5}', /has a timestamp that is not a time/],
+    ['{"value":1,"timestamp":"01/02/2026"}', /has an invalid timestamp/],
+    ['{"value":1,"timestamp":-5}', /has an invalid timestamp/],
     ['{"value":1,"headers":"a"}', /has headers that are not an object/],
     ['{"value":1,"headers":["a"]}', /has a header without key and value/],
     ['{"value":1,"headers":[{"a":"1"}]}', /has a header without key and value/],

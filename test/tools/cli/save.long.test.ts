@@ -1,4 +1,4 @@
-/** `samsa save`, and copies of what it saved. */
+/** Tests `samsa save`, and starting copies of saved clusters. */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -8,7 +8,7 @@ import { program, removeFolder, samsa, temporaryFolder } from '../../support/nod
 
 t.setTimeout(240_000)
 
-t.test('a cluster is saved while it is written to, and copies have all acknowledged records', async (t) => {
+t.test('a cluster saved during writes has all acknowledged records in its copies', async (t) => {
   const home = await temporaryFolder()
   const run = (command: string, input = '') =>
     runCommand(command.split(' '), { input, cwd: home, env: { SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' } })
@@ -28,12 +28,12 @@ t.test('a cluster is saved while it is written to, and copies have all acknowled
   const clusterId = async () => (JSON.parse(await must('status --json')) as { readonly clusterId: string }).clusterId
   const original = await clusterId()
 
-  const numbers = Array.from({ length: 50_000 }, (_, at) => `${at}\n`).join('')
+  const numbers = Array.from({ length: 50_000 }, (_, index) => `${index}\n`).join('')
   const producing = must('produce orders', numbers)
   assertMatch(t, await must('save shop'), /Saved 3 nodes as "shop".+paused/)
   await producing
-  t.equal(await must('consume orders --from beginning --exit-at-end'), `coffee\ntea\n${numbers}`, 'the nodes go on')
-  assertMatch(t, await run('save shop'), { code: 6, stderr: /"shop" is saved already/ })
+  t.equal(await must('consume orders --from beginning --exit-at-end'), `coffee\ntea\n${numbers}`, 'the nodes keep running')
+  assertMatch(t, await run('save shop'), { code: 6, stderr: /a saved cluster named "shop" already exists/ })
   assertMatch(t, await run('up --from shop'), { code: 6, stderr: /already a cluster/ })
   assertMatch(t, await run('exec --from shp -- true'), { code: 5, stderr: /Did you mean "shop"\?/ })
 

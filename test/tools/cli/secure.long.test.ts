@@ -1,4 +1,4 @@
-/** `samsa up --secure`: the first start, logins, and the files with secrets. */
+/** Tests `samsa up --secure`: the first start, authentication, and the files that hold secrets. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -10,7 +10,7 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 const chromium = findChromium()
 
-/** With the form, and by an address that has the login. */
+/** Logs in to the web UI, once with the form and once with a URL that contains the credentials. */
 async function logInOnPage(t: Test, path: string, page: string, withLogin: string, password: string): Promise<void> {
   const browser = await startChromium(path)
   t.teardown(() => browser.close())
@@ -20,18 +20,18 @@ async function logInOnPage(t: Test, path: string, page: string, withLogin: strin
     return tab
   }
   const tab = await open(page)
-  for (const each of ['wrong', password]) {
+  for (const attempt of ['wrong', password]) {
     await tab.getByLabel('User').fill('app')
-    await tab.getByLabel('Password').fill(each)
+    await tab.getByLabel('Password').fill(attempt)
     await tab.getByRole('button', { name: 'Log in' }).click()
-    await (each === password ? tab.getByText('Live from node 1') : tab.getByRole('alert')).waitFor()
+    await (attempt === password ? tab.getByText('Live from node 1') : tab.getByRole('alert')).waitFor()
   }
   const other = await open(withLogin)
   await other.getByText('Live from node 1').waitFor()
-  assertExcludes(t, other.url(), 'login', 'the address does not keep it')
+  assertExcludes(t, other.url(), 'login', 'the credentials are removed from the URL')
 }
 
-t.test('a secure cluster', async (t) => {
+t.test('up --secure enables TLS, authentication and ACLs, and keeps secrets private', async (t) => {
   const folder = await temporaryFolder()
   const dir = join(folder, 'cluster')
   const security = join(dir, 'security')
@@ -72,7 +72,7 @@ t.test('a secure cluster', async (t) => {
 
   const certificate = readFileSync(join(security, 'node-1.pem'), 'utf8')
   assertMatch(t, await run('up'), containing('is already running'))
-  t.equal(readFileSync(join(security, 'node-1.pem'), 'utf8'), certificate, 'a certificate that fits is kept')
+  t.equal(readFileSync(join(security, 'node-1.pem'), 'utf8'), certificate, 'a valid certificate is kept')
 
   assertMatch(t, await run('user settings app --for python'), containing(`"sasl.password": "${password}"`))
   assertMatch(
@@ -83,7 +83,7 @@ t.test('a secure cluster', async (t) => {
   assertMatch(t, await run('user settings ap', 5), /there is no user "ap"\./)
   assertMatch(t, await run('quota set user nobody write 1MB'), /There is no user "nobody" with a password yet/)
   const [, page = '', login = ''] = /^(http:.*)\/#login=(.*)$/m.exec(await run('user settings app --for page')) ?? []
-  assertMatch(t, up, containing(`Page:      ${page}`))
+  assertMatch(t, up, containing(`Web UI:    ${page}`))
   const asked = async (headers = {}): Promise<number> => (await fetch(`${page}/topics`, { headers })).status
   t.strictSame([await asked(), await asked({ authorization: `Basic ${decodeURIComponent(login)}` })], [401, 200])
   assertMatch(t, JSON.parse(await run('top --interval 0.1 --json')), { nodes: [{ memoryBytes: Number }] })

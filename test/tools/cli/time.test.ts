@@ -7,7 +7,7 @@ import { assertThrows } from '../../support/assertions.ts'
 
 const noon = Date.UTC(2026, 0, 31, 12)
 
-t.test('times', async (t) => {
+t.test('parses absolute and relative times', async (t) => {
   const times: readonly (readonly [string, number])[] = [
     ['2026-01-31T12:00:00Z', noon],
     ['2026-01-31T12:00:00', noon],
@@ -51,7 +51,7 @@ t.test('times', async (t) => {
   }
 })
 
-t.test('durations', async (t) => {
+t.test('parses durations', async (t) => {
   const durations: readonly (readonly [string, number])[] = [
     ['90s', 90_000],
     ['1.5h', 5_400_000],

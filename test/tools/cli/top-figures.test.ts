@@ -1,4 +1,4 @@
-/** `samsa top`: figures from two readings of the metrics. */
+/** Tests the statistics that `samsa top` computes from two samples of the metrics. */
 import t from 'tap'
 import { groupFigures, parseMetrics, throttledFigures } from '../../../lib/tools/cli/top/figures.ts'
 import { assertMatch } from '../../support/assertions.ts'
@@ -15,9 +15,9 @@ samsa_client_throttled_seconds_total{user="app",client_id="calm",quota="producer
 `),
 })
 
-t.test('groups that are behind, and clients that quotas slow', (t) => {
+t.test('lists lagging groups and throttled clients', (t) => {
   assertMatch(t, groupFigures([reading(0, 0)]), [{ lag: 12 }, { group: 'billing', members: 2, lag: 7 }])
-  t.equal(groupFigures([reading(0, 0)]).length, 2, 'not those that have read all')
+  t.equal(groupFigures([reading(0, 0)]).length, 2, 'groups without lag are omitted')
   t.strictSame(throttledFigures(reading(0, 1), reading(2000, 2.5)), [
     { clientId: 'loader', user: 'app', quota: 'producer_byte_rate', paused: 0.75 },
   ])

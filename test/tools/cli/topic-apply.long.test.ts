@@ -1,4 +1,4 @@
-/** Topics files on a cluster of three nodes: up with one, export, apply, and what a cluster refuses. */
+/** Tests topics files on a three-node cluster: `up --topics`, export, apply, and rejected changes. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -27,7 +27,7 @@ t.before(async () => {
   assertMatch(
     t,
     out,
-    containing('3 replicas instead of more for t0, t1, t2, t3 and 196 others: the cluster has 3 brokers.'),
+    containing('Using only 3 replicas for t0, t1, t2, t3 and 196 others: the cluster has 3 brokers.'),
   )
 })
 
@@ -36,10 +36,10 @@ t.teardown(async () => {
   await removeFolder(folder)
 })
 
-t.test('export, then apply: no change; edits: the plan, the apply, and no change again', async (t) => {
+t.test('applying an export changes nothing, and applying an edited file is idempotent', async (t) => {
   const exported = await run('topic export')
   t.equal(exported.out.match(/^ {2}t\d+:/gm)?.length, 200)
-  t.strictSame(await run('topic apply -', exported.out), { code: 0, out: 'All topics are as in the files.\n' })
+  t.strictSame(await run('topic apply -', exported.out), { code: 0, out: 'All topics already match the files.\n' })
   const edited = exported.out
     .replaceAll(/^( {2}t1\d:\n {4}partitions: )\d/gm, '$14')
     .replaceAll(/^( {2}t2\d:\n {4}partitions: \d\n {4}replicas: )\d/gm, '$12')
@@ -51,8 +51,8 @@ t.test('export, then apply: no change; edits: the plan, the apply, and no change
   const applied = await run('topic apply edited.yaml')
   t.equal(applied.code, 0, applied.out)
   const tableOf = (out: string): string => out.replace(/\n(Nothing|Done)[^]*/, '')
-  t.equal(tableOf(applied.out), tableOf(dryRun.out), 'the very plan')
-  t.strictSame(await run('topic apply edited.yaml'), { code: 0, out: 'All topics are as in the files.\n' })
+  t.equal(tableOf(applied.out), tableOf(dryRun.out), 'the dry run showed the same plan')
+  t.strictSame(await run('topic apply edited.yaml'), { code: 0, out: 'All topics already match the files.\n' })
   const fewer = Array.from({ length: 10 }, (_, i) => `t2${i}`).join(' ')
   await until(
     'the replicas are removed',
@@ -62,7 +62,7 @@ t.test('export, then apply: no change; edits: the plan, the apply, and no change
   t.equal((await run('topic export')).out, edited.replaceAll(': 1h', ': 3600000'))
 })
 
-t.test('what the cluster refuses names the file and line, also in a dry run', async (t) => {
+t.test('reports a rejected change with its file and line, including in a dry run', async (t) => {
   const text =
     'topics:\n  t0: { partitions: 1, config: { segment.bytes: 1 } }\n  t2: { partitions: 1 }\n  u: { config: { no.such: 1 } }\n'
   for (const flags of [' --dry-run', '']) {
@@ -100,14 +100,14 @@ t.test('state: absent deletes, --prune resets configs, --json lists the changes'
   t.strictSame(exported.topics['t3'], { partitions: 1, replicas: 3, config: { 'retention.ms': '604800000' } })
 })
 
-t.test('mistakes in the file of up start no node', async (t) => {
+t.test('up starts no node if its topics file has errors', async (t) => {
   await writeFile(join(folder, 'wrong.yaml'), 'topics: { a: { partitions: x } }')
   const { code, out } = await run('up --dir other --topics wrong.yaml')
   t.equal(code, 2)
   assertMatch(
     t,
     out,
-    'samsa: 1 mistake, so that no topic is changed:\n  wrong.yaml:1: a: partitions: "x" does not fit. Expected a whole number from 1 to 2147483647.\n',
+    'samsa: found 1 error; no topics were changed:\n  wrong.yaml:1: a: partitions: "x" is not valid. Expected a whole number from 1 to 2147483647.\n',
   )
   await assertRejects(t, readFile(join(folder, 'other', 'cluster.json')), { code: 'ENOENT' })
 })

@@ -1,4 +1,4 @@
-/** Topic administration in scripts, which run more than once and should be tried first. */
+/** Tests the topic commands as scripts use them: repeatedly, with patterns, and with --dry-run. */
 import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
@@ -19,7 +19,7 @@ async function output(command: string, input = ''): Promise<string> {
 
 const json = async (command: string): Promise<unknown> => JSON.parse(await output(command))
 
-t.test('topics in scripts: twice the same, units, patterns, and nothing with --dry-run', async (t) => {
+t.test('topic commands are idempotent, accept units and patterns, and change nothing with --dry-run', async (t) => {
   await output('topic create s-1 s-2 other --partitions 2 --config retention.ms=7d --config retention.bytes=1GiB')
   const configs = { 'retention.ms': '604800000', 'retention.bytes': '1073741824' }
   assertMatch(t, await json('topic describe s-1 --json'), { topics: [{ configs }] })

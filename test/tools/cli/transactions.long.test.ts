@@ -11,7 +11,7 @@ t.teardown(() => cluster.stop())
 const run = (command: string, input = '') =>
   runCommand(command.split(' '), { input, env: { SAMSA_BOOTSTRAP: cluster.bootstrap } })
 
-t.test('an open transaction is listed with the partition that it holds back, and can be aborted', async (t) => {
+t.test('an open transaction is listed with the partition that it blocks, and can be aborted', async (t) => {
   assertMatch(t, await run('produce orders --transaction', 'a\nb\n'), { code: 0 })
   const producer = new Producer({ bootstrapServers: cluster.bootstrap, transactionalId: 'billing' })
   const transaction = await producer.beginTransaction()

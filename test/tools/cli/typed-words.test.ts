@@ -1,4 +1,4 @@
-/** Command lines as people type them, and the words that the program declares for them. */
+/** Tests the translation of aliases and other tools' options to the declared commands and options. */
 import t from 'tap'
 import { makeProgram } from '../../../lib/tools/cli/program.ts'
 import { declaredWords } from '../../../lib/tools/cli/typed-words.ts'
@@ -7,7 +7,7 @@ import { assertThrows } from '../../support/assertions.ts'
 const program = makeProgram()
 const declared = (line: string): string => declaredWords(program, line.split(' ')).join(' ')
 
-t.test('synonyms, early options and options of other tools', async (t) => {
+t.test('translates synonyms, options before the command, and the options of other tools', async (t) => {
   const lines: Readonly<Record<string, string>> = {
     topics: 'topic list',
     'groups --json': 'group list --json',
@@ -46,10 +46,10 @@ t.test('synonyms, early options and options of other tools', async (t) => {
     'logs --tail 5 -f': 'logs --lines 5 -f',
     'produce FILE -t t --broker-list h:1': 'produce t FILE --bootstrap h:1',
   }
-  for (const [typed, wanted] of Object.entries(lines)) t.equal(declared(typed), wanted, typed)
+  for (const [typed, expected] of Object.entries(lines)) t.equal(declared(typed), expected, typed)
 })
 
-t.test('declared words stay as they are', async (t) => {
+t.test('leaves declared commands and options unchanged', async (t) => {
   for (const line of [
     'up --nodes 1 --set a=--brokers',
     'produce t --key --topic --null-value -t',
@@ -74,7 +74,7 @@ t.test('declared words stay as they are', async (t) => {
     t.equal(declared(line), line)
 })
 
-t.test('words that could mean several commands', async (t) => {
+t.test('rejects an ambiguous command with advice', async (t) => {
   assertThrows(t, () => declared('ls'), {
     exitCode: 2,
     message: 'there is no command "ls".',

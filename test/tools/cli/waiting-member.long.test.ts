@@ -1,4 +1,4 @@
-/** `samsa consume --group` says for whom it waits. */
+/** Tests that `samsa consume --group` reports why it has no partitions. */
 import t from 'tap'
 import type { GroupDescription, GroupMember } from '../../../lib/client/admin/groups.ts'
 import { waitingReason } from '../../../lib/tools/cli/records/waiting-member.ts'
@@ -40,25 +40,25 @@ const group = (state: string, ...members: GroupMember[]): GroupDescription => ({
   members,
 })
 
-t.test('reasons', (t) => {
+t.test('describes why a member is waiting for partitions', (t) => {
   const holder = member('a', { assignment: partitions(0, 1, 2) })
   const reason = (described: GroupDescription) => waitingReason(described, 'own', 45_000)
-  t.equal(reason(group('Stable', member('own'))), undefined, 'nobody else')
+  t.equal(reason(group('Stable', member('own'))), undefined, 'there are no other members')
   assertMatch(
     t,
     reason(group('Stable', holder, member('own'))),
-    /^the group has 2 members, and others have all partitions: client-a at 10.0.0.1 has orders\/0-2\..* 45 s after/s,
+    /^the group has 2 members, and all partitions are assigned to others: client-a at 10.0.0.1 has orders\/0-2\..* 45 s after/s,
   )
   assertMatch(
     t,
     reason(group('Reconciling', holder, member('b'), member('own', { target: partitions(2) }))),
     /^orders\/2 must first be released by client-a at 10.0.0.1\./,
   )
-  assertMatch(t, reason(group('PreparingRebalance', holder)), /is rebalancing, and waits for client-a at 10.0.0.1\./)
+  assertMatch(t, reason(group('PreparingRebalance', holder)), /is rebalancing, and is waiting for client-a at 10.0.0.1\./)
   t.end()
 })
 
-t.test('a member without partitions says so once, and not with -q', async (t) => {
+t.test('a member without partitions reports the reason once, unless -q is given', async (t) => {
   const cluster = await createCluster({ topics: { orders: { partitions: 1 } } })
   const consume = (...flags: string[]) =>
     startChild(process.execPath, [program, 'consume', 'orders', '--group', 'billing', ...flags], {
@@ -104,7 +104,7 @@ t.test('a member without partitions says so once, and not with -q', async (t) =>
   dead.process.kill('SIGKILL')
   const joining = await consume(...classic)
   children.push(joining)
-  await until('it says that the group is rebalancing', () => /rebalancing, and waits for/.test(joining.stderr()))
+  await until('it reports that the group is rebalancing', () => /rebalancing, and is waiting for/.test(joining.stderr()))
   joining.process.kill('SIGINT')
   assertMatch(t, await within('it leaves although its JoinGroup is pending', joining.ended, 20_000), { code: 130 })
 })

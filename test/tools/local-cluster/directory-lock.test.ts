@@ -1,4 +1,4 @@
-/** The lock of a cluster's directory has one holder at a time, however many wait for it. */
+/** Tests that the lock on a cluster directory has only one holder at a time under contention. */
 import t from 'tap'
 import { withDirectoryLock } from '../../../lib/tools/local-cluster/directory-lock.ts'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -14,7 +14,7 @@ t.test('waiters do not remove the lock of the next holder', async (t) => {
     await delay(5)
     holders--
   }
-  // Each takes the lock again as soon as it has released it, while the others look whether its holder is alive.
+  // Each task retakes the lock right after releasing it, while the others check whether the holder is alive.
   const takeOften = async (): Promise<void> => {
     for (let i = 0; i < 10; i++) await withDirectoryLock(folder, work)
   }

@@ -1,11 +1,11 @@
-/** The durability that `samsa status` and `samsa up` show follows from the configs. */
+/** Tests that the durability level shown by `samsa status` and `samsa up` is derived from the broker configs. */
 import t from 'tap'
 import { durabilityLevel } from '../../../lib/tools/local-cluster/durability.ts'
 import { clientOf } from '../../../lib/tools/local-cluster/node-client.ts'
 import { testNode } from '../../node/server/node.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
-t.test('flushed before the acknowledgement, or not', async (t) => {
+t.test('reports whether records are flushed before they are acknowledged', async (t) => {
   for (const [configs, level] of [
     [{}, 'pageCache'],
     [{ 'log.flush.interval.messages': '2', 'log.flush.interval.ms': '0' }, 'pageCache'],

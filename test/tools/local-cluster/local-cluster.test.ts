@@ -1,4 +1,6 @@
-/** Parts of `samsa up` without processes: layouts, config files, voters, log lines, ports, the lock. */
+/**
+ * Tests the parts of `samsa up` that need no processes: layouts, config files, voters, log lines, ports and locking.
+ */
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -75,7 +77,7 @@ function cluster(dir: string, nodes: readonly NodeState[], settings: readonly st
   }
 }
 
-t.test('layouts: roles and initial voters', (t) => {
+t.test('assigns roles and initial voters to the nodes of a new cluster', (t) => {
   const shape = (nodes: number, controllers?: number) =>
     planCluster(nodes, controllers)
       .map(({ id, roles, firstVoter }) => `${id}${roles.map((role) => role[0]).join('')}${firstVoter ? '*' : ''}`)
@@ -99,7 +101,7 @@ t.test('layouts: roles and initial voters', (t) => {
   t.end()
 })
 
-t.test('--port changes the port that clients use and are told', (t) => {
+t.test('--port changes the client port in both listeners and advertised.listeners', (t) => {
   const moved = (text: string): Readonly<Record<string, string>> =>
     Object.fromEntries(
       [...withClientPort(parseProperties('f', text).entries, 5)].map(([key, { value }]) => [key, value]),
@@ -122,7 +124,7 @@ t.test('--port changes the port that clients use and are told', (t) => {
   t.end()
 })
 
-t.test('a node can read its properties', (t) => {
+t.test('generates a valid properties file for each node', (t) => {
   const state = cluster(
     '/c',
     [
@@ -134,8 +136,8 @@ t.test('a node can read its properties', (t) => {
     ],
     ['num.partitions=6', 'broker.rack= a\\b', 'chaos.enabled=false'],
   )
-  const read = (at: number) => {
-    const one = state.nodes[at]
+  const read = (index: number) => {
+    const one = state.nodes[index]
     if (one === undefined) throw new Error('no such node')
     const { entries, problems } = parseProperties('node.properties', propertiesOf(state, one))
     t.strictSame(problems, [])
@@ -183,9 +185,9 @@ t.test('a node can read its properties', (t) => {
   t.end()
 })
 
-t.test('--host adds listeners for clients elsewhere', async (t) => {
-  const found = { address: '192.0.2.7', family: 'IPv4', internal: false, netmask: '', mac: '', cidr: null } as const
-  const interfaces = { lo: [{ ...found, address: '127.0.0.1', internal: true }], eth0: [found], eth1: undefined }
+t.test('--host adds listeners for clients on other machines', async (t) => {
+  const address = { address: '192.0.2.7', family: 'IPv4', internal: false, netmask: '', mac: '', cidr: null } as const
+  const interfaces = { lo: [{ ...address, address: '127.0.0.1', internal: true }], eth0: [address], eth1: undefined }
   t.strictSame(ownAddresses(interfaces), ['192.0.2.7'])
   for (const host of [undefined, '127.0.0.1', 'localhost']) t.strictSame(hostListeners(host, 9092), [])
   const state = { ...cluster('/c', [node(1), node(2)]), host: '127.0.0.2' }
@@ -203,7 +205,7 @@ t.test('--host adds listeners for clients elsewhere', async (t) => {
   })
 })
 
-t.test('tables leave out columns on a narrow terminal, and lines are cut', async (t) => {
+t.test('drops table columns and truncates lines on a narrow terminal', async (t) => {
   const fit = (width: number) => fittingTable(['B', 'A'], ['A', 'B', 'LAST'], [[1, 'two', 'three']], width).split('\n')
   t.strictSame(fit(13), ['A  B    LAST', '1  two  three'])
   t.strictSame(fit(12), ['A  LAST', '1  three'])
@@ -214,7 +216,7 @@ t.test('tables leave out columns on a narrow terminal, and lines are cut', async
   )
 })
 
-t.test('voters on the command line', (t) => {
+t.test('formats and parses --initial-voters', (t) => {
   const text = initialVotersText(cluster('/c', [node(1), node(2), node(3), node(4)]))
   t.equal(
     text,
@@ -247,7 +249,7 @@ t.test('voters on the command line', (t) => {
   t.end()
 })
 
-t.test('log lines', (t) => {
+t.test('parses and formats log lines', (t) => {
   const line = parseLine(
     JSON.stringify({ level: 40, time: '2026-01-31T12:00:00.250Z', nodeId: 2, peer: 3, msg: 'gone' }),
     7,
@@ -262,7 +264,7 @@ t.test('log lines', (t) => {
   t.strictSame(
     parseLine('samsa: no', 7),
     { time: 7, text: 'samsa: no' },
-    'a line without a time has that of the previous line',
+    'a line without a time inherits the time of the previous line',
   )
   assertMatch(
     t,
@@ -273,7 +275,7 @@ t.test('log lines', (t) => {
   t.end()
 })
 
-t.test('ports: the owner of one in use is named, and none is used twice', async (t) => {
+t.test('reports the owner of a port that is in use, and never assigns a port twice', async (t) => {
   const server = createServer()
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
   t.teardown(() => server.close())
@@ -315,7 +317,7 @@ t.test('the state file has one writer at a time', async (t) => {
   })
 })
 
-t.test('names of nodes', async (t) => {
+t.test('resolves node selectors to nodes', async (t) => {
   const state = cluster('/c', [node(1), node(2), node(3)])
   const ids = async (...words: string[]) => (await targetNodes(words, state, 1000)).map(({ id }) => id)
   t.strictSame(await ids('2'), [2])

@@ -1,4 +1,4 @@
-/** Processes of nodes that end, on Linux. */
+/** Tests the detection of exiting node processes on Linux. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -10,7 +10,7 @@ import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 t.test(
-  'a killed node counts as ended at once, and is waited for',
+  'a killed node is immediately reported as not running, and its exit can be awaited',
   { skip: process.platform !== 'linux' && 'only Linux has /proc' },
   async (t) => {
     const dir = await temporaryFolder()
@@ -18,7 +18,7 @@ t.test(
     const config = configPath(dir, 1)
     await mkdir(join(config, '..'), { recursive: true })
     await writeFile(config, '')
-    // Memory in use takes the kernel a while to free.
+    // Allocate memory, which takes the kernel a while to free.
     const program = 'const used = Buffer.alloc(2e8, 1); setInterval(() => used[0], 1000); console.log(1)'
     const node = spawn(process.execPath, ['-e', program, config], { cwd: dir, stdio: ['ignore', 'pipe', 'inherit'] })
     await once(node.stdout, 'data')

@@ -1,4 +1,4 @@
-/** After a loss of data, `samsa up` knows that a node was ready before, even if no command waited for it. */
+/** Tests that `samsa up` knows after data loss that a node was ready before, even if no command waited for it. */
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,7 +28,7 @@ async function lostNode(t: Test) {
   return { dir, run }
 }
 
-t.test('the mark survives the loss of data and log', async (t) => {
+t.test('the ready mark survives the loss of the data directory and the log file', async (t) => {
   const { dir, run } = await lostNode(t)
   await rm(join(dir, 'node-1.log'))
   assertMatch(
@@ -39,14 +39,14 @@ t.test('the mark survives the loss of data and log', async (t) => {
   )
 })
 
-t.test('a cluster of an earlier release: the mark is derived from the log', async (t) => {
+t.test('derives the ready mark from the log file for a cluster of an earlier release', async (t) => {
   const { dir, run } = await lostNode(t)
   await rm(join(dir, 'node-1.ready'))
   const log = await readFile(join(dir, 'node-1.log'), 'utf8')
-  // Across two chunks of the search.
-  const at = log.indexOf('"node is ready"')
-  t.ok(at > 0)
-  await writeFile(join(dir, 'node-1.log'), `${'x'.repeat((1 << 20) - at - 7)}\n${log}`)
+  // Place the message across the boundary between two read chunks.
+  const index = log.indexOf('"node is ready"')
+  t.ok(index > 0)
+  await writeFile(join(dir, 'node-1.log'), `${'x'.repeat((1 << 20) - index - 7)}\n${log}`)
   assertMatch(t, await run('up', '--no-wait'), { code: 6, stderr: /the metadata of the cluster in .+ is lost/ })
   t.ok(existsSync(join(dir, 'node-1.ready')))
 })

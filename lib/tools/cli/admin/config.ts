@@ -21,7 +21,7 @@ function parseResource(words: readonly string[]): {
   const [kind, name, ...rest] = words
   if (kind === 'cluster') return { resource: { type: 'broker', name: '' }, rest: words.slice(1) }
   if (kind !== 'topic' && kind !== 'group' && kind !== 'broker')
-    throw usageFailure(`"${kind ?? ''}" has no configs.`, `"${kind ?? ''}" is not a resource type that has configs.`)
+    throw usageFailure(`"${kind ?? ''}" has no configs.`, 'Use "topic NAME", "group NAME", "broker ID" or "cluster".')
   if (name === undefined)
     throw usageFailure(
       `the ${kind === 'broker' ? 'id' : 'name'} of the ${kind} is missing.`,

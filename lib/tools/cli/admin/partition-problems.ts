@@ -10,7 +10,7 @@ export interface PartitionReplicas {
   readonly adding: readonly number[]
 }
 
-/** The problems of a partition. Several can apply at once. */
+/** The problems of a partition. More than one can apply. */
 export interface PartitionProblems {
   readonly offline: boolean
   /** Whether writes with acks=all are rejected. */

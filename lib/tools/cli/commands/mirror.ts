@@ -1,5 +1,6 @@
 /** `samsa mirror` */
 import type { CliCommand, FlagsOf } from '../command.ts'
+import { recordMapHelp } from '../help.ts'
 import { keyValue, names } from '../parsers.ts'
 
 const mirror = (program: CliCommand) =>
@@ -16,7 +17,7 @@ const mirror = (program: CliCommand) =>
       'samsa-mirror',
     )
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
-    .option('--map <file>', 'JavaScript file whose default export is called for each record to transform or drop it')
+    .option('--map <file>', recordMapHelp)
     .option('-e, --exit-at-end', 'exit after copying the records that existed when the command started')
     .dryRunOption('only check, and show which topics would be copied')
     .clientOptions()

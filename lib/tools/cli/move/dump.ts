@@ -36,7 +36,7 @@ export async function dump(names: readonly string[], flags: DumpFlags): Promise<
     throw usageFailure('no topics were specified.', 'List them, or use --all.')
   if (names.length > 0 && flags.all === true) throw usageFailure('--all cannot be used together with topic names.')
   if (flags.map !== undefined && flags.format === 'batches')
-    throw usageFailure('--map needs --format json.', '--map needs --format json.')
+    throw usageFailure('--map needs --format json.', '"samsa restore --map" can transform a dump in either format.')
   if (flags.to === '-' && flags.json === true) throw usageFailure('--json needs --to FILE.')
   const span = { from: parsePlace('--from', flags.from), until: parsePlace('--until', flags.until) }
   const change = await loadRecordMap(flags.map)

@@ -1,5 +1,5 @@
 /** `samsa restore`: creates the topics of a dump, writes its records, and commits the offsets of its groups. */
-import type { RestoreFlags } from '../commands/dump.ts'
+import type { RestoreFlags } from '../commands/restore.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -114,7 +114,7 @@ async function createTopics(
       ...Object.keys(groups).map((group) => `set the offsets of group "${group}".`),
     ]
     const json = { topics: declared.length, groups: Object.keys(groups).length }
-    showPreview({ json, would, notChecked: ['the records', 'whether you may write them'] }, flags)
+    showPreview({ json, would, notChecked: ['the records', 'whether you have permission to write them'] }, flags)
     return exit.ok
   }
   const bounds = await boundsOf(cluster, declared, timeoutMs)

@@ -220,7 +220,7 @@ function statusRow(view: ReassignmentView): (string | number)[] {
   ]
 }
 
-/** Cancels reassignments: all, or those of some topics, or those in a plan file. */
+/** Cancels reassignments: all of them, or only the ones that `--topics` or a plan file selects. */
 export async function reassignCancel(file: string | undefined, flags: ReassignCancelFlags): Promise<void> {
   const plan = file === undefined ? undefined : parsePlan(await readText(file), file)
   const named = plan === undefined ? undefined : new Set(plan.map(partitionKey))

@@ -1,4 +1,4 @@
-/** Topics files as people write them, and what their mistakes are called. */
+/** Tests the parsing of topics files, and the error messages for invalid ones. */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -9,10 +9,10 @@ import { readTopicsFiles } from '../../../../lib/tools/admin/topics-file/read-fi
 import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 
-/** Topics as `orders 12/3 a=b`, with - for what the file leaves open. */
+/** Formats the parsed topics as `orders 12/3 a=b`, with `-` for a setting that the file omits. */
 function topicsOf(text: string): readonly string[] {
   const { topics, mistakes } = parseTopics(text)
-  if (mistakes.length > 0) throw new Error(mistakes.map((each) => `${each.line}: ${each.text}`).join('\n'))
+  if (mistakes.length > 0) throw new Error(mistakes.map((mistake) => `${mistake.line}: ${mistake.text}`).join('\n'))
   return topics.map(({ name, partitions, replicas, configs, isAbsent }) => {
     const texts = Object.entries(configs).map(([key, value]) => `${key}=${value}`)
     return isAbsent ? `${name} absent` : [name, `${partitions ?? '-'}/${replicas ?? '-'}`, ...texts].join(' ')
@@ -22,9 +22,9 @@ function topicsOf(text: string): readonly string[] {
 const mistakesOf = (text: string): readonly string[] =>
   parseTopics(text)
     .mistakes.toSorted((a, b) => a.line - b.line)
-    .map((each) => `${each.line}: ${each.text}`)
+    .map((mistake) => `${mistake.line}: ${mistake.text}`)
 
-t.test('defaults, settings of a topic, and topics to delete', async (t) => {
+t.test('parses defaults, per-topic settings, and topics marked as absent', async (t) => {
   const text = `
 # Topics of the shop.
 defaults: { partitions: 6, replicas: 3, config: { retention.ms: 1d, max.message.bytes: 1_000_000 } }
@@ -35,17 +35,17 @@ topics:
   payments:
   orders-old: { state: absent }
 `
-  const wanted = [
+  const expected = [
     'orders 12/3 retention.ms=-1 max.message.bytes=1000000 cleanup.policy=compact',
     'payments 6/3 retention.ms=86400000 max.message.bytes=1000000',
     'orders-old absent',
   ]
-  t.strictSame(topicsOf(text), wanted)
-  t.strictSame(topicsOf(`\uFEFF${text.replaceAll('\n', '\r\n')}`), wanted, 'with a byte-order mark and CRLF')
+  t.strictSame(topicsOf(text), expected)
+  t.strictSame(topicsOf(`\uFEFF${text.replaceAll('\n', '\r\n')}`), expected, 'with a byte-order mark and CRLF')
   t.strictSame(topicsOf('topics: {}'), [], 'no topics')
 })
 
-t.test('JSON, quoted numbers, anchors, merge keys, lists, several documents', async (t) => {
+t.test('accepts JSON, quoted numbers, anchors, merge keys, lists and multiple documents', async (t) => {
   t.strictSame(topicsOf('{"topics": {"a": {"partitions": 3, "config": {"retention.ms": 5}}}}'), [
     'a 3/- retention.ms=5',
   ])
@@ -64,7 +64,7 @@ topics:
   )
 })
 
-t.test('units where Kafka takes a number', async (t) => {
+t.test('converts durations and sizes with units to numbers', async (t) => {
   const config = (name: string, value: string): string | undefined =>
     parseTopics(`topics: { a: { config: { ${name}: ${value} } } }`).topics[0]?.configs[name]
   for (const [value, ms] of [
@@ -86,10 +86,10 @@ t.test('units where Kafka takes a number', async (t) => {
   ] as const)
     t.equal(config('segment.bytes', value), String(bytes), value)
   t.equal(config('flush.ms', '9223372036854775807'), '9223372036854775807', 'no digit is lost')
-  t.equal(config('confluent.value.schema.validation', 'true'), 'true', 'configs of other clusters')
+  t.equal(config('confluent.value.schema.validation', 'true'), 'true', 'unknown configs are passed through')
 })
 
-t.test('KafkaTopic documents of Strimzi', async (t) => {
+t.test('reads Strimzi KafkaTopic resources', async (t) => {
   const manifest = (name: string, spec: string, more = ''): string => `
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -110,16 +110,16 @@ status: { observedGeneration: 4 }
     manifest('handmade', '  partitions: 1', '  annotations: { strimzi.io/managed: "false" }'),
     'apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaUser\nmetadata: { name: u }',
   ]
-  const wanted = ['orders 12/3 retention.ms=7200000 segment.bytes=1073741824', 'Payments.EU 6/-']
-  t.strictSame(topicsOf(files.join('\n---\n')), wanted)
+  const expected = ['orders 12/3 retention.ms=7200000 segment.bytes=1073741824', 'Payments.EU 6/-']
+  t.strictSame(topicsOf(files.join('\n---\n')), expected)
   const list = JSON.stringify({
     kind: 'List',
     items: [{ kind: 'KafkaTopic', metadata: { name: 'a' }, spec: { partitions: 3 } }],
   })
-  t.strictSame(topicsOf(list), ['a 3/-'], 'as kubectl prints several')
+  t.strictSame(topicsOf(list), ['a 3/-'], 'a list, as kubectl prints it')
 })
 
-t.test('every mistake names its line and what to write', async (t) => {
+t.test('reports every error with its line number and a suggested fix', async (t) => {
   const text = `defaults: { partition: 6, state: absent }
 topics:
   orders:
@@ -139,42 +139,42 @@ topics:
 topic: {}
 `
   t.strictSame(mistakesOf(text), [
-    '1: defaults has no "partition"; write "partitions".',
-    '1: defaults has no "state"; it can have partitions, replicas and config.',
-    '4: orders: partitions: "six" does not fit. Expected a whole number from 1 to 2147483647.',
-    '5: orders has no "replicationFactor"; write "replicas".',
-    '6: orders has no "retention.ms"; put it below "config:".',
-    '8: orders: retention.ms: "7 dayz" does not fit. Expected a duration, such as 90s, 10m, 2h, 3d or PT10M.',
+    '1: unknown key "partition" in defaults; write "partitions".',
+    '1: unknown key "state" in defaults; the allowed keys are partitions, replicas and config.',
+    '4: orders: partitions: "six" is not valid. Expected a whole number from 1 to 2147483647.',
+    '5: unknown key "replicationFactor" in orders; write "replicas".',
+    '6: unknown key "retention.ms" in orders; put it below "config:".',
+    '8: orders: retention.ms: "7 dayz" is not valid. Expected a duration, such as 90s, 10m, 2h, 3d or PT10M.',
     '9: orders: there is no config "retention_bytes"; write "retention.bytes".',
-    '10: orders: a topic has no "log.retention.hours", which is a config of brokers; write "retention.ms".',
-    '11: orders: cleanup.policy: "compacted" does not fit. String must be one of: compact, delete.',
-    '12: orders: min.insync.replicas: "two" does not fit. Expected a number, such as 1.',
+    '10: orders: "log.retention.hours" is a broker config, not a topic config; write "retention.ms".',
+    '11: orders: cleanup.policy: "compacted" is not valid. String must be one of: compact, delete.',
+    '12: orders: min.insync.replicas: "two" is not valid. Expected a number, such as 1.',
     '13: orders: segment.ms has no value; write one, or remove the line to leave the config as it is.',
-    '14: bad name: state: "gone" does not fit. Write "absent" to delete the topic, or "present".',
-    `14: "bad name" cannot be the name of a topic: 'bad name' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'.`,
-    '15: payments must be followed by names with their values, such as "partitions: 6".',
-    '16: "orders" is already in line 3; remove one of them.',
-    '17: a topics file has no "topic"; write "topics".',
+    '14: bad name: state: "gone" is not valid. Write "absent" to delete the topic, or "present".',
+    `14: "bad name" is not a valid topic name: 'bad name' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'.`,
+    '15: payments must be followed by key-value pairs, such as "partitions: 6".',
+    '16: "orders" is already defined on line 3; remove one of them.',
+    '17: unknown key "topic" in a topics file; write "topics".',
   ])
 })
 
-t.test('mistakes of YAML itself', async (t) => {
+t.test('reports YAML syntax errors with their line numbers', async (t) => {
   for (const [text, mistake] of [
-    ['topics:\n\ta: {}', '2: a tab indents this line; write spaces.'],
+    ['topics:\n\ta: {}', '2: this line is indented with a tab; use spaces.'],
     [
       'topics:\n  a\n  b:\n',
-      '2: this does not fit the lines around it; write "name: value", indented like its neighbours.',
+      '2: invalid syntax or indentation; write "name: value", indented like the surrounding lines.',
     ],
-    ['topics:\n  a: { config: { x: "1 } }', '2: a quote is not closed; write it at the end of the text.'],
+    ['topics:\n  a: { config: { x: "1 } }', '2: a quoted string is not closed; add the closing quote.'],
     ['topics:\n  a: *b', '2: *b has no anchor &b above.'],
     ['', '1: the file has no topics; begin with "topics:".'],
     ['kind: Kafka', '1: the file has no topics; begin with "topics:".'],
-    ['- orders', '1: a topics file must be followed by names with their values, such as "topics:".'],
+    ['- orders', '1: a topics file must be followed by key-value pairs, such as "topics:".'],
   ] as const)
     t.strictSame(mistakesOf(text), [mistake], text)
 })
 
-t.test('several files: all mistakes at once, and no topic twice', async (t) => {
+t.test('reports the errors of several files together, and rejects a topic that is declared twice', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const [a, b] = [join(folder, 'a.yaml'), join(folder, 'b.yaml')]
@@ -183,12 +183,12 @@ t.test('several files: all mistakes at once, and no topic twice', async (t) => {
   const failure = await readTopicsFiles([a, b]).catch((error: unknown) => error)
   t.ok(failure instanceof Failure && failure.exitCode === 2)
   assertMatch(t, failure, {
-    message: '2 mistakes, so that no topic is changed:',
-    advice: `${b}:2: topic "orders" is already at ${a}:2; remove one.\n${b}:3: c: partitions: "x" does not fit. Expected a whole number from 1 to 2147483647.`,
+    message: 'found 2 errors; no topics were changed:',
+    advice: `${b}:2: topic "orders" is already declared at ${a}:2; remove one.\n${b}:3: c: partitions: "x" is not valid. Expected a whole number from 1 to 2147483647.`,
   })
 })
 
-t.test('values are compared as values', async (t) => {
+t.test('treats different spellings of the same config value as equal', async (t) => {
   for (const [a, b] of [
     ['0.50', '0.5'],
     ['.5', '0.5'],

@@ -1,4 +1,4 @@
-/** Plans of `samsa topic apply`, and exports that need none. */
+/** Tests the plans of `samsa topic apply`, and that applying an export changes nothing. */
 import t from 'tap'
 import type { ConfigEntry } from '../../../../lib/client/admin/configs.ts'
 import { parseTopics } from '../../../../lib/tools/admin/topics-file/parse.ts'
@@ -37,7 +37,7 @@ const rows = (...args: Parameters<typeof plan>): readonly string[] =>
     .slice(1)
     .map((row) => row.replaceAll(/ {2,}/g, ' '))
 
-t.test('creates, changes and deletes what the file says, and nothing else', async (t) => {
+t.test('creates, alters and deletes only what the file declares', async (t) => {
   const text = `
 topics:
   new: { partitions: 6, replicas: 3, config: { retention.ms: 1d } }
@@ -64,7 +64,7 @@ topics:
   ])
 })
 
-t.test('only other values are a difference', async (t) => {
+t.test('plans a config change only if the value differs', async (t) => {
   const text = 'topics: { a: { config: { retention.ms: 7d, cleanup.policy: "delete, compact" } } }'
   t.strictSame(
     rows(text, [topic('a', [1], { 'cleanup.policy': 'compact,delete' })]),
@@ -73,7 +73,7 @@ t.test('only other values are a difference', async (t) => {
   )
 })
 
-t.test('--prune resets configs that the file lacks, but not those of a reassignment', async (t) => {
+t.test('--prune resets configs that the file omits, except for reassignment throttles', async (t) => {
   const own = { 'retention.ms': '7', 'segment.ms': '8', 'leader.replication.throttled.replicas': '0:1' }
   const text = 'topics: { a: { config: { retention.ms: 7 } } }'
   t.strictSame(rows(text, [topic('a', [1], own)]), [])
@@ -82,7 +82,7 @@ t.test('--prune resets configs that the file lacks, but not those of a reassignm
   ])
 })
 
-t.test('what cannot be done is refused, and nothing else is done to that topic', async (t) => {
+t.test('rejects an impossible change, and plans nothing else for that topic', async (t) => {
   const text = `
 topics:
   shrunk: { partitions: 1, config: { retention.ms: 5 } }
@@ -92,7 +92,7 @@ topics:
   const { steps, refusals } = plan(text, [topic('shrunk', [1, 1]), topic('wide', [3])])
   t.strictSame(steps, [])
   t.strictSame(
-    refusals.map((each) => `${each.topic} ${each.message} ${each.advice}`),
+    refusals.map((rejection) => `${rejection.topic} ${rejection.message} ${rejection.advice}`),
     [
       'shrunk has 2 partitions, and cannot have fewer. Write "partitions: 2", or create another topic with 1 and copy the records.',
       'wide needs 4 replicas, but only 3 brokers are alive. Start more nodes, or write "replicas: 3".',
@@ -106,14 +106,14 @@ topics:
   )
 })
 
-t.test('more partitions of a compacted topic move its keys', async (t) => {
+t.test('warns that adding partitions to a compacted topic moves its keys', async (t) => {
   const compacted = topic('a', [1], { 'cleanup.policy': 'compact,delete' })
   t.strictSame(plan('topics: { a: { partitions: 2 } }', [compacted]).movedKeys, ['a'])
   t.strictSame(plan('topics: { a: { partitions: 1 } }', [compacted]).movedKeys, [])
   t.strictSame(plan('topics: { a: { partitions: 2 } }', [topic('a', [1])]).movedKeys, [])
 })
 
-t.test('an export needs no change', async (t) => {
+t.test('applying an exported file changes nothing', async (t) => {
   const states = [
     topic('orders', [3, 3], {
       'cleanup.policy': 'compact,delete',
