@@ -79,7 +79,10 @@ const clientOptions = (command: CliCommand) =>
   command
     .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]… (default: SAMSA_BOOTSTRAP, else see --dir)')
     .addOption(new Option('--bootstrap-server <addresses>').hideHelp())
-    .option('--command-config <file>', 'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)')
+    .option(
+      '--command-config <file>',
+      'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)',
+    )
     .option('--dir <path>', `directory of a local cluster ${defaultDirHelp}`)
     .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
     .option('--json', 'print JSON')

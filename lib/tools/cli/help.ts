@@ -79,7 +79,9 @@ export class ProgramHelp extends CliHelp {
     })
     const width = Math.max(...shown.flatMap(({ own: commands }) => commands.map((command) => command.name().length)))
     const texts = shown.map(({ heading, own: commands }) => {
-      const items = commands.map((command) => this.formatItem(command.name(), width, this.subcommandDescription(command), this))
+      const items = commands.map((command) =>
+        this.formatItem(command.name(), width, this.subcommandDescription(command), this),
+      )
       return `${heading}:\n${items.join('\n')}\n`
     })
     return [

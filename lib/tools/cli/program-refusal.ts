@@ -12,7 +12,9 @@ import { say } from './output.ts'
 export function programRefusal(error: unknown, program: string): Failure {
   const failure = failureOf(error)
   return failure.exitCode === exit.denied && failure.advice?.includes('samsa acl allow USER') === true
-    ? failure.with({ advice: `${failure.advice}\nTo grant all required permissions: samsa acl allow USER to run ${program}` })
+    ? failure.with({
+        advice: `${failure.advice}\nTo grant all required permissions: samsa acl allow USER to run ${program}`,
+      })
     : failure
 }
 

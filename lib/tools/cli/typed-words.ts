@@ -96,7 +96,15 @@ const foreignOptions: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Common options that take a value. */
-const optionsWithValue = ['-b', '--bootstrap', '--bootstrap-server', '--bootstrap-servers', '--brokers', '--dir', '--timeout']
+const optionsWithValue = [
+  '-b',
+  '--bootstrap',
+  '--bootstrap-server',
+  '--bootstrap-servers',
+  '--brokers',
+  '--dir',
+  '--timeout',
+]
 
 /** Whether the command line is `samsa --help --all` or `samsa --all`. Some commands have an unrelated --all option. */
 export function asksForAllCommands(typed: readonly string[]): boolean {

@@ -158,7 +158,9 @@ async function warnAboutDefaultCluster(): Promise<void> {
   const owner = await ownerOfPort(defaultPort)
   if (owner === undefined) return
   const node = await nodeOf(owner.pid)
-  say(`samsa: no cluster in this folder: using ${defaultAddress}${node === undefined ? '' : `, the cluster in ${node.dir}`}.`)
+  say(
+    `samsa: no cluster in this folder: using ${defaultAddress}${node === undefined ? '' : `, the cluster in ${node.dir}`}.`,
+  )
 }
 
 /** Waits for a broker, since the cluster may be starting. Returns the remaining time. Throws ClientError. */

@@ -44,7 +44,10 @@ function securityOptions(value: Values): SecurityOptions {
   const name = value('security.protocol') ?? 'PLAINTEXT'
   const protocol = securityProtocols[name.toUpperCase()]
   if (protocol === undefined)
-    throw usageFailure(`"${name}" is not a valid security.protocol.`, `Use ${Object.keys(securityProtocols).join(', ')}.`)
+    throw usageFailure(
+      `"${name}" is not a valid security.protocol.`,
+      `Use ${Object.keys(securityProtocols).join(', ')}.`,
+    )
   return { ssl: protocol.tls ? tlsOptions(value) : false, ...(protocol.sasl ? { sasl: saslOptions(value) } : {}) }
 }
 

@@ -17,9 +17,15 @@ const defaultVoters = 3
  */
 export function planCluster(nodes: number, controllers: number | undefined): readonly PlannedNode[] {
   if (controllers === undefined)
-    return Array.from({ length: nodes }, (_, index) => combined(index + 1, index < (nodes < defaultVoters ? 1 : defaultVoters)))
+    return Array.from({ length: nodes }, (_, index) =>
+      combined(index + 1, index < (nodes < defaultVoters ? 1 : defaultVoters)),
+    )
   return [
-    ...Array.from({ length: nodes }, (_, index): PlannedNode => ({ id: index + 1, roles: ['broker'], firstVoter: false })),
+    ...Array.from({ length: nodes }, (_, index): PlannedNode => ({
+      id: index + 1,
+      roles: ['broker'],
+      firstVoter: false,
+    })),
     ...Array.from({ length: controllers }, (_, index): PlannedNode => ({
       id: nodes + index + 1,
       roles: ['controller'],

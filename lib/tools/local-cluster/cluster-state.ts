@@ -51,7 +51,7 @@ export interface ClusterState extends ClusterEntry {
   readonly nodes: readonly NodeState[]
   /** KEY=VALUE from `--set`, kept for later starts. */
   readonly settings: readonly string[]
-  /** `--host`, kept for later starts. */
+  /** The value of `--host`, which also applies to later starts. */
   readonly host?: string | undefined
   /** Set by `--secure`: clients must use TLS and authenticate. */
   readonly secure?: true
@@ -75,10 +75,11 @@ export async function readState(dir: string): Promise<ClusterState | undefined> 
     const state = JSON.parse(text) as ClusterState
     if (state.version === 2 && Array.isArray(state.nodes)) return await withMissingPids(locatedIn(resolve(dir), state))
   } catch {
-    // Not JSON: reported below.
+    // Invalid JSON is reported below.
   }
   throw new Failure(exit.failed, `${statePath(dir)} is not a valid cluster state.`, {
-    advice: 'It may have been written by another release. Remove it if none of its nodes is running, or use another --dir.',
+    advice:
+      'It may have been written by another release. Remove it if none of its nodes is running, or use another --dir.',
   })
 }
 

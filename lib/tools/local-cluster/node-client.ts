@@ -45,7 +45,8 @@ export function localClientPorts(dir: string): ClientPorts {
     if (isMissing(error)) return clientPorts()
     throw readFailure(path, error)
   }
-  if (cachedConfig?.path !== path || !cachedConfig.text.equals(text)) cachedConfig = { path, text, deps: parseClientConfig(path, text) }
+  if (cachedConfig?.path !== path || !cachedConfig.text.equals(text))
+    cachedConfig = { path, text, deps: parseClientConfig(path, text) }
   return cachedConfig.deps
 }
 

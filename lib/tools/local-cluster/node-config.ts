@@ -91,7 +91,7 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
     ['controller.quorum.bootstrap.servers', voters.map(peerAddress).join(',')],
     ['controller.quorum.auto.join.enable', String(node.votes)],
     ['cluster.id', state.clusterId],
-    // Not log.dirs, which is a list: a directory name may contain a comma.
+    // log.dirs cannot be used, because it is a comma-separated list and a directory name may contain a comma.
     ['log.dir', node.dataDir],
     ['default.replication.factor', replicas],
     ['min.insync.replicas', inSync],

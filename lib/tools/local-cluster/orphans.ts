@@ -61,11 +61,7 @@ export async function refuseOrphans(dir: string): Promise<void> {
     else data.push(name)
   }
   if (data.length === 0) return
-  throw new Failure(
-    exit.conflict,
-    `${statePath(dir)} is missing, but node data still exists: ${data.join(', ')}.`,
-    {
-      advice: 'Restore the file, remove the directory, or choose another --dir.',
-    },
-  )
+  throw new Failure(exit.conflict, `${statePath(dir)} is missing, but node data still exists: ${data.join(', ')}.`, {
+    advice: 'Restore the file, remove the directory, or choose another --dir.',
+  })
 }

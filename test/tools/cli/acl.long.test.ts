@@ -67,5 +67,9 @@ t.test('creates, lists and removes ACLs and users on a running node', async (t) 
     users: [{ name: 'app', mechanisms: ['SCRAM-SHA-256', 'SCRAM-SHA-512'] }],
   })
   await run('user delete app')
-  assertMatch(t, await run('user password app', 5), 'samsa: there is no user "app".\n  "samsa user list" shows all users.\n')
+  assertMatch(
+    t,
+    await run('user password app', 5),
+    'samsa: there is no user "app".\n  "samsa user list" shows all users.\n',
+  )
 })

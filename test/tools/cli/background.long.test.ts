@@ -294,56 +294,62 @@ t.test('nodes do not keep the terminal or pipe of "up" open', async (t) => {
 })
 
 const otherLoopback = process.platform === 'linux' ? {} : { skip: 'only Linux has 127.0.0.2 without a setup' }
-t.test('a cluster is found from a subdirectory and by ps, is ignored by git, and listens on --host', otherLoopback, async (t) => {
-  const folder = await temporaryFolder()
-  const below = join(folder, 'below')
-  await mkdir(below)
-  const run = (command: string, cwd = below) =>
-    runCommand(command.split(' '), { cwd, env: { SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' } })
-  t.teardown(async () => {
-    await run('down --wipe --grace 1', folder)
-    await removeFolder(folder)
-  })
-  assertMatch(t, await run('up --host 192.0.2.1', folder), {
-    code: 2,
-    stderr: /this machine has no address "192.0.2.1"/,
-  })
-  const up = await run('up --nodes 1 --port 0 --host 127.0.0.2', folder)
-  const [, port = ''] = /^External: {2}127\.0\.0\.2:(\d+)$/m.exec(up.stdout) ?? []
-  assertMatch(
-    t,
-    { code: up.code, port, stderr: up.stderr },
-    { code: 0, port: /\d/, stderr: /\nUse --secure to require authentication/ },
-  )
-  assertMatch(
-    t,
-    (await run(`cluster describe --json -b 127.0.0.2:${port}`)).stdout,
-    containing(`"host":"127.0.0.2","port":${port}`),
-  )
-  assertMatch(t, (await run('cluster describe --json')).stdout, containing(`"host":"127.0.0.1","port":${port}`))
-  assertMatch(t, await run('up --host localhost', folder), {
-    code: 6,
-    stderr: /is already running with --host 127.0.0.2/,
-  })
+t.test(
+  'a cluster is found from a subdirectory and by ps, is ignored by git, and listens on --host',
+  otherLoopback,
+  async (t) => {
+    const folder = await temporaryFolder()
+    const below = join(folder, 'below')
+    await mkdir(below)
+    const run = (command: string, cwd = below) =>
+      runCommand(command.split(' '), { cwd, env: { SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' } })
+    t.teardown(async () => {
+      await run('down --wipe --grace 1', folder)
+      await removeFolder(folder)
+    })
+    assertMatch(t, await run('up --host 192.0.2.1', folder), {
+      code: 2,
+      stderr: /this machine has no address "192.0.2.1"/,
+    })
+    const up = await run('up --nodes 1 --port 0 --host 127.0.0.2', folder)
+    const [, port = ''] = /^External: {2}127\.0\.0\.2:(\d+)$/m.exec(up.stdout) ?? []
+    assertMatch(
+      t,
+      { code: up.code, port, stderr: up.stderr },
+      { code: 0, port: /\d/, stderr: /\nUse --secure to require authentication/ },
+    )
+    assertMatch(
+      t,
+      (await run(`cluster describe --json -b 127.0.0.2:${port}`)).stdout,
+      containing(`"host":"127.0.0.2","port":${port}`),
+    )
+    assertMatch(t, (await run('cluster describe --json')).stdout, containing(`"host":"127.0.0.1","port":${port}`))
+    assertMatch(t, await run('up --host localhost', folder), {
+      code: 6,
+      stderr: /is already running with --host 127.0.0.2/,
+    })
 
-  const dir = join(folder, '.samsa')
-  assertMatch(t, (await run('ps')).stdout, new RegExp(`^127.0.0.1:${port} +1 +${dir}$`, 'm'))
-  assertMatch(t, await run(`up --nodes 1 --port ${port}`), {
-    code: 6,
-    stderr: containing(`is in use by the Samsa cluster in ${dir}.\n  Stop it with "samsa down --dir ${dir}".`),
-  })
-  assertMatch(t, await readFile(join(dir, '.gitignore'), 'utf8'), /^\*$/m)
-  assertMatch(t, await run('down --wipe'), {
-    code: 0,
-    stdout: /^There is no cluster in \.samsa\. .* --dir \.\.\/\.samsa"/,
-  })
-  assertMatch(t, await run('down'), {
-    code: 0,
-    stdout: containing(`Use "samsa up --dir ${dir}" to start again, or "samsa down --wipe --dir ${dir}" to delete it.`),
-  })
-  t.equal((await run('down --wipe', folder)).code, 0)
-  t.strictSame(await readdir(folder), ['below'])
-})
+    const dir = join(folder, '.samsa')
+    assertMatch(t, (await run('ps')).stdout, new RegExp(`^127.0.0.1:${port} +1 +${dir}$`, 'm'))
+    assertMatch(t, await run(`up --nodes 1 --port ${port}`), {
+      code: 6,
+      stderr: containing(`is in use by the Samsa cluster in ${dir}.\n  Stop it with "samsa down --dir ${dir}".`),
+    })
+    assertMatch(t, await readFile(join(dir, '.gitignore'), 'utf8'), /^\*$/m)
+    assertMatch(t, await run('down --wipe'), {
+      code: 0,
+      stdout: /^There is no cluster in \.samsa\. .* --dir \.\.\/\.samsa"/,
+    })
+    assertMatch(t, await run('down'), {
+      code: 0,
+      stdout: containing(
+        `Use "samsa up --dir ${dir}" to start again, or "samsa down --wipe --dir ${dir}" to delete it.`,
+      ),
+    })
+    t.equal((await run('down --wipe', folder)).code, 0)
+    t.strictSame(await readdir(folder), ['below'])
+  },
+)
 
 t.test('node start reads a config file and flags, and shuts down on signals', async (t) => {
   const dir = await temporaryFolder()

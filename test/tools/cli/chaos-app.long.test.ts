@@ -70,12 +70,7 @@ t.test('chaos app reports a topic that is missing from a running cluster', async
   t.equal((await samsa(['up', '--nodes', '1', '--port', '0', '--dir', dir], { env })).code, 0)
   t.teardown(() => samsa(['down', '--wipe', '--dir', dir], { env }))
   const words = ['chaos', 'app', '--dir', dir, '--in', 'orders', '--out', 'orders', '--', 'true']
-  assertMatch(
-    t,
-    await samsa(words, { env }),
-    { code: 5, stderr: /topic "orders" does not exist/ },
-    'the command exits',
-  )
+  assertMatch(t, await samsa(words, { env }), { code: 5, stderr: /topic "orders" does not exist/ }, 'the command exits')
 })
 
 t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {

@@ -82,79 +82,74 @@ async function clusterOf(t: Test, up: string) {
   }
 }
 
-t.test(
-  'other nodes take over during network faults, and heal removes all of the faults',
-  async (t) => {
-    const { run, must, outcomes, status, partition, inSync, refused } = await clusterOf(t, '')
-    await must('topic create t --partitions 3 --replication-factor 3')
-    await inSync(0)
+t.test('other nodes take over during network faults, and heal removes all of the faults', async (t) => {
+  const { run, must, outcomes, status, partition, inSync, refused } = await clusterOf(t, '')
+  await must('topic create t --partitions 3 --replication-factor 3')
+  await inSync(0)
 
-    await refused('chaos kill leader:t', 2, /topic "t" has 3 partitions\.\n +Specify one, such as leader:t\/0\./)
-    const isolated = await outcomes('chaos isolate leader:t/0')
-    const id = isolated.nodes[0]?.id ?? 0
-    assertMatch(t, isolated, {
-      action: 'isolate',
-      nodes: [
-        { id, outcome: 'is isolated', changed: true, faults: [{ kind: 'cut', peers: 'all', direction: 'both' }] },
-      ],
-    })
-    await until('another leader, and an ISR without the isolated node', async () => {
-      const { leader, isr } = await partition(0, id)
-      return leader !== id && !isr.includes(id)
-    })
-    assertMatch(
-      t,
-      await outcomes(`chaos heal ${id}`),
-      { nodes: [{ id, outcome: 'is healed', changed: true, faults: [] }] },
-      'clients can still reach it',
-    )
-    await inSync(0)
-    assertMatch(t, await must('chaos heal'), /had no faults/)
+  await refused('chaos kill leader:t', 2, /topic "t" has 3 partitions\.\n +Specify one, such as leader:t\/0\./)
+  const isolated = await outcomes('chaos isolate leader:t/0')
+  const id = isolated.nodes[0]?.id ?? 0
+  assertMatch(t, isolated, {
+    action: 'isolate',
+    nodes: [{ id, outcome: 'is isolated', changed: true, faults: [{ kind: 'cut', peers: 'all', direction: 'both' }] }],
+  })
+  await until('another leader, and an ISR without the isolated node', async () => {
+    const { leader, isr } = await partition(0, id)
+    return leader !== id && !isr.includes(id)
+  })
+  assertMatch(
+    t,
+    await outcomes(`chaos heal ${id}`),
+    { nodes: [{ id, outcome: 'is healed', changed: true, faults: [] }] },
+    'clients can still reach it',
+  )
+  await inSync(0)
+  assertMatch(t, await must('chaos heal'), /had no faults/)
 
-    const before = (await until('a leader', async () => (await status()).quorum ?? undefined)).leaderId
-    const output = await must('chaos isolate controller --in')
-    assertMatch(t, output, new RegExp(`^Node ${before} \\(pid \\d+\\) receives nothing from other nodes\\.\n$`))
-    await until('another controller', async () => {
-      const { quorum } = await status()
-      return quorum !== null && quorum.leaderId !== before
-    })
-    await must('chaos heal')
-    await inSync(0)
+  const before = (await until('a leader', async () => (await status()).quorum ?? undefined)).leaderId
+  const output = await must('chaos isolate controller --in')
+  assertMatch(t, output, new RegExp(`^Node ${before} \\(pid \\d+\\) receives nothing from other nodes\\.\n$`))
+  await until('another controller', async () => {
+    const { quorum } = await status()
+    return quorum !== null && quorum.leaderId !== before
+  })
+  await must('chaos heal')
+  await inSync(0)
 
-    const [one = 0, ...rest] = [1, 2, 3].sort((a) => (a === before ? -1 : 1))
-    assertMatch(
-      t,
-      await must(`chaos split ${one}/${rest.join()}`),
-      new RegExp(`Node ${one} .+ is cut off from nodes ${rest.join(' and ')}\\.`),
-    )
-    await until('the larger side notices', async () => !(await partition(0, one)).isr.includes(one))
-    assertMatch(
-      t,
-      await outcomes(`chaos heal ${one}`),
-      { nodes: [1, 2, 3].map((nodeId) => ({ id: nodeId, changed: true, faults: [] })) },
-      'both ends are healed',
-    )
-    await inSync(0)
+  const [one = 0, ...rest] = [1, 2, 3].sort((a) => (a === before ? -1 : 1))
+  assertMatch(
+    t,
+    await must(`chaos split ${one}/${rest.join()}`),
+    new RegExp(`Node ${one} .+ is cut off from nodes ${rest.join(' and ')}\\.`),
+  )
+  await until('the larger side notices', async () => !(await partition(0, one)).isr.includes(one))
+  assertMatch(
+    t,
+    await outcomes(`chaos heal ${one}`),
+    { nodes: [1, 2, 3].map((nodeId) => ({ id: nodeId, changed: true, faults: [] })) },
+    'both ends are healed',
+  )
+  await inSync(0)
 
-    assertMatch(
-      t,
-      await must('chaos slow 2 --delay 20ms --loss 5%'),
-      /^Node 2 .+ has slow links \(\+20 ms, 5% lost\)\.\n$/,
-    )
-    assertMatch(
-      t,
-      await must('chaos slow random --delay 30 --out'),
-      /^Node \d .+ has slow outgoing links \(\+30 ms\)\.\n$/,
-      'with the chosen node',
-    )
-    await must('topic create slow --partitions 1 --replication-factor 3')
-    await refused('chaos kill leader:slo/0', 5, /topic "slo" does not exist\.\n/)
-    // The lookup of similar names has a short timeout, so it may fail on a busy machine.
-    await until('a suggestion', async () => /Did you mean "slow"\?/.test((await run('chaos kill leader:slo/0')).stderr))
-    await must('chaos heal')
-    t.equal((await run('status')).code, 0)
-  },
-)
+  assertMatch(
+    t,
+    await must('chaos slow 2 --delay 20ms --loss 5%'),
+    /^Node 2 .+ has slow links \(\+20 ms, 5% lost\)\.\n$/,
+  )
+  assertMatch(
+    t,
+    await must('chaos slow random --delay 30 --out'),
+    /^Node \d .+ has slow outgoing links \(\+30 ms\)\.\n$/,
+    'with the chosen node',
+  )
+  await must('topic create slow --partitions 1 --replication-factor 3')
+  await refused('chaos kill leader:slo/0', 5, /topic "slo" does not exist\.\n/)
+  // The lookup of similar names has a short timeout, so it may fail on a busy machine.
+  await until('a suggestion', async () => /Did you mean "slow"\?/.test((await run('chaos kill leader:slo/0')).stderr))
+  await must('chaos heal')
+  t.equal((await run('status')).code, 0)
+})
 
 t.test('a leader with a full disk hands over leadership, and recovers without a restart', async (t) => {
   const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(t, '')
@@ -169,7 +164,11 @@ t.test('a leader with a full disk hands over leadership, and recovers without a 
     return leader !== full && !isr.includes(full)
   })
   t.equal((await partition(0, full)).endOffset, 6)
-  t.equal((await status()).nodes.find(({ id }) => id === full)?.state, 'running', 'the node did not exit and was not fenced')
+  t.equal(
+    (await status()).nodes.find(({ id }) => id === full)?.state,
+    'running',
+    'the node did not exit and was not fenced',
+  )
   await must('chaos heal')
   await inSync(0)
   t.strictSame(

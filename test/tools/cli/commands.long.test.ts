@@ -338,7 +338,8 @@ t.test('60,000 lines are read back completely, and in order per partition', asyn
         .map((line) => Number.parseInt(line, 10)),
     )
     .map(
-      (numbers, partition) => [partition, numbers.filter((number, index) => index > 0 && number <= (numbers[index - 1] ?? 0))] as const,
+      (numbers, partition) =>
+        [partition, numbers.filter((number, index) => index > 0 && number <= (numbers[index - 1] ?? 0))] as const,
     ))
     t.equal(length, 0, `partition ${partition} is in order`)
   const head = await runChild(

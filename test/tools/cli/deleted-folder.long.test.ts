@@ -23,18 +23,21 @@ t.teardown(async () => {
   await removeFolder(folder)
 })
 
-t.test('a second cluster uses the next free ports, but a conflicting --port fails and leaves no directory', async (t) => {
-  const ports: number[] = []
-  for (const place of places) {
-    const { code, stdout } = await run(place, 'up', '--nodes', '1', '--json')
-    t.equal(code, 0)
-    ports.push((JSON.parse(stdout) as { readonly nodes: readonly [{ readonly port: number }] }).nodes[0].port)
-  }
-  const [first = 0, second = 0] = ports
-  t.ok(second > first, ports.join())
-  assertMatch(t, await run(folder, 'up', '--port', String(first)), { code: 6, stderr: /in use by the Samsa cluster/ })
-  t.notOk(existsSync(join(folder, '.samsa')))
-})
+t.test(
+  'a second cluster uses the next free ports, but a conflicting --port fails and leaves no directory',
+  async (t) => {
+    const ports: number[] = []
+    for (const place of places) {
+      const { code, stdout } = await run(place, 'up', '--nodes', '1', '--json')
+      t.equal(code, 0)
+      ports.push((JSON.parse(stdout) as { readonly nodes: readonly [{ readonly port: number }] }).nodes[0].port)
+    }
+    const [first = 0, second = 0] = ports
+    t.ok(second > first, ports.join())
+    assertMatch(t, await run(folder, 'up', '--port', String(first)), { code: 6, stderr: /in use by the Samsa cluster/ })
+    t.notOk(existsSync(join(folder, '.samsa')))
+  },
+)
 
 t.test('nodes exit soon after their directory is deleted, but not when it is moved', async (t) => {
   const [one, two] = places

@@ -28,23 +28,26 @@ const lineOf = (child: Child) =>
     60_000,
   )
 
-t.test('passes arguments, streams, address and exit code through, and keeps the logs if the command fails', async (t) => {
-  const child = await startExec(
-    ['--env', 'KAFKA_URL'],
-    'cat; echo "$KAFKA_BROKERS $KAFKA_URL $1"; samsa topic create t; exit 7',
-    '-V',
-  )
-  child.process.stdin?.end('hello\n')
-  t.strictSame(await child.ended, { code: 7, signal: null }, child.stderr())
-  assertMatch(t, child.stdout(), /^hello\n(127\.0\.0\.1:\d+) \1 -V\nCreated topic "?t"?.*\n$/)
-  const [name = '', ...others] = await readdir(folder)
-  t.strictSame(others, [])
-  const dir = join(folder, name)
-  t.equal(child.stderr(), `samsa: the logs of the nodes are kept in ${dir}: "samsa logs --dir ${dir}" prints them.\n`)
-  t.strictSame((await readdir(dir)).sort(), ['cluster.json', 'node-1.log'])
-  assertMatch(t, (await samsa(['logs', '--dir', dir])).stdout, /node is ready/)
-  await removeFolder(dir)
-})
+t.test(
+  'passes arguments, streams, address and exit code through, and keeps the logs if the command fails',
+  async (t) => {
+    const child = await startExec(
+      ['--env', 'KAFKA_URL'],
+      'cat; echo "$KAFKA_BROKERS $KAFKA_URL $1"; samsa topic create t; exit 7',
+      '-V',
+    )
+    child.process.stdin?.end('hello\n')
+    t.strictSame(await child.ended, { code: 7, signal: null }, child.stderr())
+    assertMatch(t, child.stdout(), /^hello\n(127\.0\.0\.1:\d+) \1 -V\nCreated topic "?t"?.*\n$/)
+    const [name = '', ...others] = await readdir(folder)
+    t.strictSame(others, [])
+    const dir = join(folder, name)
+    t.equal(child.stderr(), `samsa: the logs of the nodes are kept in ${dir}: "samsa logs --dir ${dir}" prints them.\n`)
+    t.strictSame((await readdir(dir)).sort(), ['cluster.json', 'node-1.log'])
+    assertMatch(t, (await samsa(['logs', '--dir', dir])).stdout, /node is ready/)
+    await removeFolder(dir)
+  },
+)
 
 t.test('forwards signals to the command, with two instances running concurrently', async (t) => {
   const [trapping, other] = await Promise.all([

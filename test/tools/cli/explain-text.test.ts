@@ -212,7 +212,7 @@ function diagnosisOf(state: Partial<PartitionState>, brokers: readonly CurrentBr
   return { health, text, advice: advice.join('\n') }
 }
 
-t.test('diagnoses a partition\'s health, and suggests a fix', (t) => {
+t.test("diagnoses a partition's health, and suggests a fix", (t) => {
   t.strictSame(
     diagnosisOf(
       {},

@@ -128,6 +128,8 @@ t.test('explain shows each leader change and its cause', async (t) => {
   })
   assertMatch(t, stale, {
     code: 0,
-    stderr: new RegExp(`A majority of the voters is not responding[^]*Node ${other} is dead: "samsa chaos start ${other}`),
+    stderr: new RegExp(
+      `A majority of the voters is not responding[^]*Node ${other} is dead: "samsa chaos start ${other}`,
+    ),
   })
 })

@@ -110,54 +110,57 @@ t.test('a copy becomes a separate cluster, even if it starts before the original
   t.notOk(existsSync(join(home, 'c')))
 })
 
-t.test('a renamed cluster starts at its new path, including from an older state file and through a symlink', async (t) => {
-  // Characters that are special in properties files, lists and shells.
-  const { home, must, shape, records } = await workshop(t, ['a', 'b', 'link'], ' a, b #=\\t "é\' ')
-  const before = await shape('a', 'up --nodes 1 --port 0')
-  await must('a', 'topic create kept')
-  await must('a', 'produce kept', 'one\n')
-  await rename(join(home, 'a'), join(home, 'b'))
-  await mkdir(join(home, 'a'))
-  const running = await shape('b', 'status')
-  assertMatch(
-    t,
-    running,
-    {
-      dir: join(home, 'b'),
-      nodes: [{ pid: before.nodes[0]?.pid, state: 'running', dataDir: join(home, 'b', 'node-1') }],
-    },
-    'found while it runs',
-  )
-  // Write more than one LevelDB table, so that files are created and deleted.
-  await must('b', 'produce kept', `${'x'.repeat(900_000)}\n`.repeat(20))
-  t.strictSame(await readdir(join(home, 'a')), [], 'nothing is written to the old path')
-  assertMatch(t, await must('b', 'down'), /stopped/)
-  t.notOk(isRunning(before.nodes[0]?.pid ?? 0))
+t.test(
+  'a renamed cluster starts at its new path, including from an older state file and through a symlink',
+  async (t) => {
+    // Characters that are special in properties files, lists and shells.
+    const { home, must, shape, records } = await workshop(t, ['a', 'b', 'link'], ' a, b #=\\t "é\' ')
+    const before = await shape('a', 'up --nodes 1 --port 0')
+    await must('a', 'topic create kept')
+    await must('a', 'produce kept', 'one\n')
+    await rename(join(home, 'a'), join(home, 'b'))
+    await mkdir(join(home, 'a'))
+    const running = await shape('b', 'status')
+    assertMatch(
+      t,
+      running,
+      {
+        dir: join(home, 'b'),
+        nodes: [{ pid: before.nodes[0]?.pid, state: 'running', dataDir: join(home, 'b', 'node-1') }],
+      },
+      'found while it runs',
+    )
+    // Write more than one LevelDB table, so that files are created and deleted.
+    await must('b', 'produce kept', `${'x'.repeat(900_000)}\n`.repeat(20))
+    t.strictSame(await readdir(join(home, 'a')), [], 'nothing is written to the old path')
+    assertMatch(t, await must('b', 'down'), /stopped/)
+    t.notOk(isRunning(before.nodes[0]?.pid ?? 0))
 
-  const state = JSON.parse(await readFile(join(home, 'b', 'cluster.json'), 'utf8')) as ClusterState
-  t.equal(state.clusterId, running.clusterId)
-  await symlink(join(home, 'b'), join(home, 'link'))
-  assertMatch(t, await shape('link', 'up'), { dir: join(home, 'link'), bootstrap: before.bootstrap })
-  assertMatch(t, await shape('b', 'status'), { clusterId: running.clusterId, nodes: [{ state: 'running' }] })
-  t.equal((await records('b')).length, 21)
-  await must('b', 'down')
+    const state = JSON.parse(await readFile(join(home, 'b', 'cluster.json'), 'utf8')) as ClusterState
+    t.equal(state.clusterId, running.clusterId)
+    await symlink(join(home, 'b'), join(home, 'link'))
+    assertMatch(t, await shape('link', 'up'), { dir: join(home, 'link'), bootstrap: before.bootstrap })
+    assertMatch(t, await shape('b', 'status'), { clusterId: running.clusterId, nodes: [{ state: 'running' }] })
+    t.equal((await records('b')).length, 21)
+    await must('b', 'down')
 
-  // Simulate a state file of an earlier release.
-  const { folder: _, ...old } = state
-  await writeFile(
-    join(home, 'b', 'cluster.json'),
-    JSON.stringify({
-      ...old,
-      dir: join(home, 'a'),
-      nodes: old.nodes.map((node) => ({ ...node, dataDir: join(home, 'a', 'node-1') })),
-    }),
-  )
-  assertMatch(t, await shape('b', 'up'), { dir: join(home, 'b'), nodes: [{ dataDir: join(home, 'b', 'node-1') }] })
-  t.equal((await records('b')).length, 21)
-  await must('link', 'down --wipe')
-  t.strictSame(await readdir(join(home, 'b')), [], 'deleted through the link')
-  await must('link', 'up --nodes 1 --port 0')
-})
+    // Simulate a state file of an earlier release.
+    const { folder: _, ...old } = state
+    await writeFile(
+      join(home, 'b', 'cluster.json'),
+      JSON.stringify({
+        ...old,
+        dir: join(home, 'a'),
+        nodes: old.nodes.map((node) => ({ ...node, dataDir: join(home, 'a', 'node-1') })),
+      }),
+    )
+    assertMatch(t, await shape('b', 'up'), { dir: join(home, 'b'), nodes: [{ dataDir: join(home, 'b', 'node-1') }] })
+    t.equal((await records('b')).length, 21)
+    await must('link', 'down --wipe')
+    t.strictSame(await readdir(join(home, 'b')), [], 'deleted through the link')
+    await must('link', 'up --nodes 1 --port 0')
+  },
+)
 
 t.test('data that a copy shares with its original is not changed', async (t) => {
   const { home, run, must, shape } = await workshop(t, ['a', 'linked', 'hard'])

@@ -59,7 +59,12 @@ t.test('the compile cache is used only if it is intact and matches the program',
 
   const program = sourceOf(help)
   await writeFile(program, (await readFile(program, 'utf8')).replace('Run a cluster', 'RUN A CLUSTER'))
-  assertMatch(t, await run('--help'), { stdout: containing('RUN A CLUSTER') }, 'a changed program of the same length invalidates the cache')
+  assertMatch(
+    t,
+    await run('--help'),
+    { stdout: containing('RUN A CLUSTER') },
+    'a changed program of the same length invalidates the cache',
+  )
 
   await rm(compiled, { recursive: true })
   await writeFile(compiled, '')

@@ -53,6 +53,10 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
   }
   const there = new Admin({ bootstrapServers: local.bootstrap })
   const offsets = (await there.listGroupOffsets('billing')).map(({ topic, nextOffset }) => [topic, nextOffset])
-  t.strictSame(Object.fromEntries(offsets), { orders: 40, 'last-orders': 0, 'live-orders': 40 }, 'group offsets are translated')
+  t.strictSame(
+    Object.fromEntries(offsets),
+    { orders: 40, 'last-orders': 0, 'live-orders': 40 },
+    'group offsets are translated',
+  )
   await there.close()
 })

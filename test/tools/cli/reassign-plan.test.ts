@@ -107,7 +107,11 @@ t.test(
       )
       for (const [index, { replicas }] of after.entries()) {
         const expected = factor ?? partitions[index]?.replicas.length
-        if (replicas.length !== expected || new Set(replicas).size !== expected || replicas.some((id) => !ids.includes(id)))
+        if (
+          replicas.length !== expected ||
+          new Set(replicas).size !== expected ||
+          replicas.some((id) => !ids.includes(id))
+        )
           throw new Error(`${say}: ${replicas.join()}`)
         const spread = new Set(replicas.map((id) => (racks === 0 ? id : id % racks))).size
         if (

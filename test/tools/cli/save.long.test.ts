@@ -32,7 +32,11 @@ t.test('a cluster saved during writes has all acknowledged records in its copies
   const producing = must('produce orders', numbers)
   assertMatch(t, await must('save shop'), /Saved 3 nodes as "shop".+paused/)
   await producing
-  t.equal(await must('consume orders --from beginning --exit-at-end'), `coffee\ntea\n${numbers}`, 'the nodes keep running')
+  t.equal(
+    await must('consume orders --from beginning --exit-at-end'),
+    `coffee\ntea\n${numbers}`,
+    'the nodes keep running',
+  )
   assertMatch(t, await run('save shop'), { code: 6, stderr: /a saved cluster named "shop" already exists/ })
   assertMatch(t, await run('up --from shop'), { code: 6, stderr: /already a cluster/ })
   assertMatch(t, await run('exec --from shp -- true'), { code: 5, stderr: /Did you mean "shop"\?/ })

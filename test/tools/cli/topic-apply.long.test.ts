@@ -24,11 +24,7 @@ t.before(async () => {
   await writeFile(join(folder, 'topics.yaml'), text)
   const { code, out } = await run('up --port 0 --topics topics.yaml')
   t.equal(code, 0, out)
-  assertMatch(
-    t,
-    out,
-    containing('Using only 3 replicas for t0, t1, t2, t3 and 196 others: the cluster has 3 brokers.'),
-  )
+  assertMatch(t, out, containing('Using only 3 replicas for t0, t1, t2, t3 and 196 others: the cluster has 3 brokers.'))
 })
 
 t.teardown(async () => {

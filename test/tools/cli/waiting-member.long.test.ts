@@ -54,7 +54,11 @@ t.test('describes why a member is waiting for partitions', (t) => {
     reason(group('Reconciling', holder, member('b'), member('own', { target: partitions(2) }))),
     /^orders\/2 must first be released by client-a at 10.0.0.1\./,
   )
-  assertMatch(t, reason(group('PreparingRebalance', holder)), /is rebalancing, and is waiting for client-a at 10.0.0.1\./)
+  assertMatch(
+    t,
+    reason(group('PreparingRebalance', holder)),
+    /is rebalancing, and is waiting for client-a at 10.0.0.1\./,
+  )
   t.end()
 })
 
@@ -104,7 +108,9 @@ t.test('a member without partitions reports the reason once, unless -q is given'
   dead.process.kill('SIGKILL')
   const joining = await consume(...classic)
   children.push(joining)
-  await until('it reports that the group is rebalancing', () => /rebalancing, and is waiting for/.test(joining.stderr()))
+  await until('it reports that the group is rebalancing', () =>
+    /rebalancing, and is waiting for/.test(joining.stderr()),
+  )
   joining.process.kill('SIGINT')
   assertMatch(t, await within('it leaves although its JoinGroup is pending', joining.ended, 20_000), { code: 130 })
 })

@@ -124,7 +124,10 @@ class Placement {
         const draft =
           movable.length === 0
             ? undefined
-            : lowest(movable, (candidate) => [candidate.before.includes(from.id) ? 1 : 0, candidate.replicas[0] === from.id ? 1 : 0])
+            : lowest(movable, (candidate) => [
+                candidate.before.includes(from.id) ? 1 : 0,
+                candidate.replicas[0] === from.id ? 1 : 0,
+              ])
         if (draft === undefined) continue
         this.#replace(draft, from.id, to.id)
         return true

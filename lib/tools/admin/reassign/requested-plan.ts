@@ -58,7 +58,10 @@ export async function assignmentsOf(
 ): Promise<readonly Assignment[]> {
   const topics = await existingTopics(cluster, names, timeoutMs)
   const adding = new Map(
-    (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [partitionKey(reassignment), reassignment.adding]),
+    (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [
+      partitionKey(reassignment),
+      reassignment.adding,
+    ]),
   )
   return [...topics]
     .sort((a, b) => (a.name < b.name ? -1 : 1))

@@ -20,7 +20,11 @@ export async function readTopicsFiles(files: readonly string[]): Promise<readonl
     for (const topic of parsed.topics) {
       const earlier = topics.get(topic.name)
       if (earlier === undefined) topics.set(topic.name, { ...topic, where: `${name}:${topic.line}` })
-      else errors.push({ line: topic.line, text: `topic "${topic.name}" is already declared at ${earlier.where}; remove one.` })
+      else
+        errors.push({
+          line: topic.line,
+          text: `topic "${topic.name}" is already declared at ${earlier.where}; remove one.`,
+        })
     }
     errors.sort((a, b) => a.line - b.line)
     mistakes.push(...errors.map(({ line, text }) => `${name}:${line}: ${text}`))

@@ -28,7 +28,9 @@ export async function readTopicStates(
     ),
     reassignmentsIfSupported(cluster, timeoutMs),
   ])
-  const leaving = new Map(reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.removing.length]))
+  const leaving = new Map(
+    reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.removing.length]),
+  )
   const states = new Map<string, TopicState>()
   for (const { name, partitions } of existing) {
     states.set(name, {

@@ -41,7 +41,10 @@ export function parseAcls(words: readonly string[]): Omit<Acl, 'permission'>[] {
   return operationList.split(',').map((word) => {
     const operation = operations.get(word.toLowerCase())
     if (operation === undefined)
-      throw usageFailure(`"${word}" is not a valid operation.`, `The operations are ${[...operations.keys()].join(', ')}.`)
+      throw usageFailure(
+        `"${word}" is not a valid operation.`,
+        `The operations are ${[...operations.keys()].join(', ')}.`,
+      )
     return { principal: principalOf(user), host, operation, ...parseResource(resource) }
   })
 }

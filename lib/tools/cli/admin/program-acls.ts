@@ -34,7 +34,10 @@ export async function programAcls([user = '', , , kind, ...rest]: readonly strin
   const { resource: named, host } = parseHost(rest)
   const on = named.at(-2) === 'on' ? (named.at(-1) ?? '').split(',').filter((topic) => topic !== '') : []
   const [name, ...more] = on.length > 0 ? named.slice(0, -2) : named
-  const rulesForKind = kind === undefined || !Object.hasOwn(requiredRules, kind) ? undefined : requiredRules[kind as keyof typeof requiredRules]
+  const rulesForKind =
+    kind === undefined || !Object.hasOwn(requiredRules, kind)
+      ? undefined
+      : requiredRules[kind as keyof typeof requiredRules]
   if (rulesForKind === undefined || name === undefined || more.length > 0)
     throw usageFailure('expected "run", then stream, connect or mirror, and a name or file.', example)
   const all = [...(await rulesForKind(name, on)), ...on.flatMap((topic) => [...reads(topic), ...writes(topic)])]

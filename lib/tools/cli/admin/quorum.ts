@@ -157,9 +157,13 @@ function notVoterFailure(id: number, { voters, observers }: QuorumDescription): 
   const advice = isObserver
     ? `It is an observer. "samsa quorum add-voter ${id}" makes it a voter.`
     : '"samsa quorum describe" shows voters and observers.'
-  return new Failure(exit.notFound, `node ${id} is not a voter. Voters: ${voters.map((replica) => replica.id).join(', ')}.`, {
-    advice,
-  })
+  return new Failure(
+    exit.notFound,
+    `node ${id} is not a voter. Voters: ${voters.map((replica) => replica.id).join(', ')}.`,
+    {
+      advice,
+    },
+  )
 }
 
 /** Looks up a new voter's directory id among the observers. Its address may also come from the local cluster state. */

@@ -30,7 +30,8 @@ const throttledTimeoutMs = 2000
 export async function quotaList(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const quotas = [...(await listQuotas(cluster, timeoutMs))].sort(byEntity)
-    const throttled = quotas.length === 0 ? [] : await listThrottledClients(cluster, Math.min(timeoutMs, throttledTimeoutMs))
+    const throttled =
+      quotas.length === 0 ? [] : await listThrottledClients(cluster, Math.min(timeoutMs, throttledTimeoutMs))
     if (flags.json === true) return printJson({ ...toJson(quotas), throttled })
     if (quotas.length === 0) say('There are no quotas.')
     else show(quotas, flags, '')

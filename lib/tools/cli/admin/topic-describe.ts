@@ -29,14 +29,19 @@ export async function topicDescribe(names: readonly string[], flags: TopicDescri
       ),
     )
     const reassigned = new Map(
-      (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [partitionKey(reassignment), reassignment]),
+      (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [
+        partitionKey(reassignment),
+        reassignment,
+      ]),
     )
     const unresponsive = new Map<number, unknown>()
     const sizes = flags.sizes === true ? await sizesOf(cluster, selected, unresponsive, timeoutMs) : undefined
     const described: Described[] = []
     for (let index = 0; index < selected.length; index += batchSize) {
       const options = { filters, reassigned, unresponsive, sizes, timeoutMs }
-      const shown = await Promise.all(selected.slice(index, index + batchSize).map((topic) => describe(cluster, topic, options)))
+      const shown = await Promise.all(
+        selected.slice(index, index + batchSize).map((topic) => describe(cluster, topic, options)),
+      )
       described.push(...shown.filter(({ partitionList }) => !isFiltered || partitionList.length > 0))
     }
     if (flags.json === true) printJson({ topics: described })

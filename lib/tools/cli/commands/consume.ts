@@ -14,12 +14,15 @@ const consume = (program: CliCommand) =>
     .argument('<topics...>', 'name of the topic; several only with --group', distinct)
     .option('-g, --group <group>', 'consume as a member of this group, and commit the offsets of printed records')
     .addOption(
-      new Option('--group-protocol <name>', 'consumer group protocol (default: the newest that the cluster supports)').choices([
-        'consumer',
-        'classic',
-      ]),
+      new Option(
+        '--group-protocol <name>',
+        'consumer group protocol (default: the newest that the cluster supports)',
+      ).choices(['consumer', 'classic']),
     )
-    .option('--instance <id>', 'group.instance.id for static membership: the consumer keeps its partitions across a quick restart')
+    .option(
+      '--instance <id>',
+      'group.instance.id for static membership: the consumer keeps its partitions across a quick restart',
+    )
     .option(
       '--from <position>',
       'beginning, end, an offset, -N for the last N of each partition, or a time; with --group, only for partitions without a committed offset',

@@ -12,7 +12,10 @@ const dump = (program: CliCommand) =>
     .option('-a, --all', 'all topics except internal ones')
     .option('--to <file>', 'file to write, compressed if it ends in .gz or .zst; "-" is standard output', '-')
     .addOption(
-      new Option('--format <name>', 'json: one record per line; batches: Kafka record batches, which are faster and smaller')
+      new Option(
+        '--format <name>',
+        'json: one record per line; batches: Kafka record batches, which are faster and smaller',
+      )
         .choices(['json', 'batches'])
         .default('json'),
     )

@@ -14,9 +14,17 @@ const exec = (program: CliCommand) =>
     .option('--from <name>', 'start from a cluster saved with "samsa save"')
     .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
-    .option('--env <name>', 'additional environment variable to set to the bootstrap address; can be repeated', variableNames)
+    .option(
+      '--env <name>',
+      'additional environment variable to set to the bootstrap address; can be repeated',
+      variableNames,
+    )
     .option('--faults <kinds>', 'inject faults while the command runs, as "samsa chaos run" does: kill,pause')
-    .option('--seed <number>', 'random seed; the same seed injects the same faults (default: random)', integer(0, 0xffffffff))
+    .option(
+      '--seed <number>',
+      'random seed; the same seed injects the same faults (default: random)',
+      integer(0, 0xffffffff),
+    )
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 60)
     .note(
       'The command receives the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS and SAMSA_BOOTSTRAP. Any samsa commands that it runs use the temporary cluster. "samsa exec" exits with the command\'s exit code.',

@@ -9,7 +9,7 @@ const explain = (program: CliCommand) =>
     .command('explain')
     .summary('explain leader changes, or why a group is stuck')
     .description(
-      'explain a partition\'s leader changes, or why a consumer group is stuck, and suggest how to fix any problem',
+      "explain a partition's leader changes, or why a consumer group is stuck, and suggest how to fix any problem",
     )
     .argument('<topic>', 'TOPIC or TOPIC/PARTITION, or the word "group"', topicOrPartition)
     .argument('[group]', 'name of the group, after the word "group"')

@@ -36,7 +36,9 @@ const lagBy = (group: CliCommand) =>
     .command('lag')
     .description('show consumer lag: per topic for all groups, or per partition for the named groups')
     .argument('[groups...]', 'names of the groups (default: all)', distinct)
-    .addOption(new Option('--by <what>', 'print one row per topic or one row per partition').choices(['topic', 'partition']))
+    .addOption(
+      new Option('--by <what>', 'print one row per topic or one row per partition').choices(['topic', 'partition']),
+    )
     .addOption(new Option('-w, --watch', 'refresh the lag per topic until Ctrl-C').implies({ interval: 2 }))
     .option('--interval <seconds>', 'time between updates with --watch (default: 2)', positiveNumber)
     .clientOptions()
@@ -65,14 +67,17 @@ export function addGroup(program: CliCommand): void {
     .examples('samsa group members billing')
     .handler(async () => (await load()).groupMembers)
   lagBy(group).handler(async () => (await import('../groups/lag.ts')).lagBy)
-  addReset(group)
-  addDelete(group)
+  groupReset(group).handler(async () => (await import('../groups/group-reset.ts')).groupReset)
+  groupDelete(group).handler(async () => (await import('../groups/group-delete.ts')).groupDelete)
+  groupDeleteOffsets(group).handler(async () => (await import('../groups/group-delete.ts')).groupDeleteOffsets)
 }
 
 const groupReset = (group: CliCommand) =>
   group
     .command('reset')
-    .description('reset a group\'s committed offsets for --topic or --all-topics; without --execute, only preview the change')
+    .description(
+      "reset a group's committed offsets for --topic or --all-topics; without --execute, only preview the change",
+    )
     .argument('<group>', 'name of the group')
     .option('--topic <topic>', 'TOPIC or TOPIC:PARTITION,…; can be repeated', topicPartitions)
     .option('--all-topics', 'all topics with committed offsets')
@@ -103,10 +108,6 @@ const groupReset = (group: CliCommand) =>
 
 export type GroupResetFlags = FlagsOf<typeof groupReset>
 
-function addReset(group: CliCommand): void {
-  groupReset(group).handler(async () => (await import('../groups/group-reset.ts')).groupReset)
-}
-
 const groupDelete = (group: CliCommand) =>
   group
     .command('delete')
@@ -130,8 +131,3 @@ const groupDeleteOffsets = (group: CliCommand) =>
     .examples('samsa group delete-offsets billing --topic orders:0,3')
 
 export type GroupDeleteOffsetsFlags = FlagsOf<typeof groupDeleteOffsets>
-
-function addDelete(group: CliCommand): void {
-  groupDelete(group).handler(async () => (await import('../groups/group-delete.ts')).groupDelete)
-  groupDeleteOffsets(group).handler(async () => (await import('../groups/group-delete.ts')).groupDeleteOffsets)
-}

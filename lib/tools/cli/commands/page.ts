@@ -4,7 +4,7 @@ import type { CliCommand } from '../command.ts'
 export function addPage(program: CliCommand): void {
   program
     .command('page')
-    .description('print the URL of a cluster\'s web UI')
+    .description("print the URL of a cluster's web UI")
     .dirOptions()
     .examples('samsa page')
     .handler(async () => (await import('../local-cluster/page.ts')).page)

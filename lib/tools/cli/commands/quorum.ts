@@ -10,7 +10,9 @@ const recover = (quorum: CliCommand) =>
     .option('--execute', 'modify the data directory; without this flag, the command only shows what would happen')
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
-    .note('Use this command only if the other voters cannot be restored. Metadata changes that only they stored are lost.')
+    .note(
+      'Use this command only if the other voters cannot be restored. Metadata changes that only they stored are lost.',
+    )
     .examples('samsa quorum recover --data /var/lib/samsa', 'samsa quorum recover --data /var/lib/samsa --execute')
 
 export type RecoverFlags = FlagsOf<typeof recover>

@@ -1,7 +1,8 @@
 /** `samsa quota …` */
 import type { CliCommand } from '../command.ts'
 
-const entityHelp = 'user NAME, client ID, both, or ip ADDRESS; "each user", "each client" and "each ip" set the defaults'
+const entityHelp =
+  'user NAME, client ID, both, or ip ADDRESS; "each user", "each client" and "each ip" set the defaults'
 
 export function addQuota(program: CliCommand): void {
   const quota = program

@@ -3,7 +3,8 @@ import type { CliCommand, FlagsOf } from '../command.ts'
 import { byteCount, integer } from '../../common/values.ts'
 import { integers, names, positiveNumber } from '../parsers.ts'
 
-const planFile = 'plan in the format of "samsa reassign plan --json" or kafka-reassign-partitions; "-" is standard input'
+const planFile =
+  'plan in the format of "samsa reassign plan --json" or kafka-reassign-partitions; "-" is standard input'
 const load = () => import('../reassign/reassign.ts')
 
 /** Declares a command with the options that generate a plan. */
@@ -35,7 +36,11 @@ const reassignExecute = (reassign: CliCommand) =>
   planning(reassign, 'execute')
     .description('move replicas')
     .argument('[file]', planFile)
-    .option('--throttle <bytes>', 'limit each broker\'s reassignment traffic, in bytes per second, such as 10M', byteCount)
+    .option(
+      '--throttle <bytes>',
+      "limit each broker's reassignment traffic, in bytes per second, such as 10M",
+      byteCount,
+    )
     .option('--wait [seconds]', 'wait for the reassignment to complete, optionally with a timeout', positiveNumber)
     .dryRunOption()
     .clientOptions()

@@ -10,11 +10,7 @@ const restore = (program: CliCommand) =>
     .description('import the topics, records and group offsets of a dump')
     .argument('[file]', 'a file written by "samsa dump"; "-" is standard input', '-')
     .option('--append', 'allow writing to topics that already contain records')
-    .option(
-      '-c, --config <key=value>',
-      'override a config for all restored topics; can be repeated',
-      configEntry,
-    )
+    .option('-c, --config <key=value>', 'override a config for all restored topics; can be repeated', configEntry)
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
     .option('--map <file>', recordMapHelp)
     .dryRunOption()

@@ -6,7 +6,10 @@ const sql = (program: CliCommand) =>
     .command('sql')
     .description('query the records of a topic')
     .argument('<query>', 'such as "select * from orders limit 5"; - reads it from stdin')
-    .option('-f, --follow', 'keep reading new records; print windows when they close, and other aggregates whenever they change')
+    .option(
+      '-f, --follow',
+      'keep reading new records; print windows when they close, and other aggregates whenever they change',
+    )
     .clientOptions()
     .note('Columns: fields of JSON values, and _key, _value, _time, _topic, _partition, _offset, _headers.NAME.')
     .examples(

@@ -16,7 +16,9 @@ export function addStorage(program: CliCommand): void {
 /** Registers `samsa log`, the previous name of `samsa storage`, which was easily confused with `samsa logs`. */
 export function addFormerLog(program: CliCommand): void {
   addCommands(
-    program.command('log').description('alias of "samsa storage" (dump, verify), or of "samsa logs" without a subcommand'),
+    program
+      .command('log')
+      .description('alias of "samsa storage" (dump, verify), or of "samsa logs" without a subcommand'),
     'log',
   )
 }

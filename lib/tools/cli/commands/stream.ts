@@ -31,7 +31,11 @@ const streamReset = (stream: CliCommand) =>
     .command('reset')
     .description('reset a stream application by deleting its offsets, state and internal topics')
     .argument('<file>', file)
-    .addOption(new Option('--to <position>', 'where the application starts reading').choices(['earliest', 'latest']).default('earliest'))
+    .addOption(
+      new Option('--to <position>', 'where the application starts reading')
+        .choices(['earliest', 'latest'])
+        .default('earliest'),
+    )
     .option('--execute', 'apply the reset; the application must be stopped')
     .dryRunOption('only show what would be deleted (the default)')
     .clientOptions()
@@ -45,7 +49,9 @@ export function addStream(program: CliCommand): void {
   streamDescribe(stream).handler(async () => (await import('../stream/describe.ts')).streamDescribe)
   stream
     .command('status')
-    .description('show the lag, stream time, and late, unmatched and failed records for each input topic of an application')
+    .description(
+      'show the lag, stream time, and late, unmatched and failed records for each input topic of an application',
+    )
     .argument('<name>', 'name of the application, which is also its group id')
     .clientOptions()
     .examples('samsa stream status fraud')

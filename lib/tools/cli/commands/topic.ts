@@ -56,7 +56,7 @@ export function addTopic(program: CliCommand): void {
     .description('create, list, describe, alter and delete topics, or manage them with a topics file')
   topicCreate(topic).handler(async () => (await load()).topicCreate)
   topicList(topic).handler(async () => (await load()).topicList)
-  addDescribe(topic)
+  topicDescribe(topic).handler(async () => (await import('../admin/topic-describe.ts')).topicDescribe)
   topicAlter(topic).handler(async () => (await load()).topicAlter)
   addRemoval(topic)
   addTopicsFile(topic)
@@ -127,7 +127,3 @@ const topicDescribe = (topic: CliCommand) =>
     )
 
 export type TopicDescribeFlags = FlagsOf<typeof topicDescribe>
-
-function addDescribe(topic: CliCommand): void {
-  topicDescribe(topic).handler(async () => (await import('../admin/topic-describe.ts')).topicDescribe)
-}

@@ -14,7 +14,9 @@ export type PasswordFlags = FlagsOf<typeof withPassword>
 const userSettings = (user: CliCommand) =>
   user
     .command('settings')
-    .description('print client settings for a cluster started with "samsa up --secure", including the password if it is known')
+    .description(
+      'print client settings for a cluster started with "samsa up --secure", including the password if it is known',
+    )
     .argument('<name>', 'name of the user')
     .option(
       '--for <client>',
@@ -34,7 +36,7 @@ export function addUser(program: CliCommand): void {
     .examples('samsa user create app', 'samsa user create app < password.txt', 'samsa user create app --generate')
     .handler(async () => (await load()).userCreate)
   withPassword(user, 'password')
-    .description('change a user\'s password, reading it from the terminal or stdin')
+    .description("change a user's password, reading it from the terminal or stdin")
     .examples('samsa user password app')
     .handler(async () => (await load()).userPassword)
   user

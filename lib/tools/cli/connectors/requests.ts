@@ -170,7 +170,9 @@ export async function connectStatus(names: readonly string[], flags: ConnectFlag
         if (trace !== undefined) print(indented(trace))
       }
     }
-  const isFailed = statuses.some(({ connector, tasks }) => [connector, ...tasks].some(({ state }) => state === 'FAILED'))
+  const isFailed = statuses.some(({ connector, tasks }) =>
+    [connector, ...tasks].some(({ state }) => state === 'FAILED'),
+  )
   return isFailed ? exit.failed : exit.ok
 }
 

@@ -28,7 +28,10 @@ export async function connectRun(files: readonly string[], given: ConnectRunFlag
   const all = await Promise.all(files.map(readConnectorFile))
   const connectors = all.filter(({ config }) => config['connector.class'] !== undefined)
   const [workerFile, second] = all.filter(({ config }) => config['connector.class'] === undefined)
-  if (second !== undefined) throw usageFailure(`neither ${workerFile?.path} nor ${second.path} has a connector.class, but only one file can be the worker config.`)
+  if (second !== undefined)
+    throw usageFailure(
+      `neither ${workerFile?.path} nor ${second.path} has a connector.class, but only one file can be the worker config.`,
+    )
   const flags = withWorkerFile(given, workerFile)
   const config = workerFile?.config ?? {}
   const settings = valid(() => settingValues(workerSettings, new Map(Object.entries(config))))

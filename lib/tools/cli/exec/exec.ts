@@ -56,7 +56,9 @@ async function startFaults(state: ClusterState, { faults = '', seed = systemRand
   return {
     report: async (): Promise<void> => {
       const lines = await running.end()
-      say(`samsa: faults while the command ran (--seed ${seed}):${lines.length === 0 ? ' none, the command finished too quickly' : ''}`)
+      say(
+        `samsa: faults while the command ran (--seed ${seed}):${lines.length === 0 ? ' none, the command finished too quickly' : ''}`,
+      )
       for (const line of lines) say(line)
     },
   }

@@ -32,7 +32,10 @@ export async function explain(
 ): Promise<void> {
   if (group === undefined) return explainTopic(subject, flags)
   if (subject.topic !== 'group' || subject.partition !== undefined)
-    throw usageFailure(`unexpected argument "${group}".`, `Use "samsa explain TOPIC", or "samsa explain group ${group}".`)
+    throw usageFailure(
+      `unexpected argument "${group}".`,
+      `Use "samsa explain TOPIC", or "samsa explain group ${group}".`,
+    )
   return (await import('./group.ts')).explainGroupCommand(group, flags)
 }
 
@@ -66,7 +69,9 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
 
 function historyFailure(topic: string, error: unknown): Failure {
   return isHistoryUnsupported(error)
-    ? new Failure(exit.failed, 'this cluster does not provide partition history. Only Samsa clusters do.', { cause: error })
+    ? new Failure(exit.failed, 'this cluster does not provide partition history. Only Samsa clusters do.', {
+        cause: error,
+      })
     : failureOf(error, topic)
 }
 

@@ -35,7 +35,9 @@ export async function longTransactions(
 export function describeLongTransaction(info: TransactionInfo): readonly string[] {
   const { transactionalId, producerId, since, partitions } = info
   const name = transactionalId === null ? `a hanging transaction of producer ${producerId}` : `"${transactionalId}"`
-  const positions = partitions.map(({ topic, partition, firstOffset }) => `${topic}/${partition} at offset ${firstOffset}`)
+  const positions = partitions.map(
+    ({ topic, partition, firstOffset }) => `${topic}/${partition} at offset ${firstOffset}`,
+  )
   const target = transactionalId ?? `--producer ${producerId}`
   return [
     `Consumers with read_committed are blocked on ${positions.join(', ')} by ${name}, open for ${duration(Date.now() - (since ?? 0))}.`,

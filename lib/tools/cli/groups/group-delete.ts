@@ -22,7 +22,9 @@ export async function groupDelete(groupIds: readonly string[], flags: GroupDelet
       : await deleteGroups(cluster, groupIds, timeoutMs)
     const deleted = outcomes.filter(({ error }) => error === undefined)
     const failed = outcomes.flatMap((outcome) =>
-      outcome.error === undefined || (flags.ifExists === true && outcome.error.error === 'GROUP_ID_NOT_FOUND') ? [] : [outcome],
+      outcome.error === undefined || (flags.ifExists === true && outcome.error.error === 'GROUP_ID_NOT_FOUND')
+        ? []
+        : [outcome],
     )
     const errors = failed.map(({ name, error }) => ({
       group: name,

@@ -44,7 +44,8 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   UNSTABLE_OFFSET_COMMIT: {
     exitCode: exit.conflict,
-    message: (group) => `group "${group}" has pending offset commits in an open transaction, so its offsets are unknown until the transaction ends.`,
+    message: (group) =>
+      `group "${group}" has pending offset commits in an open transaction, so its offsets are unknown until the transaction ends.`,
     advice: (group) => `"samsa group lag ${group}" shows the transaction and how to end it.`,
   },
   INVALID_GROUP_ID: {

@@ -123,9 +123,10 @@ export async function groupLag(groupIds: readonly string[], flags: ClientFlags):
         member?.memberId ?? '-',
         member === undefined ? '-' : `${member.clientId} ${member.clientHost}`,
       ])
-      return [groupLine(entry), table(['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER', 'CLIENT'], rows)].join(
-        '\n',
-      )
+      return [
+        groupLine(entry),
+        table(['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER', 'CLIENT'], rows),
+      ].join('\n')
     })
     if (text.length > 0) print(text.join('\n\n'))
   })

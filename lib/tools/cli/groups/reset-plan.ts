@@ -11,7 +11,7 @@ export interface ResetTargetFlags {
   readonly toOffset?: number
   /** Milliseconds since the epoch. */
   readonly toTime?: number
-  /** Milliseconds. */
+  /** A duration in milliseconds. */
   readonly byDuration?: number
   readonly shiftBy?: number
   readonly fromFile?: string

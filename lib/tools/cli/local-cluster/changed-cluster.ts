@@ -38,7 +38,9 @@ export async function changedCluster(
   )
   const settings =
     flags.set === undefined
-      ? existing.settings.map((setting) => (setting.startsWith('advertised.') ? movePort(setting, before, after) : setting))
+      ? existing.settings.map((setting) =>
+          setting.startsWith('advertised.') ? movePort(setting, before, after) : setting,
+        )
       : settingsOf(flags)
   reportDroppedSettings(existing.settings, settings)
   return { ...existing, nodes, settings, host: flags.host ?? existing.host, bootstrap: bootstrapText(nodes) }

@@ -49,7 +49,7 @@ class Tail {
     this.#olderPath = olderLogPath(dir, nodeId)
   }
 
-  /** The last lines, at most `count`. */
+  /** Returns up to `count` of the most recent lines. */
   async last(count: number): Promise<readonly TailLine[]> {
     const newer = await lastLines(this.#path, count)
     // The older file ends with a newline, after which there is an empty line.
@@ -58,7 +58,7 @@ class Tail {
     return this.#parse([...older, ...newer.lines]).slice(count === 0 ? Infinity : -count)
   }
 
-  /** New lines since the last call. */
+  /** Returns the lines that were written since the last call. */
   async more(): Promise<readonly TailLine[]> {
     const { bytes: more, size } = await readPart(this.#path, this.#position)
     let bytes = more

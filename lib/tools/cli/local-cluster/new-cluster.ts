@@ -51,6 +51,7 @@ export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutC
 /** Returns the first of `count` consecutive client ports: Kafka's default port, or the next free range. */
 async function portsNearDefault(count: number): Promise<number> {
   const first = (await findFreePorts(defaultPort, count)) ?? defaultPort
-  if (first !== defaultPort) say(`Port ${defaultPort} or one of the following ports is in use, so the cluster uses port ${first} (see --port).`)
+  if (first !== defaultPort)
+    say(`Port ${defaultPort} or one of the following ports is in use, so the cluster uses port ${first} (see --port).`)
   return first
 }

@@ -42,7 +42,12 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))
   const faulty = nodes.filter(({ faults }) => faults !== null && faults.length > 0)
   for (const { id, faults } of faulty)
-    print(styled(`Node ${id} has faults injected by "samsa chaos": ${(faults ?? []).map(describeFault).join('; ')}.`, 'yellow'))
+    print(
+      styled(
+        `Node ${id} has faults injected by "samsa chaos": ${(faults ?? []).map(describeFault).join('; ')}.`,
+        'yellow',
+      ),
+    )
   const down = nodes.filter(({ state }) => state === 'dead' || state === 'stopped').map(({ id }) => id)
   const full = describeFullDisks(fullDisks(view), down)
   if (full !== undefined) print(styled(full, 'red'))

@@ -24,7 +24,9 @@ export async function showCluster(state: ClusterState, flags: TextFlags, status:
   if (outside.length > 0) {
     print(`External:  ${styled(outside.map(({ address }) => address).join(','), 'bold')}`)
     if (state.secure !== true)
-      say('Anyone who can reach these addresses can read and change everything.\nUse --secure to require authentication.')
+      say(
+        'Anyone who can reach these addresses can read and change everything.\nUse --secure to require authentication.',
+      )
   }
   if (state.secure === true) {
     print(`Users:     ${adminUser} for samsa commands, and ${appUser} for applications`)

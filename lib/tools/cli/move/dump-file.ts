@@ -9,7 +9,7 @@ import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { ByteOutput } from '../output.ts'
 import type { topicsFile } from '../../admin/topics-file/write.ts'
 
-/** How records are written. */
+/** The encoding of the records in a dump. */
 export type DumpFormat = 'json' | 'batches'
 
 /** A group's committed offset in the source cluster. */
@@ -159,16 +159,20 @@ export async function readHeader(reader: DumpReader, name: string): Promise<Dump
   if (line === undefined) throw cutShort(name, 0)
   let header: Partial<DumpHeader> | null = null
   if (line.toString('latin1', 0, 8) === '{"dump":') header = parseLine<DumpHeader>(line) ?? null
-  if (header?.dump === undefined) throw usageFailure(`${name} is not a dump.`, 'Expected a file written by "samsa dump".')
+  if (header?.dump === undefined)
+    throw usageFailure(`${name} is not a dump.`, 'Expected a file written by "samsa dump".')
   if (header.dump.version !== 1)
-    throw new Failure(exit.failed, `${name} was written by a newer version of Samsa.`, { advice: 'Upgrade Samsa to restore it.' })
+    throw new Failure(exit.failed, `${name} was written by a newer version of Samsa.`, {
+      advice: 'Upgrade Samsa to restore it.',
+    })
   return header as DumpHeader
 }
 
 /** Creates the failure for a corrupt dump. */
 export function damaged(name: string, records: number): Failure {
   return new Failure(exit.failed, `${name} is corrupt after ${records} records.`, {
-    advice: 'Copy the file again, or create a new dump. The records up to that point were restored, but group offsets were not.',
+    advice:
+      'Copy the file again, or create a new dump. The records up to that point were restored, but group offsets were not.',
   })
 }
 

@@ -85,7 +85,8 @@ export class RecordsOfDump {
     pending.bytes += line.length
     this.#pendingBytes += line.length
     if (pending.bytes >= batchBytes) await this.#write(pending)
-    else if (this.#pendingBytes >= maxPendingBytes) for (const buffered of this.#pending.values()) await this.#write(buffered)
+    else if (this.#pendingBytes >= maxPendingBytes)
+      for (const buffered of this.#pending.values()) await this.#write(buffered)
   }
 
   async #write(pending: Pending): Promise<void> {

@@ -21,7 +21,8 @@ import { showPreview } from '../dry-run.ts'
 
 /** Restores a dump, and returns the exit code. */
 export async function restore(file: string, flags: RestoreFlags): Promise<number> {
-  if (file === '-' && process.stdin.isTTY) throw usageFailure('no dump file was specified.', 'Pass a file name, or pipe a dump to standard input.')
+  if (file === '-' && process.stdin.isTTY)
+    throw usageFailure('no dump file was specified.', 'Pass a file name, or pipe a dump to standard input.')
   const change = await loadRecordMap(flags.map)
   const name = file === '-' ? 'standard input' : `"${file}"`
   const reader = new DumpReader(readChunks(file))
@@ -104,7 +105,11 @@ async function createTopics(
   if (mistake !== undefined) throw usageFailure(`${file}: ${mistake.text}`)
   const { brokers } = await describeCluster(cluster, timeoutMs)
   const overrides = Object.fromEntries(flags.config ?? [])
-  const declared = parsed.topics.map((topic) => ({ ...topic, configs: { ...topic.configs, ...overrides }, where: file }))
+  const declared = parsed.topics.map((topic) => ({
+    ...topic,
+    configs: { ...topic.configs, ...overrides },
+    where: file,
+  }))
   if (flags.append !== true) await requireEmpty(cluster, declared, timeoutMs)
   const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, flags.dryRun)
   if (failures.length > 0) return reportFailures(failures, flags)

@@ -11,7 +11,7 @@ export type MoveState = 'done' | 'underWay' | 'elsewhere'
 /** States by partition key. */
 export type MoveStates = ReadonlyMap<string, MoveState>
 
-/** The partitions in a state. */
+/** Returns the keys of the partitions whose move is in the given state. */
 export function keysIn(states: MoveStates, state: MoveState): readonly string[] {
   return [...states].flatMap(([key, is]) => (is === state ? [key] : []))
 }

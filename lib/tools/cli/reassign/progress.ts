@@ -36,11 +36,15 @@ export async function viewReassignments(cluster: Cluster, timeoutMs: number): Pr
     ),
   )
   const leaderOf = (reassignment: Reassignment): number => partitions.get(partitionKey(reassignment))?.leader ?? -1
-  const brokers = new Set(reassignments.flatMap((reassignment) => [leaderOf(reassignment), ...reassignment.adding]).filter((id) => id >= 0))
+  const brokers = new Set(
+    reassignments.flatMap((reassignment) => [leaderOf(reassignment), ...reassignment.adding]).filter((id) => id >= 0),
+  )
   const sizes = new Map(
     await Promise.all(
       [...brokers].map(async (id) => {
-        const held = reassignments.filter((reassignment) => leaderOf(reassignment) === id || reassignment.adding.includes(id))
+        const held = reassignments.filter(
+          (reassignment) => leaderOf(reassignment) === id || reassignment.adding.includes(id),
+        )
         return [
           id,
           new Map((await sizesOn(cluster, id, held, timeoutMs)).map((size) => [partitionKey(size), size.sizeBytes])),
@@ -52,7 +56,11 @@ export async function viewReassignments(cluster: Cluster, timeoutMs: number): Pr
     const leader = leaderOf(reassignment)
     const isr = partitions.get(partitionKey(reassignment))?.isr ?? []
     const bytesOn = (id: number): number | null => sizes.get(id)?.get(partitionKey(reassignment)) ?? null
-    const newReplicas = reassignment.adding.map((broker) => ({ broker, inSync: isr.includes(broker), bytes: bytesOn(broker) }))
+    const newReplicas = reassignment.adding.map((broker) => ({
+      broker,
+      inSync: isr.includes(broker),
+      bytes: bytesOn(broker),
+    }))
     return { ...reassignment, leader: leader < 0 ? null : leader, leaderBytes: bytesOn(leader), newReplicas }
   })
 }

@@ -109,7 +109,10 @@ function previewMoves(moves: readonly Move[], flags: ReassignExecuteFlags): void
 /** Converts a plan to moves. Unknown partitions are left for the cluster to reject. */
 async function movesOf(cluster: Cluster, plan: readonly Assignment[], timeoutMs: number): Promise<readonly Move[]> {
   const now = new Map(
-    (await assignmentsOf(cluster, null, timeoutMs)).map((assignment) => [partitionKey(assignment), assignment.replicas]),
+    (await assignmentsOf(cluster, null, timeoutMs)).map((assignment) => [
+      partitionKey(assignment),
+      assignment.replicas,
+    ]),
   )
   return plan.map((assignment) => ({ ...assignment, before: now.get(partitionKey(assignment)) ?? [] }))
 }
@@ -157,14 +160,10 @@ function exitCodeOf(
   }
   const left = keysIn(states, 'underWay').length
   if (flags.wait === undefined || left === 0) return exit.ok
-  throw new Failure(
-    exit.unreachable,
-    `${left} of ${plural(states.size, 'partition')} did not finish in time.`,
-    {
-      advice:
-        'The reassignment continues. "samsa reassign status" shows its progress, and "samsa reassign cancel" cancels it.',
-    },
-  )
+  throw new Failure(exit.unreachable, `${left} of ${plural(states.size, 'partition')} did not finish in time.`, {
+    advice:
+      'The reassignment continues. "samsa reassign status" shows its progress, and "samsa reassign cancel" cancels it.',
+  })
 }
 
 function rejectionFailure([key, error]: readonly [string, AnswerError], count: number): Failure {
@@ -226,7 +225,8 @@ export async function reassignCancel(file: string | undefined, flags: ReassignCa
   const named = plan === undefined ? undefined : new Set(plan.map(partitionKey))
   return withCluster(flags, async (cluster, timeoutMs) => {
     const underWay = (await listReassignments(cluster, timeoutMs)).filter(
-      (reassignment) => (named?.has(partitionKey(reassignment)) ?? true) && (flags.topics?.includes(reassignment.topic) ?? true),
+      (reassignment) =>
+        (named?.has(partitionKey(reassignment)) ?? true) && (flags.topics?.includes(reassignment.topic) ?? true),
     )
     if (flags.dryRun === true) {
       const would = underWay.map(({ topic, partition }) => `cancel the reassignment of ${topic}/${partition}.`)

@@ -71,7 +71,7 @@ export async function setThrottleRate(
   )
 }
 
-/** The rate in bytes per second, or null. */
+/** Returns the current throttle in bytes per second, or null if there is none. */
 export async function throttleRate(cluster: Cluster, timeoutMs: number): Promise<number | null> {
   const configs = await describeConfigs(cluster, allBrokers, timeoutMs, rates)
   const set = configs.find(({ value, source }) => value !== null && source === 'cluster')

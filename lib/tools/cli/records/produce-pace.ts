@@ -38,7 +38,8 @@ export class ProducePace {
   /** Registers time for which a broker throttled this client. */
   paused(ms: Millis): void {
     this.#pausedMs += ms
-    if (this.#pausedMs >= noticeableMs) this.#warnOnce('this producer is being throttled by a quota; "samsa quota list" shows it.')
+    if (this.#pausedMs >= noticeableMs)
+      this.#warnOnce('this producer is being throttled by a quota; "samsa quota list" shows it.')
   }
 
   async #waitFor(room: Promise<void>): Promise<void> {

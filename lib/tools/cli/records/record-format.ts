@@ -10,13 +10,13 @@ export type RecordWriter = (out: ByteOutput, topic: string, partition: number, r
 
 const newline = Buffer.from('\n')
 
-/** One value per line. */
+/** Writes each record's value on its own line. */
 export const valueLines: RecordWriter = (out, _topic, _partition, { value }) => {
   if (value !== null) out.write(value)
   return out.write(newline)
 }
 
-/** One JSON object per line. */
+/** Writes each record as one line of JSON. */
 export const jsonLines: RecordWriter = (out, topic, partition, record) =>
   out.text(`${JSON.stringify(recordJson(topic, partition, record))}\n`)
 

@@ -17,7 +17,7 @@ export interface InputFormat {
   readonly partition: number | undefined
 }
 
-/** Consecutive lines. All but the first are parts of one buffer. */
+/** A batch of consecutive lines. All lines except the first are slices of the same buffer. */
 export interface Lines {
   /** The number of the first line, from 1. */
   readonly first: number

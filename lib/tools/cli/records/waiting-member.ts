@@ -97,7 +97,9 @@ function overlaps(
   { topic, partitions }: GroupMember['assignment'][number],
   assignment: GroupMember['assignment'],
 ): boolean {
-  return assignment.some((held) => held.topic === topic && held.partitions.some((partition) => partitions.includes(partition)))
+  return assignment.some(
+    (held) => held.topic === topic && held.partitions.some((partition) => partitions.includes(partition)),
+  )
 }
 
 /** Identifies a member by its client id and host, which are more recognizable than its member id. */

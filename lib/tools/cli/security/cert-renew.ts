@@ -11,7 +11,10 @@ import { certificateOf } from '../../local-cluster/security-files.ts'
 export async function certRenew(flags: DirFlags): Promise<number> {
   const state = await requireState(flags.dir)
   if (state.secure !== true)
-    throw new Failure(exit.conflict, `the cluster in ${flags.dir} has no certificates, because it was created without --secure.`)
+    throw new Failure(
+      exit.conflict,
+      `the cluster in ${flags.dir} has no certificates, because it was created without --secure.`,
+    )
   await withDirectoryLock(state.dir, () => renewCertificates(state))
   const nodes = state.nodes.map(({ id }) => {
     const validTo = certificateOf(state.dir, id)?.validTo

@@ -66,7 +66,10 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
       interrupted.removeListeners()
       ended.abort()
     }
-    if (run.late > 0) say(`samsa: ${plural(run.late, 'record')} arrived after the window had closed, and ${run.late === 1 ? 'was' : 'were'} ignored.`)
+    if (run.late > 0)
+      say(
+        `samsa: ${plural(run.late, 'record')} arrived after the window had closed, and ${run.late === 1 ? 'was' : 'were'} ignored.`,
+      )
     for (const doubt of run.doubts) say(`samsa: ${doubt}`)
     return interrupted.happened() ? exit.interrupted : exit.ok
   })

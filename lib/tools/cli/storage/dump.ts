@@ -69,7 +69,10 @@ async function printBatch({ topic, partition }: StoredReplica, raw: Buffer, flag
   const batch = storedBatch(raw)
   const records = flags.records === true && batch.isSound ? await storedRecords(raw, topic, partition) : undefined
   if (flags.json === true) {
-    printJson({ batch, ...(records === undefined ? {} : { records: records.map((record) => recordJson(record, batch)) }) })
+    printJson({
+      batch,
+      ...(records === undefined ? {} : { records: records.map((record) => recordJson(record, batch)) }),
+    })
     return
   }
   const { producerId, producerEpoch, baseSequence, lastSequence } = batch

@@ -59,7 +59,9 @@ function runningNodes(cluster: Cluster, flags: LogFlags, timeoutMs: number): Log
           .filter((candidate) => partition === undefined || candidate.partition === partition)
           .flatMap((candidate) =>
             [candidate.leader, ...candidate.replicas.filter((id) => id !== candidate.leader)]
-              .filter((id) => id >= 0 && !candidate.offline.includes(id) && (flags.node === undefined || id === flags.node))
+              .filter(
+                (id) => id >= 0 && !candidate.offline.includes(id) && (flags.node === undefined || id === flags.node),
+              )
               .map((nodeId) => ({ nodeId, topic: info.name, partition: candidate.partition })),
           ),
       )
@@ -103,7 +105,8 @@ function stoppedNode(node: StoppedNode, directory: string): LogSource {
         .map((stored) => ({ nodeId: node.nodeId, topic: topicOf(stored), partition: stored.topicPartition.partition }))
         .filter(
           (stored) =>
-            (topic === undefined || stored.topic === topic) && (partition === undefined || stored.partition === partition),
+            (topic === undefined || stored.topic === topic) &&
+            (partition === undefined || stored.partition === partition),
         )
       if (replicas.length > 0 || topic === undefined) return Promise.resolve(replicas)
       throw noLog(partition === undefined ? topic : `${topic}/${partition}`)
@@ -119,6 +122,9 @@ function stoppedNode(node: StoppedNode, directory: string): LogSource {
 /** Converts a storage error, which has a `kind` and a user-facing message, to a Failure. */
 function storeFailure(error: unknown): Failure {
   return error instanceof Error && 'kind' in error
-    ? new Failure(exit.failed, error.message, { advice: '"samsa storage verify" reports all corruption.', cause: error })
+    ? new Failure(exit.failed, error.message, {
+        advice: '"samsa storage verify" reports all corruption.',
+        cause: error,
+      })
     : failureOf(error)
 }

@@ -12,7 +12,7 @@ function recordFailure(error: RecordError, name: string): Failure {
   const { message, topic, partition, offset, cause } = error
   const skip = `samsa group reset ${name} --topic ${topic}:${partition} --to-offset ${offset + 1} --execute`
   const advice = [
-    'To continue after such errors, send failed records to a dead-letter topic: program(name, { errors: { topic: \'NAME\' } }).',
+    "To continue after such errors, send failed records to a dead-letter topic: program(name, { errors: { topic: 'NAME' } }).",
     ...(offset < 0 ? [] : [`To skip the record, wait 10 s after the application has exited, and run:\n  ${skip}`]),
   ]
   const detail = cause instanceof Error ? cause.stack : undefined

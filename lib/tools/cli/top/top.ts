@@ -80,7 +80,10 @@ async function readAll(
   const readings = await Promise.all(
     urls.map(async (url) => {
       try {
-        const response = await fetch(new URL('/metrics', url), { headers, signal: AbortSignal.timeout(requestTimeoutMs) })
+        const response = await fetch(new URL('/metrics', url), {
+          headers,
+          signal: AbortSignal.timeout(requestTimeoutMs),
+        })
         const series = parseMetrics(await response.text())
         return response.ok ? [[url, { atMs: performance.now(), series }] as const] : []
       } catch {
@@ -133,7 +136,12 @@ function screen(urls: readonly string[], nodes: readonly NodeFigures[], topics: 
   const heading = ['NODE', 'CPU', 'MEMORY', 'LEADS', 'UNDER-REPLICATED', 'RECORDS/S', 'IN', 'OUT', 'PRODUCE P99']
   const busiest = topics
     .slice(0, topicsShown)
-    .map((stats) => [stats.topic, count(Math.round(stats.recordsIn)), perSecond(stats.bytesIn), perSecond(stats.bytesOut)])
+    .map((stats) => [
+      stats.topic,
+      count(Math.round(stats.recordsIn)),
+      perSecond(stats.bytesIn),
+      perSecond(stats.bytesOut),
+    ])
   return [
     ...fittingTable(['MEMORY', 'UNDER-REPLICATED'], heading, rows).split('\n'),
     ...(busiest.length === 0

@@ -26,7 +26,13 @@ export async function transactionList(flags: TransactionListFlags): Promise<void
       print(
         table(
           ['TRANSACTION', 'STATE', 'PRODUCER', 'OPEN FOR', 'BLOCKS CONSUMERS AT'],
-          listed.map((transaction) => [nameOf(transaction), transaction.state, transaction.producerId, ageOf(transaction), heldText(transaction)]),
+          listed.map((transaction) => [
+            nameOf(transaction),
+            transaction.state,
+            transaction.producerId,
+            ageOf(transaction),
+            heldText(transaction),
+          ]),
         ),
       )
       const hanging = listed.find(({ state }) => state === 'Hanging')
