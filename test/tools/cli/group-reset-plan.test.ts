@@ -19,7 +19,7 @@ t.test('parses topics with optional partition lists', async (t) => {
 t.test('requires exactly one reset target', async (t) => {
   t.strictSame(resetTarget({ byDuration: 1000 }, 5000), { kind: 'time', timestamp: 4000 })
   t.strictSame(resetTarget({ toOffset: 0 }, 5000), { kind: 'offset', value: 0 })
-  assertThrows(t, () => resetTarget({}, 0), /is missing/)
+  assertThrows(t, () => resetTarget({}, 0), /no target position was specified/)
   assertThrows(t, () => resetTarget({ toLatest: true, shiftBy: -1 }, 0), /more than one/)
 })
 
@@ -82,7 +82,7 @@ t.test('reads offsets from CSV and JSON files', async (t) => {
     ['{}', /has no "offsets" list/],
     ['{"offsets":[{"topic":"a"}]}', /entry 1/],
     ['{"offsets":[null]}', /entry 1/],
-    ['{"groups":[{"partitions":[]},{"partitions":[]}]}', /several groups/],
+    ['{"groups":[{"partitions":[]},{"partitions":[]}]}', /more than one group/],
   ]
   for (const [text, said] of wrong) assertThrows(t, () => parseOffsets(text, 'f'), said, text)
 })

@@ -155,7 +155,7 @@ t.test('plan files use the format of kafka-reassign-partitions', async (t) => {
     ['{', /^file is not a valid plan: invalid JSON/],
     ['[]', /no "partitions" list/],
     ['{"partitions":{}}', /no "partitions" list/],
-    ['null', /no list/],
+    ['null', /no "partitions" list/],
     [entry('"topic":"a","partition":0,"replicas":[1]'), /a\/0 appears twice/],
     [entry('"partition":0,"replicas":[1]'), /entry 2 .* has no "topic"/],
     [entry('"topic":"a","partition":-1,"replicas":[1]'), /no valid "partition"/],

@@ -45,7 +45,7 @@ t.test('strips line endings and byte-order marks, and converts UTF-16', async (t
     for (const size of [2, 3, 7, bytes.length]) t.strictSame(await linesOf(bytes, size), expected, `${name}, ${size}`)
   t.strictSame(await linesOf(Buffer.from('a\rb\n')), ['a\rb'], 'other carriage returns are data')
   await assertRejects(t, linesOf(Buffer.concat([utf16, Buffer.from([0])])), {
-    message: /^the text after line 3 is not UTF-16/,
+    message: /^the text after line 3 is not valid UTF-16/,
   })
 })
 

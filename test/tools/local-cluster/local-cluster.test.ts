@@ -180,7 +180,7 @@ t.test('generates a valid properties file for each node', (t) => {
         ['num.partitions', '1'],
         ['node.id', '7'],
       ]),
-    { exitCode: 2, message: /sets node.id itself/ },
+    { exitCode: 2, message: /node.id is managed by Samsa/ },
   )
   t.end()
 })
@@ -240,7 +240,7 @@ t.test('formats and parses --initial-voters', (t) => {
     t.equal(parseVoter(wrong), undefined, wrong)
   assertThrows(t, () => parseInitialVoters(`${text},2@h:1:${directories[0]}`), {
     exitCode: 2,
-    message: /names node 2 twice/,
+    message: /lists node 2 twice/,
   })
   assertThrows(t, () => parseInitialVoters(`${text},nonsense`), {
     exitCode: 2,
