@@ -78,7 +78,7 @@ t.test('up --secure enables TLS, authentication and ACLs, and keeps secrets priv
   assertMatch(
     t,
     await run('user create billing', 0, 'pw'),
-    /Created user billing\. "samsa user settings billing" shows/,
+    /Created user billing\. "samsa user settings billing" prints the client settings/,
   )
   assertMatch(t, await run('user settings ap', 5), /there is no user "ap"\./)
   assertMatch(t, await run('quota set user nobody write 1MB'), /There is no user "nobody" with a password yet/)
