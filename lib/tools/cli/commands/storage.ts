@@ -100,6 +100,7 @@ const quarantineRemove = (quarantine: CliCommand) =>
   )
     .option('--all', 'all quarantined logs')
     .option('--execute', 'delete the logs; without this flag, the command only lists them')
+    .dryRunOption('only list the logs (the default)')
     .examples('samsa storage quarantine remove q2XUTD7wR1eZ0Yk3pLx9aA/0 --data /var/lib/samsa --execute')
 
 export type QuarantineRemoveFlags = FlagsOf<typeof quarantineRemove>

@@ -8,6 +8,7 @@ import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } fr
 import { DumpWriter } from '../move/dump-file.ts'
 import { writeChunks } from '../move/dump-streams.ts'
 import { print, printJson, Progress, say, table } from '../output.ts'
+import { refuseBoth } from '../dry-run.ts'
 import { jsonLines } from '../records/record-format.ts'
 import { isoTime } from '../time.ts'
 import { withStoppedNode } from './stopped-directory.ts'
@@ -107,6 +108,7 @@ async function* dumpChunks(
 
 /** Deletes quarantined logs, or shows which ones it would delete. */
 export async function quarantineRemove(id: string | undefined, flags: QuarantineRemoveFlags): Promise<void> {
+  refuseBoth(flags)
   if ((id === undefined) === (flags.all !== true)) throw usageFailure('pass either the id of a log or --all.')
   await withStoppedNode(flags.data, async (node) => {
     const all = await node.quarantined()
