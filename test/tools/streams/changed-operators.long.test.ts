@@ -92,7 +92,7 @@ t.test('keeps compatible state, starts new state empty, and rejects incompatible
   await start(first, () => hasRows(counts))
   t.strictSame(await rowsOf('a'), counts, 'the state can be read after the program has stopped')
   assertMatch(t, (await show('shop')).stdout, /^STATE +KEY +TIME +VALUE\n[^]*^orders-count +b +- +1$/m)
-  assertMatch(t, await show('nothing'), { code: 5, stderr: /program "nothing" has no state/ })
+  assertMatch(t, await show('nothing'), { code: 5, stderr: /application "nothing" has no state/ })
   t.equal(messages.length, 1, 'the first run reports no state changes')
 
   const changed = build((shop) => {

@@ -77,12 +77,12 @@ t.test('runs, inspects and resets a program from the command line', async (t) =>
   const child = pids.find(([parent]) => parent === again.pid)?.[1]
   if (child === undefined) throw new Error('the supervisor has no child processes')
   process.kill(child, 'SIGKILL')
-  await until('the killed process is restarted', () => /Starting it again\.[^]*Running 2 of 4/.test(again.stderr()))
+  await until('the killed process is restarted', () => /Restarting it\.[^]*Running 2 of 4/.test(again.stderr()))
   again.process.kill('SIGTERM')
   t.equal((await again.ended).code, 0, again.stderr())
 
   await writeFile(join(folder, 'broken.js'), 'export default 1\n')
-  assertMatch(t, await run('samsa stream run broken.js'), { code: 2, stdout: /has no program as its default export/ })
+  assertMatch(t, await run('samsa stream run broken.js'), { code: 2, stdout: /is not a stream application/ })
   const source = "import { json, program } from 'samsa/streams'\nconst sizes = program('sizes')\n"
   await writeFile(
     join(folder, 'sizes.js'),
