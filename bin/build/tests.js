@@ -1,5 +1,5 @@
 /**
- * Builds tests into dist-test/. Arguments such as `controller` or `cli/groups` select folders and files of test/.
+ * Builds tests into dist-test/. Arguments such as `controller` or `cli/group` select folders and files of test/.
  *
  *   --run                 also runs the tests
  *   --tier fast|long      selects one tier: files named `*.long.test.ts` are long, and all others are fast

@@ -1,7 +1,7 @@
 /** Tests that ACL denials identify the user, the resource and the missing ACL. */
 import t from 'tap'
 import { refusalOf, withUser } from '../../lib/client/refusals.ts'
-import { parseAcls } from '../../lib/tools/cli/admin/acl-words.ts'
+import { parseAcls } from '../../lib/tools/cli/acl/syntax.ts'
 
 const refusals = [
   [

@@ -69,7 +69,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/client': ['lib/common', 'lib/protocol'],
   'lib/sql': ['lib/common'],
   'lib/tools/common': ['lib/common', 'lib/config', 'lib/client', 'lib/node/start/system-refusal.ts'],
-  'lib/tools/admin': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common'],
+  'lib/tools/reassign': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common'],
+  'lib/tools/topics-file': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common', 'lib/tools/reassign'],
   'lib/tools/local-cluster': [
     'lib/common',
     'lib/config',
@@ -131,7 +132,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/protocol',
     // Not the command line: a library has no flags, and prints nothing.
     'lib/tools/common',
-    'lib/tools/admin',
+    'lib/tools/topics-file',
     'lib/tools/local-cluster',
     'lib/tools/chaos',
     ...nodeStart,
@@ -144,7 +145,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/config',
     'lib/client',
     'lib/tools/common',
-    'lib/tools/admin',
+    'lib/tools/reassign',
+    'lib/tools/topics-file',
     'lib/tools/local-cluster',
     'lib/tools/mirror',
     'lib/tools/connect',
@@ -225,7 +227,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   '@commander-js/extra-typings': ['lib/tools/cli'],
   pino: ['lib/node/start'],
   'pino-pretty': ['lib/node/start'],
-  yaml: ['lib/config', 'lib/tools/admin/topics-file'],
+  yaml: ['lib/config', 'lib/tools/topics-file'],
   snappy: ['lib/protocol/records'],
   'lz4-napi': ['lib/protocol/records'],
   '@bokuweb/zstd-wasm': ['lib/protocol/records'],
@@ -235,8 +237,8 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   '@hono/node-server': ['lib/node/http'],
   valibot: ['lib/node/http', 'lib/tools/connect'],
   preact: ['lib/node/page'],
-  '@peculiar/x509': ['lib/tools/cli/security'],
-  'reflect-metadata': ['lib/tools/cli/security'],
+  '@peculiar/x509': ['lib/tools/cli/cert'],
+  'reflect-metadata': ['lib/tools/cli/cert'],
 }
 
 /** Modules of Node that reach the outside, and the folders of sources that may import them. */
@@ -258,11 +260,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Folders in which the header of a file describes the only thing that it exports. */
-export const documentedByHeader: readonly string[] = [
-  'lib/protocol/schemas',
-  'lib/node/server/apis',
-  'lib/tools/cli/commands',
-]
+export const documentedByHeader: readonly string[] = ['lib/protocol/schemas', 'lib/node/server/apis']
 
 /** In characters. */
 export const widestComment = 120

@@ -68,13 +68,9 @@ export const specifiers: Rule = (files) => {
   )
 }
 
-/**
- * No file reaches itself through its imports, those of types and dynamic ones included. Only the code of a command may
- * take the types of its flags from the declaration, which loads that code when the command runs.
- */
+/** No file may import itself, directly or indirectly. Type-only and dynamic imports count too. */
 export const cycles: Rule = (files) => {
-  const declaration = /^lib\/tools\/cli\/commands\//
-  const graph = graphOf(files, ({ typeOnly, target }) => !(typeOnly && declaration.test(target ?? '')))
+  const graph = graphOf(files)
   const state = new Map<string, 'open' | 'done'>()
   const found: string[] = []
   const visit = (path: string, trail: readonly string[]): void => {
@@ -107,11 +103,14 @@ function spread(graph: ReadonlyMap<string, readonly string[]>, starts: readonly 
   return reached
 }
 
-/** The declarations of commands load no client. */
+/** The files that declare a CLI command. They are loaded for every command line, and their help texts document them. */
+const commandDeclaration = /^lib\/tools\/cli\/[^/]+\/(?:command|flags)\.ts$/
+
+/** Declaring the commands must not load the client, so that `--help` stays fast. */
 export const lazyCommands: Rule = (files) => {
   const graph = graphOf(files, ({ dynamic, typeOnly }) => !dynamic && !typeOnly)
   return files.flatMap(({ path }) => {
-    const heavy = /^lib\/tools\/cli\/(commands\/|program)/.test(path) ? [...spread(graph, [path])] : []
+    const heavy = commandDeclaration.test(path) || path === 'lib/tools/cli/program.ts' ? [...spread(graph, [path])] : []
     return heavy
       .filter((each) => loadedLate.includes(each))
       .map((each) => `${path}: loads ${each}, even for --help; import what needs it in "handler"`)
@@ -301,7 +300,8 @@ export const barrels: Rule = (files) =>
 /** What a source file exports has a comment, but for files whose header says it all. */
 export const documented: Rule = (files) =>
   files.flatMap((file) => {
-    if (file.path.startsWith('test/') || within(file.path, documentedByHeader)) return []
+    if (file.path.startsWith('test/') || within(file.path, documentedByHeader) || commandDeclaration.test(file.path))
+      return []
     return file.syntax.statements
       .filter((node) => ts.canHaveModifiers(node) && ts.getModifiers(node)?.some(isExport) === true)
       .filter((node, at, all) => ts.getJSDocCommentsAndTags(node).length === 0 && !isOverload(node, all[at - 1]))

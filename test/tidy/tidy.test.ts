@@ -70,10 +70,12 @@ t.test('each rule finds what it forbids', (t) => {
   t.ok(complains(specifiers, 'raft/a.ts', "import { b } from './b.js'"))
   t.ok(complains(cycles, 'raft/a.ts', "import { b } from './b.ts'", [['raft/b.ts', "import type { a } from './a.ts'"]]))
   t.ok(complains(cycles, 'raft/a.ts', "import('./b.ts')", [['raft/b.ts', "import type { a } from './a.ts'"]]))
+  const handler: [string, string][] = [['lib/tools/cli/a/run.ts', "import type { Flags } from './command.ts'"]]
+  t.ok(complains(cycles, 'lib/tools/cli/a/command.ts', "import('./run.ts')", handler))
   const code: [string, string][] = [['lib/tools/cli/b.ts', "import { Cluster } from '../../client/cluster.ts'"]]
-  t.ok(complains(lazyCommands, 'lib/tools/cli/commands/a.ts', "import { b } from '../b.ts'", code))
+  t.ok(complains(lazyCommands, 'lib/tools/cli/a/command.ts', "import { b } from '../b.ts'", code))
   t.notOk(
-    complains(lazyCommands, 'lib/tools/cli/commands/a.ts', "import type { B } from '../b.ts'; import('../b.ts')", code),
+    complains(lazyCommands, 'lib/tools/cli/a/command.ts', "import type { B } from '../b.ts'; import('../b.ts')", code),
   )
   t.ok(complains(purity, 'raft/a.ts', 'export const f = (): number => Date.now()'))
   t.ok(complains(purity, 'raft/a.ts', 'export async function f() {}'))

@@ -23,7 +23,7 @@ async function run(words: readonly string[]): Promise<number> {
   const [, , flag, config, background, votersFlag, initialVoters] = words
   // Fast path for the command line that "samsa up" uses: skipping Commander makes the node start faster.
   if (isNodeStart(words) && flag === '--config' && config !== undefined && background === '--background') {
-    const { nodeStart } = await import('./local-cluster/node-start.ts')
+    const { nodeStart } = await import('./node/start.ts')
     await nodeStart({
       config,
       background: true,
@@ -31,13 +31,13 @@ async function run(words: readonly string[]): Promise<number> {
     })
     return exit.ok
   }
-  const [{ makeProgram }, { asksForAllCommands, declaredWords }, { separateCommand }] = await Promise.all([
+  const [{ makeProgram }, { asksForAllCommands, normalizeArguments }, { separateCommand }] = await Promise.all([
     import('./program.ts'),
-    import('./typed-words.ts'),
-    import('./commands/exec.ts'),
+    import('./shared/aliases.ts'),
+    import('./exec/command.ts'),
   ])
   const program = makeProgram(asksForAllCommands(words))
-  await program.parseAsync(separateCommand(program, declaredWords(program, words)), { from: 'user' })
+  await program.parseAsync(separateCommand(program, normalizeArguments(program, words)), { from: 'user' })
   return Number(process.exitCode ?? exit.ok)
 }
 

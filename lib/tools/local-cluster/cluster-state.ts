@@ -157,7 +157,7 @@ export function bootstrapText(nodes: readonly Pick<NodeState, 'host' | 'port'>[]
 }
 
 /** Returns the web UI URL of the first node that serves HTTP, or undefined if none does. */
-export function pageAddress(nodes: readonly NodeEntry[]): string | undefined {
+export function webUiUrl(nodes: readonly NodeEntry[]): string | undefined {
   const node = nodes.find(({ httpPort }) => httpPort !== null)
   return node === undefined ? undefined : `http://${node.host}:${node.httpPort}`
 }

@@ -2,12 +2,12 @@
 import { describeConfigs } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { ClusterState } from './cluster-state.ts'
-import { askNodes } from './node-client.ts'
+import { queryNodes } from './node-client.ts'
 
 /** Describes the guarantee in a sentence. Throws AnswerError or ClientError. */
 export async function describeDurability(state: ClusterState): Promise<string> {
   const node = state.nodes.find(({ port }) => port !== null)
-  return durabilityText(await askNodes(state.nodes, 5000, (cluster) => durabilityLevel(cluster, node?.id ?? 0, 5000)))
+  return durabilityText(await queryNodes(state.nodes, 5000, (cluster) => durabilityLevel(cluster, node?.id ?? 0, 5000)))
 }
 
 /** Where each in-sync replica stores a record before it is acknowledged (acks=all), and the minimum ISR size. */

@@ -4,10 +4,10 @@ import { isDiskFull } from '../../client/admin/log-dirs.ts'
 import type { Fault } from '../../common/faults.ts'
 import { nodeNames } from '../../common/enumeration.ts'
 import type { NodeState } from './cluster-state.ts'
-import { askNodes } from './node-client.ts'
+import { queryNodes } from './node-client.ts'
 
 /** Checks whether each node's disk is full, keyed by node id. Falls back to statfs if a node does not respond. */
-export async function askFullDisks(
+export async function queryFullDisks(
   nodes: readonly NodeState[],
   timeoutMs: number,
 ): Promise<ReadonlyMap<number, boolean>> {
@@ -16,7 +16,7 @@ export async function askFullDisks(
       const isFull =
         node.port === null
           ? undefined
-          : await askNodes([node], timeoutMs, async (cluster) => isDiskFull(await cluster.anyBroker())).catch(
+          : await queryNodes([node], timeoutMs, async (cluster) => isDiskFull(await cluster.anyBroker())).catch(
               () => undefined,
             )
       const free = isFull === undefined ? await statfs(node.dataDir).catch(() => undefined) : undefined

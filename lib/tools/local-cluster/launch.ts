@@ -8,7 +8,7 @@ import { type ClusterState, type NodeState, withNodes, writeState, writeAtomical
 import { exit, Failure } from '../common/failure.ts'
 import { isOriginalFolder, folderIdentity } from './folder-identity.ts'
 import { initialVotersText, propertiesOf } from './node-config.ts'
-import { findProcess, hasEnded, signal, untilKilledAreGone } from './processes.ts'
+import { findProcess, waitForExit, signal, waitForKilledNodes } from './processes.ts'
 import { wasEverReady } from './ready-mark.ts'
 
 /** Starts the nodes concurrently, and records their pids in the cluster state. The caller holds the directory lock. */
@@ -20,7 +20,7 @@ export async function startNodes(state: ClusterState, ids: readonly number[]): P
       { advice: `"samsa up${dirFlag(state.dir)}" does that.` },
     )
   }
-  await untilKilledAreGone(state.nodes.filter(({ id }) => ids.includes(id)))
+  await waitForKilledNodes(state.nodes.filter(({ id }) => ids.includes(id)))
   const before = {
     ...withNodes(await withReadiness(state, ids), ids, () => ({ pid: null, stopped: false })),
     folder: await folderIdentity(state.dir),
@@ -92,7 +92,7 @@ const logStarts = new Map<string, number>()
 
 /** Reads the reason for a failed start from the node's log file. */
 export async function startFailure(dir: string, node: Pick<NodeState, 'id' | 'pid'>): Promise<Failure> {
-  await hasEnded({ dir, ...node }, 1000)
+  await waitForExit({ dir, ...node }, 1000)
   const path = logPath(dir, node.id)
   const bytes = await readFile(path)
   const start = logStarts.get(`${dir} ${node.id}`) ?? 0
@@ -125,7 +125,7 @@ export async function stopNode(
   if (running === undefined) return 'was not running'
   signal(running.pid, 'SIGTERM')
   if (running.paused) signal(running.pid, 'SIGCONT')
-  if (await hasEnded({ dir, ...node }, graceMs)) return 'stopped'
+  if (await waitForExit({ dir, ...node }, graceMs)) return 'stopped'
   return (await killNode(dir, node)) ? 'killed' : 'stopped'
 }
 
@@ -134,7 +134,7 @@ export async function killNode(dir: string, node: Pick<NodeState, 'id' | 'pid'>)
   const running = await findProcess({ dir, ...node })
   if (running === undefined) return false
   signal(running.pid, 'SIGKILL')
-  if (await hasEnded({ dir, ...node }, 10_000)) return true
+  if (await waitForExit({ dir, ...node }, 10_000)) return true
   throw new Failure(exit.failed, `node ${node.id} (pid ${running.pid}) did not exit after SIGKILL.`, {
     advice: 'It may be waiting for a disk that does not respond.',
   })

@@ -10,20 +10,20 @@ import { clientConfigPath } from './cluster-files.ts'
 import type { NodeState } from './cluster-state.ts'
 
 /** A node's client address, and its data directory if it belongs to a local cluster. */
-export type NodePlace = Pick<NodeState, 'host' | 'port'> & Partial<Pick<NodeState, 'dataDir'>>
+export type NodeAddress = Pick<NodeState, 'host' | 'port'> & Partial<Pick<NodeState, 'dataDir'>>
 
 /** Creates a client that bootstraps from these nodes. The caller must close it. */
-export function clientOf(nodes: readonly NodePlace[], timeoutMs: number): Cluster {
+export function clientOf(nodes: readonly NodeAddress[], timeoutMs: number): Cluster {
   const dataDir = nodes.find((node) => node.dataDir !== undefined)?.dataDir
-  const deps = dataDir === undefined ? clientPorts() : localClientPorts(dirname(dataDir))
+  const deps = dataDir === undefined ? clientPorts() : localClientDeps(dirname(dataDir))
   const bootstrap = nodes.flatMap(({ host, port }) => (port === null ? [] : [{ host, port }]))
   const options = { clientId: 'samsa-cli', connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
   return new Cluster({ ...options, bootstrap }, deps)
 }
 
 /** Runs `request` with a temporary client for these nodes. */
-export async function askNodes<T>(
-  nodes: readonly NodePlace[],
+export async function queryNodes<T>(
+  nodes: readonly NodeAddress[],
   timeoutMs: number,
   request: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
@@ -36,7 +36,7 @@ export async function askNodes<T>(
 }
 
 /** Returns the connection settings for the cluster in `dir`, with the admin credentials if it is a secure cluster. */
-export function localClientPorts(dir: string): ClientPorts {
+export function localClientDeps(dir: string): ClientPorts {
   const path = clientConfigPath(dir, 'admin')
   let text: Buffer
   try {

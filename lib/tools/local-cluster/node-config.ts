@@ -42,7 +42,7 @@ export const testSettings: readonly (readonly [key: string, value: string])[] = 
 ]
 
 /** Throws Failure if `--set` contains a reserved key. */
-export function refuseReservedKeys(settings: readonly (readonly [string, string])[]): void {
+export function rejectReservedKeys(settings: readonly (readonly [string, string])[]): void {
   for (const [key] of settings) {
     if (reservedKeys.has(key))
       throw usageFailure(

@@ -10,7 +10,7 @@ import { processExists, type RunningNode, runningNodes, runningNodesIn, signal, 
 const exitTimeoutMs = 5000
 
 /** Throws Failure if nodes of the cluster in `dir` are running although its state file is missing. */
-export async function refuseRunningOrphans(dir: string): Promise<void> {
+export async function rejectRunningOrphans(dir: string): Promise<void> {
   const running = await runningNodesIn(resolve(dir))
   if (running.length === 0) return
   const nodes = running.map(({ id, pid }) => `node ${id} (pid ${pid})`).join(', ')
@@ -36,7 +36,7 @@ export async function wasDeleted(folder: string, nodeId: number): Promise<boolea
  * Kills and returns the nodes whose cluster directory `dir` has been deleted. They have no data left to lose. Nodes of
  * this release would also exit on their own shortly.
  */
-export async function endNodesOfDeletedFolder(dir: string): Promise<readonly RunningNode[]> {
+export async function killNodesOfDeletedFolder(dir: string): Promise<readonly RunningNode[]> {
   const nodes = await runningNodes()
   const isGone = await Promise.all(
     nodes.map(async (node) => {
@@ -51,8 +51,8 @@ export async function endNodesOfDeletedFolder(dir: string): Promise<readonly Run
 }
 
 /** Throws Failure if `dir` holds running nodes or data of a cluster whose state file is missing. */
-export async function refuseOrphans(dir: string): Promise<void> {
-  await refuseRunningOrphans(dir)
+export async function rejectOrphans(dir: string): Promise<void> {
+  await rejectRunningOrphans(dir)
   const folders = (await readdir(dir)).filter((name) => /^node-\d+$/.test(name))
   const data: string[] = []
   for (const name of folders) {

@@ -135,7 +135,7 @@ async function fromPs(pid: number, mark: string): Promise<ProcessInfo | undefine
 }
 
 /** Waits up to `timeoutMs` for the process to exit, and returns whether it did. */
-export async function hasEnded(node: NodeRef, timeoutMs: number): Promise<boolean> {
+export async function waitForExit(node: NodeRef, timeoutMs: number): Promise<boolean> {
   return waitUntil(timeoutMs, async () => (await findProcess(node)) === undefined && !(await isExiting(node.pid)))
 }
 
@@ -149,7 +149,7 @@ function isKilled(status: string): boolean {
 const killBit = 1n << 8n
 
 /** Waits for recently killed nodes to exit, because they hold their ports and file locks until then. */
-export async function untilKilledAreGone(nodes: readonly Pick<NodeRef, 'pid'>[]): Promise<void> {
+export async function waitForKilledNodes(nodes: readonly Pick<NodeRef, 'pid'>[]): Promise<void> {
   await Promise.all(nodes.map(({ pid }) => waitUntil(10_000, async () => !(await isExiting(pid)))))
 }
 

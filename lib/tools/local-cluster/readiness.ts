@@ -10,12 +10,12 @@ import { exit, Failure } from '../common/failure.ts'
 import { startFailure } from './launch.ts'
 import { nodeNames } from '../../common/enumeration.ts'
 import { duration } from '../../common/quantities.ts'
-import { askNodes, type NodePlace } from './node-client.ts'
+import { queryNodes, type NodeAddress } from './node-client.ts'
 import { findProcess, findProcesses, type ProcessInfo, waitUntil } from './processes.ts'
 
 /** Fetches the metadata from one broker. Returns undefined if the request fails. */
-export function metadataOf(node: NodePlace, timeoutMs: number): Promise<MetadataView | undefined> {
-  return askNodes([node], timeoutMs, (cluster) => cluster.metadata([])).catch(() => undefined)
+export function metadataOf(node: NodeAddress, timeoutMs: number): Promise<MetadataView | undefined> {
+  return queryNodes([node], timeoutMs, (cluster) => cluster.metadata([])).catch(() => undefined)
 }
 
 /** Whether a port accepts connections. */

@@ -11,7 +11,7 @@ import {
   peerAddress,
   peerListener,
   type PlannedCluster,
-  refuseReservedKeys,
+  rejectReservedKeys,
   testSettings,
 } from '../local-cluster/node-config.ts'
 import { PortSearch } from '../local-cluster/port-search.ts'
@@ -82,7 +82,7 @@ export class TestNodes {
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
       throw usageFailure(`port is ${port}, but must be a whole number up to 65535.`)
     const own = Object.entries(set).map(([key, value]) => [key, String(value)] as const)
-    refuseReservedKeys(own)
+    rejectReservedKeys(own)
     const settings = [...(saved?.settings ?? testSettings.map(asText)), ...own.map(asText)]
     for (let start = 1; ; start++) {
       const planned = await withPorts(directory, planCluster(count, undefined), port, new PortSearch())

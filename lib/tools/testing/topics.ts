@@ -1,9 +1,9 @@
 /** Creates the initial topics of a test cluster. */
-import { carryOutPlan, planFitting } from '../admin/topics-file/apply.ts'
+import { executePlan, planFitting } from '../topics-file/apply.ts'
 import { usageFailure } from '../common/failure.ts'
-import { askNodes } from '../local-cluster/node-client.ts'
-import { parseTopics } from '../admin/topics-file/parse.ts'
-import { type DeclaredTopic, readTopicsFiles } from '../admin/topics-file/read-files.ts'
+import { queryNodes } from '../local-cluster/node-client.ts'
+import { parseTopics } from '../topics-file/parse.ts'
+import { type DeclaredTopic, readTopicsFiles } from '../topics-file/read-files.ts'
 import type { TestNodes } from './nodes.ts'
 
 const timeoutMs = 30_000
@@ -20,9 +20,9 @@ export async function prepareTopics(
   const declared = typeof topics === 'string' ? await readTopicsFiles([topics]) : declaredTopics(topics, nodeCount)
   return async (nodes) => {
     const brokers = [...nodes.running.values()].flatMap(({ client }) => client ?? [])
-    const [failed] = await askNodes(brokers, timeoutMs, async (cluster) => {
+    const [failed] = await queryNodes(brokers, timeoutMs, async (cluster) => {
       const plan = await planFitting(cluster, declared, nodes.ids.length, timeoutMs)
-      return carryOutPlan(cluster, declared, plan, timeoutMs, false)
+      return executePlan(cluster, declared, plan, timeoutMs, false)
     })
     if (failed !== undefined) throw failed.failure
   }

@@ -15,7 +15,7 @@ import {
 import type { ApplicationProcesses } from '../chaos/ports.ts'
 import { Failure, exit, usageFailure } from '../common/failure.ts'
 import { systemRandom } from '../../common/system-ports.ts'
-import { localClientPorts } from '../local-cluster/node-client.ts'
+import { localClientDeps } from '../local-cluster/node-client.ts'
 import { act } from './chaos.ts'
 import type { TestNodes } from './nodes.ts'
 
@@ -106,7 +106,7 @@ function runOptions(nodes: TestNodes, options: VerifyOptions, seed: number) {
 function runDeps(nodes: TestNodes) {
   const on = (action: string) => (node: number) => act(nodes, action, String(node), {})
   return {
-    client: localClientPorts('memory'),
+    client: localClientDeps('memory'),
     actions: {
       kill: on('kill'),
       pause: on('pause'),

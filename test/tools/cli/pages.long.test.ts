@@ -9,8 +9,8 @@ t.jobs = 3
 
 const packed = 'test/integration/package.long.test.ts packs and installs'
 const otherTools = 'needs tools of other languages'
-const aMinute = 'takes a minute; test/tools/cli/chaos-run.long.test.ts has short ones'
-const transactions = 'needs a transaction that hangs; test/tools/cli/transactions.long.test.ts'
+const aMinute = 'takes a minute; test/tools/cli/chaos/run.long.test.ts has short ones'
+const transactions = 'needs a transaction that hangs; test/tools/cli/transaction/transaction.long.test.ts'
 /** A shell expression for the cluster's bootstrap addresses. */
 const addresses = `"$(grep -om1 '127[^"]*' .samsa/cluster.json)"`
 
@@ -76,9 +76,9 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa chaos start ID': 'samsa chaos start 2',
     },
     omitted: {
-      'samsa up --nodes 3 --controllers 3': 'test/tools/cli/cluster.long.test.ts',
+      'samsa up --nodes 3 --controllers 3': 'test/tools/cli/up/cluster.long.test.ts',
       'samsa up --host 192.168.1.20': 'needs an address that others reach',
-      'samsa node start --data DIR': 'runs until it is stopped; test/tools/cli/background.long.test.ts',
+      'samsa node start --data DIR': 'runs until it is stopped; test/tools/cli/up/background.long.test.ts',
     },
   },
   'docs/groups.md': {
@@ -94,7 +94,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
     },
     omitted: {
       'samsa explain group billing': 'no group is in trouble here; test/client/explain.test.ts',
-      'samsa transaction abort ID': 'there is no transaction; test/tools/cli/transactions.long.test.ts',
+      'samsa transaction abort ID': 'there is no transaction; test/tools/cli/transaction/transaction.long.test.ts',
     },
   },
   'docs/topics-file.md': {
@@ -136,8 +136,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
     files: { 'record.json': pageSection('docs/command-line.md', '## JSON records').match(/^\{.*\}$/m)?.[0] ?? '' },
     omitted: {
       'samsa down --wipe': 'every page ends with it',
-      'samsa up --secure': 'test/tools/cli/secure.long.test.ts',
-      'samsa node start': 'runs until it is stopped; test/tools/cli/background.long.test.ts',
+      'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
+      'samsa node start': 'runs until it is stopped; test/tools/cli/up/background.long.test.ts',
       'samsa transaction describe ID': transactions,
       'samsa transaction abort ID': transactions,
       'samsa transaction abort --producer N': transactions,

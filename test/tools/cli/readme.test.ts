@@ -17,7 +17,7 @@ t.test('README.md', (t) =>
       'npm install --save-dev PATH/samsa-0.2.0.tgz': packed,
       'echo hello | kcat -P -b 127.0.0.1:9092 -t greetings': kcat,
       'kcat -b 127.0.0.1:9092 -X auto.offset.reset=earliest -e -G friends greetings': kcat,
-      'samsa up --secure --host ADDRESS': 'test/tools/cli/secure.long.test.ts',
+      'samsa up --secure --host ADDRESS': 'test/tools/cli/up/secure.long.test.ts',
     },
   }),
 )

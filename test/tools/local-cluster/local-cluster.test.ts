@@ -15,9 +15,9 @@ import {
 import { withClientPort } from '../../../lib/tools/local-cluster/client-port.ts'
 import { planCluster, planAdditions } from '../../../lib/tools/local-cluster/cluster-layout.ts'
 import { updateState, lockPath, withDirectoryLock } from '../../../lib/tools/local-cluster/directory-lock.ts'
-import { parseLine, prettyLine } from '../../../lib/tools/cli/local-cluster/log-lines.ts'
+import { parseLine, prettyLine } from '../../../lib/tools/cli/logs/log-lines.ts'
 import {
-  refuseReservedKeys,
+  rejectReservedKeys,
   initialVotersText,
   parseInitialVoters,
   parseVoter,
@@ -28,7 +28,7 @@ import { hostListeners, ownAddresses } from '../../../lib/tools/local-cluster/ho
 import { dirFlag } from '../../../lib/tools/local-cluster/cluster-files.ts'
 import { findFreePorts, PortSearch } from '../../../lib/tools/local-cluster/port-search.ts'
 import { targetNodes } from '../../../lib/tools/local-cluster/node-targets.ts'
-import { cutOff, fittingTable } from '../../../lib/tools/cli/output.ts'
+import { cutOff, fittingTable } from '../../../lib/tools/cli/shared/output.ts'
 import { auditConfig } from '../../../lib/config/audit.ts'
 import { parseProperties } from '../../../lib/config/parse.ts'
 import { resolveConfig } from '../../../lib/config/resolve.ts'
@@ -176,7 +176,7 @@ t.test('generates a valid properties file for each node', (t) => {
   assertThrows(
     t,
     () =>
-      refuseReservedKeys([
+      rejectReservedKeys([
         ['num.partitions', '1'],
         ['node.id', '7'],
       ]),

@@ -5,7 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { configPath } from '../../../lib/tools/local-cluster/cluster-files.ts'
-import { findProcess, hasEnded, untilKilledAreGone } from '../../../lib/tools/local-cluster/processes.ts'
+import { findProcess, waitForExit, waitForKilledNodes } from '../../../lib/tools/local-cluster/processes.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
@@ -24,10 +24,10 @@ t.test(
     await once(node.stdout, 'data')
     const place = { dir, id: 1, pid: node.pid ?? 0 }
     assertMatch(t, await findProcess(place), { pid: place.pid, paused: false })
-    t.notOk(await hasEnded(place, 0))
+    t.notOk(await waitForExit(place, 0))
     process.kill(place.pid, 'SIGKILL')
     t.equal(await findProcess(place), undefined)
-    await untilKilledAreGone([place])
-    t.ok(await hasEnded(place, 0))
+    await waitForKilledNodes([place])
+    t.ok(await waitForExit(place, 0))
   },
 )

@@ -2,7 +2,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import { count, plural } from '../../../common/quantities.ts'
 import type { ApplicationView } from '../../chaos/application/run.ts'
-import { cutOff, say } from '../output.ts'
+import { cutOff, say } from '../shared/output.ts'
 
 const terminalMs: Millis = 250
 const otherMs: Millis = 10_000

@@ -1,12 +1,12 @@
 /** Prints the verdict of `samsa chaos app`, and builds the errors for runs that reach none. */
-import type { ChaosAppFlags } from '../commands/chaos.ts'
+import type { ChaosAppFlags } from './flags.ts'
 import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run.ts'
 import { totalsText } from '../../chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../../chaos/core/application/verdict.ts'
 import type { FaultKind } from '../../chaos/core/schedule.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
-import { print, styled } from '../output.ts'
+import { print, styled } from '../shared/output.ts'
 import { type CommandProcesses, graceMs, maxLogBytes } from './application-processes.ts'
 
 /** The parameters that the runs without and with faults share. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import type { ChaosAppFlags } from '../commands/chaos.ts'
+import type { ChaosAppFlags } from './flags.ts'
 import { ApplicationEndedError, ApplicationNotReadingError, ApplicationRun } from '../../chaos/application/run.ts'
 import { findingLines, totalsText } from '../../chaos/core/application/text.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
@@ -25,13 +25,13 @@ import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
-import { localClientPorts } from '../../local-cluster/node-client.ts'
+import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
 import { requireProgram } from '../exec/command-process.ts'
-import { environment, killNodes, removal, startOwnCluster } from '../exec/own-cluster.ts'
+import { environment, killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'
-import { print, say } from '../output.ts'
+import { print, say } from '../shared/output.ts'
 import { CommandProcesses } from './application-processes.ts'
 import { showProgress } from './application-progress.ts'
 import { endedFailure, notesOn, type Outcome, type Plan, report, unreadFailure } from './application-report.ts'
@@ -148,7 +148,7 @@ async function runOnce(plan: Plan, kinds: readonly FaultKind[]): Promise<Outcome
   const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
   const watchdog = new Watchdog(dir)
   try {
-    const state = await startOwnCluster(dir, {
+    const state = await startTemporaryCluster(dir, {
       nodes: kinds.length === 0 ? 1 : flags.nodes,
       set: flags.set ?? [],
       timeout: 60,
@@ -182,7 +182,7 @@ async function runOn(
       patienceMs: isClean ? 5000 : flags.recovery * 1000,
     },
     {
-      client: localClientPorts(state.dir),
+      client: localClientDeps(state.dir),
       actions: chaosActions(state.dir, 30_000),
       controller: () => activeController(state, 1500).catch(() => undefined),
       processes: async () => processesOf(await requireState(state.dir)),

@@ -11,18 +11,11 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, type NodeState, requireNode, requireState } from '../../local-cluster/cluster-state.ts'
 import { findProcess } from '../../local-cluster/processes.ts'
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
-import { askNodes } from '../../local-cluster/node-client.ts'
+import { queryNodes } from '../../local-cluster/node-client.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { duration } from '../../../common/quantities.ts'
-import {
-  actOnNodes,
-  changed,
-  type NodeOutcome,
-  notRunningFailure,
-  pausedFailure,
-  type ProcessAction,
-  unchanged,
-} from './node-actions.ts'
+import { actOnNodes, changed, type NodeOutcome, notRunningFailure, pausedFailure, unchanged } from './node-actions.ts'
+import type { ProcessAction } from './flags.ts'
 
 /** The outcome for one node, with its faults. */
 export interface FaultOutcome extends NodeOutcome {
@@ -178,7 +171,7 @@ export async function activeFaults(
   const faultsByNode = new Map<number, readonly Fault[]>()
   await Promise.all(
     (await runningBrokers(state)).map(async (node) => {
-      const faults = await askNodes([node], timeoutMs, (cluster) => injectFaults(cluster, {})).catch(() => undefined)
+      const faults = await queryNodes([node], timeoutMs, (cluster) => injectFaults(cluster, {})).catch(() => undefined)
       if (faults !== undefined) faultsByNode.set(node.id, faults)
     }),
   )
@@ -272,7 +265,7 @@ async function request(
   if (nodeProcess === undefined) throw notRunningFailure(node.id, dir)
   if (nodeProcess.paused) throw pausedFailure(node.id, dir)
   try {
-    return await askNodes([node], timeoutMs, (cluster) => injectFaults(cluster, command))
+    return await queryNodes([node], timeoutMs, (cluster) => injectFaults(cluster, command))
   } catch (error) {
     if (!(error instanceof AnswerError)) throw error
     const isDisabled = error.detail?.includes('chaos.enabled') === true

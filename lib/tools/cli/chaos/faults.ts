@@ -5,11 +5,8 @@ import { usageFailure } from '../../common/failure.ts'
 import { requireNode, requireState } from '../../local-cluster/cluster-state.ts'
 import { targetNodes } from '../../local-cluster/node-targets.ts'
 import { faultLinks, faultNode, type FaultOutcome, healNodes, splitNodes } from './fault-injection.ts'
-import type { FaultFlags } from '../commands/chaos.ts'
+import type { FaultAction, FaultFlags } from './flags.ts'
 import { printOutcomes } from './node-actions.ts'
-
-/** A fault that is injected inside a node. */
-export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
 
 /** Injects a fault into nodes. */
 export async function chaosFault(action: FaultAction, words: readonly string[], flags: FaultFlags): Promise<void> {

@@ -1,6 +1,6 @@
 /** `samsa chaos kill|pause|resume|stop|start`: signals and restarts node processes. */
-import type { DirFlags } from '../command.ts'
-import type { ProcessFlags } from '../commands/chaos.ts'
+import type { DirFlags } from '../shared/base-command.ts'
+import type { ProcessAction, ProcessFlags } from './flags.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import {
@@ -10,17 +10,14 @@ import {
   requireState,
   withNodes,
 } from '../../local-cluster/cluster-state.ts'
-import { markStopped } from '../local-cluster/mark-stopped.ts'
+import { markStopped } from '../shared/mark-stopped.ts'
 import { updateState, withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode, startNodes, stopNode } from '../../local-cluster/launch.ts'
 import { targetNodes } from '../../local-cluster/node-targets.ts'
 import { findProcess, signal, waitUntil } from '../../local-cluster/processes.ts'
 import { waitForMajority, waitUntilReady } from '../../local-cluster/readiness.ts'
 import { duration } from '../../../common/quantities.ts'
-import { print, printJson } from '../output.ts'
-
-/** An action on the process of a node. */
-export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
+import { print, printJson } from '../shared/output.ts'
 
 interface ActionFlags extends Omit<ProcessFlags, keyof DirFlags> {
   /** Defaults to `timeout`. */

@@ -11,7 +11,7 @@ import { dataPath } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, type NodeState, requireNode, requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode } from '../../local-cluster/launch.ts'
-import { askNodes } from '../../local-cluster/node-client.ts'
+import { queryNodes } from '../../local-cluster/node-client.ts'
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
 import { findProcess, findProcesses, signal, waitUntil } from '../../local-cluster/processes.ts'
 import { historiesPath } from './history-file.ts'
@@ -83,7 +83,7 @@ async function currentRisks(state: ClusterState, ids: readonly number[]): Promis
   const brokers = await runningBrokers(state)
   const unknown = ['The cluster does not answer, so it is unknown whether other nodes have all data.']
   if (brokers.length === 0) return unknown
-  return askNodes(brokers, requestMs, async (cluster) => {
+  return queryNodes(brokers, requestMs, async (cluster) => {
     const { voters, highWatermark } = await describeQuorum(cluster, requestMs)
     const { topics } = await cluster.metadata(null)
     const partitions = topics.flatMap((topic) =>

@@ -3,7 +3,7 @@ import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
 import type { ProcessState } from '../../chaos/ports.ts'
 import type { Phase, RunView } from '../../chaos/run.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
-import { cutOff, say, styled, table } from '../output.ts'
+import { cutOff, say, styled, table } from '../shared/output.ts'
 
 /** The current state of a run and its cluster. */
 export interface ScreenView extends RunView {

@@ -1,5 +1,5 @@
 /** `samsa chaos run` and `samsa chaos check`: random faults under load, and a verdict on the history. */
-import type { ChaosRunFlags } from '../commands/chaos.ts'
+import type { ChaosRunFlags } from './flags.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import { type FaultEvent, type HealedEvent, parseEvent } from '../../chaos/core/events.ts'
 import { HistoryChecker, type Verdict } from '../../chaos/core/history-checker.ts'
@@ -7,7 +7,7 @@ import { isDiskLoss, runDefaults, runFaultKinds } from '../../chaos/core/schedul
 import type { ChaosPorts } from '../../chaos/ports.ts'
 import { ChaosRun, UnhealthyClusterError, type RunOptions, scheduleOf, topicsOf } from '../../chaos/run.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
-import { localClientPorts, askNodes } from '../../local-cluster/node-client.ts'
+import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
 import { progressNews, tellPages, verdictNews } from './run-news.ts'
 import { ChaosScreen } from './run-screen.ts'
 import { eachLine, HistoryFile } from './history-file.ts'
@@ -18,7 +18,7 @@ import { exit, Failure, readFailure, usageFailure } from '../../common/failure.t
 import { chaosActions } from './fault-injection.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { plural } from '../../../common/quantities.ts'
-import { say } from '../output.ts'
+import { say } from '../shared/output.ts'
 import { nodeFaults } from './fault-words.ts'
 import { diskActions, removeRunBackups, risksOfLosing, unsafeLossFailure } from './node-disks.ts'
 import { processesOf } from './node-processes.ts'
@@ -53,7 +53,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
   const stop = new AbortController()
   const names = new Map<number, string>()
   const ports: ChaosPorts = {
-    client: localClientPorts(state.dir),
+    client: localClientDeps(state.dir),
     actions,
     disks: diskActions(state.dir, options.recoveryMs),
     controller: () => activeController(state, 1500).catch(() => undefined),
@@ -218,7 +218,7 @@ function stopOnSignal(stop: AbortController, run: ChaosRun): () => void {
 
 /** Deletes the topics of a run that passed. The topics of a failed run are kept for inspection. */
 async function removeTopics(state: ClusterState, topics: readonly string[]): Promise<void> {
-  await askNodes(state.nodes, 10_000, (cluster) => deleteTopics(cluster, topics, 10_000)).catch(() => undefined)
+  await queryNodes(state.nodes, 10_000, (cluster) => deleteTopics(cluster, topics, 10_000)).catch(() => undefined)
 }
 
 function notRecovered({ partitions }: UnhealthyClusterError, flags: ChaosRunFlags): Failure {

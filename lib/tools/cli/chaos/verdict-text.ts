@@ -5,7 +5,7 @@ import { byKind } from '../../chaos/core/downtime.ts'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
 import { linesAround } from './history-file.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
-import { print, printJson, styled, table } from '../output.ts'
+import { print, printJson, styled, table } from '../shared/output.ts'
 
 /** The location of the history, and the command that repeats the run. */
 export interface VerdictPlace {

@@ -1,31 +1,31 @@
 /** `samsa exec`: runs a command against a temporary cluster. */
-import type { ExecFlags } from '../commands/exec.ts'
+import type { ExecFlags } from './flags.ts'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exit } from '../../common/failure.ts'
 import { logPath, olderLogPath, statePath } from '../../local-cluster/cluster-files.ts'
-import { refuseReservedKeys } from '../../local-cluster/node-config.ts'
+import { rejectReservedKeys } from '../../local-cluster/node-config.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
 import { nodeFaults } from '../chaos/fault-words.ts'
-import { say } from '../output.ts'
+import { say } from '../shared/output.ts'
 import { type CommandEnding, runCommand } from './command-process.ts'
-import { emptyFolder, environment, killNodes, removal, startOwnCluster } from './own-cluster.ts'
+import { emptyFolder, environment, killNodes, removal, startTemporaryCluster } from './temporary-cluster.ts'
 import { Watchdog } from './watchdog.ts'
 
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
 export async function exec(command: readonly string[], flags: ExecFlags): Promise<number> {
-  refuseReservedKeys(flags.set ?? [])
+  rejectReservedKeys(flags.set ?? [])
   if (flags.faults !== undefined) nodeFaults(flags.faults, flags.nodes ?? 1)
   const applyTopics =
-    flags.topics === undefined ? undefined : await (await import('../admin/topic-apply.ts')).prepareTopics(flags.topics)
+    flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-exec-'))
   const watchdog = new Watchdog(dir)
   let ending: CommandEnding | undefined
   let keepsLogs = true
   try {
-    const state = await startOwnCluster(dir, flags)
+    const state = await startTemporaryCluster(dir, flags)
     const { bootstrap } = state
     keepsLogs = false
     const outcome = (await applyTopics?.({ bootstrap, dir, timeout: flags.timeout })) ?? exit.ok

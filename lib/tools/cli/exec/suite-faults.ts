@@ -8,7 +8,7 @@ import { drawSchedule, type FaultKind, runDefaults } from '../../chaos/core/sche
 import { FaultInjector } from '../../chaos/fault-injector.ts'
 import { TopicWatch } from '../../chaos/topic-watch.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
-import { localClientPorts } from '../../local-cluster/node-client.ts'
+import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
 import { chaosActions } from '../chaos/fault-injection.ts'
 import { processesOf } from '../chaos/node-processes.ts'
@@ -26,7 +26,7 @@ export class SuiteFaults {
   readonly #running: Promise<unknown>
 
   constructor(state: ClusterState, kinds: readonly FaultKind[], seed: number) {
-    const client = localClientPorts(state.dir)
+    const client = localClientDeps(state.dir)
     const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
     this.#client = chaosClient(brokers, client)
     const now = (): number => Math.round(performance.now() - this.#startedAt)

@@ -1,8 +1,8 @@
 /** Diagnoses a partition: its state, what is wrong, why, and what to do. */
 import type { CurrentBroker, CurrentPartition, TopicHistory } from '../../../client/admin/history.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
-import { problemsOf } from '../admin/partition-problems.ts'
-import type { Style } from '../output.ts'
+import { problemsOf } from '../shared/partition-problems.ts'
+import type { Style } from '../shared/output.ts'
 import { fencingReason, idList, sorted } from '../../../client/admin/history-text.ts'
 
 /** The health of a partition, worst first. */

@@ -1,5 +1,5 @@
 /** `samsa explain`: the history of partitions from the metadata log, their state, and what to do about problems. */
-import type { ExplainFlags } from '../commands/explain.ts'
+import type { ExplainFlags } from './flags.ts'
 import {
   describeHistory,
   type HistoryEvent,
@@ -9,13 +9,13 @@ import {
 } from '../../../client/admin/history.ts'
 import { describeEvents } from '../../../client/admin/history-text.ts'
 import { describeQuorum } from '../../../client/admin/quorum.ts'
-import { bootstrapOf, withCluster } from '../with-cluster.ts'
+import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
-import { print, printJson, say, type Style, styled } from '../output.ts'
+import { print, printJson, say, type Style, styled } from '../shared/output.ts'
 import { clockTime, localDay, plural, ranges } from '../../../common/quantities.ts'
-import type { TopicOrPartition } from '../parsers.ts'
+import type { TopicOrPartition } from '../shared/parsers.ts'
 import { diagnose, type Health, healthOf, type TextContext } from './diagnosis.ts'
 import { describeLongTransaction, longTransactions } from './open-transactions.ts'
 

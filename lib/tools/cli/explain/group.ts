@@ -2,10 +2,10 @@
 import { explainGroup, watchMs } from '../../../client/explain/explain-group.ts'
 import type { Finding } from '../../../client/explain/finding.ts'
 import { duration } from '../../../common/quantities.ts'
-import type { ClientFlags } from '../command.ts'
-import { groupFailure } from '../groups/group-failure.ts'
-import { print, printJson, say, styled } from '../output.ts'
-import { withCluster } from '../with-cluster.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import { groupFailure } from '../shared/group-failure.ts'
+import { print, printJson, say, styled } from '../shared/output.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 
 /** Prints the findings, most important first. The exit code is 0 regardless of the findings. */
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {

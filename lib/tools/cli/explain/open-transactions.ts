@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { isOpenTransaction, listTransactions, type TransactionInfo } from '../../../client/admin/transactions.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { duration } from '../../../common/quantities.ts'
-import type { TopicOrPartition } from '../parsers.ts'
+import type { TopicOrPartition } from '../shared/parsers.ts'
 
 /** Transactions that have been open for less than this are normal, and are not reported. */
 const longTransactionMs = 10_000

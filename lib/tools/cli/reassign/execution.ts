@@ -1,8 +1,8 @@
 /** Requests reassignments, and waits for them. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
-import { Progress } from '../output.ts'
-import type { Move } from '../../admin/reassign/planner.ts'
+import { Progress } from '../shared/output.ts'
+import type { Move } from '../../reassign/planner.ts'
 import { overallProgress, viewReassignments } from './progress.ts'
 
 /** The state of a move. `elsewhere` means that the reassignment ended with replicas other than the requested ones. */

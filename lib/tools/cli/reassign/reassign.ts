@@ -1,28 +1,23 @@
 /** `samsa reassign …` */
-import type {
-  ReassignCancelFlags,
-  ReassignExecuteFlags,
-  ReassignPlanFlags,
-  ReassignStatusFlags,
-} from '../commands/reassign.ts'
+import type { ReassignCancelFlags, ReassignExecuteFlags, ReassignPlanFlags, ReassignStatusFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { AnswerError } from '../../../client/errors.ts'
 import { listReassignments, requestMoves } from '../../../client/admin/reassignments.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
-import { permission, showPreview } from '../dry-run.ts'
-import { withCluster } from '../with-cluster.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, protocolError, usageFailure } from '../../common/failure.ts'
 import { readText } from '../../common/input.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
-import { print, printJson, say, table } from '../output.ts'
+import { print, printJson, say, table } from '../shared/output.ts'
 import { parsePlan, planJson } from './plan-file.ts'
-import type { Assignment, Move } from '../../admin/reassign/planner.ts'
+import type { Assignment, Move } from '../../reassign/planner.ts'
 import { replicaProgress, type ReassignmentView, viewReassignments } from './progress.ts'
-import { expectedRefusals } from './expected-refusals.ts'
+import { expectedRejections } from './expected-rejections.ts'
 import { keysIn, type MoveStates, waitForMoves } from './execution.ts'
 import { setThrottleRate, removeThrottle, setThrottle, throttleRate } from './throttle.ts'
-import { assignmentsOf, requestedMoves, requestsPlan } from '../../admin/reassign/requested-plan.ts'
+import { assignmentsOf, requestedMoves, requestsPlan } from '../../reassign/requested-plan.ts'
 
 /** Prints the moves that the flags would cause. */
 export async function reassignPlan(flags: ReassignPlanFlags): Promise<void> {
@@ -73,7 +68,7 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
       return exit.ok
     }
     if (flags.dryRun === true) {
-      const refused = await expectedRefusals(cluster, moves, timeoutMs)
+      const refused = await expectedRejections(cluster, moves, timeoutMs)
       previewMoves(
         moves.filter((move) => !refused.has(partitionKey(move))),
         flags,

@@ -1,7 +1,7 @@
 /** Prints rows: as a table on a terminal, as lines of JSON elsewhere. */
 import type { ResultRow } from '../../sql/query-run.ts'
 import { textOf } from '../../../sql/values.ts'
-import { ByteOutput, cutOff, styled, terminalWidth } from '../output.ts'
+import { ByteOutput, cutOff, styled, terminalWidth } from '../shared/output.ts'
 import { visible } from '../../common/visible-text.ts'
 
 /** The number of rows from which the table's columns and widths are determined. */

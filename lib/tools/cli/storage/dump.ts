@@ -1,14 +1,14 @@
 /** `samsa storage dump` */
-import type { LogDumpFlags } from '../commands/storage.ts'
+import type { LogDumpFlags } from './flags.ts'
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import { bytesJson } from '../../../client/consumer/record-json.ts'
 import { type LogPage, type StoredBatch, storedBatch, storedRecords } from '../../../client/admin/stored-log.ts'
-import type { topicPartition } from '../parsers.ts'
+import type { topicPartition } from '../shared/parsers.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { type StoredReplica, withLogs } from './log-source.ts'
 import { bytes, count, plural } from '../../../common/quantities.ts'
-import { print, printJson, styled } from '../output.ts'
-import { isoTime } from '../time.ts'
+import { print, printJson, styled } from '../shared/output.ts'
+import { isoTime } from '../shared/time.ts'
 
 /** Prints the batches of a partition, and with `--records` their records. */
 export async function logDump(

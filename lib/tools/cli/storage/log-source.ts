@@ -1,13 +1,13 @@
 /** Reads stored logs, from running nodes or from the data directory of a stopped one. */
-import type { LogFlags } from '../commands/storage.ts'
+import type { LogFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ClientError } from '../../../client/errors.ts'
 import { type LogPage, readStored, type StoredFault, verifyStored } from '../../../client/admin/stored-log.ts'
 import { isNodeDirectory, type StoppedNode } from '../../../node/start/stopped-node.ts'
-import { existingTopics } from '../../admin/existing-topics.ts'
-import { withCluster } from '../with-cluster.ts'
+import { existingTopics } from '../../common/existing-topics.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, noSuchPartition } from '../../common/failure.ts'
-import { withStoppedNode } from './stopped-directory.ts'
+import { withStoppedNode } from '../shared/stopped-directory.ts'
 
 /** A replica on a node. */
 export interface StoredReplica {

@@ -4,14 +4,14 @@ import { bytes, plural } from '../../../common/quantities.ts'
 import type { QuarantinedLog } from '../../../node/start/disk/quarantined-logs.ts'
 import type { StoppedNode } from '../../../node/start/stopped-node.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
-import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from '../commands/storage.ts'
-import { DumpWriter } from '../move/dump-file.ts'
-import { writeChunks } from '../move/dump-streams.ts'
-import { print, printJson, Progress, say, table } from '../output.ts'
-import { refuseBoth } from '../dry-run.ts'
-import { jsonLines } from '../records/record-format.ts'
-import { isoTime } from '../time.ts'
-import { withStoppedNode } from './stopped-directory.ts'
+import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from './flags.ts'
+import { DumpWriter } from '../dump/dump-file.ts'
+import { writeChunks } from '../dump/dump-streams.ts'
+import { print, printJson, Progress, say, table } from '../shared/output.ts'
+import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
+import { jsonLines } from '../shared/record-format.ts'
+import { isoTime } from '../shared/time.ts'
+import { withStoppedNode } from '../shared/stopped-directory.ts'
 
 const reasons = {
   unknownTopic: 'the metadata has no such topic',
@@ -108,7 +108,7 @@ async function* dumpChunks(
 
 /** Deletes quarantined logs, or shows which ones it would delete. */
 export async function quarantineRemove(id: string | undefined, flags: QuarantineRemoveFlags): Promise<void> {
-  refuseBoth(flags)
+  rejectDryRunWithExecute(flags)
   if ((id === undefined) === (flags.all !== true)) throw usageFailure('pass either the id of a log or --all.')
   await withStoppedNode(flags.data, async (node) => {
     const all = await node.quarantined()

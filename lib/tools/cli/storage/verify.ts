@@ -1,9 +1,9 @@
 /** `samsa storage verify` */
-import type { LogFlags } from '../commands/storage.ts'
-import type { TopicOrPartition } from '../parsers.ts'
+import type { LogFlags } from './flags.ts'
+import type { TopicOrPartition } from '../shared/parsers.ts'
 import { exit } from '../../common/failure.ts'
 import { bytes, duration, plural } from '../../../common/quantities.ts'
-import { print, printJson, Progress, say, styled, table } from '../output.ts'
+import { print, printJson, Progress, say, styled, table } from '../shared/output.ts'
 import { type LogSource, type StoredReplica, withLogs } from './log-source.ts'
 
 /** The result for one replica. */

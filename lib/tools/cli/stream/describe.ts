@@ -1,10 +1,10 @@
 /** `samsa stream describe` */
-import type { StreamDescribeFlags } from '../commands/stream.ts'
+import type { StreamDescribeFlags } from './flags.ts'
 import type { Graph, Step } from '../../streams/core/graph.ts'
 import type { Plan } from '../../streams/core/types.ts'
 import { planOf } from '../../streams/plan.ts'
 import { exit } from '../../common/failure.ts'
-import { print, printJson } from '../output.ts'
+import { print, printJson } from '../shared/output.ts'
 import { loadProgram } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
 

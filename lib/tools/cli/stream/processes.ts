@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { allocatorSettings } from '../../../node/start/garbage-collection.ts'
 import { exit } from '../../common/failure.ts'
-import { onInterrupt } from '../interruption.ts'
-import { say } from '../output.ts'
+import { onInterrupt } from '../shared/interruption.ts'
+import { say } from '../shared/output.ts'
 
 const restartMs = 500
 

@@ -1,5 +1,5 @@
 /** `samsa stream reset` */
-import type { StreamResetFlags } from '../commands/stream.ts'
+import type { StreamResetFlags } from './flags.ts'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { commitOffsets } from '../../../client/admin/group-offsets.ts'
@@ -11,17 +11,17 @@ import { AnswerError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { Plan } from '../../streams/core/types.ts'
 import { planIn } from '../../streams/worker/run-tasks.ts'
-import { refuseBoth } from '../dry-run.ts'
-import { withCluster } from '../with-cluster.ts'
+import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure } from '../../common/failure.ts'
-import { print, printJson, say } from '../output.ts'
+import { print, printJson, say } from '../shared/output.ts'
 import { loadProgram } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
 
 /** Shows what would be deleted, and with `--execute` deletes it. */
 export async function streamReset(file: string, flags: StreamResetFlags): Promise<number> {
   const { to, execute = false, json, dir } = flags
-  refuseBoth(flags)
+  rejectDryRunWithExecute(flags)
   const graph = await loadProgram(file)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const plan = await planIn(cluster, graph).catch((error: unknown) => {

@@ -1,15 +1,15 @@
 /** `samsa stream run` */
-import type { StreamRunFlags } from '../commands/stream.ts'
+import type { StreamRunFlags } from './flags.ts'
 import { join } from 'node:path'
 import { keepHeapSmall } from '../../../node/start/garbage-collection.ts'
 import { runTasks } from '../../streams/worker/run-tasks.ts'
-import { withCluster } from '../with-cluster.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'
-import { onInterrupt } from '../interruption.ts'
-import { say } from '../output.ts'
+import { onInterrupt } from '../shared/interruption.ts'
+import { say } from '../shared/output.ts'
 import { loadProgram } from './load-program.ts'
 import { runProcesses } from './processes.ts'
-import { programRefusal, warnOfMissingTransactions } from '../program-refusal.ts'
+import { startupFailure, warnOfMissingTransactions } from '../shared/startup-failure.ts'
 import { programFailure } from './program-failure.ts'
 
 /** Runs the application in this process, or in several child processes. */
@@ -35,7 +35,7 @@ export async function streamRun(file: string, flags: StreamRunFlags): Promise<nu
         onRetry: (error) => verbose && say(`${graph.name}: ${error.message} Retrying.`),
       })
         .catch((error: unknown) => {
-          throw programRefusal(programFailure(error, graph.name), `stream ${file}`)
+          throw startupFailure(programFailure(error, graph.name), `stream ${file}`)
         })
         .finally(interrupted.removeListeners)
     })

@@ -7,10 +7,10 @@ import { readRows, type StoredRow } from '../../streams/state/stored-rows.ts'
 import { lastShapes } from '../../streams/worker/state-shapes.ts'
 import { type CommittedNotes, fetchNotes } from '../../streams/worker/task-notes.ts'
 import { exit, Failure } from '../../common/failure.ts'
-import type { ClientFlags } from '../command.ts'
-import { print, printJson, table } from '../output.ts'
-import { isoTime } from '../time.ts'
-import { withCluster } from '../with-cluster.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import { print, printJson, table } from '../shared/output.ts'
+import { isoTime } from '../shared/time.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 
 /**
  * Prints operator state for one key or all keys. It reads the changelog topics, so the application need not be running.

@@ -4,13 +4,13 @@ import { describeGroup } from '../../../client/admin/groups.ts'
 import { groupByTopic } from '../../../client/topic-partition.ts'
 import { timeOf } from '../../streams/core/time.ts'
 import { fetchNotes } from '../../streams/worker/task-notes.ts'
-import type { ClientFlags } from '../command.ts'
-import { withCluster } from '../with-cluster.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'
-import { groupFailure } from '../groups/group-failure.ts'
+import { groupFailure } from '../shared/group-failure.ts'
 import { plural } from '../../../common/quantities.ts'
-import { print, printJson, table } from '../output.ts'
-import { isoTime } from '../time.ts'
+import { print, printJson, table } from '../shared/output.ts'
+import { isoTime } from '../shared/time.ts'
 
 /**
  * Prints an application's progress. It reads only the group's committed offsets, so the application may run anywhere.

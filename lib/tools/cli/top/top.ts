@@ -1,27 +1,27 @@
 /** `samsa top`: shows node and topic activity, based on the nodes' metrics endpoints. */
-import type { TopFlags } from '../commands/top.ts'
+import type { TopFlags } from './flags.ts'
 import { exit, Failure } from '../../common/failure.ts'
-import { readings } from '../interruption.ts'
+import { readings } from '../shared/interruption.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { bytes, count, duration } from '../../../common/quantities.ts'
-import { fittingTable, print, printJson, redraw } from '../output.ts'
-import { limitWord } from '../admin/quota-words.ts'
-import { basicLogin } from '../security/client-settings.ts'
+import { fittingTable, print, printJson, redraw } from '../shared/output.ts'
+import { limitWord } from '../quota/syntax.ts'
+import { basicLogin } from '../user/client-settings.ts'
 import { adminUser } from '../../local-cluster/security-files.ts'
-import { passwordOf } from '../security/user-settings.ts'
+import { passwordOf } from '../user/settings.ts'
 import {
-  type GroupFigures,
-  groupFigures,
-  type NodeFigures,
-  nodeFigures,
+  type GroupStats,
+  groupStats,
+  type NodeStats,
+  nodeStats,
   parseMetrics,
   type Reading,
-  type ThrottledFigures,
-  throttledFigures,
-  type TopicFigures,
-  topicFigures,
-} from './figures.ts'
+  type ThrottledClient,
+  throttledClients,
+  type TopicStats,
+  topicStats,
+} from './statistics.ts'
 
 const requestTimeoutMs = 3000
 const topicsShown = 10
@@ -45,12 +45,12 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
     const isFirst = before === undefined
     before = now
     if (isFirst) continue
-    const nodes = pairs.map(([url, earlier, reading]) => nodeFigures(url, earlier, reading))
-    const topics = topicFigures(pairs.map(([, earlier, reading]) => [earlier, reading]))
+    const nodes = pairs.map(([url, earlier, reading]) => nodeStats(url, earlier, reading))
+    const topics = topicStats(pairs.map(([, earlier, reading]) => [earlier, reading]))
     const throttled = pairs.flatMap(([url, earlier, reading]) =>
-      throttledFigures(earlier, reading).map((client) => ({ url, ...client })),
+      throttledClients(earlier, reading).map((client) => ({ url, ...client })),
     )
-    const groups = groupFigures([...now.values()])
+    const groups = groupStats([...now.values()])
     if (flags.json === true) printJson({ nodes, topics, groups, throttled })
     else {
       const lines = [...screen(urls, nodes, topics), ...groupLines(groups), ...throttledLines(throttled)]
@@ -94,13 +94,13 @@ async function readAll(
   return new Map(readings.flat())
 }
 
-function groupLines(groups: readonly GroupFigures[]): readonly string[] {
+function groupLines(groups: readonly GroupStats[]): readonly string[] {
   if (groups.length === 0) return []
   const rows = groups.slice(0, topicsShown).map(({ group, members, lag }) => [group, members, count(lag)])
   return ['', ...fittingTable([], ['GROUP', 'MEMBERS', 'LAG'], rows).split('\n')]
 }
 
-function throttledLines(throttled: readonly (ThrottledFigures & { readonly url: string })[]): readonly string[] {
+function throttledLines(throttled: readonly (ThrottledClient & { readonly url: string })[]): readonly string[] {
   if (throttled.length === 0) return []
   const rows = throttled
     .slice(0, topicsShown)
@@ -114,7 +114,7 @@ function throttledLines(throttled: readonly (ThrottledFigures & { readonly url: 
   return ['', ...fittingTable([], ['THROTTLED CLIENT', 'USER', 'QUOTA', 'NODE', 'TIME THROTTLED'], rows).split('\n')]
 }
 
-function screen(urls: readonly string[], nodes: readonly NodeFigures[], topics: readonly TopicFigures[]): string[] {
+function screen(urls: readonly string[], nodes: readonly NodeStats[], topics: readonly TopicStats[]): string[] {
   const perSecond = (value: number): string => `${bytes(Math.round(value))}/s`
   const rows = urls.map((url) => {
     const node = nodes.find((stats) => stats.url === url)

@@ -3,7 +3,7 @@
  */
 import t from 'tap'
 import { errorCode } from '../../../../lib/common/errors.ts'
-import { nodesIgnoringAcls } from '../../../../lib/tools/cli/local-cluster/ignored-acls.ts'
+import { nodesIgnoringAcls } from '../../../../lib/tools/cli/status/ignored-acls.ts'
 import { standardAuthorizer } from '../../../../lib/config/security-configs.ts'
 import { metadata } from '../../../../lib/protocol/schemas/03-metadata.ts'
 import { deleteTopics } from '../../../../lib/protocol/schemas/20-delete-topics.ts'

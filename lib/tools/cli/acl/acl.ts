@@ -1,0 +1,105 @@
+/** `samsa acl …` */
+import type { Acl, AclFilter, AclPermission } from '../../../common/acls.ts'
+import type { Millis } from '../../../common/ids.ts'
+import { createAcls, deleteAcls, listAcls } from '../../../client/admin/acls.ts'
+import { listUsers } from '../../../client/admin/users.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import { type DryRunFlags, permission as mayChange, showPreview } from '../shared/dry-run.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { exit, Failure, similarName } from '../../common/failure.ts'
+import { print, printJson, say } from '../shared/output.ts'
+import { byUser, describeAcl, everyAcl, parseAcls, principalOf } from './syntax.ts'
+
+async function parseAclArguments(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
+  if (words[1] !== 'to' || words[2] !== 'run') return parseAcls(words)
+  return (await import('./application-acls.ts')).programAcls(words)
+}
+
+/** Creates allow or deny ACLs. */
+export async function aclCreate(
+  permission: AclPermission,
+  words: readonly string[],
+  flags: DryRunFlags,
+): Promise<void> {
+  const acls = (await parseAclArguments(words)).map((acl): Acl => ({ ...acl, permission }))
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    if (flags.dryRun === true) {
+      const existing = new Set((await listAcls(cluster, everyAcl, timeoutMs)).map(describeAcl))
+      const missing = acls.filter((acl) => !existing.has(describeAcl(acl)))
+      preview('create', missing, flags)
+    } else {
+      await createAcls(cluster, acls, timeoutMs)
+      show(acls, flags, 'Created: ')
+    }
+    await warnOfUnknownUser(cluster, /^User:([^*=]+)$/.exec(acls[0]?.principal ?? '')?.[1], timeoutMs)
+  })
+}
+
+/**
+ * Warns about an unknown user, which is often a typo. The user may also be created later, or authenticate without
+ * SCRAM.
+ */
+export async function warnOfUnknownUser(
+  cluster: Cluster,
+  user: string | null | undefined,
+  timeoutMs: Millis,
+): Promise<void> {
+  if (user === undefined || user === null) return
+  const users = (await listUsers(cluster, [], timeoutMs).catch(() => [])).map(({ name }) => name)
+  if (users.length === 0 || users.includes(user)) return
+  const advice = similarName(user, users) ?? `"samsa user create ${user}" creates one.`
+  say(`There is no user "${user}" with a password yet. ${advice}`)
+}
+
+/** Lists ACLs in the syntax that would create them. */
+export async function aclList(user: string | undefined, flags: ClientFlags): Promise<void> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const principal = user === undefined ? undefined : principalOf(user)
+    const acls = await listAcls(cluster, { ...everyAcl, principal }, timeoutMs)
+    if (acls.length === 0 && flags.json !== true)
+      say(user === undefined ? 'There are no ACLs.' : `There are no ACLs for "${user}".`)
+    else show([...acls].sort(byUser), flags, '')
+  })
+}
+
+/** Removes ACLs. */
+export async function aclRemove(words: readonly string[], flags: DryRunFlags): Promise<void> {
+  const [user = ''] = words
+  const filters: readonly AclFilter[] =
+    words.length === 1
+      ? [{ ...everyAcl, principal: principalOf(user) }]
+      : (await parseAclArguments(words)).map((acl) => ({ ...acl, permission: undefined }))
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const removed =
+      flags.dryRun === true
+        ? await selectedAcls(cluster, filters, timeoutMs)
+        : await deleteAcls(cluster, filters, timeoutMs)
+    if (removed.length === 0)
+      throw new Failure(exit.notFound, `there is no ACL "${words.join(' ')}".`, {
+        advice: '"samsa acl list" shows all ACLs.',
+      })
+    if (flags.dryRun === true) preview('remove', removed, flags)
+    else show(removed, flags, 'Removed: ')
+  })
+}
+
+/** Returns the ACLs that match any of the filters, without duplicates. */
+async function selectedAcls(
+  cluster: Cluster,
+  filters: readonly AclFilter[],
+  timeoutMs: Millis,
+): Promise<readonly Acl[]> {
+  const matches = await Promise.all(filters.map((filter) => listAcls(cluster, filter, timeoutMs)))
+  return [...new Map(matches.flat().map((acl) => [describeAcl(acl), acl])).values()]
+}
+
+function preview(verb: 'create' | 'remove', acls: readonly Acl[], flags: DryRunFlags): void {
+  const would = acls.map((acl) => `${verb}: ${describeAcl(acl)}`)
+  showPreview({ json: { acls }, would, notChecked: [mayChange] }, flags)
+}
+
+function show(acls: readonly Acl[], { json }: ClientFlags, before: string): void {
+  if (json === true) printJson({ acls })
+  else for (const acl of acls) print(`${before}${describeAcl(acl)}`)
+}

@@ -1,0 +1,131 @@
+/** Registers `samsa chaos` and its subcommands. */
+import type { CliCommand } from '../shared/base-command.ts'
+import {
+  targets,
+  untilHealed,
+  declareAct,
+  declareSignal,
+  declareStop,
+  declareStart,
+  declareFault,
+  declareSlow,
+  declareDiskLoss,
+  declareChaosRun,
+  declareChaosApp,
+} from './flags.ts'
+
+export function addChaos(program: CliCommand): void {
+  const chaos = program
+    .command('chaos')
+    .summary('kill, pause and cut off nodes')
+    .description('inject faults into a cluster in the background')
+  addProcessActions(chaos)
+  addNodeFaults(chaos)
+  addOtherFaults(chaos)
+  addDiskLoss(chaos)
+  addRun(chaos)
+  addApplication(chaos)
+}
+
+function addProcessActions(chaos: CliCommand): void {
+  const load = async () => (await import('./node-actions.ts')).chaosProcesses
+  declareSignal(
+    chaos,
+    'kill',
+    'kill nodes, as a crash does (SIGKILL)',
+    'samsa chaos kill controller',
+    'samsa chaos kill leader:orders/0',
+    'samsa chaos kill 1 2',
+  ).handler(load, 'kill')
+  declareSignal(
+    chaos,
+    'pause',
+    'pause nodes, as if they hung (SIGSTOP)',
+    'samsa chaos pause 2',
+    'samsa chaos pause random',
+  ).handler(load, 'pause')
+  declareSignal(chaos, 'resume', 'resume paused nodes (SIGCONT)', 'samsa chaos resume 2').handler(load, 'resume')
+  declareStop(chaos).handler(load, 'stop')
+  declareStart(chaos).handler(load, 'start')
+}
+
+const loadFaults = () => import('./faults.ts')
+
+const declareIsolate = (chaos: CliCommand) =>
+  declareFault(
+    chaos,
+    'isolate',
+    'cut nodes off from all other nodes, but not from clients',
+    'samsa chaos isolate 2',
+    'samsa chaos isolate controller --in',
+  )
+    .option('--in', 'only messages to the nodes')
+    .option('--out', 'only messages from the nodes')
+
+function addNodeFaults(chaos: CliCommand): void {
+  const load = async () => (await loadFaults()).chaosFault
+  declareIsolate(chaos).handler(load, 'isolate')
+  declareSlow(chaos).handler(load, 'slow')
+  declareFault(
+    chaos,
+    'disk-full',
+    'make writes fail as on a full disk',
+    'samsa chaos disk-full leader:orders/0',
+  ).handler(load, 'disk-full')
+  declareFault(chaos, 'disk-slow', 'make every write to disk take longer', 'samsa chaos disk-slow 2 --delay 50ms')
+    .option('--delay <time>', 'additional time for each write (default: 50ms)')
+    .handler(load, 'disk-slow')
+}
+
+function addOtherFaults(chaos: CliCommand): void {
+  declareAct(chaos, 'split')
+    .summary('cut groups of nodes off from each other')
+    .description('cut groups of nodes off from each other, until "samsa chaos heal"')
+    .argument('<sides>', 'node ids of each side, with a slash between the sides; other nodes reach all of them')
+    .examples('samsa chaos split 1,2/3')
+    .handler(async () => (await loadFaults()).chaosSplit)
+  declareAct(chaos, 'skew')
+    .summary('change the wall clock of a node')
+    .description(`change the wall clock of a node, ${untilHealed}`)
+    .argument('<node>', `one of: ${targets}`)
+    .argument('<time>', 'how far ahead (+30s) or behind (-30s); 0 corrects it')
+    .allowUnknownOption() // `-30s` looks like one
+    .examples('samsa chaos skew 2 +30s', 'samsa chaos skew 2 -30s')
+    .handler(async () => (await loadFaults()).chaosSkew)
+  declareAct(chaos, 'heal')
+    .description('remove all faults of disks, clocks and links')
+    .argument('[nodes...]', `${targets} (default: all)`)
+    .examples('samsa chaos heal', 'samsa chaos heal 2')
+    .handler(async () => (await loadFaults()).chaosHeal)
+}
+
+function addDiskLoss(chaos: CliCommand): void {
+  const load = () => import('./disk-faults.ts')
+  const loadDiskLoss = async () => (await load()).chaosDiskLoss
+  declareDiskLoss(chaos, 'wipe', 'delete the data of nodes', 'samsa chaos wipe 3').handler(loadDiskLoss, 'wipe')
+  declareAct(chaos, 'backup')
+    .summary('copy the data of nodes for a rollback')
+    .description('copy the data of nodes for "samsa chaos rollback"; nodes that are running are paused meanwhile')
+    .argument('<nodes...>', targets)
+    .examples('samsa chaos backup 3')
+    .handler(async () => (await load()).chaosBackup)
+  declareDiskLoss(chaos, 'rollback', 'replace the data of nodes with their backup', 'samsa chaos rollback 3')
+    .note('"samsa chaos backup" makes the backup.')
+    .handler(loadDiskLoss, 'rollback')
+}
+
+function addRun(chaos: CliCommand): void {
+  declareChaosRun(chaos).handler(async () => (await import('./run.ts')).chaosRun)
+  chaos
+    .command('check')
+    .description('check the history of a chaos run again')
+    .argument('<file>', 'history file that "samsa chaos run" named')
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+    .examples('samsa chaos check .samsa/chaos/20260131T120000-seed-7.jsonl')
+    .handler(async () => (await import('./run.ts')).chaosCheck)
+}
+
+function addApplication(chaos: CliCommand): void {
+  declareChaosApp(chaos).handler(async () => (await import('./application.ts')).chaosApplication)
+}

@@ -1,0 +1,182 @@
+/** Declares the arguments and flags of `samsa chaos`, and the types in which its handlers receive them. */
+import { expectations } from '../../chaos/core/application/events.ts'
+import { workloadKinds } from '../../chaos/core/events.ts'
+import {
+  applicationFaultKinds,
+  type DiskLossKind,
+  diskLossKinds,
+  faultKinds,
+  noticedKinds,
+  runDefaults,
+} from '../../chaos/core/schedule.ts'
+import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { integer } from '../../common/values.ts'
+import { configEntry } from '../shared/config-units.ts'
+import { names, positiveNumber, variableNames } from '../shared/parsers.ts'
+
+/** A subcommand that injects a fault into nodes. */
+export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
+
+/** A subcommand that acts on the processes of nodes. */
+export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
+
+export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
+export const untilHealed = 'until "samsa chaos heal" or the end of the process'
+
+/** A command with the options of all that act on nodes. */
+export const declareAct = (chaos: CliCommand, name: string) =>
+  chaos.command(name).option('--timeout <seconds>', 'how long to keep trying', positiveNumber, 30).dirOptions()
+
+export type ChaosFlags = FlagsOf<typeof declareAct>
+
+export const declareSignal = (
+  chaos: CliCommand,
+  action: ProcessAction,
+  description: string,
+  ...examples: readonly string[]
+) =>
+  declareAct(chaos, action)
+    .description(description)
+    .argument('<nodes...>', targets)
+    .examples(...examples)
+
+export const declareStop = (chaos: CliCommand) =>
+  declareSignal(chaos, 'stop', 'stop nodes cleanly (SIGTERM), and wait for them', 'samsa chaos stop 3').option(
+    '--grace <seconds>',
+    'how long a node may take to stop before it is killed',
+    positiveNumber,
+    15,
+  )
+
+export const declareStart = (chaos: CliCommand) =>
+  declareSignal(
+    chaos,
+    'start',
+    'start nodes that are down, and wait until they are ready',
+    'samsa chaos start 3',
+    'samsa chaos start all --no-wait',
+  ).option('--no-wait', 'return at once')
+
+export type ProcessFlags = ChaosFlags & Partial<FlagsOf<typeof declareStop> & FlagsOf<typeof declareStart>>
+
+export const declareFault = (chaos: CliCommand, action: FaultAction, summary: string, ...examples: readonly string[]) =>
+  declareAct(chaos, action)
+    .summary(summary)
+    .description(`${summary}, ${untilHealed}`)
+    .argument('<nodes...>', targets)
+    .examples(...examples)
+
+export const declareSlow = (chaos: CliCommand) =>
+  declareFault(chaos, 'slow', 'delay or drop messages between nodes', 'samsa chaos slow 2 --delay 200ms --loss 5%')
+    .option('--delay <time>', 'delay of each message, in each direction: 200ms, 1s')
+    .option('--loss <share>', 'share of messages to drop, in each direction: 5%')
+    .option('--in', 'only messages to the nodes')
+    .option('--out', 'only messages from the nodes')
+
+export type FaultFlags = FlagsOf<typeof declareSlow>
+
+export const declareDiskLoss = (
+  chaos: CliCommand,
+  kind: DiskLossKind,
+  summary: string,
+  ...examples: readonly string[]
+) =>
+  declareAct(chaos, kind)
+    .summary(summary)
+    .description(`${summary}; nodes that are running are killed first, and restarted afterwards`)
+    .argument('<nodes...>', targets)
+    .option('--force', 'do it even if other running nodes may not have all data')
+    .examples(...examples)
+
+export type DiskLossFlags = FlagsOf<typeof declareDiskLoss>
+
+export const declareChaosRun = (chaos: CliCommand) =>
+  chaos
+    .command('run')
+    .description('inject random faults under load, check every record, and give a verdict')
+    .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
+    .option(
+      '--seed <number>',
+      'seed of the schedule; the same seed gives the same faults (default: a new one, which is printed)',
+      integer(0, 0xffffffff),
+    )
+    .option(
+      '--faults <kinds>',
+      `only these kinds, separated by commas: ${faultKinds.join(', ')}; and, never by default, ${diskLossKinds.join(', ')}`,
+    )
+    .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
+    .addOption(
+      new Option('--workload <kind>', 'transactions also copies the records through chains of transactions')
+        .choices(workloadKinds)
+        .default('records'),
+    )
+    .option('--rate <count>', 'records per second', integer(1, 100_000), runDefaults.rate)
+    .option('--partitions <count>', 'partitions of the test topic', integer(1, 1000), runDefaults.partitions)
+    .option('--replication-factor <count>', 'its replicas (default: 3, or one per broker if fewer)', integer(1, 99))
+    .option(
+      '--recovery <seconds>',
+      'how long all replicas may take to be in sync before the first fault and after the last',
+      positiveNumber,
+      30,
+    )
+    .dirOptions()
+    .examples(
+      'samsa chaos run',
+      'samsa chaos run --seconds 300 --seed 7',
+      'samsa chaos run --faults kill,pause,split',
+      'samsa chaos run --workload transactions',
+    )
+    .note(
+      'Here 0 means no anomaly and a full recovery, 1 an anomaly or no recovery, and 130 interrupted without an anomaly.',
+    )
+
+export type ChaosRunFlags = FlagsOf<typeof declareChaosRun>
+
+export const declareChaosApp = (chaos: CliCommand) =>
+  chaos
+    .command('app')
+    .summary('test your application under faults')
+    .description('send records to your application, kill it and its nodes, and say what it lost or did twice')
+    .argument('<command...>', 'the command that runs the application, after "--"')
+    .requiredOption('--in <topics>', 'topics that it reads', names)
+    .option('--out <topics>', 'topics that it writes its results to', names)
+    .option('--result <command>', 'a command that prints the values of all results, one a line, if they are elsewhere')
+    .option(
+      '--match <place>',
+      'what links a result with its record: key, a JSON field, header:NAME, or id=order.id',
+      'id',
+    )
+    .option('--sample <file>', 'records to send: JSON lines, CSV or plain text (default: small JSON objects)')
+    .addOption(
+      new Option('--expect <promise>', 'what the application promises').choices(expectations).default('exactly-once'),
+    )
+    .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
+    .option('--seed <number>', 'the same seed gives the same faults (default: a new one)', integer(0, 0xffffffff))
+    .option(
+      '--faults <kinds>',
+      `only these kinds, separated by commas: ${[...applicationFaultKinds, ...faultKinds].join(', ')} (default: ${noticedKinds.join(', ')})`,
+    )
+    .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
+    .option('--rate <count>', 'records per second', integer(1, 100_000), 50)
+    .option('--keys <count>', 'how many keys the records have; 0: none', integer(0), 100)
+    .option('--processes <count>', 'how many processes run the command', integer(1, 100), 1)
+    .option('--start <seconds>', 'how long it may take until it reads', positiveNumber, 10)
+    .option('--recovery <seconds>', 'how long it may stand still after the last fault', positiveNumber, 30)
+    .option('--nodes <count>', 'nodes of the cluster', integer(1, 99), 3)
+    .option('--partitions <count>', 'partitions of each topic', integer(1, 1000), runDefaults.partitions)
+    .option('--set <key=value>', "config for every node, under Kafka's name; can be repeated", configEntry)
+    .option('--env <name>', 'another environment variable for the bootstrap address; can be repeated', variableNames)
+    .addOption(new Option('--dir <path>', 'use the running cluster of "samsa up" there').default('', 'a new cluster'))
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+    .examples(
+      'samsa chaos app --in orders --out invoices -- node billing.js',
+      'samsa chaos app --in orders --out invoices --match id=order.id --sample orders.jsonl -- python billing.py',
+      'samsa chaos app --in orders --result \'psql -Atc "select id from invoices"\' -- java -jar billing.jar',
+    )
+    .note(
+      'The application finds the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS.',
+      'Here 0 means that nothing was wrong, 1 that something was, and 130 interrupted before that.',
+    )
+
+export type ChaosAppFlags = FlagsOf<typeof declareChaosApp>

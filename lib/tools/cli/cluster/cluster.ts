@@ -1,0 +1,112 @@
+/** `samsa cluster …` */
+import { describeCluster } from '../../../client/admin/topics.ts'
+import { describeFeatures, unregisterBroker } from '../../../client/admin/brokers.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { AnswerError, ClientError } from '../../../client/errors.ts'
+import { formatAddress } from '../../../common/address.ts'
+import { describeQuorum, type QuorumDescription } from '../../../client/admin/quorum.ts'
+import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { exit, Failure } from '../../common/failure.ts'
+import { summarizePartitions } from '../shared/partition-summary.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import { plural } from '../../../common/quantities.ts'
+import { print, printJson, styled, table } from '../shared/output.ts'
+
+/** Shows brokers, controllers, and partitions with problems. */
+export async function clusterDescribe(flags: ClientFlags): Promise<void> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const described = await describeCluster(cluster, timeoutMs)
+    const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+    const features = await describeFeatures(cluster, timeoutMs)
+    const quorum = await quorumIfKnown(cluster, timeoutMs)
+    const partitions = topics.flatMap((topic) => topic.partitions)
+    const brokers = described.brokers.map(({ id, host, port, rack, fenced }) => ({
+      id,
+      host,
+      port,
+      rack,
+      fenced,
+      leaders: partitions.filter(({ leader }) => leader === id).length,
+      replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+    }))
+    const { clusterId } = described
+    const controllerId = quorum?.leaderId ?? described.controllerId
+    const controllers =
+      quorum?.voters.map(({ id, address, directoryId }) => ({
+        id,
+        address,
+        directoryId,
+        active: id === quorum.leaderId,
+      })) ?? null
+    const summary = { clusterId, controllerId, ...(await summarizePartitions(cluster, topics, timeoutMs)) }
+    if (flags.json === true) return printJson({ ...summary, brokers, controllers, features })
+    const voters =
+      controllers === null
+        ? `controller ${controllerId}`
+        : `${plural(controllers.length, 'controller')}, of which node ${controllerId} is active`
+    print(`Cluster ${clusterId ?? '(no id)'}: ${plural(brokers.length, 'broker')}, ${voters}`)
+    print(
+      `${plural(summary.topics, 'topic')}, ${plural(summary.partitions, 'partition')}, ${summary.underReplicated} under-replicated, ${summary.underMinIsr} under min.insync.replicas, ${summary.offline} without a leader`,
+    )
+    print(
+      table(
+        ['BROKER', 'ADDRESS', 'RACK', 'LEADERS', 'REPLICAS', 'STATE'],
+        brokers.map((broker) => [
+          broker.id,
+          formatAddress(broker),
+          broker.rack ?? '-',
+          broker.leaders,
+          broker.replicas,
+          broker.fenced ? styled('fenced', 'yellow') : 'alive',
+        ]),
+      ),
+    )
+    if (controllers !== null)
+      print(
+        table(
+          ['CONTROLLER', 'PEERS', 'STATE'],
+          controllers.map(({ id, address, active }) => [
+            id,
+            address ?? '-',
+            active ? styled('active', 'green') : 'standby',
+          ]),
+        ),
+      )
+    if (features.length > 0) print(`Features: ${features.map(({ name, level }) => `${name} ${level}`).join(', ')}`)
+  })
+}
+
+/** Describes the quorum. Returns undefined if it has no leader, or if the cluster predates Kafka 3.3. */
+async function quorumIfKnown(cluster: Cluster, timeoutMs: number): Promise<QuorumDescription | undefined> {
+  try {
+    return await describeQuorum(cluster, Math.min(timeoutMs, 3000))
+  } catch (error) {
+    if (error instanceof ClientError || error instanceof AnswerError) return undefined
+    throw error
+  }
+}
+
+/** Unregisters a broker that has been removed permanently. */
+export async function clusterUnregister(id: number, flags: DryRunFlags): Promise<void> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    // A live broker would keep running, excluded from the cluster, until its next restart.
+    const { brokers, answeredBy } = await describeCluster(cluster, timeoutMs)
+    const registered = brokers.find((broker) => broker.id === id)
+    const alive = registered?.fenced === false ? registered : undefined
+    if (alive !== undefined) {
+      throw new Failure(exit.conflict, `broker ${id} (${formatAddress(alive)}) is alive.`, {
+        advice: 'Stop it first. Unregister only brokers that have been removed permanently.',
+      })
+    }
+    if (flags.dryRun === true) {
+      if (registered === undefined)
+        throw new AnswerError('BROKER_ID_NOT_REGISTERED', answeredBy, `Broker ${id} is not registered.`)
+      const would = [`unregister broker ${id}.`]
+      return showPreview({ json: { unregistered: id }, would, notChecked: [permission] }, flags)
+    }
+    await unregisterBroker(cluster, id, timeoutMs)
+    if (flags.json === true) printJson({ unregistered: id })
+    else print(`Unregistered broker ${id}.`)
+  })
+}

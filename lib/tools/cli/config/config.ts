@@ -1,0 +1,125 @@
+/** `samsa config …` */
+import type { ConfigDescribeFlags } from './flags.ts'
+import { plainConfigValue } from '../../../common/config-value.ts'
+import {
+  alterConfigs,
+  type ConfigChange,
+  type ConfigEntry,
+  type ConfigResource,
+  describeConfigs,
+} from '../../../client/admin/configs.ts'
+import { type DryRunFlags, showPreview } from '../shared/dry-run.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
+import { print, printJson, say, styled, table } from '../shared/output.ts'
+
+/** Parses `topic NAME`, `group NAME`, `broker ID` or `cluster` (the default of all brokers). */
+function parseResource(words: readonly string[]): {
+  readonly resource: ConfigResource
+  readonly rest: readonly string[]
+} {
+  const [kind, name, ...rest] = words
+  if (kind === 'cluster') return { resource: { type: 'broker', name: '' }, rest: words.slice(1) }
+  if (kind !== 'topic' && kind !== 'group' && kind !== 'broker')
+    throw usageFailure(`"${kind ?? ''}" has no configs.`, 'Use "topic NAME", "group NAME", "broker ID" or "cluster".')
+  if (name === undefined)
+    throw usageFailure(
+      `the ${kind === 'broker' ? 'id' : 'name'} of the ${kind} is missing.`,
+      `Use "${kind} ${kind === 'broker' ? 'ID' : 'NAME'}".`,
+    )
+  if (kind === 'broker' && !/^\d+$/.test(name))
+    throw usageFailure(`"${name}" is not a broker id.`, '"samsa cluster describe" lists them.')
+  return { resource: { type: kind, name }, rest }
+}
+
+function nameOf({ type, name }: ConfigResource): string {
+  return type !== 'broker' ? `${type} "${name}"` : name === '' ? 'the cluster' : `broker ${name}`
+}
+
+function failureFor(resource: ConfigResource, error: unknown): Failure {
+  const failure = failureOf(error, resource.type === 'topic' ? resource.name : undefined)
+  const advice = 'Set it in the config of every node, or with "samsa up --set KEY=VALUE", and restart the nodes.'
+  return failure.message.includes('Cannot update these configs dynamically') ? failure.with({ advice }) : failure
+}
+
+/** Shows the configs that are set, the named configs, or all configs with `--all`. */
+export async function configDescribe(words: readonly string[], flags: ConfigDescribeFlags): Promise<void> {
+  const { resource, rest: names } = parseResource(words)
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const configs = await describeConfigs(cluster, resource, timeoutMs, names.length > 0 ? names : null).catch(
+      (error: unknown) => {
+        throw failureFor(resource, error)
+      },
+    )
+    const isSet = (entry: ConfigEntry): boolean =>
+      entry.source !== 'default' && (resource.type === 'broker' || entry.source === resource.type)
+    const shown = flags.all === true || names.length > 0 ? configs : configs.filter(isSet)
+    if (flags.json === true) {
+      const entries = shown.map(({ name, value, source, readOnly, sensitive }) => ({
+        name,
+        value,
+        source,
+        readOnly,
+        sensitive,
+      }))
+      printJson({ type: resource.type, name: resource.name, configs: entries })
+    } else if (shown.length === 0) {
+      if (names.length > 0)
+        throw new Failure(exit.notFound, `${nameOf(resource)} has no config "${names.join('", "')}".`, {
+          advice: '--all lists all configs.',
+        })
+      say(`No configs are set for ${nameOf(resource)}. --all shows the defaults.`)
+    } else {
+      const rows = shown.map(({ name, value, source, sensitive }) => [
+        name,
+        sensitive ? styled('(hidden)', 'dim') : (value ?? ''),
+        source,
+      ])
+      print(table(['CONFIG', 'VALUE', 'SOURCE'], rows))
+    }
+  })
+}
+
+/** Sets configs. */
+export async function configSet(words: readonly string[], flags: DryRunFlags): Promise<void> {
+  const { resource, rest } = parseResource(words)
+  const changes = rest.map((word) => {
+    const separator = word.indexOf('=')
+    if (separator <= 0) throw usageFailure(`"${word}" is not KEY=VALUE.`)
+    const name = word.slice(0, separator)
+    return { name, value: plainConfigValue(name, word.slice(separator + 1)) }
+  })
+  if (changes.length === 0) throw usageFailure('there is nothing to set.', 'Add one or more KEY=VALUE pairs.')
+  return change(resource, changes, flags)
+}
+
+/** Resets configs to their defaults. */
+export async function configUnset(words: readonly string[], flags: DryRunFlags): Promise<void> {
+  const { resource, rest } = parseResource(words)
+  if (rest.length === 0) throw usageFailure('there is nothing to unset.', 'Add one or more config names.')
+  return change(
+    resource,
+    rest.map((name) => ({ name, value: null })),
+    flags,
+  )
+}
+
+async function change(resource: ConfigResource, changes: readonly ConfigChange[], flags: DryRunFlags): Promise<void> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    await alterConfigs(cluster, resource, changes, timeoutMs, flags.dryRun).catch((error: unknown) => {
+      throw failureFor(resource, error)
+    })
+    const json = { type: resource.type, name: resource.name, changed: changes }
+    if (flags.dryRun === true) {
+      const would = changes.map(({ name, value }) =>
+        value === null ? `unset ${name} for ${nameOf(resource)}.` : `set ${name}=${value} for ${nameOf(resource)}.`,
+      )
+      showPreview({ json, would, notChecked: [] }, flags)
+    } else if (flags.json === true) printJson(json)
+    else
+      for (const { name, value } of changes)
+        print(
+          value === null ? `Unset ${name} for ${nameOf(resource)}.` : `Set ${name}=${value} for ${nameOf(resource)}.`,
+        )
+  })
+}

@@ -1,0 +1,19 @@
+/** Declares the arguments and flags of `samsa config`, and the types in which its handlers receive them. */
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+
+export const resource = '"topic NAME", "group NAME", "broker ID" or "cluster"'
+
+export const declareConfigDescribe = (config: CliCommand) =>
+  config
+    .command('describe')
+    .description('show configs that are set (also "get" and "show")')
+    .argument('<what...>', `${resource}, optionally followed by the names of the configs to show`)
+    .option('-a, --all', 'include defaults')
+    .clientOptions()
+    .examples(
+      'samsa config describe topic orders',
+      'samsa config describe broker 1 --all',
+      'samsa config describe topic orders retention.ms',
+    )
+
+export type ConfigDescribeFlags = FlagsOf<typeof declareConfigDescribe>

@@ -1,0 +1,105 @@
+/** `samsa connect run`: a worker with its REST API. */
+import type { ConnectRunFlags } from './flags.ts'
+import { hostname } from 'node:os'
+import { parseBootstrap } from '../../../client/bootstrap.ts'
+import { Cluster } from '../../../client/cluster.ts'
+import { formatAddress } from '../../../common/address.ts'
+import { connectApp } from '../../connect/rest.ts'
+import { settingValues } from '../../connect/settings.ts'
+import { ConfigError } from '../../connect/types.ts'
+import { Worker, workerSettings } from '../../connect/worker.ts'
+import { AppServer } from '../../../node/http/app-server.ts'
+import { HttpListener } from '../../../node/http/listener.ts'
+import { createLogger } from '../../../node/start/logger.ts'
+import { keepProcessAlive, systemClock } from '../../../common/system-ports.ts'
+import { bootstrapOf, resolveClientDeps, withCluster, withLikelyCause } from '../shared/with-cluster.ts'
+import { exit, listenFailure, systemCode, usageFailure } from '../../common/failure.ts'
+import { interruption } from '../shared/interruption.ts'
+import { print, printJson, say } from '../shared/output.ts'
+import { startupFailure } from '../shared/startup-failure.ts'
+import { type NamedConfig, readConnectorFile, valid } from './config-files.ts'
+
+const defaultPort = 8083
+/** How long tasks may take to stop, as in Kafka Connect. Work that is still blocked then is redone after a restart. */
+const closeMs = 5000
+
+/** Runs until SIGINT or SIGTERM. */
+export async function connectRun(files: readonly string[], given: ConnectRunFlags): Promise<number> {
+  const all = await Promise.all(files.map(readConnectorFile))
+  const connectors = all.filter(({ config }) => config['connector.class'] !== undefined)
+  const [workerFile, second] = all.filter(({ config }) => config['connector.class'] === undefined)
+  if (second !== undefined)
+    throw usageFailure(
+      `neither ${workerFile?.path} nor ${second.path} has a connector.class, but only one file can be the worker config.`,
+    )
+  const flags = withWorkerFile(given, workerFile)
+  const config = workerFile?.config ?? {}
+  const settings = valid(() => settingValues(workerSettings, new Map(Object.entries(config))))
+  // Fail early, with a helpful message, if the cluster is unreachable.
+  await withCluster(flags, () => Promise.resolve())
+  const { addresses, state } = await bootstrapOf(flags)
+  const bootstrap = parseBootstrap(addresses)
+  if (typeof bootstrap === 'string') throw usageFailure(bootstrap)
+  const clientDeps = resolveClientDeps(flags, state)
+  const logger = await createLogger({ level: 'info', pretty: process.stderr.isTTY, destination: process.stderr })
+
+  const allowedHosts = [...(flags.allowHost ?? []), flags.host]
+  // Requests wait until the worker has loaded its state.
+  const listener = new HttpListener(
+    () => started.then(() => new AppServer(connectApp(worker, allowedHosts, logger))),
+    logger,
+  )
+  const port = await bind(listener, flags)
+  const address = port === undefined ? undefined : formatAddress({ host: flags.host, port })
+  const isConverter = ([key]: readonly [string, string]): boolean => /^(key|value|header)\.converter/.test(key)
+  const defaults = Object.fromEntries(Object.entries(config).filter(isConverter))
+  const worker = new Worker(
+    { settings, defaults, workerId: address ?? `${hostname()}:${process.pid}`, environment: process.env },
+    { connect: () => new Cluster({ bootstrap, clientId: 'samsa-connect' }, clientDeps), logger, clock: systemClock },
+  )
+  const started = worker.start()
+  const allowExit = keepProcessAlive()
+  const interrupted = interruption()
+  void interrupted.then(() => setTimeout(() => process.exit(exit.ok), closeMs).unref())
+  try {
+    await started
+    for (const { name, config: connectorConfig } of connectors) await worker.put(name, connectorConfig)
+    if (address !== undefined && flags.json === true) printJson({ url: `http://${address}`, bootstrap: addresses })
+    else if (address !== undefined) print(`REST API: http://${address}`)
+    await Promise.race([interrupted, worker.ended()])
+  } catch (error) {
+    if (error instanceof ConfigError) throw usageFailure(error.message)
+    throw await withLikelyCause(startupFailure(error, `connect ${connectors[0]?.path ?? 'NAME'}`), flags)
+  } finally {
+    listener.stop()
+    await worker.close()
+    allowExit()
+  }
+  return exit.ok
+}
+
+/** Takes the bootstrap servers and security settings from the worker config, unless flags specify them. */
+function withWorkerFile(flags: ConnectRunFlags, file: NamedConfig | undefined): ConnectRunFlags {
+  const { 'bootstrap.servers': bootstrap, 'security.protocol': protocol } = file?.config ?? {}
+  return {
+    ...flags,
+    ...(bootstrap !== undefined && flags.bootstrap === undefined && { bootstrap }),
+    ...(file !== undefined &&
+      protocol !== undefined &&
+      flags.commandConfig === undefined && { commandConfig: file.path }),
+  }
+}
+
+/** Binds the REST API. Without --port, only the first worker on a machine gets one, and it serves all connectors. */
+async function bind(listener: HttpListener, { host, port }: ConnectRunFlags): Promise<number | undefined> {
+  const listenPort = port ?? defaultPort
+  try {
+    return await listener.bind({ host, port: listenPort })
+  } catch (error) {
+    if (port === undefined && systemCode(error) === 'EADDRINUSE') {
+      say(`Port ${listenPort} is in use, so this worker has no REST API; use --port to choose another port.`)
+      return undefined
+    }
+    throw listenFailure({ host, port: listenPort }, error)
+  }
+}

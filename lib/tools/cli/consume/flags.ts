@@ -1,0 +1,51 @@
+/** Declares the arguments and flags of `samsa consume`, and the types in which its handlers receive them. */
+import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { distinct, integers } from '../shared/parsers.ts'
+import { integer } from '../../common/values.ts'
+import { timeHelp } from '../shared/time.ts'
+
+const formatHelp =
+  'Format: %t topic, %p partition, %o offset, %k key, %v value, %h headers, %T timestamp (ms), %D timestamp (ISO), %K and %V size of key and value in bytes (-1 for null), %%; \\n \\t \\r \\0 \\\\ and \\xHH as usual.'
+
+export const declareConsume = (program: CliCommand) =>
+  program
+    .command('consume')
+    .description('print the records of a topic')
+    .argument('<topics...>', 'name of the topic; several only with --group', distinct)
+    .option('-g, --group <group>', 'consume as a member of this group, and commit the offsets of printed records')
+    .addOption(
+      new Option(
+        '--group-protocol <name>',
+        'consumer group protocol (default: the newest that the cluster supports)',
+      ).choices(['consumer', 'classic']),
+    )
+    .option(
+      '--instance <id>',
+      'group.instance.id for static membership: the consumer keeps its partitions across a quick restart',
+    )
+    .option(
+      '--from <position>',
+      'beginning, end, an offset, -N for the last N of each partition, or a time; with --group, only for partitions without a committed offset',
+      'beginning',
+    )
+    .option('-p, --partition <numbers>', 'only these partitions', integers(0))
+    .option('-n, --max <count>', 'stop after this many records', integer(0))
+    .option('-e, --exit-at-end', 'exit after reading the records that existed when the command started')
+    .option('-q, --quiet', 'with --group, do not report which members a rebalance is waiting for')
+    .option('-k, --key-separator <text>', 'print the key too, with this text between key and value (\\t is a tab)')
+    .option('-f, --format <format>', 'format of a record (default: its value and a newline)')
+    .addOption(
+      new Option('--isolation <level>', 'uncommitted also prints records of open and aborted transactions')
+        .choices(['committed', 'uncommitted', 'read-committed', 'read-uncommitted'])
+        .default('committed'),
+    )
+    .clientOptions()
+    .note(formatHelp, timeHelp)
+    .examples(
+      'samsa consume orders --exit-at-end',
+      "samsa consume orders --from 2026-01-31T12:00:00Z --format '%p:%o %k=%v\\n'",
+      'samsa consume orders --from -10 --json',
+      'samsa consume orders payments --group billing',
+    )
+
+export type ConsumeFlags = FlagsOf<typeof declareConsume>

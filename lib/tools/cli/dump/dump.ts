@@ -1,0 +1,145 @@
+/** `samsa dump`: exports topics, configs, group offsets and records to one file. */
+import type { DumpFlags } from './flags.ts'
+import { baseOffset, recordCount } from '../../../common/record-batch.ts'
+import { offsetsByGroup } from '../../../client/admin/offsets-by-group.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { decodedBatch, type FetchedBatch } from '../../../client/consumer/fetched-batches.ts'
+import { type Range, rangesFrom, readBatches, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
+import type { RecordChange } from '../../../client/producer/copy-records.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { noSuchTopic, usageFailure } from '../../common/failure.ts'
+import { bytes, duration, plural } from '../../../common/quantities.ts'
+import { printJson, Progress, progressText, say } from '../shared/output.ts'
+import { checkOffset, parsePosition } from '../consume/consume.ts'
+import { jsonLines } from '../shared/record-format.ts'
+import { readTopicStates } from '../../topics-file/topic-states.ts'
+import { topicsFile } from '../../topics-file/write.ts'
+import { type DumpFormat, DumpWriter } from './dump-file.ts'
+import { writeChunks } from './dump-streams.ts'
+import { loadRecordMap } from '../shared/record-map.ts'
+
+/** The range to dump from each partition. */
+interface Span {
+  readonly from: Start
+  readonly until: Start
+}
+
+/** Counts of the records and bytes written so far. */
+interface Tally {
+  records: number
+  bytes: number
+}
+
+/** Writes a dump, and prints a summary. */
+export async function dump(names: readonly string[], flags: DumpFlags): Promise<void> {
+  if (names.length === 0 && flags.all !== true)
+    throw usageFailure('no topics were specified.', 'List them, or use --all.')
+  if (names.length > 0 && flags.all === true) throw usageFailure('--all cannot be used together with topic names.')
+  if (flags.map !== undefined && flags.format === 'batches')
+    throw usageFailure('--map needs --format json.', '"samsa restore --map" can transform a dump in either format.')
+  if (flags.to === '-' && flags.json === true) throw usageFailure('--json needs --to FILE.')
+  const span = { from: parsePosition('--from', flags.from), until: parsePosition('--until', flags.until) }
+  const change = await loadRecordMap(flags.map)
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const tally: Tally = { records: 0, bytes: 0 }
+    const startedAt = performance.now()
+    const topics = flags.all === true ? null : names
+    await writeChunks(dumpChunks(cluster, topics, span, flags.format, change, timeoutMs, tally), flags.to)
+    const { records } = tally
+    const ms = performance.now() - startedAt
+    if (flags.json === true) printJson({ file: flags.to, records, bytes: tally.bytes })
+    else say(`Dumped ${plural(records, 'record')}, ${bytes(tally.bytes)}, in ${duration(ms)}.`)
+  })
+}
+
+async function* dumpChunks(
+  cluster: Cluster,
+  names: readonly string[] | null,
+  span: Span,
+  format: DumpFormat,
+  change: RecordChange | undefined,
+  timeoutMs: number,
+  tally: Tally,
+): AsyncGenerator<Buffer> {
+  const states = await readTopicStates(cluster, names, timeoutMs)
+  const missing = names?.find((name) => !states.has(name))
+  if (missing !== undefined) throw noSuchTopic(missing)
+  const writer = new DumpWriter()
+  // Read the group offsets before the end offsets, so that no group is ahead of the dumped records.
+  const offsets = await offsetsByGroup(cluster, new Set(states.keys()), timeoutMs)
+  const groups = Object.fromEntries(
+    Array.from(offsets, ([group, groupOffsets]) => [
+      group,
+      groupOffsets.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
+    ]),
+  )
+  const { topics } = topicsFile(states.values())
+  writer.line({ dump: { version: 1, format, time: new Date().toISOString() }, topics, groups })
+  const partitions = Array.from(states.values(), ({ name, replicas }) => [name, replicas.length] as const)
+  const ranges = await Promise.all(partitions.map(([topic, size]) => rangesOf(cluster, topic, size, span, timeoutMs)))
+  const progress = new Progress()
+  const startedAt = performance.now()
+  try {
+    for await (const records of copyRanges(cluster, ranges.flat(), format, change, writer)) {
+      tally.records += records
+      progress.show(() => progressText(tally, performance.now() - startedAt))
+      for (const chunk of writer.take()) {
+        tally.bytes += chunk.length
+        yield chunk
+      }
+    }
+  } finally {
+    progress.clear()
+  }
+  yield writer.end(tally.records)
+}
+
+async function rangesOf(
+  cluster: Cluster,
+  topic: string,
+  size: number,
+  { from, until }: Span,
+  timeoutMs: number,
+): Promise<readonly Range[]> {
+  const partitions = Array.from({ length: size }, (_, partition) => ({ topic, partition }))
+  const whole = await wholeRanges(cluster, partitions, timeoutMs)
+  checkOffset(from, whole)
+  const [ranges, rests] = await Promise.all([
+    rangesFrom(cluster, whole, from, timeoutMs),
+    rangesFrom(cluster, whole, until, timeoutMs),
+  ])
+  return ranges.map((range, index) => ({ ...range, to: rests[index]?.from ?? range.to }))
+}
+
+/** Appends the records to the writer. Whenever the writer should be drained, yields the number of records added. */
+async function* copyRanges(
+  cluster: Cluster,
+  ranges: readonly Range[],
+  format: DumpFormat,
+  change: RecordChange | undefined,
+  writer: DumpWriter,
+): AsyncGenerator<number> {
+  let records = 0
+  for await (const batch of readBatches(cluster, ranges, false)) {
+    if (!batch.skipped)
+      records += format === 'batches' ? addBatch(writer, batch) : await addRecords(writer, batch, change)
+    if (!writer.isFull) continue
+    yield records
+    records = 0
+  }
+  yield records
+}
+
+/** A batch is dumped whole, even if some of its records are out of range. */
+function addBatch(writer: DumpWriter, { topic, partition, bytes: batch }: FetchedBatch): number {
+  writer.line({ topic, partition, offset: baseOffset(batch), records: recordCount(batch), bytes: batch.length })
+  writer.batch(batch)
+  return recordCount(batch)
+}
+
+async function addRecords(writer: DumpWriter, batch: FetchedBatch, change: RecordChange | undefined): Promise<number> {
+  const { records } = await decodedBatch(batch)
+  const kept = change === undefined ? records : records.flatMap((record) => change(record, batch))
+  for (const record of kept) jsonLines(writer.out, batch.topic, batch.partition, record)
+  return kept.length
+}

@@ -1,0 +1,97 @@
+/** Starts and removes the cluster of `samsa exec`, which uses a temporary directory and free ports. */
+import { readdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { usageFailure } from '../../common/failure.ts'
+import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
+import { separateOn } from '../up/copied-cluster.ts'
+import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
+import { killNode, startNodes } from '../../local-cluster/launch.ts'
+import { newCluster, settingsOf } from '../up/new-cluster.ts'
+import { onOtherPorts } from '../../local-cluster/node-ports.ts'
+import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
+import { tryListen } from '../../local-cluster/port-search.ts'
+
+/** Options of the temporary cluster. */
+export interface TemporaryClusterFlags {
+  readonly nodes?: number
+  /** The name of a saved cluster. */
+  readonly from?: string
+  readonly set?: readonly (readonly [string, string])[]
+  /** The startup timeout in seconds. */
+  readonly timeout: number
+}
+
+/** Environment variables for the bootstrap address that clients and frameworks read. */
+const addressVariables = [
+  'KAFKA_BROKERS',
+  'KAFKA_BOOTSTRAP_SERVERS',
+  'SPRING_KAFKA_BOOTSTRAP_SERVERS',
+  'SAMSA_BOOTSTRAP',
+]
+
+/** Builds the environment of the command. `more` lists additional variables to set to the bootstrap address. */
+export function environment(bootstrap: string, dir: string, more: readonly string[] = []): NodeJS.ProcessEnv {
+  const addresses = [...addressVariables, ...more].map((name) => [name, bootstrap] as const)
+  return { ...process.env, ...Object.fromEntries(addresses), SAMSA_DIR: dir }
+}
+
+/**
+ * The maximum number of start attempts. A start is retried if another process takes a port before the node binds it.
+ */
+const maxStarts = 5
+
+/** Starts the nodes, and waits until they are ready. Throws Failure. */
+export async function startTemporaryCluster(dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
+  for (let start = 1; ; start++) {
+    const planned =
+      flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
+    if (flags.set !== undefined) await validateConfigs(planned)
+    const ids = planned.nodes.map(({ id }) => id)
+    const state = await withDirectoryLock(dir, () => startNodes(planned, ids))
+    try {
+      // Imported here, so that the client loads while the nodes are starting.
+      const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
+      await waitUntilReady(state, ids, ids, flags.timeout * 1000)
+      return state
+    } catch (error) {
+      await killNodes(dir)
+      if (start === maxStarts || !(await hasLostPort(state))) throw error
+      await emptyFolder(dir, [])
+    }
+  }
+}
+
+function emptyCluster(dir: string, { nodes = 1, set = [] }: TemporaryClusterFlags): Promise<ClusterState> {
+  return newCluster(dir, { dir, nodes, port: 0, set: [...testSettings, ...set] })
+}
+
+async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
+  const { copySaved } = await import('../save/copy-cluster.ts')
+  const copy = await copySaved(name, dir)
+  if ((flags.nodes ?? copy.nodes.length) !== copy.nodes.length)
+    throw usageFailure(`"${name}" has ${copy.nodes.length} nodes, not ${flags.nodes}.`, 'Omit --nodes.')
+  const settings = [settingsOf({ dir, set: testSettings }), copy.settings, settingsOf({ dir, ...flags })].flat()
+  return separateOn(await onOtherPorts(dir, copy.nodes, 0), { ...copy, settings })
+}
+
+/** Whether another process is using a port of these stopped nodes. */
+async function hasLostPort({ nodes }: ClusterState): Promise<boolean> {
+  const ports = nodes.flatMap(({ port, peerPort }) => [port ?? peerPort, peerPort])
+  return (await Promise.all(ports.map((port) => tryListen(port)))).some((result) => typeof result === 'string')
+}
+
+/** Kills all nodes, including any that the command added or restarted. Their data is no longer needed. */
+export async function killNodes(dir: string): Promise<ClusterState | undefined> {
+  const state = await readState(dir)
+  await Promise.all((state?.nodes ?? []).map((node) => killNode(dir, node)))
+  return state
+}
+
+/** Options for `rm`. It retries because a node that was just killed may still be writing. */
+export const removal = { recursive: true, force: true, maxRetries: 5 }
+
+/** Removes everything from a directory except the paths in `kept`. */
+export async function emptyFolder(dir: string, kept: readonly string[]): Promise<void> {
+  const paths = (await readdir(dir)).map((name) => join(dir, name))
+  await Promise.all(paths.filter((path) => !kept.includes(path)).map((path) => rm(path, removal)))
+}

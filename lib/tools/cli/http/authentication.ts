@@ -1,0 +1,37 @@
+/** Authentication for `samsa http --login`. The cluster checks the credentials, and enforces the user's ACLs. */
+import { Cluster } from '../../../client/cluster.ts'
+import { AnswerError } from '../../../client/errors.ts'
+import { loginOf } from '../../../client/login.ts'
+import type { ClientPorts } from '../../../client/ports.ts'
+import type { Address } from '../../../common/address.ts'
+import type { LogIn } from '../../../node/http/ports.ts'
+
+/** Tried in this order unless the client config sets a mechanism. PLAIN is last because it sends the password. */
+const mechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
+const requestTimeoutMs = 5000
+
+/**
+ * Creates the authentication function. It uses the connection settings and SASL mechanism of `client`, but not its
+ * credentials.
+ */
+export function clusterLogin(bootstrap: readonly Address[], client: ClientPorts): LogIn {
+  let candidates = mechanisms.filter((mechanism) => client.login === undefined || mechanism === client.login.mechanism)
+  return async (username, password) => {
+    for (const mechanism of candidates) {
+      const login = loginOf({ mechanism, username, password }, client.random)
+      const cluster = new Cluster({ bootstrap, clientId: 'samsa-http', requestTimeoutMs }, { ...client, login })
+      try {
+        await cluster.metadata([])
+        candidates = [mechanism]
+        return { client: { connect: client.connect, login }, node: undefined }
+      } catch (error) {
+        if (!(error instanceof AnswerError)) throw error
+        if (error.error === 'SASL_AUTHENTICATION_FAILED') return undefined
+        if (error.error !== 'UNSUPPORTED_SASL_MECHANISM' || mechanism === candidates.at(-1)) throw error
+      } finally {
+        cluster.close()
+      }
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,16 @@
+/** Declares the arguments and flags of `samsa lag`, and the types in which its handlers receive them. */
+import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { distinct, positiveNumber } from '../shared/parsers.ts'
+
+export const declareLag = (program: CliCommand) =>
+  program
+    .command('lag')
+    .summary('alias of "samsa group lag"')
+    .description('show the lag of groups by topic, as "samsa group lag --by topic" does')
+    .argument('[groups...]', 'names of the groups (default: all)', distinct)
+    .addOption(new Option('-w, --watch', 'refresh until Ctrl-C').implies({ interval: 2 }))
+    .option('--interval <seconds>', 'time between updates with --watch (default: 2)', positiveNumber)
+    .clientOptions()
+    .examples('samsa lag', 'samsa lag billing --watch', 'samsa lag --watch --interval 10 --json >> lag.jsonl')
+
+export type LagFlags = FlagsOf<typeof declareLag>

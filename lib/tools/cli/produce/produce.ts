@@ -1,0 +1,226 @@
+/** `samsa produce` */
+import type { ProduceFlags } from './flags.ts'
+import { createReadStream } from 'node:fs'
+import type { BatchOutcome } from '../../../client/producer/batch-queue.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { refusedTo } from '../../../client/errors.ts'
+import { Producer, type ProducerOptions } from '../../../client/producer/producer.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import {
+  type Failure,
+  failureOf,
+  noSuchPartition,
+  readFailure,
+  systemCode,
+  usageFailure,
+} from '../../common/failure.ts'
+import { inputName } from '../../common/input.ts'
+import { bytes, count, duration, plural } from '../../../common/quantities.ts'
+import { printJson, Progress, progressText, say } from '../shared/output.ts'
+import { encodingAdvice, nulProblem, utf8Problem } from '../../common/text-encoding.ts'
+import { objectLines } from './json-document.ts'
+import { ProducePace } from './pace.ts'
+import { beginTransaction, newTransactions } from './transaction.ts'
+import { findInvalidUtf8, type InputFormat, type Lines, lines, recordReader } from './record-input.ts'
+
+interface Tally {
+  readonly startedAt: number
+  records: number
+  bytes: number
+  failed: number
+  /** Failed records that may have been stored. */
+  unknown: number
+  failure: Error | undefined
+  readonly partitions: Map<number, { partition: number; records: number; firstOffset: number; lastOffset: number }>
+}
+
+/** Writes every line as a record. After a failure, it still waits for the records that are in flight. */
+export async function produce(topic: string, files: readonly string[], flags: ProduceFlags): Promise<void> {
+  if (flags.transaction === true && flags.acks !== 'all') throw usageFailure('--transaction needs --acks all.')
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    await checkTopic(cluster, topic, flags.partition, timeoutMs)
+    const tally: Tally = {
+      startedAt: performance.now(),
+      records: 0,
+      bytes: 0,
+      failed: 0,
+      unknown: 0,
+      failure: undefined,
+      partitions: new Map(),
+    }
+    const progress = new Progress()
+    const pace = new ProducePace(
+      () => performance.now(),
+      (text) => {
+        progress.clear()
+        say(text)
+      },
+    )
+    const options: Partial<ProducerOptions> = {
+      acks: flags.acks === 'all' ? -1 : flags.acks === '1' ? 1 : 0,
+      codec: flags.codec,
+      deliveryTimeoutMs: timeoutMs,
+      waitsForProgress: true,
+      onThrottle: (ms) => pace.paused(ms),
+      requestTimeoutMs: timeoutMs,
+      onOutcome: (outcome) => {
+        tallyOutcome(tally, outcome)
+        pace.finished(outcome.records)
+        if (flags.quiet !== true) progress.show(() => progressText(tally, performance.now() - tally.startedAt))
+      },
+    }
+    const transactions = flags.transaction === true ? newTransactions(cluster, options, timeoutMs) : undefined
+    const producer =
+      transactions === undefined
+        ? new Producer(cluster, options)
+        : await beginTransaction(transactions, cluster, timeoutMs)
+    let inputFailure: Error | undefined
+    try {
+      await sendAll(producer, pace, topic, files, flags, tally)
+    } catch (error) {
+      inputFailure = error instanceof Error ? error : new Error(String(error))
+    }
+    await producer.flush()
+    if (tally.failure === undefined && inputFailure === undefined) await transactions?.commit()
+    else await transactions?.abort()
+    progress.clear()
+    summarize(topic, flags, tally)
+    if (tally.failure !== undefined) throw deliveryFailure(topic, tally)
+    if (inputFailure !== undefined) throw inputFailure
+  })
+}
+
+async function checkTopic(
+  cluster: Cluster,
+  topic: string,
+  partition: number | undefined,
+  timeoutMs: number,
+): Promise<void> {
+  let partitions: number
+  try {
+    partitions = (await cluster.retry(timeoutMs, () => cluster.topic(topic))).partitions.length
+  } catch (error) {
+    throw failureOf(refusedTo('write', error), topic)
+  }
+  if (partition === undefined || partition < partitions) return
+  throw noSuchPartition(topic, partition, partitions)
+}
+
+async function sendAll(
+  producer: Producer,
+  pace: ProducePace,
+  topic: string,
+  files: readonly string[],
+  flags: ProduceFlags,
+  tally: Tally,
+): Promise<void> {
+  const format: InputFormat = {
+    json: (flags.input ?? (flags.json === true ? 'json' : 'lines')) === 'json',
+    keySeparator: flags.keySeparator === undefined ? undefined : unescaped(flags.keySeparator),
+    nullValue: flags.nullValue,
+    key: flags.key,
+    headers: flags.header ?? [],
+    partition: flags.partition,
+  }
+  const read = recordReader(format)
+  if (files.length === 0 && process.stdin.isTTY) say(`Type one record per line, and end with Ctrl-D.`)
+  for (const file of files.length === 0 ? ['-'] : files) {
+    const input = lines(open(file))
+    let hasWarned = format.json
+    for await (const batch of format.json ? objectLines(input, inputName(file)) : input) {
+      const problem = hasWarned ? undefined : textProblem(batch)
+      if (problem !== undefined) {
+        say(`samsa: ${problem}`)
+        hasWarned = true
+      }
+      for (const [index, line] of batch.texts.entries()) {
+        const record = read(line, batch.first + index)
+        if (record === undefined) continue
+        const room = producer.append(topic, record)
+        if (room !== undefined) await room
+        const turn = pace.sent(line.length)
+        if (turn !== undefined) await turn
+        if (tally.failure !== undefined) return
+      }
+    }
+  }
+}
+
+/** Returns a warning if the lines are not valid text. They are still stored unchanged, because values may be binary. */
+function textProblem(batch: Lines): string | undefined {
+  const { first, texts } = batch
+  const start = first === 1 ? texts[0] : undefined
+  if (texts.length === 1 && start?.includes(13) === true)
+    return 'line 1 has carriage returns. They are not treated as line endings, so the line is stored as one record.'
+  const advice = `Its bytes are stored unchanged.\n  ${encodingAdvice}`
+  if (start?.[0] === 0 || start?.[1] === 0) return `line 1 ${nulProblem}. ${advice}`
+  const index = findInvalidUtf8(batch)
+  const problem = utf8Problem(texts[index] ?? Buffer.alloc(0))
+  return problem === undefined ? undefined : `line ${first + index} ${problem.text}. ${advice}`
+}
+
+function open(file: string): AsyncIterable<Buffer> {
+  if (file === '-') return process.stdin
+  return openFile(file)
+}
+
+async function* openFile(file: string): AsyncGenerator<Buffer> {
+  try {
+    for await (const chunk of createReadStream(file, { highWaterMark: 256 * 1024 })) yield chunk as Buffer
+  } catch (error) {
+    throw systemCode(error) === undefined ? error : readFailure(file, error)
+  }
+}
+
+/** Expands the escapes `\t` and `\0`, which shells pass through literally. */
+function unescaped(text: string): string {
+  return text.replaceAll('\\t', '\t').replaceAll('\\0', '\0')
+}
+
+function tallyOutcome(tally: Tally, outcome: BatchOutcome): void {
+  if (outcome.error !== undefined) {
+    tally.failed += outcome.records
+    if (outcome.mayBeStored) tally.unknown += outcome.records
+    tally.failure ??= outcome.error
+    return
+  }
+  tally.records += outcome.records
+  tally.bytes += outcome.bytes
+  const { partition, baseOffset, records } = outcome
+  const last = baseOffset < 0 ? -1 : baseOffset + records - 1
+  const existing = tally.partitions.get(partition)
+  if (existing === undefined)
+    tally.partitions.set(partition, { partition, records, firstOffset: baseOffset, lastOffset: last })
+  else {
+    existing.records += records
+    existing.lastOffset = Math.max(existing.lastOffset, last)
+    existing.firstOffset = Math.min(existing.firstOffset, baseOffset)
+  }
+}
+
+function summarize(topic: string, flags: ProduceFlags, tally: Tally): void {
+  if (flags.json === true) {
+    const partitions = [...tally.partitions.values()].sort((a, b) => a.partition - b.partition)
+    printJson({
+      topic,
+      records: tally.records,
+      bytes: tally.bytes,
+      failed: tally.failed,
+      unknown: tally.unknown,
+      partitions,
+    })
+  } else if (flags.quiet !== true) {
+    const acknowledged = flags.acks === '0' ? ' (without acknowledgement)' : ''
+    const took = duration(performance.now() - tally.startedAt)
+    const to = tally.partitions.size === 0 ? '' : `, ${plural(tally.partitions.size, 'partition')}`
+    say(`${plural(tally.records, 'record')} to "${topic}"${to}, ${bytes(tally.bytes)}, in ${took}${acknowledged}.`)
+  }
+}
+
+function deliveryFailure(topic: string, tally: Tally): Failure {
+  const why = failureOf(tally.failure, topic)
+  const { failed, unknown, records } = tally
+  const which = unknown === failed ? '' : `${count(unknown)} of them `
+  const result = unknown === 0 ? 'were not stored' : `were not acknowledged, and ${which}may have been stored`
+  return why.with({ message: `${count(failed)} of ${plural(failed + records, 'record')} ${result}: ${why.message}` })
+}

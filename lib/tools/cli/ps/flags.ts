@@ -1,0 +1,11 @@
+/** Declares the arguments and flags of `samsa ps`, and the types in which its handlers receive them. */
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+
+export const declarePs = (program: CliCommand) =>
+  program
+    .command('ps')
+    .description('list the clusters that are running on this machine')
+    .option('--json', 'print JSON')
+    .examples('samsa ps')
+
+export type PsFlags = FlagsOf<typeof declarePs>

@@ -1,0 +1,18 @@
+/** Declares the arguments and flags of `samsa quorum`, and the types in which its handlers receive them. */
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+
+export const declareRecover = (quorum: CliCommand) =>
+  quorum
+    .command('recover')
+    .description('make a stopped node the only voter, after the majority of the voters has been lost')
+    .requiredOption('--data <directory>', 'data directory of the stopped node')
+    .option('--metadata-from <directory>', 'take the metadata from another stopped node, such as a broker')
+    .option('--execute', 'modify the data directory; without this flag, the command only shows what would happen')
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+    .note(
+      'Use this command only if the other voters cannot be restored. Metadata changes that only they stored are lost.',
+    )
+    .examples('samsa quorum recover --data /var/lib/samsa', 'samsa quorum recover --data /var/lib/samsa --execute')
+
+export type RecoverFlags = FlagsOf<typeof declareRecover>

@@ -1,0 +1,75 @@
+/** `samsa quorum recover`: makes a stopped node the only voter, after the majority of the voters has been lost. */
+import { nodeNames } from '../../../common/enumeration.ts'
+import { plural } from '../../../common/quantities.ts'
+import type { RecoveryPlan } from '../../../node/start/disk/quorum-recovery.ts'
+import type { StoppedNode } from '../../../node/start/stopped-node.ts'
+import type { RecoverFlags } from './flags.ts'
+import { print, printJson, table } from '../shared/output.ts'
+import { isoTime } from '../shared/time.ts'
+import { withStoppedNode } from '../shared/stopped-directory.ts'
+
+const maxListedPartitions = 20
+
+/** Prints the recovery plan, and executes it if --execute is given. */
+export async function quorumRecover(flags: RecoverFlags): Promise<void> {
+  const { data, metadataFrom } = flags
+  await withStoppedNode(data, (node) =>
+    metadataFrom === undefined
+      ? recover(node, node, flags)
+      : withStoppedNode(metadataFrom, (source) => recover(node, source, flags)),
+  )
+}
+
+async function recover(node: StoppedNode, source: StoppedNode, flags: RecoverFlags): Promise<void> {
+  const recovery = await node.planRecovery(source)
+  const { plan } = recovery
+  const executed = flags.execute === true
+  if (executed) await recovery.execute()
+  if (flags.json === true) return printJson({ executed, ...plan })
+  print([...planLines(plan), '', ...(executed ? nextSteps(plan) : confirmation(plan))].join('\n'))
+}
+
+function planLines({ clusterId, nodeId, removedVoters, metadata, topics, partitions, atRisk }: RecoveryPlan): string[] {
+  const removed = removedVoters.map(({ id }) => id)
+  const time = metadata.timestamp < 0 ? '' : `, last changed at ${isoTime(metadata.timestamp)}`
+  const listed = atRisk
+    .slice(0, maxListedPartitions)
+    .map(({ topic, partition, replicas, complete }) => [
+      `${topic}/${partition}`,
+      replicas.join(', '),
+      complete.join(', ') || 'none',
+    ])
+  return [
+    `Node ${nodeId} becomes the only voter of cluster ${clusterId}.`,
+    ...(removed.length === 0 ? [] : [`The votes of ${nodeNames(removed)} are removed, and the old quorum is fenced.`]),
+    `The metadata is taken from node ${metadata.nodeId}: ${plural(topics, 'topic')} up to offset ${metadata.endOffset}${time}.`,
+    '',
+    'What may be lost:',
+    '- Changes of topics, configs, users and ACLs that are not in this metadata, and records that were written while this node was down.',
+    ...(metadata.isTruncated ? ['- The end of this metadata log is corrupt, and is discarded.'] : []),
+    ...(atRisk.length === 0
+      ? [`- In this metadata, node ${nodeId} has all acknowledged records of ${plural(partitions, 'partition')}.`]
+      : [
+          `- Node ${nodeId} does not have all records of ${atRisk.length} of ${plural(partitions, 'partition')}. They depend on other brokers:`,
+          table(['PARTITION', 'REPLICAS', 'LAST COMPLETE'], listed),
+          ...(atRisk.length > listed.length ? [`(${atRisk.length - listed.length} more; --json lists all)`] : []),
+        ]),
+  ]
+}
+
+function confirmation({ nodeId }: RecoveryPlan): string[] {
+  return [
+    'Nothing was changed. If several directories have survived, run this command on each, and choose the highest offset.',
+    `Stop all other nodes, copy the directory of node ${nodeId}, and then add --execute.`,
+  ]
+}
+
+function nextSteps({ nodeId }: RecoveryPlan): string[] {
+  return [
+    'The quorum was recovered. Next steps:',
+    `1. Start node ${nodeId} with the controller role, and all brokers that still have their disks.`,
+    '2. Start the lost nodes with empty directories. They copy the records and the metadata.',
+    '3. Check the voters with "samsa quorum describe", and add missing ones with "samsa quorum add-voter".',
+    'While a partition has fewer than min.insync.replicas replicas, it rejects acks=all and may hold back its newest records.',
+  ]
+}

@@ -1,0 +1,151 @@
+/** `samsa restore`: creates the topics of a dump, writes its records, and commits the offsets of its groups. */
+import type { RestoreFlags } from './flags.ts'
+import { partitionBounds } from '../../../client/admin/group-offsets.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { Producer } from '../../../client/producer/producer.ts'
+import { partitionKey } from '../../../client/topic-partition.ts'
+import { applyTopics } from '../topic/apply.ts'
+import { reportFailures, withCluster } from '../shared/with-cluster.ts'
+import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
+import { duration, plural } from '../../../common/quantities.ts'
+import { printJson, Progress, progressText, say } from '../shared/output.ts'
+import { parseTopics } from '../../topics-file/parse.ts'
+import { type DumpHeader, DumpReader, readHeader } from '../dump/dump-file.ts'
+import { readChunks } from '../dump/dump-streams.ts'
+import { MovedOffsets } from './group-offsets.ts'
+import { loadRecordMap } from '../shared/record-map.ts'
+import { RecordRestorer } from './records.ts'
+import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
+import { showPreview } from '../shared/dry-run.ts'
+
+/** Restores a dump, and returns the exit code. */
+export async function restore(file: string, flags: RestoreFlags): Promise<number> {
+  if (file === '-' && process.stdin.isTTY)
+    throw usageFailure('no dump file was specified.', 'Pass a file name, or pipe a dump to standard input.')
+  const change = await loadRecordMap(flags.map)
+  const name = file === '-' ? 'standard input' : `"${file}"`
+  const reader = new DumpReader(readChunks(file))
+  const original = await readHeader(reader, name)
+  requireRenamed(flags.rename, Object.keys(original.topics))
+  const header = renamed(original, renaming(flags.rename))
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const startedAt = performance.now()
+    const ends = await createTopics(cluster, header, name, flags, timeoutMs)
+    if (typeof ends === 'number') return ends
+    const offsets = new MovedOffsets(header.groups, ends)
+    let failure: Error | undefined
+    const tally = { records: 0, bytes: 0 }
+    const progress = new Progress()
+    const producer = new Producer(cluster, {
+      onOutcome: ({ error, records, bytes }) => {
+        failure ??= error
+        if (error !== undefined) return
+        tally.records += records
+        tally.bytes += bytes
+        progress.show(() => progressText(tally, performance.now() - startedAt))
+      },
+    })
+    const records = new RecordRestorer(reader, header.dump.format, producer, {
+      change,
+      rename: renaming(flags.rename),
+      copied: (partition, run) => offsets.copied(partition, run),
+    })
+    try {
+      await records.copy(name, () => failure !== undefined)
+    } finally {
+      await producer.flush()
+      progress.clear()
+    }
+    if (failure !== undefined) throw failureOf(failure)
+    const failed = await offsets.commit(cluster, timeoutMs)
+    const groups = Object.keys(header.groups).length - failed.size
+    const counts = { topics: Object.keys(header.topics).length, records: tally.records, groups }
+    if (flags.json === true) printJson(counts)
+    else
+      say(
+        `Restored ${plural(counts.topics, 'topic')}, ${plural(counts.records, 'record')} and ${plural(groups, 'group')} in ${duration(performance.now() - startedAt)}.`,
+      )
+    const failures = Array.from(failed, ([group, error]) => {
+      const { message } = failureOf(error)
+      return failureOf(error).with({ message: `the offsets of group "${group}" were not restored: ${message}` })
+    })
+    return reportFailures(failures, flags)
+  })
+}
+
+/** Applies `--rename` to the header. Topics with the same new name are merged, and their group offsets are dropped. */
+function renamed(header: DumpHeader, rename: (topic: string) => string): DumpHeader {
+  const topics = new Map(Object.entries(header.topics).map(([name, topic]) => [rename(name), topic]))
+  const joined = new Map(joinedTopics(Object.keys(header.topics), rename))
+  for (const [name, olds] of joined) {
+    const all = olds.flatMap((old) => header.topics[old] ?? [])
+    topics.set(name, { ...all[0], partitions: Math.max(...all.map(({ partitions }) => partitions)) })
+    say(`${olds.join(' and ')} are merged into ${name}; their group offsets are not restored.`)
+  }
+  const groups = Object.entries(header.groups).map(([group, offsets]) => {
+    const moved = offsets.map((offset) => ({ ...offset, topic: rename(offset.topic) }))
+    return [group, moved.filter(({ topic }) => !joined.has(topic))] as const
+  })
+  return { ...header, topics: Object.fromEntries(topics), groups: Object.fromEntries(groups) }
+}
+
+/**
+ * Creates the topics, and returns the end offset of each partition. Returns an exit code after a dry run or a failure.
+ */
+async function createTopics(
+  cluster: Cluster,
+  { topics, groups }: DumpHeader,
+  file: string,
+  flags: RestoreFlags,
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, number> | number> {
+  const parsed = parseTopics(JSON.stringify({ topics }))
+  const [mistake] = parsed.mistakes
+  if (mistake !== undefined) throw usageFailure(`${file}: ${mistake.text}`)
+  const { brokers } = await describeCluster(cluster, timeoutMs)
+  const overrides = Object.fromEntries(flags.config ?? [])
+  const declared = parsed.topics.map((topic) => ({
+    ...topic,
+    configs: { ...topic.configs, ...overrides },
+    where: file,
+  }))
+  if (flags.append !== true) await requireEmpty(cluster, declared, timeoutMs)
+  const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, flags.dryRun)
+  if (failures.length > 0) return reportFailures(failures, flags)
+  if (flags.dryRun === true) {
+    const would = [
+      ...declared.map((topic) => `restore topic "${topic.name}".`),
+      ...Object.keys(groups).map((group) => `set the offsets of group "${group}".`),
+    ]
+    const json = { topics: declared.length, groups: Object.keys(groups).length }
+    showPreview({ json, would, notChecked: ['the records', 'whether you have permission to write them'] }, flags)
+    return exit.ok
+  }
+  const bounds = await boundsOf(cluster, declared, timeoutMs)
+  return new Map(bounds.map((bound) => [partitionKey(bound), bound.end ?? 0]))
+}
+
+interface SizedTopic {
+  readonly name: string
+  readonly partitions: number | undefined
+}
+
+function boundsOf(cluster: Cluster, topics: readonly SizedTopic[], timeoutMs: number) {
+  const partitions = topics.flatMap(({ name: topic, partitions: size = 0 }) =>
+    Array.from({ length: size }, (_, partition) => ({ topic, partition })),
+  )
+  return partitionBounds(cluster, partitions, timeoutMs)
+}
+
+async function requireEmpty(cluster: Cluster, topics: readonly SizedTopic[], timeoutMs: number): Promise<void> {
+  const { topics: infos } = await cluster.retry(timeoutMs, () => cluster.metadata(topics.map(({ name }) => name)))
+  const existing = infos
+    .filter(({ error }) => error === 'NONE')
+    .map(({ name, partitions }) => ({ name, partitions: partitions.length }))
+  const full = (await boundsOf(cluster, existing, timeoutMs)).find(({ start, end }) => start !== end)
+  if (full === undefined) return
+  throw new Failure(exit.conflict, `topic "${full.topic}" already has records.`, {
+    advice: 'Delete it, choose another name with --rename, or add the records with --append.',
+  })
+}

@@ -1,0 +1,13 @@
+/** Declares the arguments and flags of `samsa save`, and the types in which its handlers receive them. */
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+
+export const declareSave = (program: CliCommand) =>
+  program
+    .command('save')
+    .description('save a cluster with its records and groups for "up --from" and "exec --from", or list saved clusters')
+    .argument('[name]', 'name for the saved cluster; without one, all saved clusters are listed')
+    .option('--delete <name>', 'delete a saved cluster')
+    .dirOptions()
+    .examples('samsa save shop', 'samsa exec --from shop -- npm test', 'samsa save', 'samsa save --delete shop')
+
+export type SaveFlags = FlagsOf<typeof declareSave>

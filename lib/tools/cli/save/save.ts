@@ -1,0 +1,114 @@
+/** `samsa save`: saves a cluster, lists saved ones, and deletes them. */
+import type { SaveFlags } from './flags.ts'
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
+import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
+import { findProcesses, signal, waitUntil } from '../../local-cluster/processes.ts'
+import { duration, plural } from '../../../common/quantities.ts'
+import { print, printJson, say, table } from '../shared/output.ts'
+import { copyCluster } from './copy-cluster.ts'
+import {
+  markPath,
+  requireSaved,
+  savedClusters,
+  savedFolder,
+  savedVersion,
+  type SavedCluster,
+  type SavedMark,
+} from './saved-clusters.ts'
+
+/** Saves the cluster, deletes a saved one, or lists the saved clusters. */
+export async function save(name: string | undefined, flags: SaveFlags): Promise<void> {
+  if (name === undefined) {
+    if (flags.delete !== undefined) return deleteSaved(flags.delete, flags)
+    return list(flags)
+  }
+  if (!/^\w[\w.-]*$/.test(name))
+    throw usageFailure(`"${name}" is not a valid name for a saved cluster.`, 'Use letters, digits, ".", "_" and "-".')
+  const startedAt = performance.now()
+  const dir = join(savedFolder(), name)
+  if ((await savedClusters()).some((saved) => saved.name === name))
+    throw new Failure(exit.conflict, `a saved cluster named "${name}" already exists.`, {
+      advice: `Choose another name, or delete it with "samsa save --delete ${name}".`,
+    })
+  const { nodes, isRunning } = await copyToNewFolder(await requireState(flags.dir), dir)
+  if (flags.json === true) printJson(await requireSaved(name))
+  else {
+    const pause = isRunning ? '; its nodes were paused during the copy' : ''
+    print(`Saved ${plural(nodes, 'node')} as "${name}" in ${duration(performance.now() - startedAt)}${pause}.`)
+    say(`Start copies with "samsa up --from ${name}" or "samsa exec --from ${name} -- COMMAND".`)
+  }
+}
+
+/** Copies the cluster to a temporary directory, and renames that directory once the copy is complete. */
+async function copyToNewFolder(
+  { dir }: ClusterState,
+  saved: string,
+): Promise<{ readonly nodes: number; readonly isRunning: boolean }> {
+  const unfinished = join(saved, '..', `.${process.pid}`)
+  await mkdir(unfinished, { recursive: true })
+  await writeFile(join(saved, '..', '.gitignore'), '*\n')
+  try {
+    return await withDirectoryLock(dir, async () => {
+      // This identity matches no directory, so a cluster started from it is always treated as a copy, even in the
+      // original's directory.
+      const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
+      const isRunning = await whilePaused(state, () => copyCluster(state, unfinished))
+      const mark: SavedMark = {
+        version: savedVersion,
+        nodes: state.nodes.length,
+        savedAt: new Date().toISOString(),
+      }
+      await writeFile(markPath(unfinished), `${JSON.stringify(mark)}\n`)
+      await rename(unfinished, saved)
+      return { nodes: state.nodes.length, isRunning }
+    })
+  } finally {
+    await rm(unfinished, { recursive: true, force: true })
+  }
+}
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+/**
+ * Runs `work` while all nodes are paused. Their files then look as they would after a simultaneous crash, which loses
+ * no acknowledged record. Returns whether any node was running.
+ */
+async function whilePaused(state: ClusterState, work: () => Promise<void>): Promise<boolean> {
+  const processes = [...(await findProcesses(state)).values()]
+  const pids = processes.filter(({ paused }) => !paused).map(({ pid }) => pid)
+  const isPaused = async (): Promise<boolean> =>
+    [...(await findProcesses(state)).values()].every(({ paused }) => paused)
+  // Ignore signals, because exiting now would leave the nodes paused.
+  const ignore = (): void => undefined
+  for (const name of signals) process.on(name, ignore)
+  try {
+    for (const pid of pids) signal(pid, 'SIGSTOP')
+    if (!(await waitUntil(5000, isPaused))) throw new Failure(exit.failed, 'the nodes could not be paused.')
+    await work()
+  } finally {
+    for (const pid of pids) signal(pid, 'SIGCONT')
+    for (const name of signals) process.off(name, ignore)
+  }
+  return processes.length > 0
+}
+
+async function list(flags: SaveFlags): Promise<void> {
+  const saved = await savedClusters()
+  if (flags.json === true) printJson({ saved })
+  else if (saved.length === 0) say('There are no saved clusters. "samsa save NAME" saves the running cluster.')
+  else print(table(['NAME', 'NODES', 'SAVED'], saved.map(rowOf)))
+}
+
+function rowOf({ name, nodes, savedAt }: SavedCluster): readonly (string | number)[] {
+  return [name, nodes, savedAt]
+}
+
+async function deleteSaved(name: string, flags: SaveFlags): Promise<void> {
+  const { dir } = await requireSaved(name)
+  await rm(resolve(dir), { recursive: true })
+  if (flags.json === true) printJson({ deleted: name })
+  else print(`Deleted "${name}".`)
+}

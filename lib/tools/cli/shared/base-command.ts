@@ -1,0 +1,174 @@
+/** The base class of all commands. It adds shared options, examples, and a handler that is imported on demand. */
+import type { InferArgument, InferOptions, Option as TypedOption } from '@commander-js/extra-typings'
+import { Command, type CommandOptions, Option as PlainOption } from 'commander'
+import { exit, exitCodeHelp } from '../../common/failure.ts'
+import { CliHelp, paragraph } from './help.ts'
+import { defaultDir, newClusterDir } from '../../local-cluster/cluster-files.ts'
+import { positiveNumber } from './parsers.ts'
+
+/** A command builder. Each call extends the types of the arguments and flags that the handler receives. */
+export interface CliCommand<Args extends readonly unknown[] = [], Flags = object> {
+  /** The underlying Commander command, for inspecting the declared options and subcommands. */
+  readonly built: Command
+  /** Adds a subcommand. */
+  command(name: string, options?: CommandOptions): CliCommand
+  summary(text: string): this
+  description(text: string): this
+  allowUnknownOption(): this
+  helpOption(flags: false): this
+  argument<Usage extends string, Default extends string | undefined = undefined>(
+    usage: Usage,
+    help?: string,
+    value?: Default,
+  ): CliCommand<[...Args, InferArgument<Usage, Default>], Flags>
+  argument<Usage extends string, Value>(
+    usage: Usage,
+    help: string,
+    parse: (text: string, previous: never) => Value,
+  ): CliCommand<[...Args, InferArgument<Usage, undefined, Value>], Flags>
+  option<Usage extends string, Default extends string | boolean | undefined = undefined>(
+    usage: Usage,
+    help: string,
+    value?: Default,
+  ): CliCommand<Args, InferOptions<Flags, Usage, Default, undefined, false>>
+  option<Usage extends string, Value, Default extends Value | undefined = undefined>(
+    usage: Usage,
+    help: string,
+    parse: (text: string, previous: never) => Value,
+    value?: Default,
+  ): CliCommand<Args, InferOptions<Flags, Usage, Default, Value, false>>
+  requiredOption<Usage extends string, Value = undefined>(
+    usage: Usage,
+    help: string,
+    parse?: (text: string, previous: never) => Value,
+  ): CliCommand<Args, InferOptions<Flags, Usage, undefined, Value, true>>
+  addOption<Usage extends string, Preset, Default, Value, Mandatory extends boolean, Choices>(
+    option: TypedOption<Usage, Preset, Default, Value, Mandatory, Choices>,
+  ): CliCommand<Args, InferOptions<Flags, Usage, Default, Value, Mandatory, Preset, Choices>>
+  /** Adds the options for connecting to a cluster and for the output format. */
+  clientOptions(): CliCommand<Args, Flags & ClientFlags>
+  /** Adds `--dry-run`, which makes the command report its changes without applying them. */
+  dryRunOption(help?: string): CliCommand<Args, Flags & { readonly dryRun?: true }>
+  /** Adds `--dir` and the output options. Without `defaultValue`, the directory is searched for at run time. */
+  dirOptions(defaultValue?: string): CliCommand<Args, Flags & DirFlags>
+  /** Adds paragraphs below the help. */
+  note(...paragraphs: readonly string[]): this
+  /** Ends the help with examples and the exit codes. */
+  examples(...lines: readonly string[]): this
+  /**
+   * Sets the function that runs the command, which may return an exit code. `load` imports the function on demand, to
+   * keep `--help` fast. The function receives `first` (if given), the arguments, and the flags.
+   */
+  handler(load: () => Promise<(...args: [...Args, Flags]) => Promise<number | void>>): this
+  handler<First>(
+    load: () => Promise<(first: First, ...args: [...Args, Flags]) => Promise<number | void>>,
+    first: First,
+  ): this
+}
+
+/** The flags of the command that a function declares. */
+export type FlagsOf<Declare extends (...args: never[]) => unknown> =
+  ReturnType<Declare> extends CliCommand<infer _, infer Flags> ? Flags : never
+
+/** Commander's option class with inferred types, for options with choices, implied values or hidden help. */
+export const Option: typeof TypedOption = PlainOption
+
+const defaultDirHelp = '(default: SAMSA_DIR, else the nearest .samsa)'
+
+const clientOptions = (command: CliCommand) =>
+  command
+    .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]… (default: SAMSA_BOOTSTRAP, else see --dir)')
+    .addOption(new Option('--bootstrap-server <addresses>').hideHelp())
+    .option(
+      '--command-config <file>',
+      'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)',
+    )
+    .option('--dir <path>', `directory of a local cluster ${defaultDirHelp}`)
+    .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show the protocol error and the broker that sent it')
+
+const dirOptions = (command: CliCommand, defaultValue?: string) =>
+  command
+    .option(
+      '--dir <path>',
+      `directory of the cluster${defaultValue === undefined ? ` ${defaultDirHelp}` : ''}`,
+      defaultValue,
+    )
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+
+/** Flags that `handler` computes before the command runs. */
+interface ComputedFlags {
+  readonly dir: string
+  /** Set if the command modifies the cluster. */
+  readonly isChange?: true
+}
+
+/** Flags of commands that talk to a cluster. */
+export type ClientFlags = FlagsOf<typeof clientOptions> & ComputedFlags
+
+/** Flags of commands that work on the directory of a cluster. */
+export type DirFlags = FlagsOf<typeof dirOptions> & ComputedFlags
+
+/** The names of the commands and subcommands that modify a cluster. */
+export const changing: ReadonlySet<string> = new Set([
+  ...['create', 'alter', 'delete', 'empty', 'apply', 'set', 'unset', 'reset', 'delete-offsets', 'produce', 'restore'],
+  ...['add', 'remove', 'allow', 'deny', 'password', 'execute', 'cancel', 'elect', 'unregister', 'abort'],
+  ...['up', 'down', 'mirror'],
+])
+
+/** Implements `CliCommand`. Subcommands created with `command` are also instances of this class. */
+export class SamsaCommand extends Command {
+  override createCommand(name?: string): SamsaCommand {
+    return new SamsaCommand(name)
+  }
+
+  clientOptions(): this {
+    clientOptions(this.declared)
+    return this
+  }
+
+  dryRunOption(help = 'only check and show what would change'): this {
+    return this.option('--dry-run', help)
+  }
+
+  dirOptions(defaultValue?: string): this {
+    dirOptions(this.declared, defaultValue)
+    return this
+  }
+
+  get built(): Command {
+    return this
+  }
+
+  /** This command as a typed builder. */
+  get declared(): CliCommand {
+    return this as unknown as CliCommand
+  }
+
+  override createHelp(): CliHelp {
+    return new CliHelp()
+  }
+
+  note(...paragraphs: readonly string[]): this {
+    return this.addHelpText('after', () => `\n${paragraphs.map(paragraph).join('\n')}`)
+  }
+
+  examples(...lines: readonly string[]): this {
+    const heading = lines.length === 1 ? 'Example' : 'Examples'
+    return this.addHelpText('after', `\n${heading}:\n${lines.map((line) => `  ${line}`).join('\n')}`).note(exitCodeHelp)
+  }
+
+  handler(load: () => Promise<(...args: never[]) => Promise<number | void>>, ...first: readonly unknown[]): this {
+    return this.action(async (...args: unknown[]) => {
+      const run = (await load()) as (...args: readonly unknown[]) => Promise<number | undefined>
+      process.exitCode = (await run(...first, ...args.slice(0, -1))) ?? exit.ok
+    }).hook('preAction', () => {
+      if (changing.has(this.name())) this.setOptionValue('isChange', true)
+      if (this.options.some(({ long }) => long === '--dir') && this.getOptionValue('dir') === undefined)
+        // "down --wipe" never searches parent directories, so that it cannot delete another project's cluster.
+        this.setOptionValue('dir', this.getOptionValue('wipe') === true ? newClusterDir() : defaultDir())
+    })
+  }
+}

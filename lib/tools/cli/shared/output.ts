@@ -1,0 +1,148 @@
+/** Output of commands: data on stdout, messages and progress on stderr, colours only on a terminal. */
+import { stripVTControlCharacters, styleText } from 'node:util'
+import { bytes, count, plural } from '../../../common/quantities.ts'
+
+/** Styles that the output uses. */
+export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red'
+
+/** Styles `text` if `stream` is a terminal and NO_COLOR is not set. */
+export function styled(text: string, style: Style, stream: NodeJS.WriteStream = process.stdout): string {
+  const hasColours = stream.isTTY && (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb'
+  return hasColours ? styleText(style, text) : text
+}
+
+/** Prints a line of data. */
+export function print(text: string): void {
+  process.stdout.write(`${text}\n`)
+}
+
+/** Prints a JSON document as one line. */
+export function printJson(value: unknown): void {
+  process.stdout.write(`${JSON.stringify(value)}\n`)
+}
+
+/** Prints a message on stderr. */
+export function say(text: string): void {
+  process.stderr.write(`${text}\n`)
+}
+
+/** Formats rows as columns under a heading. Columns of numbers are aligned to the right. */
+export function table(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
+  const width = (cell: string | number): number => stripVTControlCharacters(String(cell)).length
+  const columns = heading.map((name, index) => ({
+    width: Math.max(name.length, ...rows.map((row) => width(row[index] ?? ''))),
+    right: rows.length > 0 && rows.every((row) => typeof row[index] === 'number'),
+  }))
+  const line = (cells: readonly (string | number)[]): string =>
+    columns
+      .map((column, index) => {
+        const cell = String(cells[index] ?? '')
+        const blanks = ' '.repeat(column.width - width(cell))
+        return column.right ? blanks + cell : cell + blanks
+      })
+      .join('  ')
+      .trimEnd()
+  return [styled(line(heading), 'bold'), ...rows.map(line)].join('\n')
+}
+
+/** Like `table`, but drops the columns listed in `spare`, in order, until the table fits the terminal. */
+export function fittingTable(
+  spare: readonly string[],
+  heading: readonly string[],
+  rows: readonly (readonly (string | number)[])[],
+  width = terminalWidth(),
+): string {
+  const text = table(heading, rows)
+  const dropped = heading.indexOf(spare[0] ?? '')
+  if (dropped < 0 || text.split('\n').every((line) => stripVTControlCharacters(line).length <= width)) return text
+  const without = <T>(cells: readonly T[]): readonly T[] => cells.filter((_, index) => index !== dropped)
+  return fittingTable(spare.slice(1), without(heading), rows.map(without), width)
+}
+
+/** Returns the width of the terminal, or Infinity if stdout is not a terminal. */
+export function terminalWidth(): number {
+  return process.stdout.isTTY ? process.stdout.columns || 80 : Infinity
+}
+
+/** Truncates a line that is wider than `width`. */
+export function cutOff(line: string, width: number): string {
+  const plain = stripVTControlCharacters(line)
+  return plain.length <= width ? line : `${plain.slice(0, width - 1)}…`
+}
+
+/** Redraws the screen with as many of the lines as fit. */
+export function redraw(lines: readonly string[]): void {
+  const shown = lines.slice(0, Math.max(3, (process.stdout.rows || 24) - 1))
+  process.stdout.write(`\x1b[H${shown.map((line) => `\x1b[2K${cutOff(line, terminalWidth())}\n`).join('')}\x1b[J`)
+}
+
+/** Formats progress and throughput, such as `1,234 records, 5.6 MB, 617 records/s, 2.8 MB/s`. */
+export function progressText(done: { readonly records: number; readonly bytes: number }, ms: number): string {
+  const perSecond = (value: number): number => (value / Math.max(ms, 1)) * 1000
+  return `${plural(done.records, 'record')}, ${bytes(done.bytes)}, ${count(perSecond(done.records))} records/s, ${bytes(perSecond(done.bytes))}/s`
+}
+
+/** A progress line that is updated in place. It is shown only if stderr is a terminal. */
+export class Progress {
+  readonly #visible = process.stderr.isTTY
+  #shownAt = 0
+
+  /** Updates the line, at most once every 100 ms. */
+  show(text: () => string): void {
+    if (!this.#visible) return
+    const now = performance.now()
+    if (now - this.#shownAt < 100) return
+    this.#shownAt = now
+    process.stderr.write(`\r\x1b[K${text()}`)
+  }
+
+  /** Removes the line. */
+  clear(): void {
+    if (this.#visible && this.#shownAt > 0) process.stderr.write('\r\x1b[K')
+    this.#shownAt = 0
+  }
+}
+
+/** An output buffer that is either flushed to stdout or drained with `take`. */
+export class ByteOutput {
+  #buffer = Buffer.allocUnsafe(256 * 1024)
+  #length = 0
+
+  /** Appends bytes. Returns false if the caller should `flush`. */
+  write(data: Uint8Array): boolean {
+    if (this.#length + data.length > this.#buffer.length) this.#grow(data.length)
+    this.#buffer.set(data, this.#length)
+    this.#length += data.length
+    return this.#length < 128 * 1024
+  }
+
+  /** Appends a string as UTF-8. Returns false if the caller should `flush`. */
+  text(text: string): boolean {
+    const size = 3 * text.length
+    if (this.#length + size > this.#buffer.length) this.#grow(size)
+    this.#length += this.#buffer.write(text, this.#length)
+    return this.#length < 128 * 1024
+  }
+
+  /** Writes the buffer to stdout, and waits while the reader is slow. */
+  async flush(): Promise<void> {
+    if (this.#length === 0 || process.stdout.write(this.take())) return
+    await new Promise<void>((resolve) => process.stdout.once('drain', resolve))
+  }
+
+  /** Returns the buffered bytes and empties the buffer. */
+  take(): Buffer {
+    const full = this.#buffer.subarray(0, this.#length)
+    this.#length = 0
+    // Copying a small amount is cheaper than allocating a new buffer.
+    if (full.length < 16 * 1024) return Buffer.from(full)
+    this.#buffer = Buffer.allocUnsafe(256 * 1024)
+    return full
+  }
+
+  #grow(more: number): void {
+    const larger = Buffer.allocUnsafe(Math.max(2 * this.#buffer.length, this.#length + more))
+    this.#buffer.copy(larger, 0, 0, this.#length)
+    this.#buffer = larger
+  }
+}

@@ -1,0 +1,261 @@
+/** Locates the cluster that a command targets, creates a client for it, and adds likely causes to failures. */
+import type { Address } from '../../../common/address.ts'
+import type { ErrorName } from '../../../common/errors.ts'
+import { listGroups } from '../../../client/admin/groups.ts'
+import { fullDisks } from '../../../client/admin/log-dirs.ts'
+import { parseBootstrap } from '../../../client/bootstrap.ts'
+import { clientPorts } from '../../../client/api/open-cluster.ts'
+import { Cluster } from '../../../client/cluster.ts'
+import { AnswerError, ClientError, isTransient } from '../../../client/errors.ts'
+import type { ClientPorts } from '../../../client/ports.ts'
+import { withUser } from '../../../client/refusals.ts'
+import { localClientDeps } from '../../local-cluster/node-client.ts'
+import { readClientConfig } from '../../common/client-config.ts'
+import { activeFaults, upToDateFirst } from '../chaos/fault-injection.ts'
+import type { ClientFlags } from './base-command.ts'
+import {
+  exit,
+  Failure,
+  failureOf,
+  failureText,
+  type MissingName,
+  similarName,
+  startAdvice,
+  usageFailure,
+} from '../../common/failure.ts'
+import { ownerOfPort } from '../../../node/start/port-owner.ts'
+import { say } from './output.ts'
+import { bootstrapText, type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
+import { queryFullDisks, describeFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
+import { runningBrokers } from '../../local-cluster/node-targets.ts'
+import { defaultPort } from '../../local-cluster/port-search.ts'
+import { nodeOf } from '../../local-cluster/processes.ts'
+import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
+
+/** A bootstrap list, and where it comes from. */
+export interface Bootstrap {
+  readonly addresses: string
+  /** Where the addresses came from. It is printed after "The address is ". */
+  readonly origin: string
+  /** Set if the addresses belong to the local cluster in `--dir`. */
+  readonly state?: ClusterState
+}
+
+const defaultAddress = `127.0.0.1:${defaultPort}`
+
+/** Timeout for querying the active faults of the nodes. */
+const faultsMs = 300
+
+/** How long a command waits for a broker before it prints the reason for the delay. */
+const warnAfterMs = 1000
+
+/** The minimum timeout left for the command itself after it has waited for the cluster to start. */
+const minWorkMs = 2000
+
+/** Timeout for best-effort requests, such as those for suggestions. */
+const quickMs = 1000
+
+/** Errors that a full disk can cause, since its replicas leave the ISR. */
+const fullDiskErrors: readonly ErrorName[] = [
+  'KAFKA_STORAGE_ERROR',
+  'NOT_ENOUGH_REPLICAS',
+  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+]
+
+interface BootstrapFlags extends Pick<ClientFlags, 'bootstrap' | 'bootstrapServer' | 'commandConfig' | 'dir'> {
+  /** The name of the flag that supplied `bootstrap`, if it is not `--bootstrap`. */
+  readonly addressFlag?: string
+}
+
+/**
+ * Returns the bootstrap list from the command line, the environment, or the cluster in `--dir`, falling back to Kafka's
+ * default port on localhost. For the cluster in `--dir`, only running nodes are listed, because a paused node accepts
+ * connections but never responds. Nodes that are isolated by a fault come last.
+ */
+export async function bootstrapOf(flags: BootstrapFlags): Promise<Bootstrap> {
+  const given = flags.bootstrap ?? flags.bootstrapServer
+  if (given !== undefined) return { addresses: given, origin: `from ${flags.addressFlag ?? '--bootstrap'}` }
+  const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
+  const state = await readState(flags.dir)
+  // "samsa exec" sets both SAMSA_BOOTSTRAP and SAMSA_DIR. The state file is then preferred, because it has more detail.
+  if (environment !== '' && environment !== state?.bootstrap)
+    return { addresses: environment, origin: 'from SAMSA_BOOTSTRAP' }
+  if (state === undefined)
+    return { addresses: defaultAddress, origin: `the default, since there is no cluster in ${flags.dir}` }
+  const running = await runningBrokers(state)
+  const faults =
+    running.length > 1 ? await activeFaults({ ...state, nodes: running }, faultsMs) : new Map<number, never>()
+  // Stopped nodes are omitted, because another cluster may be using their ports by now.
+  const paused = (await downNodes(state)).filter((node) => node.state === 'paused').map(({ id }) => id)
+  return {
+    addresses:
+      bootstrapText(upToDateFirst(running, faults)) ||
+      bootstrapText(state.nodes.filter(({ id }) => paused.includes(id))),
+    origin: `from the cluster in ${flags.dir}`,
+    state,
+  }
+}
+
+/**
+ * Returns the TLS and SASL settings from the client config file, or the admin settings of the cluster in `--dir`.
+ * Throws Failure.
+ */
+export function resolveClientDeps({ commandConfig }: BootstrapFlags, state: ClusterState | undefined): ClientPorts {
+  if (commandConfig !== undefined) return readClientConfig(commandConfig)
+  if (state !== undefined) return localClientDeps(state.dir)
+  const environment = process.env['SAMSA_COMMAND_CONFIG'] ?? ''
+  return environment === '' ? clientPorts() : readClientConfig(environment)
+}
+
+/** Parses comma-separated broker addresses. Throws Failure. */
+export function parseAddresses(text: string): readonly Address[] {
+  const parsed = parseBootstrap(text)
+  if (typeof parsed === 'string') throw usageFailure(parsed)
+  return parsed
+}
+
+/** Runs `work` with a client, and closes it. Throws Failure. */
+export async function withCluster<T>(
+  flags: ClientFlags,
+  work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
+): Promise<T> {
+  const { addresses, origin, state } = await bootstrapOf(flags)
+  if (
+    addresses === defaultAddress &&
+    state === undefined &&
+    flags.isChange === true &&
+    origin.startsWith('the default')
+  )
+    await warnAboutDefaultCluster()
+  if (state !== undefined && addresses === '')
+    throw await withLikelyCause(
+      new Failure(exit.unreachable, `no broker of the cluster in ${flags.dir} is running.`),
+      flags,
+    )
+  // Request timeouts must be whole milliseconds.
+  const timeoutMs = Math.ceil(flags.timeout * 1000)
+  const options = {
+    bootstrap: parseAddresses(addresses),
+    clientId: 'samsa-cli',
+    connectTimeoutMs: Math.min(10_000, timeoutMs),
+    requestTimeoutMs: Math.max(1000, timeoutMs),
+  }
+  const cluster = new Cluster(options, resolveClientDeps(flags, state))
+  try {
+    return await work(cluster, await untilConnected(cluster, timeoutMs))
+  } catch (error) {
+    const failure = failureOf(error)
+    const isRefused = error instanceof ClientError && error.kind === 'connect'
+    const advice = isRefused ? `The address is ${origin}.\n${failure.advice}` : failure.advice
+    throw await withLikelyCause(failure.with({ advice }), flags)
+  } finally {
+    cluster.close()
+  }
+}
+
+/** Warns that the command is about to modify the cluster on the default port, which may belong to another project. */
+async function warnAboutDefaultCluster(): Promise<void> {
+  const owner = await ownerOfPort(defaultPort)
+  if (owner === undefined) return
+  const node = await nodeOf(owner.pid)
+  say(
+    `samsa: no cluster in this folder: using ${defaultAddress}${node === undefined ? '' : `, the cluster in ${node.dir}`}.`,
+  )
+}
+
+/** Waits for a broker, since the cluster may be starting. Returns the remaining time. Throws ClientError. */
+async function untilConnected(cluster: Cluster, timeoutMs: number): Promise<number> {
+  const startedAt = performance.now()
+  const elapsedMs = (): number => performance.now() - startedAt
+  let hasWarned = false
+  await cluster.retry(
+    timeoutMs,
+    () => cluster.anyBroker(),
+    (error) => {
+      if (!isTransient(error)) return false
+      if (!hasWarned && elapsedMs() >= warnAfterMs) {
+        const failure = failureOf(error)
+        const reasons = failure.advice?.split('\n').filter((line) => line !== startAdvice) ?? []
+        const advice = [...reasons, `Retrying for up to ${timeoutMs / 1000} s (--timeout).`].join('\n')
+        process.stderr.write(failureText(failure.with({ advice }), false))
+        hasWarned = true
+      }
+      return true
+    },
+  )
+  return Math.max(timeoutMs - Math.floor(elapsedMs()), Math.min(timeoutMs, minWorkMs))
+}
+
+/** Runs a best-effort request. Returns undefined if it fails or the cluster does not respond quickly. */
+export async function tryRequest<T>(
+  flags: BootstrapFlags,
+  request: (cluster: Cluster, timeoutMs: number) => Promise<T>,
+): Promise<T | undefined> {
+  let cluster: Cluster | undefined
+  try {
+    const { addresses, state } = await bootstrapOf(flags)
+    const times = { connectTimeoutMs: quickMs, requestTimeoutMs: quickMs }
+    cluster = new Cluster(
+      { bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times },
+      resolveClientDeps(flags, state),
+    )
+    return await request(cluster, quickMs)
+  } catch {
+    return undefined
+  } finally {
+    cluster?.close()
+  }
+}
+
+/**
+ * Adds the likely cause to a failure: a misspelled name, a full disk, or nodes of the cluster in `--dir` that are down.
+ */
+export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): Promise<Failure> {
+  const { exitCode, advice, cause, missing, message } = failure
+  if (exitCode === exit.denied) {
+    const { state } = await bootstrapOf(flags)
+    const user = resolveClientDeps(flags, state).login?.user
+    return user === undefined
+      ? failure
+      : failure.with({ message: withUser(message, user), advice: withUser(advice ?? '', user) || undefined })
+  }
+  if (missing !== undefined) {
+    const names = await tryRequest(flags, (cluster, timeoutMs) => namesOf(missing, cluster, timeoutMs))
+    return failure.with({ advice: similarName(missing.name, names ?? []) ?? advice })
+  }
+  if (exitCode !== exit.unreachable && !(cause instanceof AnswerError && fullDiskErrors.includes(cause.error)))
+    return failure
+  const { state } = await bootstrapOf(flags)
+  const [down, full] = await Promise.all([state === undefined ? [] : downNodes(state), nodesWithFullDisk(flags)])
+  const causes = [
+    describeFullDisks(
+      full,
+      down.map(({ id }) => id),
+    ) ?? [],
+    ...down.map((node) => describeDownNode(node, flags.dir)),
+  ].flat()
+  if (causes.length === 0) return failure
+  const others = advice?.split('\n').filter((line) => line !== startAdvice) ?? []
+  return failure.with({ advice: [...others, ...causes].join('\n') })
+}
+
+async function namesOf({ kind }: MissingName, cluster: Cluster, timeoutMs: number): Promise<readonly string[]> {
+  return kind === 'topic'
+    ? (await cluster.metadata(null)).topics.map(({ name }) => name)
+    : (await listGroups(cluster, timeoutMs)).map(({ groupId }) => groupId)
+}
+
+/** Returns the nodes whose disk is full, ignoring faults injected by `samsa chaos`. Unresponsive nodes are skipped. */
+export async function nodesWithFullDisk(flags: BootstrapFlags): Promise<readonly number[]> {
+  const { state } = await bootstrapOf(flags)
+  if (state === undefined) return (await tryRequest(flags, fullDisks)) ?? []
+  const [disks, faults] = await Promise.all([queryFullDisks(state.nodes, quickMs), activeFaults(state, quickMs)])
+  return [...disks].flatMap(([id, isFull]) => (isFull && !hasDiskFullFault(faults.get(id)) ? [id] : []))
+}
+
+/** Prints the failures of a command on several items, and returns the exit code of the first. */
+export async function reportFailures(failures: readonly Failure[], flags: ClientFlags): Promise<number> {
+  for (const failure of failures)
+    process.stderr.write(failureText(await withLikelyCause(failure, flags), flags.verbose === true))
+  return failures[0]?.exitCode ?? exit.ok
+}

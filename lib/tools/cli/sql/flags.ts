@@ -1,0 +1,21 @@
+/** Declares the arguments and flags of `samsa sql`, and the types in which its handlers receive them. */
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+
+export const declareSql = (program: CliCommand) =>
+  program
+    .command('sql')
+    .description('query the records of a topic')
+    .argument('<query>', 'such as "select * from orders limit 5"; - reads it from stdin')
+    .option(
+      '-f, --follow',
+      'keep reading new records; print windows when they close, and other aggregates whenever they change',
+    )
+    .clientOptions()
+    .note('Columns: fields of JSON values, and _key, _value, _time, _topic, _partition, _offset, _headers.NAME.')
+    .examples(
+      `samsa sql "select * from orders since 10m where _key = '7'"`,
+      'samsa sql "select customer.country, count(*), sum(amount) from orders group by 1 order by 2 desc"',
+      'samsa sql "select tumble(1m) as minute, count(*) from page-views group by minute" --follow',
+    )
+
+export type SqlFlags = FlagsOf<typeof declareSql>

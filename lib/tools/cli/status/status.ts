@@ -1,0 +1,136 @@
+/** `samsa status`: the state of a local cluster. */
+import type { StatusFlags } from './flags.ts'
+import { formatAddress } from '../../../common/address.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
+import { webUiUrl, requireState } from '../../local-cluster/cluster-state.ts'
+import { exit } from '../../common/failure.ts'
+import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
+import type { DurabilityLevel } from '../../local-cluster/durability.ts'
+import { describeFault } from '../chaos/fault-injection.ts'
+import { describeFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
+import { describeLackingTopic } from '../../local-cluster/internal-topics.ts'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
+import { bytes, duration, plural } from '../../../common/quantities.ts'
+import { fittingTable, print, printJson, styled, type Style, terminalWidth } from '../shared/output.ts'
+import { renewalDays } from '../../local-cluster/security-files.ts'
+import type { PartitionSummary } from '../shared/partition-summary.ts'
+import { describeDownNode } from '../../local-cluster/readiness.ts'
+
+/** Shows every node. The exit code is 3 unless all are running and the quorum has a leader. */
+export async function status(flags: StatusFlags): Promise<number> {
+  const state = await requireState(flags.dir)
+  const view = await viewCluster(state, flags.timeout * 1000)
+  if (flags.json === true) printJson(view)
+  else show(view, flags)
+  return view.quorum !== null && view.nodes.every((node) => node.state === 'running') ? exit.ok : exit.unreachable
+}
+
+function show(view: ClusterView, { wide }: StatusFlags): void {
+  const { dir, nodes, partitions, durability } = view
+  print(`Cluster ${view.clusterId} in ${dir}`)
+  print(`Bootstrap: ${view.bootstrap}`)
+  const page = webUiUrl(nodes.filter(({ state }) => state === 'running'))
+  if (page !== undefined) print(`Web UI: ${page}`)
+  print(quorumLine(view))
+  if (partitions !== null) {
+    const counts = [plural(partitions.topics, 'topic'), plural(partitions.partitions, 'partition')]
+    print(`Data: ${[...counts, ...problemsOf(partitions)].join(', ')}`)
+  }
+  if (durability !== null) print(`Durability: ${durabilityLine(durability)}`)
+  for (const warning of warningsOf(view)) print(warning)
+  print('')
+  print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))
+  const faulty = nodes.filter(({ faults }) => faults !== null && faults.length > 0)
+  for (const { id, faults } of faulty)
+    print(
+      styled(
+        `Node ${id} has faults injected by "samsa chaos": ${(faults ?? []).map(describeFault).join('; ')}.`,
+        'yellow',
+      ),
+    )
+  const down = nodes.filter(({ state }) => state === 'dead' || state === 'stopped').map(({ id }) => id)
+  const full = describeFullDisks(fullDisks(view), down)
+  if (full !== undefined) print(styled(full, 'red'))
+  if (faulty.length > 0) print(`Remove the faults with "samsa chaos heal${dirFlag(dir)}".`)
+  const advice = nodes.flatMap(({ id, state }) =>
+    state === 'running' || state === 'unresponsive' ? [] : [describeDownNode({ id, state }, dir)],
+  )
+  if (advice.length > 0) print(`\n${advice.join('\n')}`)
+  if (down.length > 1) print(`Start all of them with "samsa up${dirFlag(dir)}".`)
+}
+
+function warningsOf({ dir, nodes, lackingTopics, ignoringAcls }: ClusterView): readonly string[] {
+  const days = Math.min(...nodes.map(({ certificateDays }) => certificateDays ?? Infinity))
+  const renewal = `Certificates expire in ${days} days. Run "samsa cert renew${dirFlag(dir)}".`
+  const ignored = `ACLs have no effect on ${nodeNames(ignoringAcls)}: set authorizer.class.name, and restart.`
+  return [
+    ...(lackingTopics ?? []).map((topic) => styled(describeLackingTopic(topic, dir), 'yellow')),
+    ...(days < renewalDays ? [styled(renewal, 'yellow')] : []),
+    ...(ignoringAcls.length > 0 ? [styled(ignored, 'red')] : []),
+  ]
+}
+
+function problemsOf({ underReplicated, underMinIsr, offline }: PartitionSummary): readonly string[] {
+  return [
+    ...(underReplicated > 0 ? [styled(`${underReplicated} under-replicated`, 'yellow')] : []),
+    ...(underMinIsr > 0 ? [styled(`${underMinIsr} under min.insync.replicas`, 'red')] : []),
+    ...(offline > 0 ? [styled(`${offline} without a leader`, 'red')] : []),
+  ]
+}
+
+/** Describes the broker defaults for acks=all. Topics can override min.insync.replicas and flush.messages. */
+function durabilityLine({ level, minInsyncReplicas }: DurabilityLevel): string {
+  const where = level === 'flushed' ? 'on the disks' : 'in the page cache'
+  return `acks=all: ${where} of all in-sync replicas, at least ${minInsyncReplicas}`
+}
+
+function fullDisks({ nodes }: ClusterView): readonly number[] {
+  return nodes.filter(({ diskFull, faults }) => diskFull === true && !hasDiskFullFault(faults)).map(({ id }) => id)
+}
+
+function quorumLine(view: ClusterView): string {
+  const { quorum, nodes } = view
+  if (quorum !== null)
+    return `Quorum: leader node ${quorum.leaderId}, epoch ${quorum.leaderEpoch}, ${plural(quorum.voters.length, 'voter')} (${quorum.voters.join(', ')})`
+  const unresponsive = nodes.filter((node) => node.state === 'unresponsive').map(({ id }) => id)
+  const down = nodes.filter((node) => node.state !== 'running' && node.state !== 'unresponsive').map(({ id }) => id)
+  const nodesText = `${down.length === 0 ? '' : `; not running: ${down.join(', ')}`}${unresponsive.length === 0 ? '' : `; not responding: ${unresponsive.join(', ')}`}`
+  const why =
+    nodesText === '' && fullDisks(view).length > 0
+      ? 'no leader, because the disks of voters are full'
+      : 'a majority of the voters is not responding'
+  return `Quorum: ${styled(why, 'red')}${nodesText}. Metadata cannot change.`
+}
+
+const colours: Readonly<Record<Condition, Style>> = {
+  running: 'green',
+  unresponsive: 'yellow',
+  paused: 'yellow',
+  stopped: 'dim',
+  dead: 'red',
+}
+
+const columns = [
+  ...['NODE', 'STATE', 'ADDRESS', 'ROLES', 'QUORUM', 'METADATA', 'LAG'],
+  ...['LEADERS', 'REPLICAS', 'PID', 'UPTIME', 'MEMORY'],
+]
+/** The columns to drop on a narrow terminal, in this order. */
+const spareColumns = ['METADATA', 'ROLES', 'MEMORY', 'UPTIME', 'PID']
+
+function row(node: NodeView): readonly (string | number)[] {
+  const state = node.state === 'running' && node.fenced === true ? 'fenced' : node.state
+  return [
+    node.id,
+    styled(state, state === 'fenced' ? 'yellow' : colours[node.state]),
+    formatAddress({ host: node.host, port: node.port ?? node.peerPort }),
+    node.roles.join(','),
+    node.quorumRole ?? '-',
+    node.metadataOffset ?? '-',
+    node.metadataLag ?? '-',
+    node.partitionsLed ?? '-',
+    node.replicas ?? '-',
+    node.pid ?? '-',
+    node.uptimeMs === null ? '-' : duration(node.uptimeMs),
+    node.residentBytes === null ? '-' : bytes(node.residentBytes),
+  ]
+}

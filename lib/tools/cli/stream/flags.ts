@@ -1,0 +1,44 @@
+/** Declares the arguments and flags of `samsa stream`, and the types in which its handlers receive them. */
+import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { integer } from '../../common/values.ts'
+
+const file = 'JavaScript or TypeScript file whose default export is the stream application'
+
+export const declareStreamRun = (stream: CliCommand) =>
+  stream
+    .command('run')
+    .description('run a stream application until interrupted; all of its instances share the work')
+    .argument('<file>', file)
+    .option('--processes <count>', 'number of processes; a process that crashes is restarted', integer(1, 64))
+    .option('--standby', 'keep standby copies of the state of other processes, for fast failover')
+    .clientOptions()
+    .examples('samsa stream run fraud.js', 'samsa stream run fraud.js --processes 4')
+
+export type StreamRunFlags = FlagsOf<typeof declareStreamRun>
+
+export const declareStreamDescribe = (stream: CliCommand) =>
+  stream
+    .command('describe')
+    .description('show the operators, topics and state of a stream application')
+    .argument('<file>', file)
+    .option('--json', 'print JSON')
+    .examples('samsa stream describe fraud.js')
+
+export type StreamDescribeFlags = FlagsOf<typeof declareStreamDescribe>
+
+export const declareStreamReset = (stream: CliCommand) =>
+  stream
+    .command('reset')
+    .description('reset a stream application by deleting its offsets, state and internal topics')
+    .argument('<file>', file)
+    .addOption(
+      new Option('--to <position>', 'where the application starts reading')
+        .choices(['earliest', 'latest'])
+        .default('earliest'),
+    )
+    .option('--execute', 'apply the reset; the application must be stopped')
+    .dryRunOption('only show what would be deleted (the default)')
+    .clientOptions()
+    .examples('samsa stream reset fraud.js', 'samsa stream reset fraud.js --to latest --execute')
+
+export type StreamResetFlags = FlagsOf<typeof declareStreamReset>

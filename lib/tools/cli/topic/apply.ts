@@ -1,0 +1,84 @@
+/** `samsa topic apply`, and the `--topics` option of `samsa up` and `samsa exec`. */
+import type { TopicApplyFlags } from './flags.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { enumeration } from '../../../common/enumeration.ts'
+import { executePlan, planFitting, planFor } from '../../topics-file/apply.ts'
+import type { FailedStep } from '../../topics-file/execution.ts'
+import type { Plan } from '../../topics-file/plan.ts'
+import { type DeclaredTopic, readTopicsFiles } from '../../topics-file/read-files.ts'
+import { exit, type Failure } from '../../common/failure.ts'
+import { plural } from '../../../common/quantities.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import { print, printJson, say } from '../shared/output.ts'
+import { reportFailures, withCluster } from '../shared/with-cluster.ts'
+import { planTable } from './plan-text.ts'
+
+/** Prints the changes that the files require, and applies them. */
+export async function topicApply(files: readonly string[], flags: TopicApplyFlags): Promise<number> {
+  const declared = await readTopicsFiles(files)
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const isDryRun = flags.dryRun === true
+    const plan = await planFor(cluster, declared, flags.prune === true, timeoutMs)
+    const { steps } = plan
+    if (flags.json !== true && steps.length > 0) print(planTable(steps))
+    warnOfMovedKeys(plan)
+    const failed = await executePlan(cluster, declared, plan, timeoutMs, isDryRun)
+    const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
+    if (flags.json === true) printJson({ dryRun: isDryRun, changes: steps, errors })
+    else if (steps.length === 0 && failed.length === 0) say('All topics already match the files.')
+    else if (isDryRun) say('Nothing was changed, because of --dry-run.')
+    else if (failed.length === 0) say(`Done: ${plural(steps.length, 'change')}.`)
+    if (!isDryRun && steps.some((step) => step.kind === 'replicas' && step.to > step.from))
+      say('New replicas are being copied; "samsa reassign status" shows the progress.')
+    if (failed.length > 0) return reportFailures(failuresOf(failed), flags)
+    return isDryRun && steps.length > 0 ? exit.conflict : exit.ok
+  })
+}
+
+/**
+ * Reads a topics file, and returns a function that applies it once the nodes are ready. That function caps the
+ * replication factor at the number of brokers, waits until every partition has a leader, prints any failures, and
+ * returns the exit code.
+ */
+export async function prepareTopics(file: string): Promise<(flags: ClientFlags) => Promise<number>> {
+  const declared = await readTopicsFiles([file])
+  return async (flags) =>
+    withCluster(flags, async (cluster, timeoutMs) => {
+      const { brokers } = await describeCluster(cluster, timeoutMs)
+      const tooMany = declared.filter(({ replicas, isAbsent }) => !isAbsent && (replicas ?? 0) > brokers.length)
+      if (tooMany.length > 0)
+        say(
+          `Using only ${plural(brokers.length, 'replica')} for ${shortList(tooMany.map(({ name }) => name))}: the cluster has ${plural(brokers.length, 'broker')}.`,
+        )
+      return reportFailures(await applyTopics(cluster, declared, brokers.length, timeoutMs), flags)
+    })
+}
+
+/** Applies or validates the declared topics, capping their replication factor at `brokers`. Returns the failures. */
+export async function applyTopics(
+  cluster: Cluster,
+  declared: readonly DeclaredTopic[],
+  brokers: number,
+  timeoutMs: number,
+  isDryRun = false,
+): Promise<readonly Failure[]> {
+  const plan = await planFitting(cluster, declared, brokers, timeoutMs)
+  warnOfMovedKeys(plan)
+  return failuresOf(await executePlan(cluster, declared, plan, timeoutMs, isDryRun))
+}
+
+function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {
+  return failed.map(({ failure }) => failure)
+}
+
+function warnOfMovedKeys({ movedKeys }: Plan): void {
+  if (movedKeys.length > 0)
+    say(
+      `Warning: adding partitions moves keys to other partitions, and compaction does not remove their old values: ${shortList(movedKeys)}.`,
+    )
+}
+
+function shortList(names: readonly string[]): string {
+  return names.length <= 5 ? enumeration(names) : `${names.slice(0, 4).join(', ')} and ${names.length - 4} others`
+}

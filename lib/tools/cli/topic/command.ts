@@ -1,0 +1,45 @@
+/** Registers `samsa topic` and its subcommands. */
+import type { CliCommand } from '../shared/base-command.ts'
+import {
+  declareTopicCreate,
+  declareTopicList,
+  declareTopicAlter,
+  declareRemoval,
+  declareTopicApply,
+  declareTopicDescribe,
+} from './flags.ts'
+
+const load = () => import('./topic.ts')
+
+export function addTopic(program: CliCommand): void {
+  const topic = program
+    .command('topic')
+    .summary('create, list, change, empty, delete topics')
+    .description('create, list, describe, alter and delete topics, or manage them with a topics file')
+  declareTopicCreate(topic).handler(async () => (await load()).topicCreate)
+  declareTopicList(topic).handler(async () => (await load()).topicList)
+  declareTopicDescribe(topic).handler(async () => (await import('./describe.ts')).topicDescribe)
+  declareTopicAlter(topic).handler(async () => (await load()).topicAlter)
+  addRemoval(topic)
+  addTopicsFile(topic)
+}
+
+function addRemoval(topic: CliCommand): void {
+  const loadRemoval = () => import('./delete.ts')
+  declareRemoval(topic, 'delete', 'delete topics and all their records')
+    .examples('samsa topic delete orders --if-exists', "samsa topic delete 'test-*' --dry-run")
+    .handler(async () => (await loadRemoval()).topicDelete)
+  declareRemoval(topic, 'empty', 'delete all records in topics, but keep their partitions and configs')
+    .examples('samsa topic empty orders')
+    .handler(async () => (await loadRemoval()).topicEmpty)
+}
+
+function addTopicsFile(topic: CliCommand): void {
+  declareTopicApply(topic).handler(async () => (await import('./apply.ts')).topicApply)
+  topic
+    .command('export')
+    .description('print all topics as a topics file')
+    .clientOptions()
+    .examples('samsa topic export > topics.yaml')
+    .handler(async () => (await import('./export.ts')).topicExport)
+}

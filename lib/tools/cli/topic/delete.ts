@@ -1,0 +1,141 @@
+/** `samsa topic delete` and `samsa topic empty`, which accept topic names and patterns. */
+import { createInterface } from 'node:readline/promises'
+import type { Outcome } from '../../../client/admin/changes.ts'
+import { deleteTopics, emptyTopic } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { AnswerError } from '../../../client/errors.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
+import type { RemovalFlags } from './flags.ts'
+import { exit, Failure, failureOf } from '../../common/failure.ts'
+import { describeSpaceAfterDeletion } from '../../local-cluster/full-disks.ts'
+import { plural } from '../../../common/quantities.ts'
+import { print, printJson, say } from '../shared/output.ts'
+import { nodesWithFullDisk, reportFailures, withCluster } from '../shared/with-cluster.ts'
+import { errorsJson } from './format.ts'
+
+const isPattern = (word: string): boolean => /[*?]/.test(word)
+
+/** Expands names and patterns to topics, and asks for confirmation if a pattern matches any. Throws Failure. */
+async function selectTopics(
+  cluster: Cluster,
+  words: readonly string[],
+  verb: 'delete' | 'empty',
+  flags: RemovalFlags,
+  timeoutMs: number,
+): Promise<readonly string[]> {
+  const patterns = words.filter(isPattern)
+  if (patterns.length === 0) return words
+  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  const existing = topics.filter(({ internal }) => !internal).map(({ name }) => name)
+  const matched = patterns.flatMap((pattern) => {
+    const matches = existing.filter((name) => regexOf(pattern).test(name))
+    if (matches.length === 0 && flags.ifExists !== true)
+      throw new Failure(exit.notFound, `no topic matches "${pattern}".`, {
+        advice: '"*" matches any string, and "?" matches one character. "samsa topic list" shows all topics.',
+      })
+    return matches
+  })
+  if (flags.dryRun !== true && flags.yes !== true && matched.length > 0) await confirm(verb, matched)
+  return [...new Set([...words.filter((word) => !isPattern(word)), ...matched])].sort()
+}
+
+function regexOf(pattern: string): RegExp {
+  const source = pattern
+    .replaceAll(/[^\w*?-]/g, String.raw`\$&`)
+    .replaceAll('*', '.*')
+    .replaceAll('?', '.')
+  return new RegExp(`^${source}$`)
+}
+
+async function confirm(verb: string, topics: readonly string[]): Promise<void> {
+  const what = `${plural(topics.length, 'topic')}: ${topics.join(', ')}`
+  if (!process.stdin.isTTY)
+    throw new Failure(exit.usage, `this would ${verb} ${what}.`, { advice: `Add --yes to ${verb} them.` })
+  const terminal = createInterface({ input: process.stdin, output: process.stderr })
+  const answer = await terminal.question(`This will ${verb} ${what}.\nContinue? [y/N] `)
+  terminal.close()
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure(exit.failed, 'nothing was changed.')
+}
+
+/** Deletes topics and their records. */
+export async function topicDelete(words: readonly string[], flags: RemovalFlags): Promise<number> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const names = await selectTopics(cluster, words, 'delete', flags, timeoutMs)
+    const deletion = flags.dryRun === true ? lookUp(cluster, names, timeoutMs) : deleteTopics(cluster, names, timeoutMs)
+    const [outcomes, full] = await Promise.all([deletion, nodesWithFullDisk(flags)])
+    return report(outcomes, 'deleted', flags, () => {
+      const note = describeSpaceAfterDeletion(full)
+      if (note !== undefined) say(note)
+    })
+  })
+}
+
+/** Deletes all records in topics, but keeps their partitions and configs. */
+export async function topicEmpty(words: readonly string[], flags: RemovalFlags): Promise<number> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const names = await selectTopics(cluster, words, 'empty', flags, timeoutMs)
+    const lookups = await lookUp(cluster, names, timeoutMs)
+    const outcomes = await Promise.all(
+      lookups.map(async (outcome) => {
+        if (outcome.error !== undefined || flags.dryRun === true) return outcome
+        try {
+          await emptyTopic(cluster, outcome.name, timeoutMs)
+          return outcome
+        } catch (error) {
+          if (error instanceof AnswerError) return { name: outcome.name, error }
+          throw error
+        }
+      }),
+    )
+    return report(outcomes, 'emptied', flags, () => undefined)
+  })
+}
+
+/** Checks which topics exist, and returns the same outcome type as a deletion. */
+async function lookUp(
+  cluster: Cluster,
+  names: readonly string[],
+  timeoutMs: number,
+): Promise<readonly Outcome<null>[]> {
+  if (names.length === 0) return []
+  const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
+  return topics.map(({ name, error }) =>
+    error === 'NONE' ? { name, result: null } : { name, error: new AnswerError(error, answeredBy) },
+  )
+}
+
+function removalFailure({ name, error }: Outcome<null>): Failure {
+  if (error?.error !== 'POLICY_VIOLATION') return failureOf(error, name)
+  return new Failure(exit.denied, `topic "${name}" is compacted, and its records cannot be deleted.`, {
+    advice: `"samsa config set topic ${name} cleanup.policy=compact,delete" allows it.`,
+    cause: error,
+  })
+}
+
+async function report(
+  outcomes: readonly Outcome<null>[],
+  done: 'deleted' | 'emptied',
+  flags: RemovalFlags,
+  printNotes: () => void,
+): Promise<number> {
+  const succeeded = outcomes.filter(({ error }) => error === undefined)
+  const missing = outcomes.filter(
+    ({ error }) => flags.ifExists === true && error?.error === 'UNKNOWN_TOPIC_OR_PARTITION',
+  )
+  const json = {
+    [done]: succeeded.map(({ name }) => name),
+    errors: errorsJson(outcomes, [...succeeded, ...missing]),
+  }
+  if (flags.dryRun === true) {
+    const [verb, notChecked] =
+      done === 'deleted' ? ['delete', [permission]] : ['empty', ['whether their cleanup.policy allows it', permission]]
+    showPreview({ json, would: succeeded.map(({ name }) => `${verb} topic "${name}".`), notChecked }, flags)
+  } else if (flags.json === true) printJson(json)
+  else {
+    for (const { name } of succeeded) print(`${done === 'deleted' ? 'Deleted' : 'Emptied'} topic "${name}".`)
+    if (succeeded.length > 0) printNotes()
+    for (const { name } of missing) print(`Topic "${name}" does not exist.`)
+  }
+  const failures = outcomes.filter((outcome) => !succeeded.includes(outcome) && !missing.includes(outcome))
+  return reportFailures(failures.map(removalFailure), flags)
+}

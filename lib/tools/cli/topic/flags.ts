@@ -1,0 +1,94 @@
+/** Declares the arguments and flags of `samsa topic`, and the types in which its handlers receive them. */
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+import { configEntry } from '../shared/config-units.ts'
+import { distinct } from '../shared/parsers.ts'
+import { integer } from '../../common/values.ts'
+
+export const declareTopicCreate = (topic: CliCommand) =>
+  topic
+    .command('create')
+    .description('create topics')
+    .argument('<names...>', 'names of the topics', distinct)
+    .option('-p, --partitions <count>', 'number of partitions (default: num.partitions)', integer(1, 0x7fffffff))
+    .option(
+      '-r, --replication-factor <count>',
+      'replicas of each partition (default: default.replication.factor)',
+      integer(1, 32767),
+    )
+    .option('-c, --config <key=value>', 'config of the topics, such as retention.ms=7d; can be repeated', configEntry)
+    .option('--if-not-exists', 'do not fail if a topic already exists')
+    .dryRunOption()
+    .clientOptions()
+    .examples('samsa topic create orders payments --partitions 6 --config retention.ms=7d')
+
+export type TopicCreateFlags = FlagsOf<typeof declareTopicCreate>
+
+export const declareTopicList = (topic: CliCommand) =>
+  topic
+    .command('list')
+    .description('list topics')
+    .option('--internal', 'include internal topics')
+    .option('-q, --quiet', 'print names only')
+    .clientOptions()
+    .examples('samsa topic list --json')
+
+export type TopicListFlags = FlagsOf<typeof declareTopicList>
+
+export const declareTopicAlter = (topic: CliCommand) =>
+  topic
+    .command('alter')
+    .description('add partitions to topics, or set configs')
+    .argument('<names...>', 'names of the topics', distinct)
+    .option('-p, --partitions <count>', 'new total number of partitions', integer(1, 0x7fffffff))
+    .option('-c, --config <key=value>', 'config to set, such as retention.ms=7d; can be repeated', configEntry)
+    .dryRunOption()
+    .clientOptions()
+    .examples('samsa topic alter orders --partitions 12')
+
+export type TopicAlterFlags = FlagsOf<typeof declareTopicAlter>
+
+export const declareRemoval = (topic: CliCommand, name: string, description: string) =>
+  topic
+    .command(name)
+    .description(description)
+    .argument('<names...>', 'names of the topics, or patterns in quotes, such as "test-*"', distinct)
+    .option('--if-exists', 'ignore topics that do not exist')
+    .dryRunOption()
+    .option('-y, --yes', 'do not ask for confirmation when a pattern is used')
+    .clientOptions()
+
+export type RemovalFlags = FlagsOf<typeof declareRemoval>
+
+export const declareTopicApply = (topic: CliCommand) =>
+  topic
+    .command('apply')
+    .description('create and alter topics to match topics files; a topic is deleted only if it has "state: absent"')
+    .argument('<files...>', 'topics files, or Strimzi KafkaTopic resources; "-" is standard input')
+    .dryRunOption('only show the changes, with exit code 6 if there are any')
+    .option('--prune', 'also reset configs that the files do not set, for topics in the files')
+    .clientOptions()
+    .examples('samsa topic apply topics.yaml --dry-run', 'samsa topic apply topics.yaml')
+
+export type TopicApplyFlags = FlagsOf<typeof declareTopicApply>
+
+export const declareTopicDescribe = (topic: CliCommand) =>
+  topic
+    .command('describe')
+    .description('show partitions, leaders, replicas, offsets and configs of topics')
+    .argument('[names...]', 'names of the topics (default: all)', distinct)
+    .option('--under-replicated', 'only partitions with replicas that are out of sync')
+    .option('--offline', 'only partitions without a leader')
+    .option(
+      '--under-min-isr',
+      'only partitions with fewer in-sync replicas than min.insync.replicas; they reject writes with acks=all',
+    )
+    .option('--sizes', 'also show the size of each replica')
+    .clientOptions()
+    .examples(
+      'samsa topic describe orders',
+      'samsa topic describe orders --sizes',
+      'samsa topic describe --under-replicated',
+      'samsa topic describe --offline --under-min-isr --json',
+    )
+
+export type TopicDescribeFlags = FlagsOf<typeof declareTopicDescribe>

@@ -1,0 +1,34 @@
+/** Formats the plan of `samsa topic apply`. */
+import { plural } from '../../../common/quantities.ts'
+import { table } from '../shared/output.ts'
+import type { Step } from '../../topics-file/plan.ts'
+
+/** Formats the steps as a table with one row per change. */
+export function planTable(steps: readonly Step[]): string {
+  return table(
+    ['CHANGE', 'TOPIC', 'WHAT'],
+    steps.map((step) => [
+      step.kind === 'create' || step.kind === 'delete' ? step.kind : 'alter',
+      step.topic,
+      describeStep(step),
+    ]),
+  )
+}
+
+function describeStep(step: Step): string {
+  switch (step.kind) {
+    case 'create':
+      return [
+        step.partitions === null ? 'default partitions' : plural(step.partitions, 'partition'),
+        step.replicas === null ? 'default replicas' : plural(step.replicas, 'replica'),
+        ...Object.entries(step.configs).map(([name, value]) => `${name}=${value}`),
+      ].join(', ')
+    case 'delete':
+      return 'with all its records'
+    case 'partitions':
+    case 'replicas':
+      return `${step.kind}: ${step.from} → ${step.to}`
+    case 'config':
+      return `${step.name}: ${step.from ?? 'not set'} → ${step.to ?? 'default'}`
+  }
+}

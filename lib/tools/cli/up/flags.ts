@@ -1,0 +1,51 @@
+/** Declares the arguments and flags of `samsa up`, and the types in which its handlers receive them. */
+import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { configEntry } from '../shared/config-units.ts'
+import { newClusterDir } from '../../local-cluster/cluster-files.ts'
+import { integer } from '../../common/values.ts'
+import { positiveNumber } from '../shared/parsers.ts'
+
+export const declareUp = (program: CliCommand) =>
+  program
+    .command('up')
+    .summary('start a cluster, or its stopped nodes')
+    .description('start a cluster, or its stopped nodes, in the background')
+    .option(
+      '--nodes <count>',
+      'number of nodes, each a broker and a controller; a higher number than before adds nodes (default: 3)',
+      integer(1, 99),
+    )
+    .option(
+      '--controllers <count>',
+      'number of separate controllers (1, 3 or 5); the other nodes are then brokers only',
+      integer(1, 5),
+    )
+    .option(
+      '--port <port>',
+      'client port of the first node; the other nodes use the following ports (default: as in the last start, else 9092; 0 picks free ports)',
+      integer(0, 65535),
+    )
+    .option(
+      '--host <address>',
+      'address on which other machines or containers can reach the cluster; 0.0.0.0 for all interfaces (default: none)',
+    )
+    .option('--secure', 'enable TLS and authentication, with the users "admin" for samsa and "app" for applications')
+    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
+    .option('--from <name>', 'start a copy of a cluster saved with "samsa save"')
+    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 30)
+    .option('--wait', 'wait until all nodes are ready', true)
+    .option('--no-wait', 'return immediately')
+    // Accepted because Docker users type it out of habit. The nodes always run in the background.
+    .addOption(new Option('-d, --detach').hideHelp())
+    .dryRunOption('only check, and show which nodes would start')
+    .dirOptions(newClusterDir())
+    .examples(
+      'samsa up --port 9092',
+      'samsa up --dir other --port 9192 --set num.partitions=6 --json',
+      'samsa up --nodes 1 --topics topics.yaml',
+      'samsa up --secure --host 192.168.1.20',
+      'samsa up --nodes 3 --controllers 3',
+    )
+
+export type UpFlags = FlagsOf<typeof declareUp>

@@ -1,0 +1,75 @@
+/** Formats the output of `samsa up`. */
+import { bootstrapText, type ClusterState, webUiUrl } from '../../local-cluster/cluster-state.ts'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
+import { hostListeners } from '../../local-cluster/host-listeners.ts'
+import { fittingTable, print, say, styled } from '../shared/output.ts'
+import { plural } from '../../../common/quantities.ts'
+import { settingsFor } from '../user/client-settings.ts'
+import { adminUser, appUser } from '../../local-cluster/security-files.ts'
+
+interface TextFlags {
+  readonly dir: string
+  readonly wait: boolean
+}
+
+/** Prints addresses, users and nodes. With `--wait`, it also prints the durability level and any advice. */
+export async function showCluster(state: ClusterState, flags: TextFlags, status: string): Promise<void> {
+  print(`${styled('Samsa', 'bold')} ${status}: ${plural(state.nodes.length, 'node')}`)
+  print(`Bootstrap: ${styled(state.bootstrap, 'bold')}`)
+  const page = webUiUrl(state.nodes)
+  if (page !== undefined) print(`Web UI:    ${styled(page, 'bold')}`)
+  if (page !== undefined && state.secure === true)
+    print(`Log in:    samsa user settings ${adminUser} --for page${dirFlag(flags.dir)}`)
+  const outside = state.nodes.flatMap(({ port }) => (port === null ? [] : hostListeners(state.host, port)))
+  if (outside.length > 0) {
+    print(`External:  ${styled(outside.map(({ address }) => address).join(','), 'bold')}`)
+    if (state.secure !== true)
+      say(
+        'Anyone who can reach these addresses can read and change everything.\nUse --secure to require authentication.',
+      )
+  }
+  if (state.secure === true) {
+    print(`Users:     ${adminUser} for samsa commands, and ${appUser} for applications`)
+    print(`Settings:  samsa user settings ${appUser} --for ${Object.keys(settingsFor).join('|')}${dirFlag(flags.dir)}`)
+  }
+  print('')
+  print(
+    fittingTable(
+      ['DATA', 'ROLES', 'PEERS'],
+      ['NODE', 'ADDRESS', 'PEERS', 'ROLES', 'PID', 'DATA'],
+      state.nodes.map((node) => [
+        node.id,
+        bootstrapText([node]) || '-',
+        node.peerPort,
+        node.roles.join(','),
+        node.pid ?? '-',
+        node.dataDir,
+      ]),
+    ),
+  )
+  if (flags.wait) {
+    print(`\nDurability: ${await (await import('../../local-cluster/durability.ts')).describeDurability(state)}`)
+    const advice = await (await import('./growth-advice.ts')).growthAdvice(state)
+    if (advice.length > 0) say(`\nTo make full use of all nodes:\n${advice.map((line) => `  ${line}`).join('\n')}`)
+  }
+}
+
+/** Suggests commands to try on a new cluster. */
+export function printNextSteps({ nodes }: ClusterState, flags: TextFlags): void {
+  const samsa = process.env['npm_command'] === 'exec' ? 'npx samsa' : 'samsa'
+  const dir = dirFlag(flags.dir)
+  const commands = [
+    'topic create t --partitions 6',
+    `produce t${dir} < FILE`,
+    'consume t --exit-at-end',
+    ...(nodes.length > 1 ? ['chaos kill leader:t/0', 'explain t/0', 'chaos run'] : []),
+    'status',
+    'down',
+  ]
+  say(`\nNext:\n${commands.map((command) => `  ${samsa} ${command}${command.includes('<') ? '' : dir}`).join('\n')}`)
+}
+
+/** Explains after Ctrl-C that the nodes are separate processes and keep running. */
+export function printInterrupted({ dir }: TextFlags): void {
+  say(`\nNodes that have started keep running in the background; "samsa down${dirFlag(dir)}" stops them.`)
+}

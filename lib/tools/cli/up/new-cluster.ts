@@ -1,0 +1,57 @@
+/** Lays out a new local cluster, or more nodes for one, with free ports. */
+import { systemRandom } from '../../../common/system-ports.ts'
+import { planCluster } from '../../local-cluster/cluster-layout.ts'
+import { bootstrapText, type ClusterState, type LaidOutCluster } from '../../local-cluster/cluster-state.ts'
+import { folderIdentity } from '../../local-cluster/folder-identity.ts'
+import { withPorts } from '../../local-cluster/node-ports.ts'
+import { defaultPort, findFreePorts, PortSearch } from '../../local-cluster/port-search.ts'
+import { say } from '../shared/output.ts'
+
+const defaultNodes = 3
+
+/** The flags of `samsa up` that describe a cluster. */
+export interface ClusterFlags {
+  readonly dir: string
+  readonly nodes?: number
+  readonly controllers?: number
+  readonly port?: number
+  readonly host?: string
+  readonly secure?: true
+  readonly set?: readonly (readonly [string, string])[]
+}
+
+/** Converts `--set` to the KEY=VALUE strings that the cluster state stores. */
+export function settingsOf(flags: ClusterFlags): readonly string[] {
+  return (flags.set ?? []).map(([key, value]) => `${key}=${value}`)
+}
+
+/** Creates the state of a new cluster in `dir`, an absolute path, without starting it. */
+export async function newCluster(dir: string, flags: ClusterFlags): Promise<ClusterState> {
+  return { ...(await layOut(dir, flags)), folder: await folderIdentity(dir) }
+}
+
+/** Plans a new cluster. Unlike `newCluster`, it does not require the directory to exist. */
+export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutCluster> {
+  const search = new PortSearch()
+  const plan = planCluster(flags.nodes ?? defaultNodes, flags.controllers)
+  const brokers = plan.filter(({ roles }) => roles.includes('broker')).length
+  const nodes = await withPorts(dir, plan, flags.port ?? (await portsNearDefault(brokers)), search)
+  return {
+    version: 2,
+    bootstrap: bootstrapText(nodes),
+    dir,
+    clusterId: systemRandom.uuid(),
+    settings: settingsOf(flags),
+    host: flags.host,
+    ...(flags.secure === true ? { secure: true } : {}),
+    nodes,
+  }
+}
+
+/** Returns the first of `count` consecutive client ports: Kafka's default port, or the next free range. */
+async function portsNearDefault(count: number): Promise<number> {
+  const first = (await findFreePorts(defaultPort, count)) ?? defaultPort
+  if (first !== defaultPort)
+    say(`Port ${defaultPort} or one of the following ports is in use, so the cluster uses port ${first} (see --port).`)
+  return first
+}

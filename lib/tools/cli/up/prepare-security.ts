@@ -1,0 +1,123 @@
+/** Creates the files of `samsa up --secure`: a CA, node certificates, and the initial users. */
+import { randomBytes, type X509Certificate } from 'node:crypto'
+import { mkdir, readFile } from 'node:fs/promises'
+import { isIP } from 'node:net'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { scramCredentials } from '../../../client/admin/users.ts'
+import type { Acl } from '../../../common/acls.ts'
+import { parseAddress } from '../../../common/address.ts'
+import { parseAcls } from '../acl/syntax.ts'
+import { systemCode } from '../../common/failure.ts'
+import { clientConfigPath, securityPath } from '../../local-cluster/cluster-files.ts'
+import { type ClusterState, type NodeState, writeAtomically } from '../../local-cluster/cluster-state.ts'
+import { hostListeners } from '../../local-cluster/host-listeners.ts'
+import type { KeyPair } from '../cert/certificates.ts'
+import { javaSettings } from '../user/client-settings.ts'
+import {
+  adminUser,
+  appUser,
+  authorityPath,
+  certificateOf,
+  daysLeft,
+  initialRecordsPath,
+  nodeKeyPath,
+  renewalDays,
+} from '../../local-cluster/security-files.ts'
+
+/** The initial permissions of the user `app`. */
+const appPermissions = [
+  ['read,write,create', '*'],
+  ['read', 'group', '*'],
+  ['write', 'transactional-id', '*'],
+]
+
+const authorityKeyPath = (dir: string): string => join(securityPath(dir), 'ca.key')
+
+const writePrivate = (path: string, text: string): Promise<void> => writeAtomically(path, text, 0o600)
+
+/** Creates any missing files, and renews certificates that expire soon or do not cover an address. Throws Failure. */
+export async function prepareSecurity(state: ClusterState): Promise<void> {
+  const { dir } = state
+  await mkdir(securityPath(dir), { recursive: true, mode: 0o700 })
+  const authority = (await readAuthority(dir)) ?? (await newAuthority(state))
+  if ((await readIfExists(initialRecordsPath(dir))) === undefined) await createUsers(dir, authority.certificate)
+  const nodes = state.nodes.filter((node) => !isUsable(certificateOf(dir, node.id), hostsOf(state, node)))
+  await issue(state, nodes, authority)
+}
+
+/** Updates the password in the user's stored client config, if there is one. Throws Failure. */
+export async function updateStoredPassword(dir: string, user: string, password: string): Promise<void> {
+  const path = clientConfigPath(dir, user)
+  const authority = await readIfExists(authorityPath(dir))
+  if (authority !== undefined && (await readIfExists(path)) !== undefined)
+    await writePrivate(path, javaSettings({ user, password, authority }))
+}
+
+/** Issues new certificates for all nodes, which reload them automatically. Throws Failure. */
+export async function renewCertificates(state: ClusterState): Promise<void> {
+  const authority = await readAuthority(state.dir)
+  if (authority !== undefined) await issue(state, state.nodes, authority)
+}
+
+async function issue(state: ClusterState, nodes: readonly NodeState[], authority: KeyPair): Promise<void> {
+  if (nodes.length === 0) return
+  const { issueNodeCertificate } = await import('../cert/certificates.ts')
+  for (const node of nodes) {
+    const { certificate, key } = await issueNodeCertificate(authority, hostsOf(state, node))
+    await writePrivate(nodeKeyPath(state.dir, node.id), key + certificate)
+  }
+}
+
+async function readAuthority(dir: string): Promise<KeyPair | undefined> {
+  const [certificate, key] = await Promise.all([authorityPath(dir), authorityKeyPath(dir)].map(readIfExists))
+  return certificate === undefined || key === undefined ? undefined : { certificate, key }
+}
+
+async function newAuthority({ dir, clusterId }: ClusterState): Promise<KeyPair> {
+  const { createAuthority } = await import('../cert/certificates.ts')
+  const authority = await createAuthority(`Samsa cluster ${clusterId}`)
+  await writePrivate(authorityKeyPath(dir), authority.key)
+  await writePrivate(authorityPath(dir), authority.certificate)
+  return authority
+}
+
+/**
+ * Creates the initial users and ACLs as metadata records. Plaintext passwords are stored only in the client configs.
+ */
+async function createUsers(dir: string, authority: string): Promise<void> {
+  const credentials = []
+  for (const name of [adminUser, appUser]) {
+    const password = randomBytes(18).toString('base64url')
+    await writePrivate(clientConfigPath(dir, name), javaSettings({ user: name, password, authority }))
+    credentials.push(...scramCredentials({ name, password, salt: randomBytes(16) }))
+  }
+  const acls = appPermissions.flatMap((words) => parseAcls([appUser, 'to', ...words]))
+  const records = [
+    ...credentials.map((credential) => ({ type: 'scramCredential', ...credential })),
+    ...acls.map((acl): Acl & { type: 'acl' } => ({ type: 'acl', permission: 'allow', ...acl })),
+  ]
+  await writePrivate(initialRecordsPath(dir), JSON.stringify(records))
+}
+
+/** Names and addresses by which clients and other nodes reach the node. */
+function hostsOf({ host }: ClusterState, node: NodeState): readonly string[] {
+  const outside = node.port === null ? [] : hostListeners(host, node.port)
+  const hosts = outside.flatMap(({ address }) => parseAddress(address)?.host ?? [])
+  return [...new Set(['localhost', '127.0.0.1', '::1', node.host, hostname(), ...hosts])]
+}
+
+function isUsable(certificate: X509Certificate | undefined, hosts: readonly string[]): boolean {
+  return (
+    certificate !== undefined &&
+    daysLeft(certificate) >= renewalDays &&
+    hosts.every((host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined)
+  )
+}
+
+async function readIfExists(path: string): Promise<string | undefined> {
+  return readFile(path, 'utf8').catch((error: unknown) => {
+    if (systemCode(error) === 'ENOENT') return undefined
+    throw error
+  })
+}

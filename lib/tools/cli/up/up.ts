@@ -1,0 +1,172 @@
+/** `samsa up`: creates, extends or restarts a cluster in the background. */
+import type { UpFlags } from './flags.ts'
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
+import {
+  type ClusterState,
+  toClusterEntry,
+  type NodeState,
+  readState,
+  withNodes,
+} from '../../local-cluster/cluster-state.ts'
+import { changedCluster, rejectCopyOverCluster } from './changed-cluster.ts'
+import { separateIfCopied } from './copied-cluster.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { folderIdentity } from '../../local-cluster/folder-identity.ts'
+import { writeGitignore } from '../../local-cluster/gitignore.ts'
+import { checkHost } from '../../local-cluster/host-listeners.ts'
+import { startNodes, withReadiness } from '../../local-cluster/launch.ts'
+import { updateState, withDirectoryLock } from '../../local-cluster/directory-lock.ts'
+import { newCluster } from './new-cluster.ts'
+import { onOtherPorts } from '../../local-cluster/node-ports.ts'
+import { onInterrupt } from '../shared/interruption.ts'
+import { rejectReservedKeys, validateConfigs } from '../../local-cluster/node-config.ts'
+import { duration } from '../../../common/quantities.ts'
+import { printJson } from '../shared/output.ts'
+import {
+  defaultPort,
+  findFreePorts,
+  httpPortDistance,
+  peerPortDistance,
+  PortSearch,
+  tryListen,
+} from '../../local-cluster/port-search.ts'
+import { findProcesses, waitForKilledNodes } from '../../local-cluster/processes.ts'
+import { killNodesOfDeletedFolder, rejectOrphans } from '../../local-cluster/orphans.ts'
+import { printInterrupted, printNextSteps, showCluster } from './format.ts'
+
+/** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
+export async function up(flags: UpFlags): Promise<number> {
+  if (flags.controllers !== undefined && flags.controllers % 2 === 0) {
+    throw usageFailure(
+      `${flags.controllers} controllers tolerate no more failures than ${flags.controllers - 1}.`,
+      'Use an odd number: 1, 3 or 5.',
+    )
+  }
+  rejectReservedKeys(flags.set ?? [])
+  if (flags.host !== undefined) await checkHost(flags.host)
+  if (flags.topics !== undefined && !flags.wait)
+    throw usageFailure('--topics must wait until the nodes are ready.', 'Omit --no-wait.')
+  const applyTopics =
+    flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
+  const dir = resolve(flags.dir)
+  if (flags.dryRun === true) {
+    await (await import('./preview.ts')).previewUp(dir, flags)
+    return exit.ok
+  }
+  const startedAt = performance.now()
+  onInterrupt(() => {
+    printInterrupted(flags)
+    // Re-raise the signal, so that a calling shell script is interrupted too.
+    process.kill(process.pid, 'SIGINT')
+  })
+  const { state, started, isNew } = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
+  const ids = state.nodes.map(({ id }) => id)
+  if (flags.wait) {
+    // Imported here, so that the client loads while the nodes are starting.
+    const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
+    const brokers = state.nodes.flatMap(({ id, port }) => (port === null ? [] : [id]))
+    await waitUntilReady(state, ids, brokers, flags.timeout * 1000)
+    if (state.nodes.some(({ wasReady }) => !wasReady))
+      await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
+  }
+  const exitCode = (await applyTopics?.({ ...flags, bootstrap: state.bootstrap })) ?? exit.ok
+  if (flags.json === true) printJson(toClusterEntry(state))
+  else
+    await showCluster(
+      state,
+      flags,
+      started === 0
+        ? 'is already running'
+        : flags.wait
+          ? `is ready after ${duration(performance.now() - startedAt)}`
+          : 'is starting',
+    )
+  if (isNew && flags.json !== true) printNextSteps(state, flags)
+  return exitCode
+}
+
+/** Creates or updates the cluster, and starts the nodes that are not running. `started` is their number. */
+async function startDownNodes(
+  dir: string,
+  flags: UpFlags,
+): Promise<{ readonly state: ClusterState; readonly started: number; readonly isNew: boolean }> {
+  const previous = await readState(dir)
+  if (previous === undefined) {
+    await killNodesOfDeletedFolder(dir)
+    await rejectOrphans(dir)
+  }
+  const stored = flags.from === undefined ? previous : await copyOfSaved(flags.from, previous, flags)
+  const running = new Set((await findProcesses({ dir, nodes: stored?.nodes ?? [] })).keys())
+  await waitForKilledNodes((stored?.nodes ?? []).filter(({ id }) => !running.has(id)))
+  const existing = stored === undefined ? undefined : await existingCluster(stored, running, flags)
+  if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
+  const state = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
+  if (flags.set !== undefined) await validateConfigs(state)
+  if (previous === undefined) await writeGitignore(dir)
+  if (state.secure === true) await (await import('./prepare-security.ts')).prepareSecurity(state)
+  const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
+  const after = down.length > 0 ? await startNodes(await withHttpPorts(state, down), down) : state
+  return { state: after, started: down.length, isNew: previous === undefined }
+}
+
+/**
+ * Assigns HTTP ports to the nodes that are about to start, unless `--set` configures the listener. A node's previous
+ * port may have been taken in the meantime.
+ */
+async function withHttpPorts(state: ClusterState, ids: readonly number[]): Promise<ClusterState> {
+  const isOff = state.settings.some((setting) => setting.startsWith('samsa.http.listener='))
+  const search = new PortSearch()
+  const ports = new Map<number, number | null>()
+  for (const { id, port, peerPort, httpPort } of state.nodes) {
+    if (!ids.includes(id)) continue
+    const base = port ?? peerPort - peerPortDistance
+    ports.set(id, isOff ? null : await search.takeNear(httpPort ?? base + httpPortDistance))
+  }
+  return withNodes(state, ids, ({ id }) => ({ httpPort: ports.get(id) ?? null }))
+}
+
+async function copyOfSaved(name: string, previous: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {
+  rejectCopyOverCluster(previous, flags)
+  return (await import('../save/copy-cluster.ts')).copySaved(name, resolve(flags.dir))
+}
+
+/** Returns the cluster as it was before this start. A copy of another cluster is first made independent. */
+async function existingCluster(
+  stored: ClusterState,
+  running: ReadonlySet<number>,
+  flags: UpFlags,
+): Promise<ClusterState> {
+  const state = await withReadiness(
+    stored,
+    stored.nodes.map(({ id }) => id),
+  )
+  // A directory with running nodes cannot be a copy, regardless of its stored identity.
+  return running.size > 0
+    ? { ...state, folder: await folderIdentity(state.dir) }
+    : separateIfCopied(state, () => portsForCopy(state, flags))
+}
+
+/** Assigns ports to a copy. It keeps the original's ports if they are free and --port does not override them. */
+async function portsForCopy({ dir, nodes }: ClusterState, flags: UpFlags): Promise<readonly NodeState[]> {
+  const all = nodes.flatMap(({ port, peerPort }) => (port === null ? [peerPort] : [port, peerPort]))
+  const isFree = await Promise.all(all.map(async (port) => typeof (await tryListen(port)) === 'number'))
+  const lowest = nodes.find(({ port }) => port !== null)?.port ?? defaultPort
+  if (!isFree.includes(false) && (flags.port ?? lowest) === lowest) return nodes
+  const first = flags.port ?? (await findFreePorts(lowest + 10, nodes.length)) ?? 0
+  return onOtherPorts(dir, nodes, first)
+}
+
+/** Throws Failure if all initial voters have lost their data, because they would wait for each other forever. */
+function rejectLostQuorum({ nodes }: ClusterState, flags: UpFlags): void {
+  const voters = nodes.filter(({ directoryId }) => directoryId !== null)
+  if (voters.some(({ dataDir }) => existsSync(dataDir)) || !voters.some(({ wasReady }) => wasReady)) return
+  throw new Failure(
+    exit.conflict,
+    `the metadata of the cluster in ${flags.dir} is lost: the data directories of all its initial voters are missing.`,
+    {
+      advice: `Restore them from a backup, or delete the cluster with "samsa down --wipe${dirFlag(flags.dir)}" and create a new one.`,
+    },
+  )
+}

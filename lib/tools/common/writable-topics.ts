@@ -1,0 +1,40 @@
+/** Waits for new topics and partitions. */
+import type { Cluster, TopicInfo } from '../../client/cluster.ts'
+import { AnswerError, isTransient } from '../../client/errors.ts'
+import { exit, Failure } from './failure.ts'
+
+/**
+ * Waits until the metadata shows each topic with at least the given number of partitions, all of which have a leader.
+ */
+export async function untilWritable(
+  cluster: Cluster,
+  partitionCounts: ReadonlyMap<string, number>,
+  timeoutMs: number,
+): Promise<readonly TopicInfo[]> {
+  const names = [...partitionCounts.keys()]
+  if (names.length === 0) return []
+  return cluster
+    .retry(
+      timeoutMs,
+      async () => {
+        const { topics, answeredBy } = await cluster.metadata(names)
+        for (const topic of topics) {
+          if (topic.error !== 'NONE') throw new AnswerError(topic.error, answeredBy)
+          const isShort = topic.partitions.length < (partitionCounts.get(topic.name) ?? 1)
+          if (isShort || topic.partitions.some(({ leader }) => leader < 0))
+            throw new AnswerError('LEADER_NOT_AVAILABLE', answeredBy)
+        }
+        return names.flatMap((name) => topics.filter((topic) => topic.name === name))
+      },
+      isTransient,
+    )
+    .catch((error: unknown) => {
+      if (!(error instanceof AnswerError) || error.error !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
+      const what = names.length === 1 ? `topic "${names.join()}" was` : `${names.length} topics were`
+      const message = `${what} created, but broker ${error.broker} has not caught up with the metadata yet.`
+      throw new Failure(exit.unreachable, message, {
+        advice: '"samsa status" shows its lag, "samsa logs" may show why.',
+        cause: error,
+      })
+    })
+}

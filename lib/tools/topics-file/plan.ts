@@ -1,0 +1,153 @@
+/** Compares the declared topics with the topics in a cluster, and plans the changes. Performs no I/O. */
+import type { ConfigEntry } from '../../client/admin/configs.ts'
+import { splitList } from '../../config/define.ts'
+import { isSameValue } from './config-values.ts'
+import type { TopicSpec } from './parse.ts'
+
+/** The current state of a topic in the cluster. */
+export interface TopicState {
+  readonly name: string
+  /** The number of replicas of each partition, once reassignments in progress are done. */
+  readonly replicas: readonly number[]
+  /** All configs with their effective values. */
+  readonly configs: readonly ConfigEntry[]
+}
+
+/** One change of the cluster. */
+export type Step =
+  | {
+      readonly kind: 'create'
+      readonly topic: string
+      /** Null selects the cluster default. */
+      readonly partitions: number | null
+      readonly replicas: number | null
+      readonly configs: Readonly<Record<string, string>>
+    }
+  | { readonly kind: 'partitions' | 'replicas'; readonly topic: string; readonly from: number; readonly to: number }
+  | {
+      readonly kind: 'config'
+      readonly topic: string
+      readonly name: string
+      /** The current value, or null if the config has none. */
+      readonly from: string | null
+      /** The new value, or null to reset the config to its default. */
+      readonly to: string | null
+    }
+  | { readonly kind: 'delete'; readonly topic: string }
+
+/** A topic that cannot be changed to match its declaration. The plan has no steps for it. */
+export interface Rejection {
+  readonly topic: string
+  readonly message: string
+  readonly advice: string
+}
+
+/** The changes, in the order of the topics. */
+export interface Plan {
+  readonly steps: readonly Step[]
+  readonly rejections: readonly Rejection[]
+  /** Compacted topics that gain partitions, which changes the partition that a key maps to. */
+  readonly movedKeys: readonly string[]
+}
+
+/** Options of `planTopics`. */
+export interface PlanOptions {
+  /** The number of live brokers. */
+  readonly brokers: number
+  /** Whether to reset configs that the file does not set. */
+  readonly prune: boolean
+}
+
+/** Returns the steps that make the existing topics match the declared ones. */
+export function planTopics(
+  declared: readonly TopicSpec[],
+  existing: ReadonlyMap<string, TopicState>,
+  options: PlanOptions,
+): Plan {
+  const steps: Step[] = []
+  const rejections: Rejection[] = []
+  const movedKeys: string[] = []
+  for (const topic of declared) {
+    const state = existing.get(topic.name)
+    const rejection = topic.isAbsent ? undefined : rejectionOf(topic, state, options.brokers)
+    if (rejection !== undefined) rejections.push({ topic: topic.name, ...rejection })
+    else if (state === undefined) steps.push(...(topic.isAbsent ? [] : [creationOf(topic)]))
+    else if (topic.isAbsent) steps.push({ kind: 'delete', topic: topic.name })
+    else {
+      const changes = [...sizeSteps(topic, state), ...configSteps(topic, state, options.prune)]
+      steps.push(...changes)
+      if (changes.some(({ kind }) => kind === 'partitions') && isCompacted(topic, state)) movedKeys.push(topic.name)
+    }
+  }
+  return { steps, rejections, movedKeys }
+}
+
+function rejectionOf(
+  { partitions, replicas }: TopicSpec,
+  state: TopicState | undefined,
+  brokers: number,
+): Omit<Rejection, 'topic'> | undefined {
+  const now = state?.replicas.length ?? 0
+  if (partitions !== undefined && partitions < now)
+    return {
+      message: `has ${now} partitions, and cannot have fewer.`,
+      advice: `Write "partitions: ${now}", or create another topic with ${partitions} and copy the records.`,
+    }
+  if (replicas === undefined || replicas <= brokers || state?.replicas.every((count) => count === replicas) === true)
+    return undefined
+  return {
+    message: `needs ${replicas} replicas, but only ${brokers} ${brokers === 1 ? 'broker is' : 'brokers are'} alive.`,
+    advice: `Start more nodes, or write "replicas: ${brokers}".`,
+  }
+}
+
+function creationOf({ name, partitions, replicas, configs }: TopicSpec): Step {
+  return { kind: 'create', topic: name, partitions: partitions ?? null, replicas: replicas ?? null, configs }
+}
+
+function sizeSteps({ name, partitions, replicas }: TopicSpec, state: TopicState): readonly Step[] {
+  const now = state.replicas.length
+  const other = state.replicas.find((count) => count !== replicas)
+  return [
+    ...(partitions === undefined || partitions === now
+      ? []
+      : [{ kind: 'partitions', topic: name, from: now, to: partitions } as const]),
+    ...(replicas === undefined || other === undefined
+      ? []
+      : [{ kind: 'replicas', topic: name, from: other, to: replicas } as const]),
+  ]
+}
+
+/**
+ * Plans config changes. A matching inherited value needs no change, because some clusters never report such a value as
+ * set on the topic.
+ */
+function configSteps({ name: topic, configs }: TopicSpec, state: TopicState, prune: boolean): readonly Step[] {
+  const now = new Map(state.configs.map((entry) => [entry.name, entry.value]))
+  const changed = Object.entries(configs).flatMap(([name, to]): Step[] => {
+    const from = now.get(name) ?? null
+    return from !== null && isSameValue(from, to) ? [] : [{ kind: 'config', topic, name, from, to }]
+  })
+  const surplus = prune ? ownConfigs(state).filter(({ name }) => !Object.hasOwn(configs, name)) : []
+  return [
+    ...changed,
+    ...surplus.map(({ name, value }): Step => ({ kind: 'config', topic, name, from: value, to: null })),
+  ]
+}
+
+/** Configs that reassignments or the cluster manage. They are neither exported nor pruned. */
+const operational = [
+  'leader.replication.throttled.replicas',
+  'follower.replication.throttled.replicas',
+  'samsa.raise.replicas',
+]
+
+/** The configs that are set on the topic itself. */
+export function ownConfigs({ configs }: TopicState): readonly ConfigEntry[] {
+  return configs.filter(({ name, source }) => source === 'topic' && !operational.includes(name))
+}
+
+function isCompacted({ configs }: TopicSpec, state: TopicState): boolean {
+  const policy = configs['cleanup.policy'] ?? state.configs.find(({ name }) => name === 'cleanup.policy')?.value
+  return splitList(policy ?? '').includes('compact')
+}

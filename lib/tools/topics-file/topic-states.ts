@@ -1,0 +1,46 @@
+/** Reads the current state of a cluster's topics for `topic apply` and `topic export`. */
+import { describeConfigs, describeTopicsConfigs } from '../../client/admin/configs.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { AnswerError } from '../../client/errors.ts'
+import { partitionKey } from '../../client/topic-partition.ts'
+import { failureOf } from '../common/failure.ts'
+import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
+import type { TopicState } from './plan.ts'
+
+/** Returns the named topics that exist, or all non-internal topics if `names` is null. Throws Failure. */
+export async function readTopicStates(
+  cluster: Cluster,
+  names: readonly string[] | null,
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, TopicState>> {
+  const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
+  const existing = topics.filter(
+    ({ error, internal }) => error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !internal),
+  )
+  const failed = existing.find(({ error }) => error !== 'NONE')
+  if (failed !== undefined) throw failureOf(new AnswerError(failed.error, answeredBy), failed.name)
+  const [configs, reassignments] = await Promise.all([
+    describeTopicsConfigs(
+      cluster,
+      existing.map(({ name }) => name),
+      null,
+      timeoutMs,
+    ),
+    reassignmentsIfSupported(cluster, timeoutMs),
+  ])
+  const leaving = new Map(
+    reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.removing.length]),
+  )
+  const states = new Map<string, TopicState>()
+  for (const { name, partitions } of existing) {
+    states.set(name, {
+      name,
+      replicas: partitions.map(
+        ({ partition, replicas }) => replicas.length - (leaving.get(partitionKey({ topic: name, partition })) ?? 0),
+      ),
+      // If the batch response omitted this topic, requesting it separately throws the specific error.
+      configs: configs.get(name) ?? (await describeConfigs(cluster, { type: 'topic', name }, timeoutMs)),
+    })
+  }
+  return states
+}

@@ -1,0 +1,35 @@
+/** Tests the ACLs that `samsa acl allow USER to run …` derives for an application. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import t from 'tap'
+import { describeAcl } from '../../../../lib/tools/cli/acl/syntax.ts'
+import { programAcls } from '../../../../lib/tools/cli/acl/application-acls.ts'
+import { assertRejects } from '../../../support/assertions.ts'
+
+const rulesOf = async (...words: string[]): Promise<readonly string[]> =>
+  (await programAcls(['app', 'to', 'run', ...words])).map((acl) =>
+    describeAcl({ ...acl, permission: 'allow' }).replace('allow app to ', ''),
+  )
+
+t.test('takes the topics from the application file or from the command line', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-acls-'))
+  t.teardown(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'orders.json')
+  writeFileSync(file, JSON.stringify({ name: 'copy', config: { topics: 'orders,payments', 'connector.class': 'x' } }))
+  const includes = (all: readonly string[], ...some: readonly string[]): unknown =>
+    t.strictSame(
+      some.filter((rule) => !all.includes(rule)),
+      [],
+      all.join('; '),
+    )
+  includes(await rulesOf('connect', file), 'read topic orders', 'read topic payments', 'read group connect-copy')
+  includes(
+    await rulesOf('stream', 'fraud', 'on', 'payments,alarms', 'from', '10.0.0.7'),
+    'write topic alarms from 10.0.0.7',
+    'read topic fraud-* from 10.0.0.7',
+  )
+  includes(await rulesOf('mirror', 'copies'), 'write transactional-id copies-*', 'read topic *')
+  await assertRejects(t, rulesOf('stream', 'fraud'), /cannot determine the topics of stream application "fraud"/)
+  await assertRejects(t, rulesOf('party', 'fraud'), /expected "run", then stream, connect or mirror/)
+})

@@ -1,0 +1,83 @@
+/** Tests `samsa chaos app` and `samsa exec --faults` with real processes: verdicts, messages and cleanup. */
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
+import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
+
+t.setTimeout(300_000)
+const folder = await temporaryFolder()
+t.teardown(() => removeFolder(folder))
+const env = { SAMSA_DIR: join(folder, 'samsa'), TMPDIR: folder, NO_COLOR: '1' }
+
+/** A faulty application that commits an order's offset before it processes the order and sends the invoice. */
+const billing = `
+const { Kafka, logLevel } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
+const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: logLevel.NOTHING })
+const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })]
+const bill = async ({ key, value }) => {
+  await new Promise((resolve) => setTimeout(resolve, 200))
+  await producer.send({ topic: 'invoices', messages: [{ key, value: JSON.stringify({ number: JSON.parse(value).id }) }] })
+}
+const main = async () => {
+  await Promise.all([producer.connect(), consumer.connect()])
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+  await consumer.run({ eachMessage: async ({ message }) => void bill(message) })
+}
+main()
+`
+
+t.test('reports an application that commits before processing', async (t) => {
+  const file = join(folder, 'billing.js')
+  await writeFile(file, billing)
+  const words = `chaos app --in orders --out invoices --match id=number --expect at-least-once --seed 3 --seconds 6`
+  const options = `${words} --faults app-kill --nodes 1 --partitions 2 --json -- ${process.execPath} ${file}`
+  const ran = await samsa(options.split(' '), { env })
+  t.equal(ran.code, 1, ran.stderr)
+  const verdict = JSON.parse(ran.stdout) as { readonly history: string; readonly page: string }
+  assertMatch(t, verdict, {
+    passed: false,
+    withFaults: true,
+    findings: [{ kind: 'missing', cause: 'committed-before-work' }],
+  })
+  assertMatch(t, await readFile(verdict.page, 'utf8'), /^<!doctype html>[^]*billing\.js was killed/)
+  const again = await samsa(['chaos', 'check', verdict.history], { env })
+  assertMatch(t, again, { code: 1, stdout: /RED {2}Missing output for id \d+ \(orders\/\d @\d+\)/ })
+  t.strictSame(await leftBehind(), [], 'its clusters are gone')
+})
+
+t.test('explains why an application cannot be checked', async (t) => {
+  await writeFile(join(folder, 'orders.jsonl'), '{"order":1}\n')
+  const app = (...words: readonly string[]) =>
+    samsa(['chaos', 'app', '--in', 'orders', '--out', 'invoices', ...words], { env })
+  const [missing, sample, ended] = await Promise.all([
+    app('--', 'no-such-program'),
+    app('--sample', join(folder, 'orders.jsonl'), '--', 'true'),
+    app('--', 'sh', '-c', 'echo no config; exit 3'),
+  ])
+  assertMatch(t, missing, { code: 127, stderr: /command "no-such-program" was not found/ })
+  assertMatch(t, sample, { code: 2, stderr: /record 1 has no field "id"\.\n {2}Its fields are order/ })
+  assertMatch(t, ended, {
+    code: 1,
+    stderr: /sh exited with code 3, but must run until it is stopped\.\n {2}no config/,
+  })
+  t.strictSame(await leftBehind(), [], 'nothing is left')
+})
+
+t.test('chaos app reports a topic that is missing from a running cluster', async (t) => {
+  const dir = join(folder, 'running')
+  t.equal((await samsa(['up', '--nodes', '1', '--port', '0', '--dir', dir], { env })).code, 0)
+  t.teardown(() => samsa(['down', '--wipe', '--dir', dir], { env }))
+  const words = ['chaos', 'app', '--dir', dir, '--in', 'orders', '--out', 'orders', '--', 'true']
+  assertMatch(t, await samsa(words, { env }), { code: 5, stderr: /topic "orders" does not exist/ }, 'the command exits')
+})
+
+t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {
+  const ran = await samsa(['exec', '--faults', 'pause', '--seed', '1', '--', 'sh', '-c', 'sleep 4; exit 7'], { env })
+  assertMatch(t, ran, { code: 7, stderr: /faults while the command ran \(--seed 1\):\n +\d\.\d s to .*: pause node 1/ })
+})
+
+async function leftBehind(): Promise<readonly string[]> {
+  return (await readdir(folder)).filter((name) => name.startsWith('samsa-'))
+}

@@ -1,0 +1,169 @@
+/** Reassignment plans, and their files. */
+import t from 'tap'
+import { parsePlan, planJson } from '../../../../lib/tools/cli/reassign/plan-file.ts'
+import {
+  type Assignment,
+  type Move,
+  type PlanBroker,
+  planMoves,
+  type PlanGoal,
+} from '../../../../lib/tools/reassign/planner.ts'
+import { assertThrows } from '../../../support/assertions.ts'
+import { chooseSeed, type Seeded, seeded } from '../../../support/seed.ts'
+
+const brokers = (...ids: readonly number[]): PlanBroker[] => ids.map((id) => ({ id, rack: null }))
+const topic = (...replicas: readonly (readonly number[])[]): Assignment[] =>
+  replicas.map((ids, partition) => ({ topic: 'a', partition, replicas: ids }))
+const balanced: Pick<PlanGoal, 'replicationFactor' | 'isBalanced'> = { replicationFactor: undefined, isBalanced: true }
+const keep: typeof balanced = { replicationFactor: undefined, isBalanced: false }
+
+/** Moves as `0: 1,2 > 3,2`. */
+const shown = (moves: readonly Move[]): string[] =>
+  moves.map(({ partition, before, replicas }) => `${partition}: ${before.join()} > ${replicas.join()}`)
+
+t.test('draining a broker moves only its replicas, to the least loaded brokers', async (t) => {
+  t.strictSame(shown(planMoves(topic([1, 2], [2, 3], [3, 1], [1, 2]), { brokers: brokers(1, 2, 4), ...keep })), [
+    '1: 2,3 > 2,4',
+    '2: 3,1 > 1,4',
+  ])
+  t.strictSame(
+    shown(planMoves(topic([1, 2], [2, 1]), { brokers: brokers(1, 2, 3), ...keep })),
+    [],
+    'an uneven cluster is not rebalanced by draining an empty broker',
+  )
+})
+
+t.test('changing the replication factor keeps the preferred leader', async (t) => {
+  t.strictSame(
+    shown(planMoves(topic([1], [2], [1]), { brokers: brokers(1, 2, 3), replicationFactor: 3, isBalanced: false })),
+    ['0: 1 > 1,3,2', '1: 2 > 2,3,1', '2: 1 > 1,2,3'],
+  )
+  t.strictSame(
+    shown(
+      planMoves(topic([1, 2, 3], [1, 3, 2]), { brokers: brokers(1, 2, 3), replicationFactor: 1, isBalanced: false }),
+    ),
+    ['0: 1,2,3 > 1', '1: 1,3,2 > 1'],
+  )
+})
+
+t.test('balancing gives a new broker its share of replicas and preferred leaders', async (t) => {
+  const moves = planMoves(topic([1, 2], [2, 1], [1, 2], [2, 1], [1, 2], [2, 1]), {
+    brokers: brokers(1, 2, 3),
+    ...balanced,
+  })
+  t.equal(
+    moves.reduce((sum, { before, replicas }) => sum + replicas.filter((id) => !before.includes(id)).length, 0),
+    4,
+    'four of twelve replicas move',
+  )
+  t.strictSame(shown(planMoves(topic([1, 2], [2, 3], [3, 1]), { brokers: brokers(1, 2, 3), ...balanced })), [])
+  t.strictSame(
+    shown(planMoves(topic([1, 2, 3], [1, 2, 3], [1, 2, 3]), { brokers: brokers(1, 2, 3), ...balanced })),
+    ['0: 1,2,3 > 2,1,3', '1: 1,2,3 > 3,1,2'],
+    'only preferred leaders change',
+  )
+})
+
+t.test('places the replicas of a partition in different racks', async (t) => {
+  const racked: PlanBroker[] = [
+    [1, 'x'],
+    [2, 'x'],
+    [3, 'y'],
+    [4, 'y'],
+  ].map(([id, rack]) => ({ id: Number(id), rack: String(rack) }))
+  t.strictSame(shown(planMoves(topic([1]), { brokers: racked, replicationFactor: 2, isBalanced: false })), [
+    '0: 1 > 1,3',
+  ])
+  for (const { replicas } of planMoves(topic([1, 2], [2, 1], [3, 4], [4, 3]), { brokers: racked, ...balanced }))
+    t.equal(new Set(replicas.map((id) => (id < 3 ? 'x' : 'y'))).size, 2)
+})
+
+/** Generates random assignments on up to six brokers, the last of which may be empty. */
+function randomPartitions(random: Seeded, ids: readonly number[]): Assignment[] {
+  const factor = 1 + random.below(Math.min(3, ids.length))
+  return Array.from({ length: random.below(40) }, (_, partition) => {
+    const replicas = new Set<number>()
+    while (replicas.size < factor) replicas.add(random.pick(ids))
+    return { topic: 'a', partition, replicas: [...replicas] }
+  })
+}
+
+t.test(
+  'every plan has the right number of distinct replicas on allowed brokers, is balanced, and is idempotent',
+  async (t) => {
+    const random = seeded(chooseSeed())
+    const sums = { moves: 0, untouched: 0, racked: 0, balanced: 0, widened: 0, narrowed: 0 }
+    for (let round = 0; round < 300; round++) {
+      const ids = Array.from({ length: 2 + random.below(5) }, (_, index) => index + 1)
+      const partitions = randomPartitions(random, ids.slice(0, 1 + random.below(ids.length)))
+      const racks = random.below(2) === 0 ? 0 : 2 + random.below(2)
+      const all = ids.map((id): PlanBroker => ({ id, rack: racks === 0 ? null : `rack-${id % racks}` }))
+      const factor = random.below(2) === 0 ? undefined : 1 + random.below(ids.length)
+      const goal = { brokers: all, replicationFactor: factor, isBalanced: random.below(2) === 0 }
+      const moves = planMoves(partitions, goal)
+      const say = `SEED=${random.seed}, round ${round}`
+      const after = partitions.map(
+        (assignment): Assignment => moves.find(({ partition }) => partition === assignment.partition) ?? assignment,
+      )
+      for (const [index, { replicas }] of after.entries()) {
+        const expected = factor ?? partitions[index]?.replicas.length
+        if (
+          replicas.length !== expected ||
+          new Set(replicas).size !== expected ||
+          replicas.some((id) => !ids.includes(id))
+        )
+          throw new Error(`${say}: ${replicas.join()}`)
+        const spread = new Set(replicas.map((id) => (racks === 0 ? id : id % racks))).size
+        if (
+          goal.isBalanced &&
+          racks > 0 &&
+          spread < Math.min(replicas.length, new Set(ids.map((id) => id % racks)).size)
+        )
+          throw new Error(`${say}: ${replicas.join()} could be in more racks`)
+      }
+      const loads = ids.map((id) => after.filter(({ replicas }) => replicas.includes(id)).length)
+      if (goal.isBalanced && racks === 0 && Math.max(...loads) - Math.min(...loads) > 1)
+        throw new Error(`${say}: loads ${loads.join()}`)
+      const again = planMoves(after, goal)
+      if (again.length > 0) throw new Error(`${say}: a second plan moves ${shown(again).join('; ')}`)
+      sums.moves += moves.length
+      sums.untouched += partitions.length - moves.length
+      const before = partitions[0]?.replicas.length ?? 0
+      if (moves.length === 0) continue
+      sums.racked += Number(racks > 0)
+      sums.balanced += Number(goal.isBalanced)
+      sums.widened += Number(factor !== undefined && factor > before)
+      sums.narrowed += Number(factor !== undefined && factor < before)
+    }
+    t.comment(`SEED=${random.seed}: ${JSON.stringify(sums)}`)
+    t.strictSame(
+      Object.entries(sums).filter(([, times]) => times === 0),
+      [],
+      'plans of every kind moved something',
+    )
+  },
+)
+
+t.test('plan files use the format of kafka-reassign-partitions', async (t) => {
+  const plan = topic([1, 2], [2, 3])
+  t.strictSame(parsePlan(JSON.stringify(planJson(plan)), 'file'), plan)
+  const theirs =
+    '{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[1,2],"log_dirs":["any","/data/1"]}]}'
+  t.strictSame(parsePlan(theirs, 'file'), topic([1, 2]))
+  const entry = (more: string): string => `{"partitions":[{"topic":"a","partition":0,"replicas":[1]},{${more}}]}`
+  for (const [text, message] of [
+    ['{', /^file is not a valid plan: invalid JSON/],
+    ['[]', /no "partitions" list/],
+    ['{"partitions":{}}', /no "partitions" list/],
+    ['null', /no "partitions" list/],
+    [entry('"topic":"a","partition":0,"replicas":[1]'), /a\/0 appears twice/],
+    [entry('"partition":0,"replicas":[1]'), /entry 2 .* has no "topic"/],
+    [entry('"topic":"a","partition":-1,"replicas":[1]'), /no valid "partition"/],
+    [entry('"topic":"a","partition":1,"replicas":[]'), /no valid "replicas"/],
+    [entry('"topic":"a","partition":1,"replicas":[1,1]'), /a duplicate replica/],
+    [entry('"topic":"a","partition":1,"replicas":[1.5]'), /no valid "replicas"/],
+    [entry('"__proto__":1'), /no "topic"/],
+    [entry('"topic":"a","partition":1,"replicas":"12"'), /no valid "replicas"/],
+  ] as const)
+    assertThrows(t, () => parsePlan(text, 'file'), { exitCode: 2, message })
+})

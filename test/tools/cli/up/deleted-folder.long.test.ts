@@ -1,0 +1,59 @@
+/** Tests running several clusters without --port, and deleting a running cluster with `rm -rf .samsa`. */
+import { existsSync } from 'node:fs'
+import { mkdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import t from 'tap'
+import { runningNodes } from '../../../../lib/tools/local-cluster/processes.ts'
+import { assertMatch } from '../../../support/assertions.ts'
+import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
+import { until } from '../../../support/waiting.ts'
+
+t.setTimeout(240_000)
+
+const folder = await temporaryFolder()
+const places = [join(folder, 'one'), join(folder, 'two')] as const
+const run = (place: string, ...words: readonly string[]) =>
+  samsa(words, { cwd: place, env: { SAMSA_DIR: '', SAMSA_BOOTSTRAP: '' } })
+const running = async (place: string): Promise<number> =>
+  (await runningNodes()).filter(({ dir }) => dir.startsWith(place)).length
+
+t.before(() => Promise.all(places.map((place) => mkdir(place))))
+t.teardown(async () => {
+  for (const place of places) await run(place, 'down', '--wipe', '--grace', '2')
+  await removeFolder(folder)
+})
+
+t.test(
+  'a second cluster uses the next free ports, but a conflicting --port fails and leaves no directory',
+  async (t) => {
+    const ports: number[] = []
+    for (const place of places) {
+      const { code, stdout } = await run(place, 'up', '--nodes', '1', '--json')
+      t.equal(code, 0)
+      ports.push((JSON.parse(stdout) as { readonly nodes: readonly [{ readonly port: number }] }).nodes[0].port)
+    }
+    const [first = 0, second = 0] = ports
+    t.ok(second > first, ports.join())
+    assertMatch(t, await run(folder, 'up', '--port', String(first)), { code: 6, stderr: /in use by the Samsa cluster/ })
+    t.notOk(existsSync(join(folder, '.samsa')))
+  },
+)
+
+t.test('nodes exit soon after their directory is deleted, but not when it is moved', async (t) => {
+  const [one, two] = places
+  await rename(join(one, '.samsa'), join(one, 'moved'))
+  await rm(join(two, '.samsa'), { recursive: true, force: true, maxRetries: 5 })
+  await until('the node without a folder has ended', async () => (await running(two)) === 0)
+  t.equal(await running(one), 1)
+  await rename(join(one, 'moved'), join(one, '.samsa'))
+  assertMatch(t, await run(one, 'topic', 'create', 't'), { code: 0 })
+})
+
+t.test('after "rm -rf .samsa", "up" and "down" stop the orphaned nodes immediately', async (t) => {
+  const [one] = places
+  for (const command of ['up', 'down']) {
+    await rm(join(one, '.samsa'), { recursive: true, force: true, maxRetries: 5 })
+    assertMatch(t, await run(one, command, ...(command === 'up' ? ['--nodes', '1'] : [])), { code: 0 })
+    t.equal(await running(one), command === 'up' ? 1 : 0)
+  }
+})
