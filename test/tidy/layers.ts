@@ -164,7 +164,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/system-refusal.ts',
     'lib/node/http/app-server.ts', // `samsa http` beside any cluster
     'lib/node/http/listener.ts',
-    'lib/node/http/ports.ts',
+    'lib/node/http/types.ts',
     'lib/node/http/server.ts',
   ],
 }

@@ -27,12 +27,12 @@ export class AppServer {
   readonly #server: Server
   readonly #admitted = new WeakMap<Socket, () => void>()
 
-  /** With `hasLogin`, the app calls `admit` after authentication. Otherwise every request is admitted. */
-  constructor(app: Pick<Hono, 'fetch'>, hasLogin = false, limits: Partial<typeof defaultLimits> = {}) {
+  /** With `requiresAuthentication`, the app calls `admit` after authentication. Otherwise every request is admitted. */
+  constructor(app: Pick<Hono, 'fetch'>, requiresAuthentication = false, limits: Partial<typeof defaultLimits> = {}) {
     const bodies = { bytes: 0 }
     const bindings = ({ incoming, outgoing }: HttpBindings): AppBindings => {
       const admit = (): void => this.#admitted.get(incoming.socket)?.()
-      if (!hasLogin) admit()
+      if (!requiresAuthentication) admit()
       return { incoming, outgoing, bodies, admit }
     }
     const handle = getRequestListener((request, env) => app.fetch(request, bindings(env as HttpBindings)), {

@@ -6,7 +6,7 @@ import { isIP } from 'node:net'
 import { Hono, type MiddlewareHandler } from 'hono'
 import type { Logger } from '../../common/ports.ts'
 import { failureOf, HttpFailure, unknownFailure } from './failure.ts'
-import type { HttpOptions } from './ports.ts'
+import type { HttpOptions } from './types.ts'
 
 /** The request headers that the checks use. */
 export interface Caller {

@@ -4,7 +4,7 @@ import { Cluster } from '../../client/cluster.ts'
 import { Producer } from '../../client/producer/producer.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { HttpOptions, HttpDeps } from './ports.ts'
+import type { HttpOptions, HttpDeps } from './types.ts'
 
 /** The timeout of a request to the cluster, including retries. */
 export const timeoutMs: Millis = 10_000

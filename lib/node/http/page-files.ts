@@ -1,7 +1,7 @@
 /** Serves the web UI's static files, which the build compiles from lib/node/page and places next to this module. */
 import { readFile } from 'node:fs/promises'
 import { Hono } from 'hono'
-import type { HttpOptions } from './ports.ts'
+import type { HttpOptions } from './types.ts'
 
 const folder = new URL('../page/', import.meta.url)
 

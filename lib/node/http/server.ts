@@ -9,7 +9,7 @@ import { createApp } from './guard.ts'
 import { healthRoutes } from './health.ts'
 import { pageRoutes } from './page-files.ts'
 import { type AppBindings, AppServer } from './app-server.ts'
-import type { HttpOptions, HttpDeps } from './ports.ts'
+import type { HttpOptions, HttpDeps } from './types.ts'
 import { Sessions } from './sessions.ts'
 
 /** The HTTP server. The caller must close it. */

@@ -8,7 +8,7 @@ import type { Context } from 'hono'
 import type { Millis } from '../../common/ids.ts'
 import { Api } from './api.ts'
 import { HttpFailure } from './failure.ts'
-import type { HttpOptions, HttpDeps, LogIn } from './ports.ts'
+import type { HttpOptions, HttpDeps, LogIn } from './types.ts'
 
 /** Credentials are verified again after this time, since the password may have changed. */
 const trustMs: Millis = 60_000

@@ -2,7 +2,7 @@
 import type { NodeId, Uuid } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Random } from '../../common/ports.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
-import type { LocalNode } from '../http/ports.ts'
+import type { LocalNode } from '../http/types.ts'
 import type { Quorum } from '../quorum/types.ts'
 import type { ApiHandler, FaultControl } from '../server/handler.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'

@@ -7,7 +7,7 @@ import { Hono } from 'hono'
 import * as v from 'valibot'
 import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
-import type { HttpOptions } from '../ports.ts'
+import type { HttpOptions } from '../types.ts'
 
 const nodeIds = v.pipe(v.array(whole(0, 2 ** 31 - 1)), v.minLength(1), v.maxLength(100))
 const nodesOnly = { nodes: nodeIds }

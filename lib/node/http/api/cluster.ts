@@ -7,7 +7,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import type { ChaosNews, HttpOptions } from '../ports.ts'
+import type { ChaosNews, HttpOptions } from '../types.ts'
 
 /** The timeout for asking a node for its injected faults. */
 const faultsMs = 300

@@ -5,7 +5,7 @@
 import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import type { NodeTopics } from '../ports.ts'
+import type { NodeTopics } from '../types.ts'
 
 /** Changes within this time are coalesced into one read. */
 const settleMs: Millis = 30

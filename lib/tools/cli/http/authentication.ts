@@ -4,7 +4,7 @@ import { AnswerError } from '../../../client/errors.ts'
 import { loginOf } from '../../../client/login.ts'
 import type { ClientPorts } from '../../../client/ports.ts'
 import type { Address } from '../../../common/address.ts'
-import type { LogIn } from '../../../node/http/ports.ts'
+import type { LogIn } from '../../../node/http/types.ts'
 
 /** Tried in this order unless the client config sets a mechanism. PLAIN is last because it sends the password. */
 const mechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const

@@ -23,10 +23,10 @@ export interface HttpOptions {
 /**
  * Authenticates a user. For a wrong password it resolves with undefined after a delay. `remote` is used for logging.
  */
-export type LogIn = (user: string, password: string, remote: string) => Promise<Visitor | undefined>
+export type LogIn = (user: string, password: string, remote: string) => Promise<AuthenticatedUser | undefined>
 
 /** The resources of an authenticated user. */
-export interface Visitor {
+export interface AuthenticatedUser {
   /** Connects to the cluster with the user's own credentials, so that the user's ACLs apply. */
   readonly client: Pick<ClientPorts, 'connect' | 'login'>
   /** The local node, restricted to what the user may see. Undefined for `samsa http`. */
