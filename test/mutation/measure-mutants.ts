@@ -17,7 +17,9 @@ const mutatedCode =
 /** The tests of the fast tier that run this code in their own process. */
 const usedTests = /^test\/(storage|cluster-simulation|node\/(replication|broker|coordinator))\/.*(?<!\.long)\.test\.ts$/
 
-/** Loaded before each test. With MUTANT it switches that mutant on; otherwise it records the mutants that are reached. */
+/**
+ * Loaded before each test. With MUTANT it switches that mutant on; otherwise it records the mutants that are reached.
+ */
 const switchSource = `
 const active = Number(process.env.MUTANT), reached = new Set()
 globalThis.isMutant = active >= 0 ? (id) => id === active : (id) => !reached.add(id)
@@ -60,7 +62,12 @@ function drawSample(): Mutant[] {
       .map((mutant) => {
         const key = [options.seed, file, mutant.original, mutant.replacement].join('\n')
         occurrences.set(key, (occurrences.get(key) ?? 0) + 1)
-        return { mutant, hash: createHash('sha256').update(`${key}${occurrences.get(key)}`).digest('hex') }
+        return {
+          mutant,
+          hash: createHash('sha256')
+            .update(`${key}${occurrences.get(key)}`)
+            .digest('hex'),
+        }
       })
   })
   console.log(`Drawing ${options.count} of ${all.length} mutants in ${files.length} files with seed ${options.seed}.`)
@@ -108,7 +115,9 @@ function measure(folder: string): void {
   for (const [id, { file, line, original, replacement }] of selected) {
     const reaching = baselines.filter(({ reached }) => reached.has(id))
     // A mutant that causes an endless loop counts as detected.
-    const failed = reaching.find(({ test, durationMs }) => !passes(folder, test, id, Math.ceil(60_000 + 5 * durationMs)))
+    const failed = reaching.find(
+      ({ test, durationMs }) => !passes(folder, test, id, Math.ceil(60_000 + 5 * durationMs)),
+    )
     if (failed !== undefined) detected++
     const result = failed === undefined ? `SURVIVED ${reaching.length} test files` : `detected by ${failed.test}`
     console.log(`${id} ${file}:${line}: ${result}`)

@@ -259,8 +259,8 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   'node:http': ['lib/node/http'],
 }
 
-/** Folders in which the header of a file describes the only thing that it exports. */
-export const documentedByHeader: readonly string[] = ['lib/protocol/schemas', 'lib/node/server/apis']
+/** The modules that users of the package import. */
+export const publicEntryPoint = /^lib\/(client|tools\/streams|tools\/testing)\/index\.ts$/
 
 /** In characters. */
 export const widestComment = 120
@@ -291,7 +291,7 @@ export const entries: readonly RegExp[] = [
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,
   /^test\/cluster-simulation\/modules\//, // the bundler puts them in place of those of Node
-  /^lib\/(client|tools\/streams|tools\/testing)\/index\.ts$/,
+  publicEntryPoint,
   /^lib\/node\/page\/main\.tsx$/,
 ]
 

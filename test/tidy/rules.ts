@@ -1,7 +1,6 @@
 /** The rules of the tidy test, each a function from the sources to complaints that say where and what to do. */
 import ts from 'typescript'
 import {
-  documentedByHeader,
   emptyNames,
   entries,
   loadedLate,
@@ -12,6 +11,7 @@ import {
   mayImportTypes,
   outsideModules,
   packageHomes,
+  publicEntryPoint,
   pureExceptions,
   pureFolders,
   realWorldFile,
@@ -297,16 +297,19 @@ export const barrels: Rule = (files) =>
       .map((one) => `${file.path}:${one.line}: passes on ${one.specifier}; import from there instead`)
   })
 
-/** What a source file exports has a comment, but for files whose header says it all. */
-export const documented: Rule = (files) =>
-  files.flatMap((file) => {
-    if (file.path.startsWith('test/') || within(file.path, documentedByHeader) || commandDeclaration.test(file.path))
-      return []
+/** Exports of the public entry points, and of the files that they re-export from, have doc comments. */
+export const documented: Rule = (files) => {
+  const entryPoints = files.filter(({ path }) => publicEntryPoint.test(path))
+  const reexported = entryPoints.flatMap(({ imports }) => imports.filter(({ reexport }) => reexport))
+  const publicPaths = new Set([...entryPoints.map(({ path }) => path), ...reexported.map(({ target }) => target)])
+  return files.flatMap((file) => {
+    if (!publicPaths.has(file.path)) return []
     return file.syntax.statements
       .filter((node) => ts.canHaveModifiers(node) && ts.getModifiers(node)?.some(isExport) === true)
       .filter((node, at, all) => ts.getJSDocCommentsAndTags(node).length === 0 && !isOverload(node, all[at - 1]))
-      .map((node) => `${file.path}:${lineOf(file.syntax, node)}: is exported, and has no comment that says what it is`)
+      .map((node) => `${file.path}:${lineOf(file.syntax, node)}: is a public export without a doc comment`)
   })
+}
 
 /** The comment of the first signature is for all. */
 const isOverload = (node: ts.Node, before: ts.Node | undefined): boolean =>

@@ -49,7 +49,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'no way around the type checker': types,
   'tests use strict assertions': strictAssertions,
   'names say something': names,
-  'what is exported has a comment': documented,
+  'public exports have doc comments': documented,
   'comments are not too wide': width,
 }
 
@@ -90,8 +90,10 @@ t.test('each rule finds what it forbids', (t) => {
   t.ok(complains(fileSize, 'raft/a.ts', 'export const a = 1\n'))
   t.ok(complains(fileSize, 'raft/a.ts', `/** A. */\n${'\n'.repeat(600)}`))
   t.ok(complains(functionSize, 'raft/a.ts', `export function f() {${'\n'.repeat(71)}}`))
-  t.ok(complains(documented, 'raft/a.ts', 'export const a = 1'))
-  t.notOk(complains(documented, 'raft/a.ts', '/** The first. */\nexport const a = 1'))
+  const entryPoint = [['lib/client/index.ts', "export { a } from './a.ts'"]]
+  t.ok(complains(documented, 'lib/client/a.ts', 'export const a = 1', entryPoint))
+  t.notOk(complains(documented, 'lib/client/a.ts', '/** The first. */\nexport const a = 1', entryPoint))
+  t.notOk(complains(documented, 'raft/a.ts', 'export const a = 1', entryPoint))
   t.ok(complains(width, 'raft/a.ts', `// ${'x'.repeat(120)}`))
   t.ok(complains(barrels, 'raft/a.ts', "export { b } from './b.ts'"))
   t.ok(complains(reachable([]), 'lib/tools/cli/a.ts', 'export const a = 1'))
