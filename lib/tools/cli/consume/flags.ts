@@ -24,7 +24,7 @@ export const declareConsume = (program: CliCommand) =>
       'group.instance.id for static membership: the consumer keeps its partitions across a quick restart',
     )
     .option(
-      '--from <position>',
+      '--from <place>',
       'beginning, end, an offset, -N for the last N of each partition, or a time; with --group, only for partitions without a committed offset',
       'beginning',
     )

@@ -19,8 +19,8 @@ export const declareDump = (program: CliCommand) =>
         .choices(['json', 'batches'])
         .default('json'),
     )
-    .option('--from <position>', 'beginning, an offset, -N for the last N of each partition, or a time', 'beginning')
-    .option('--until <position>', 'end, or an offset or time (exclusive)', 'end')
+    .option('--from <place>', 'beginning, an offset, -N for the last N of each partition, or a time', 'beginning')
+    .option('--until <place>', 'end, or an offset or time (exclusive)', 'end')
     .option('--map <file>', recordMapHelp)
     .clientOptions()
     .note(timeHelp)

@@ -32,7 +32,7 @@ export const declareStreamReset = (stream: CliCommand) =>
     .description('reset a stream application by deleting its offsets, state and internal topics')
     .argument('<file>', file)
     .addOption(
-      new Option('--to <position>', 'where the application starts reading')
+      new Option('--to <place>', 'where the application starts reading')
         .choices(['earliest', 'latest'])
         .default('earliest'),
     )

@@ -151,77 +151,80 @@ t.test('other nodes take over during network faults, and heal removes all of the
   t.equal((await run('status')).code, 0)
 })
 
-t.test('a leader with a full disk hands over leadership, and recovers without a restart', async (t) => {
-  const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(t, '')
-  await must('topic create t --partitions 1 --replication-factor 3')
-  const file = join(folder, 'lines')
-  await writeFile(file, 'a\nb\nc\n')
-  await must(`produce t ${file}`)
-  const full = (await outcomes('chaos disk-full leader:t')).nodes[0]?.id ?? 0
-  assertMatch(t, await must(`produce t ${file} --timeout 30`), '', 'more records are acknowledged')
-  await until('another leads', async () => {
-    const { leader, isr } = await partition(0, full)
-    return leader !== full && !isr.includes(full)
-  })
-  t.equal((await partition(0, full)).endOffset, 6)
-  t.equal(
-    (await status()).nodes.find(({ id }) => id === full)?.state,
-    'running',
-    'the node did not exit and was not fenced',
-  )
-  await must('chaos heal')
-  await inSync(0)
-  t.strictSame(
-    (await status()).nodes.map(({ pid }) => pid),
-    nodes.map(({ pid }) => pid),
-  )
+t.test(
+  'injects disk and clock faults; a leader with a full disk hands over and recovers without a restart',
+  async (t) => {
+    const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(t, '')
+    await must('topic create t --partitions 1 --replication-factor 3')
+    const file = join(folder, 'lines')
+    await writeFile(file, 'a\nb\nc\n')
+    await must(`produce t ${file}`)
+    const full = (await outcomes('chaos disk-full leader:t')).nodes[0]?.id ?? 0
+    assertMatch(t, await must(`produce t ${file} --timeout 30`), '', 'more records are acknowledged')
+    await until('another leads', async () => {
+      const { leader, isr } = await partition(0, full)
+      return leader !== full && !isr.includes(full)
+    })
+    t.equal((await partition(0, full)).endOffset, 6)
+    t.equal(
+      (await status()).nodes.find(({ id }) => id === full)?.state,
+      'running',
+      'the node did not exit and was not fenced',
+    )
+    await must('chaos heal')
+    await inSync(0)
+    t.strictSame(
+      (await status()).nodes.map(({ pid }) => pid),
+      nodes.map(({ pid }) => pid),
+    )
 
-  await must('chaos disk-slow leader:t --delay 10s')
-  const unconfirmed = await run(`produce t ${file} --timeout 1 --json --input lines`)
-  assertMatch(t, unconfirmed, {
-    code: 3,
-    stderr: /^samsa: 3 of 3 records were not acknowledged, and may have been stored: /,
-  })
-  assertMatch(t, JSON.parse(unconfirmed.stdout), { records: 0, failed: 3, unknown: 3 })
-  await must('chaos heal')
+    await must('chaos disk-slow leader:t --delay 10s')
+    const unconfirmed = await run(`produce t ${file} --timeout 1 --json --input lines`)
+    assertMatch(t, unconfirmed, {
+      code: 3,
+      stderr: /^samsa: 3 of 3 records were not acknowledged, and may have been stored: /,
+    })
+    assertMatch(t, JSON.parse(unconfirmed.stdout), { records: 0, failed: 3, unknown: 3 })
+    await must('chaos heal')
 
-  assertMatch(t, await outcomes('chaos disk-slow all --delay 30ms'), {
-    nodes: [1, 2, 3].map((id) => ({ id, faults: [{ kind: 'diskSlow', delayMs: 30 }] })),
-  })
-  assertMatch(t, await must('chaos skew 2 -30s'), /^Node 2 .+ has a clock that is 30\.0 s behind\.\n$/)
-  assertMatch(t, await outcomes('chaos skew 3 +2h'), {
-    nodes: [{ id: 3, faults: [{ kind: 'diskSlow' }, { kind: 'skew', skewMs: 7_200_000 }] }],
-  })
-  await must(`produce t ${file} --timeout 30`)
-  assertMatch(t, await must('chaos heal'), /Node 1 .+ is healed\.\nNode 2 .+ is healed\.\nNode 3 .+ is healed\.\n/)
+    assertMatch(t, await outcomes('chaos disk-slow all --delay 30ms'), {
+      nodes: [1, 2, 3].map((id) => ({ id, faults: [{ kind: 'diskSlow', delayMs: 30 }] })),
+    })
+    assertMatch(t, await must('chaos skew 2 -30s'), /^Node 2 .+ has a clock that is 30\.0 s behind\.\n$/)
+    assertMatch(t, await outcomes('chaos skew 3 +2h'), {
+      nodes: [{ id: 3, faults: [{ kind: 'diskSlow' }, { kind: 'skew', skewMs: 7_200_000 }] }],
+    })
+    await must(`produce t ${file} --timeout 30`)
+    assertMatch(t, await must('chaos heal'), /Node 1 .+ is healed\.\nNode 2 .+ is healed\.\nNode 3 .+ is healed\.\n/)
 
-  await must('chaos disk-slow 1')
-  await must('chaos kill 1')
-  await refused('chaos slow 1 --delay 1s', 6, /node 1 is not running\.\n +Start it with "samsa chaos start 1 /)
-  const partly = await run('chaos slow all --delay 1s')
-  assertMatch(
-    t,
-    partly,
-    {
-      code: 6,
-      stdout: /^Node 2 .+ has slow links[^\n]+\nNode 3 .+ has slow links[^\n]+\n$/,
-      stderr: /node 1 is not running/,
-    },
-    'the other outcomes are shown',
-  )
-  await must('chaos heal 2 3')
-  await refused('chaos split 1/2,4', 5, /there is no node 4/)
-  assertMatch(t, await must('chaos heal 1'), /is not running, and has no faults/)
-  await must('chaos start 1')
-  assertMatch(t, await must('chaos heal 1'), /had no faults/, 'a restart clears the faults')
-  await must('chaos pause 2')
-  await refused('chaos disk-full 2', 6, /node 2 is paused\.\n +Resume it with "samsa chaos resume 2 /)
-  assertMatch(t, await must('chaos heal'), /Node 2 .+ is paused, and keeps its faults/)
-  assertMatch(t, await must('chaos resume random'), /^Node 2 .+ resumed/)
-  await refused('chaos kill leader:nothing/0 --timeout 3', 5, /topic "nothing" does not exist/)
-  await refused('chaos kill leader:t/7', 5, /topic "t" has no partition 7: its only partition is 0/)
-  t.equal((await run('status')).code, 0)
-})
+    await must('chaos disk-slow 1')
+    await must('chaos kill 1')
+    await refused('chaos slow 1 --delay 1s', 6, /node 1 is not running\.\n +Start it with "samsa chaos start 1 /)
+    const partly = await run('chaos slow all --delay 1s')
+    assertMatch(
+      t,
+      partly,
+      {
+        code: 6,
+        stdout: /^Node 2 .+ has slow links[^\n]+\nNode 3 .+ has slow links[^\n]+\n$/,
+        stderr: /node 1 is not running/,
+      },
+      'the other outcomes are shown',
+    )
+    await must('chaos heal 2 3')
+    await refused('chaos split 1/2,4', 5, /there is no node 4/)
+    assertMatch(t, await must('chaos heal 1'), /is not running, and has no faults/)
+    await must('chaos start 1')
+    assertMatch(t, await must('chaos heal 1'), /had no faults/, 'a restart clears the faults')
+    await must('chaos pause 2')
+    await refused('chaos disk-full 2', 6, /node 2 is paused\.\n +Resume it with "samsa chaos resume 2 /)
+    assertMatch(t, await must('chaos heal'), /Node 2 .+ is paused, and keeps its faults/)
+    assertMatch(t, await must('chaos resume random'), /^Node 2 .+ resumed/)
+    await refused('chaos kill leader:nothing/0 --timeout 3', 5, /topic "nothing" does not exist/)
+    await refused('chaos kill leader:t/7', 5, /topic "t" has no partition 7: its only partition is 0/)
+    t.equal((await run('status')).code, 0)
+  },
+)
 
 t.test('chaos handles nodes that have fault injection disabled, and dedicated controllers', async (t) => {
   const { must, status, refused } = await clusterOf(t, '--nodes 2 --controllers 1')
