@@ -3,28 +3,28 @@ import type { IndexWriter } from './index-writer.ts'
 import type { Journal } from './journal/journal.ts'
 import type { RecoveryResult } from './log/replay.ts'
 
-/** State at startup. */
+/** The state of the store at startup. */
 export interface StartupParts {
   readonly writer: IndexWriter
   readonly journal: Journal
-  /** The store is new, or was converted by this start: nothing else can be missing. */
+  /** True if the store is new or was just converted, so no earlier writes can be missing. */
   readonly isComplete: boolean
-  /** This process acknowledges only flushed writes. */
+  /** True if this process acknowledges writes only after they are flushed. */
   readonly flushesBeforeAck: boolean
 }
 
-/** Returns `Store.keptLogs`. */
+/** Returns true if all acknowledged writes have survived (`Store.keptLogs`), and saves the result in the manifest. */
 export async function detectDataLoss(
   { writer, journal, isComplete, flushesBeforeAck }: StartupParts,
-  found: RecoveryResult,
+  recovered: RecoveryResult,
 ): Promise<boolean> {
   const { manifest } = writer
-  // A shorter journal has lost its end to a failed write.
+  // If the journal is shorter than it was when a write failed, its end did not survive in the page cache.
   const pageCacheSurvived =
-    isComplete || found.closedCleanly || (journal.isOfThisBoot && found.end >= journal.failedWrites.journalEnd)
+    isComplete || recovered.closedCleanly || (journal.isOfThisBoot && recovered.end >= journal.failedWrites.journalEnd)
   // Losing data that was never flushed does not matter if the last process acknowledged only flushed writes.
   const acknowledgedSurvived = manifest.flushesBeforeAck === true || pageCacheSurvived
-  const keptLogs = manifest.untoldLoss !== true && !found.hasLoss && acknowledgedSurvived
+  const keptLogs = manifest.untoldLoss !== true && !recovered.hasLoss && acknowledgedSurvived
   const untoldLoss = !keptLogs
   if ((manifest.flushesBeforeAck ?? false) === flushesBeforeAck && (manifest.untoldLoss ?? false) === untoldLoss)
     return keptLogs

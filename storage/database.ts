@@ -1,6 +1,6 @@
 /**
- * LevelDB behind a small interface: an ordered map of buffers with atomic writes. Only this file imports `level`.
- * LevelDB does not verify what it reads; callers use checksums.
+ * A small interface to LevelDB: an ordered map of buffers with atomic writes. This is the only file that imports
+ * `level`. LevelDB does not verify the data that it reads, so callers must add their own checksums.
  */
 import { Level } from 'level'
 import { MemoryLevel } from 'memory-level'
@@ -19,24 +19,26 @@ export interface KeyRange {
   readonly lt: Buffer
 }
 
-/** Keys and values, in key order. */
+/** Key-value pairs, sorted by key. */
 export type Pairs = readonly (readonly [Buffer, Buffer])[]
 
 /** An ordered map of buffers. All failures are StorageErrors. */
 export interface Database {
   get(key: Buffer): Promise<Buffer | undefined>
-  /** Blocks the event loop: only for single small values where the caller cannot wait. */
+  /**
+   * Reads a value synchronously. This blocks the event loop, so use it only for a small value that cannot be awaited.
+   */
   getSync(key: Buffer): Buffer | undefined
-  /** In the order of `keys`; undefined for missing ones. */
+  /** Returns the values in the order of `keys`, with undefined for a missing key. */
   getMany(keys: Buffer[]): Promise<(Buffer | undefined)[]>
-  /** Atomic. With `sync`, it survives a power loss once the promise resolves. */
+  /** Applies the operations atomically. With `sync`, they survive a power loss once the promise resolves. */
   write(operations: Operation[], sync: boolean): Promise<void>
   /**
-   * Pairs in key order, in chunks. With `keysOnly`, values are empty. Each chunk shows the database at one moment, but
-   * writes may come between two of them.
+   * Yields the pairs of a range in key order, in chunks. With `keysOnly`, the values are empty. Each chunk is a
+   * consistent view of the database, but writes may happen between two chunks.
    */
   scan(range: KeyRange, keysOnly: boolean): AsyncIterable<Pairs>
-  /** Deletes a range. Not atomic, and not flushed. */
+  /** Deletes a range of keys. The deletion is neither atomic nor flushed. */
   clear(range: KeyRange): Promise<void>
   close(): Promise<void>
 }
@@ -52,11 +54,11 @@ export interface DatabaseSizes {
   readonly maxOpenFiles: number
 }
 
-/** A chunk of a scan ends after this many pairs or bytes. */
+/** The maximum number of pairs and bytes in one chunk of a scan. */
 const chunkPairs = 512
 const chunkBytes = 1 << 20
 
-/** Codes and messages of an error and its causes. */
+/** Collects the codes and messages of an error and its causes. */
 function describe(error: unknown): { readonly codes: readonly string[]; readonly text: string } {
   const codes: string[] = []
   const messages: string[] = []
@@ -67,49 +69,52 @@ function describe(error: unknown): { readonly codes: readonly string[]; readonly
   return { codes, text: messages.join(': ') || String(error) }
 }
 
-/** Turns an error of LevelDB into a StorageError. */
-export function storageError(error: unknown, what: string): StorageError {
+/** Converts a LevelDB error to a StorageError. */
+export function storageError(error: unknown, operation: string): StorageError {
   if (error instanceof StorageError) return error
   const { codes, text } = describe(error)
   if (/No space left on device|ENOSPC|Quota exceeded|quota exceeded|EDQUOT/.test(text))
-    return new StorageError('full', `${what}: no space left on the device`, { cause: error })
+    return new StorageError('full', `${operation}: no space left on the device`, { cause: error })
   if (codes.includes('LEVEL_LOCKED')) {
     return new StorageError(
       'locked',
-      `${what}: another process is using it. Stop that node, or choose another data directory for this one.`,
+      `${operation}: another process is using it. Stop that node, or choose another data directory for this one.`,
       { cause: error },
     )
   }
   // LevelDB reports a truncated table as an invalid argument.
   const damaged =
     codes.includes('LEVEL_CORRUPTION') || /Corruption|\.(ldb|sst): (Invalid argument|No such file)/.test(text)
-  if (damaged) return damagedFiles(what, text, error)
+  if (damaged) return damagedFiles(operation, text, error)
   if (codes.includes('LEVEL_DATABASE_NOT_OPEN') || codes.includes('LEVEL_ITERATOR_NOT_OPEN')) {
-    return new StorageError('closed', `${what}: the store is closed`, { cause: error })
+    return new StorageError('closed', `${operation}: the store is closed`, { cause: error })
   }
-  return new StorageError('io', `${what}: ${text}`, { cause: error })
+  return new StorageError('io', `${operation}: ${text}`, { cause: error })
 }
 
 /**
- * Turns an error on opening into a StorageError. Invalid or missing files count as damage, but errors of the system do
- * not, such as missing permissions or a read-only disk.
+ * Converts an error from opening a database to a StorageError. Invalid or missing files are reported as corruption.
+ * Operating system errors, such as missing permissions or a read-only disk, are reported as I/O errors.
  */
-function openingError(error: unknown, what: string): StorageError {
+function openingError(error: unknown, operation: string): StorageError {
   const { text } = describe(error)
-  const known = storageError(error, what)
-  if (known.kind !== 'closed' && known.kind !== 'io') return known
+  const converted = storageError(error, operation)
+  if (converted.kind !== 'closed' && converted.kind !== 'io') return converted
   if (/IO error: |\bE[A-Z]+: /.test(text) && !/No such file/.test(text))
-    return new StorageError('io', `${what}: ${text}`, { cause: error })
-  return damagedFiles(what, text, error)
+    return new StorageError('io', `${operation}: ${text}`, { cause: error })
+  return damagedFiles(operation, text, error)
 }
 
-/** The remedy for a store that cannot be opened. A backup of one node is missing records that other replicas have. */
+/**
+ * The advice for a store that cannot be opened. It does not suggest restoring one node from a backup, because the
+ * backup would be missing records that other replicas have.
+ */
 export const corruptStoreAdvice =
   'Move the directory away, and start the node with an empty one to replicate the data again. If no other replica exists, see docs/recovery.md.'
 
-function damagedFiles(what: string, text: string, cause: unknown): StorageError {
+function damagedFiles(operation: string, text: string, cause: unknown): StorageError {
   const advice = `Nothing was changed. ${corruptStoreAdvice}`
-  return new StorageError('corrupt', `${what}: LevelDB's own files are damaged (${text}). ${advice}`, { cause })
+  return new StorageError('corrupt', `${operation}: LevelDB's own files are damaged (${text}). ${advice}`, { cause })
 }
 
 const encodings = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const
@@ -119,7 +124,7 @@ type AnyLevel = Level<Buffer, Buffer>
 class LevelDatabase implements Database {
   readonly #level: AnyLevel
   readonly #name: string
-  /** All reads but `getSync` take snapshots. */
+  /** Orders reads against writes, because every read except `getSync` takes a LevelDB snapshot. */
   readonly #order = new SnapshotOrder()
 
   constructor(level: AnyLevel, name: string) {
@@ -151,12 +156,12 @@ class LevelDatabase implements Database {
   }
 
   async #writeBatch(operations: readonly Operation[], sync: boolean): Promise<void> {
-    // `level` copies each operation of an array, which takes four times as long.
+    // A chained batch is four times faster than passing an array, because `level` copies each operation of an array.
     const batch = this.#level.batch()
-    for (const each of operations)
-      if (each.type === 'put') batch.put(each.key, each.value)
-      else batch.del(each.key)
-    // The types of `level` lack `sync`, which its browser version does not have. memory-level ignores it.
+    for (const operation of operations)
+      if (operation.type === 'put') batch.put(operation.key, operation.value)
+      else batch.del(operation.key)
+    // The type definitions of `level` omit `sync`, which its browser version does not support. memory-level ignores it.
     const options: object = { sync }
     await batch.write(options)
   }
@@ -169,7 +174,7 @@ class LevelDatabase implements Database {
     }
   }
 
-  /** With an iterator of its own, since writes wait until it is closed. */
+  /** Reads one chunk with a short-lived iterator, because writes must wait until the iterator is closed. */
   #readChunk(range: Partial<Record<'gte' | 'gt' | 'lt', Buffer>>, keysOnly: boolean): Promise<Pairs> {
     const options = { ...range, values: !keysOnly, fillCache: false, highWaterMarkBytes: chunkBytes }
     return this.#read(async () => {
@@ -182,7 +187,7 @@ class LevelDatabase implements Database {
     })
   }
 
-  /** Not by `level`, which would keep a snapshot open while it writes. */
+  /** Deletes chunk by chunk. The `clear` method of `level` would keep a snapshot open while it writes. */
   async clear(range: KeyRange): Promise<void> {
     for await (const pairs of this.scan(range, true))
       await this.write(
@@ -226,7 +231,7 @@ export class MemoryDatabase {
     return new LevelDatabase(this.#level as unknown as AnyLevel, 'memory')
   }
 
-  /** The data as it is when this is called, if the database is open. */
+  /** Returns a copy of the data. If the database is open, the copy has the state at the time of the call. */
   async copy(): Promise<MemoryDatabase> {
     const isOpen = this.#level.status === 'open'
     if (!isOpen) await this.#level.open()
@@ -261,7 +266,7 @@ export async function openLevel(directory: string, create: boolean, sizes: Datab
   }
   const database = new LevelDatabase(level, directory)
   try {
-    // The types of `level` lack `getProperty`, which its browser version does not have.
+    // The type definitions of `level` omit `getProperty`, which its browser version does not support.
     const tables = (level as typeof level & { getProperty(name: string): string }).getProperty('leveldb.sstables')
     for (const key of splitKeys(tables)) await rewrite(database, key)
   } catch (error) {
@@ -271,9 +276,12 @@ export async function openLevel(directory: string, create: boolean, sizes: Datab
   return database
 }
 
-/** Gives a key a version that is newer than all in tables. It need not be flushed: the next start would do it again. */
+/**
+ * Writes a key again, so that its latest version is newer than all versions in LevelDB's tables. No flush is needed,
+ * because the next start repeats the write if it was lost.
+ */
 async function rewrite(database: Database, key: Buffer): Promise<void> {
-  // Not by `get`, which returns an old value if the newest one has moved below it.
+  // Use a scan, because `get` returns an old value if a compaction has moved the newest one to a lower level.
   let value: Buffer | undefined
   for await (const pairs of database.scan({ gte: key, lt: Buffer.concat([key, Buffer.alloc(1)]) }, false))
     value = pairs[0]?.[1]

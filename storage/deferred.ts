@@ -7,7 +7,7 @@ export interface Deferred {
   readonly reject: (error: unknown) => void
 }
 
-/** A pending promise. */
+/** Creates a pending promise. */
 export function deferred(): Deferred {
   let resolve: () => void = () => undefined
   let reject: (error: unknown) => void = () => undefined
@@ -18,12 +18,12 @@ export function deferred(): Deferred {
   return { promise: ignorable(promise), resolve, reject }
 }
 
-/** A rejected promise that is never reported as unhandled. */
+/** Creates a rejected promise that is never reported as unhandled. */
 export function rejected(error: Error): Promise<never> {
   return ignorable(Promise.reject<never>(error))
 }
 
-/** The same promise; a rejection is never reported as unhandled. */
+/** Marks a promise as handled, so that its rejection does not crash the process, and returns it. */
 export function ignorable<T>(promise: Promise<T>): Promise<T> {
   promise.catch(() => undefined)
   return promise

@@ -21,7 +21,7 @@ export interface DirectoryHistory {
   readonly firstCheckedRun: number
   /** The broker epoch of the latest registration, or -1 (KIP-966). */
   readonly brokerEpoch: BrokerEpoch
-  /** Identifies the bootstrap of the cluster; null if it is not known. */
+  /** Identifies the bootstrap that created the cluster, or null if unknown. */
   readonly origin: string | null
   /**
    * Why the metadata log may be missing entries that this node has acknowledged, until it has caught up with a leader.

@@ -1,15 +1,15 @@
 /**
- * Disk space that is reserved for the time when the disk is full. Releasing it lets the databases reopen, so that
- * deletions, votes and metadata can still be written, and deleting a topic makes space. Whether there is space is found
- * out by writing: free bytes alone ignore quotas, inodes and other processes.
+ * Reserves disk space for use when the disk is full. Releasing the reserve lets the index database reopen, so that
+ * deletions, votes and metadata can still be written and deleting a topic frees space. Available space is tested by
+ * writing, because the number of free bytes does not account for quotas, inodes and other processes.
  */
 import { mkdir, readdir, rm, stat, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { storageError } from './database.ts'
 
-/** The interface for the store; tests simulate other disks. */
+/** A reserve of disk space. Tests implement this interface to simulate other disks. */
 export interface SpaceReserve {
-  /** Reserves the space if there is enough for it and for `spareBytes` more; otherwise returns false. */
+  /** Reserves the space if the disk has room for the reserve plus `spareBytes`. Returns false otherwise. */
   hold(spareBytes: number): Promise<boolean>
   /**
    * Frees the reserve so that the databases can reopen. Returns false if nothing was reserved and the disk is too full.
@@ -17,18 +17,18 @@ export interface SpaceReserve {
   release(): Promise<boolean>
 }
 
-/** Several files, to reserve inodes as well. */
+/** The reserve is split into several files so that it reserves inodes as well. */
 const files = 16
-/** LevelDB turns its write-ahead logs into tables when it opens; this is for its other files. */
+/** The space that LevelDB needs to open, in addition to the tables that it builds from its write-ahead logs. */
 const openingBytes = 1 << 20
 
-/** For a store in memory. */
+/** The reserve of an in-memory store, which always has space. */
 export const unlimitedReserve: SpaceReserve = {
   hold: () => Promise.resolve(true),
   release: () => Promise.resolve(true),
 }
 
-/** Reserve files in a data directory. */
+/** A reserve that consists of files in the data directory. */
 export class DiskReserve implements SpaceReserve {
   readonly #directory: string
   readonly #folder: string
@@ -42,7 +42,7 @@ export class DiskReserve implements SpaceReserve {
   }
 
   async hold(spareBytes: number): Promise<boolean> {
-    // Do not try if the file system already reports too little: that would take the last space from others.
+    // Do not try to write if the file system reports too little space, because that would fill the disk for others.
     if ((await this.#freeBytes()) < this.#missingBytes() + spareBytes) return false
     if (spareBytes > 0 && !(await this.#canWrite(spareBytes))) return false
     if (this.#fileBytes === 0) return true
@@ -58,13 +58,13 @@ export class DiskReserve implements SpaceReserve {
   }
 
   async #writeFiles(): Promise<boolean> {
-    // Not `recursive`: with that, Node calls a lack of inodes ENOENT.
+    // Avoid `recursive` here: with that option, Node.js reports exhausted inodes as ENOENT.
     const exists = await stat(this.#folder).catch(() => undefined)
     if (exists === undefined && !(await fits(mkdir(this.#folder), this.#folder))) return false
     for (let i = 0; i < files; i++) {
       const path = join(this.#folder, String(i))
-      const found = await stat(path).catch(() => undefined)
-      if (found?.size !== this.#fileBytes && !(await tryWrite(path, this.#fileBytes))) {
+      const stats = await stat(path).catch(() => undefined)
+      if (stats?.size !== this.#fileBytes && !(await tryWrite(path, this.#fileBytes))) {
         await rm(this.#folder, { recursive: true, force: true })
         return false
       }
@@ -100,11 +100,11 @@ export class DiskReserve implements SpaceReserve {
   }
 }
 
-/** Random bytes, which no file system compresses. */
+/** Pseudorandom file contents, so that a compressing file system still allocates the full size. */
 const piece = Buffer.alloc(64 << 10)
 for (let i = 0, x = 1; i < piece.length; i++) piece[i] = (x = Math.imul(x, 1_103_515_245) + 12_345) >>> 16
 
-/** Writes a file of this size; false if there is no space. */
+/** Writes a file of the given size. Returns false if the disk is full. */
 async function tryWrite(path: string, bytes: number): Promise<boolean> {
   const pieces = Array.from({ length: Math.ceil(bytes / piece.length) }, (_, i) =>
     piece.subarray(0, Math.min(piece.length, bytes - i * piece.length)),
@@ -112,7 +112,7 @@ async function tryWrite(path: string, bytes: number): Promise<boolean> {
   return fits(writeFile(path, pieces), path)
 }
 
-/** Whether there was space to create `path`. */
+/** Waits for the creation of `path`. Returns false if it failed because the disk is full. */
 async function fits(creating: Promise<unknown>, path: string): Promise<boolean> {
   try {
     await creating

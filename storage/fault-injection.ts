@@ -5,8 +5,8 @@ import type { SpaceReserve } from './disk-reserve.ts'
 import { type DiskFault, type DiskFaults, StorageError } from './types.ts'
 
 /**
- * Wraps a database. Its writes fail or are delayed; reads are not affected. Like LevelDB, it accepts writes after a
- * failed one, but loses them when it is closed.
+ * Wraps a database so that its writes fail or are delayed. Reads are not affected. Like LevelDB, the wrapper accepts
+ * writes after a failed write, but loses them when it is closed.
  */
 export class FaultyDatabase implements Database {
   readonly #database: Database
@@ -76,13 +76,13 @@ export class FaultyDatabase implements Database {
 }
 
 /**
- * Pretends that the disk is full while the fault lasts: the store then releases its reserve and reopens, as on a real
- * one.
+ * Simulates a full disk while the fault is active. The store then releases its reserve and reopens the index, as it
+ * does on a real full disk.
  */
 export class FaultyReserve implements SpaceReserve, DiskFaults {
   readonly #reserve: SpaceReserve
   readonly #faults: DiskFaults
-  /** The reserve was released during the fault, so that writes succeed again. */
+  /** True if the reserve was released during the fault, which lets writes succeed again. */
   #isReleased = false
 
   constructor(reserve: SpaceReserve, faults: DiskFaults) {

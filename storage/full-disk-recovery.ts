@@ -1,7 +1,7 @@
 /**
- * Keeps a store usable while its disk is full. After a failed write the index must be reopened
- * (reopenable-database.ts), which takes space. So the reserve is released first; then everything but appends is
- * written. Appends are accepted again once the space can be reserved again.
+ * Keeps a store usable while its disk is full. After a failed write, the index must be reopened (see
+ * reopenable-database.ts), which needs space. The reserve is therefore released first, and all writes except appends
+ * resume. Appends resume as soon as the space can be reserved again.
  */
 import type { Clock, Logger, Timer } from '../lib/common/ports.ts'
 import type { Millis } from '../lib/common/ids.ts'
@@ -10,7 +10,7 @@ import type { ReopenableDatabase } from './reopenable-database.ts'
 import { storageError } from './database.ts'
 import type { SpaceReserve } from './disk-reserve.ts'
 
-/** The parts of the store that it controls. */
+/** The parts of the store that the recovery controls. */
 export interface FullDiskParts {
   readonly index: ReopenableDatabase
   readonly logs: NodeLogStore
@@ -19,14 +19,14 @@ export interface FullDiskParts {
   readonly logger: Logger
 }
 
-/** Interval of attempts while the disk is full. */
+/** The retry interval while the disk is full. */
 const retryMs: Millis = 1000
-/** Space is reserved only after the node has started, to start faster. */
+/** Reserving space is delayed so that it does not slow down the start of the node. */
 const reserveDelayMs: Millis = 1000
-/** Free space, besides the reserve, that appends need. */
+/** Appends resume only if this much space is free in addition to the reserve. */
 const spareBytes = 12 << 20
 
-/** One per store. */
+/** Maintains the disk reserve of a store, and recovers the store after its disk has filled up. */
 export class FullDiskRecovery {
   readonly #parts: FullDiskParts
   #timer: Timer | undefined
@@ -57,7 +57,7 @@ export class FullDiskRecovery {
     const { reserve, logger } = this.#parts
     try {
       if (await reserve.hold(0)) return
-      logger.warn({}, 'little disk space left: cannot reserve any for a full disk')
+      logger.warn({}, 'low disk space: cannot reserve space for recovery from a full disk')
     } catch (error) {
       logger.warn({ error: String(error) }, 'could not reserve disk space')
     }

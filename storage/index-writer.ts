@@ -1,7 +1,7 @@
 /**
  * The only writer of the index database. Pending commits share one flushed write, which also updates the manifest and
- * adds a numbered commit entry. LevelDB silently drops a damaged part of its write-ahead log; a gap in the numbers
- * reveals that.
+ * adds a numbered commit entry. LevelDB silently drops corrupt parts of its write-ahead log, and a gap in the commit
+ * numbers reveals such a loss.
  */
 import type { DirectoryId, Epoch, NodeId, Offset } from '../lib/common/ids.ts'
 import { corruptStoreAdvice, type Database, type Operation, storageError } from './database.ts'
@@ -11,7 +11,7 @@ import { keyPart, type LogNumber, table, tableKey, tableRange } from './keys.ts'
 import { encodeValue, encodeJson, decodeValue, decodeJson } from './value-codec.ts'
 import { type Identity, StorageError } from './types.ts'
 
-/** Range of the metadata log, half-open. */
+/** The half-open offset range of the metadata log. */
 export interface MetadataRange {
   readonly start: Offset
   readonly end: Offset
@@ -19,7 +19,7 @@ export interface MetadataRange {
   readonly snapshot: { readonly endOffset: Offset; readonly epoch: number } | null
 }
 
-/** QuorumState as JSON. Stores of format 1 lack `recovering`. */
+/** The stored form of a QuorumState. Stores of format 1 do not have `recovering`. */
 export interface SavedQuorumState {
   readonly epoch: Epoch
   readonly votedFor: NodeId | null
@@ -28,7 +28,8 @@ export interface SavedQuorumState {
 }
 
 /**
- * All small state that must never revert to an older version, stored as one JSON record. Its keys are a format on disk.
+ * The small state that must never revert to an older version, stored as one JSON record. The keys are part of the disk
+ * format and must not be renamed.
  */
 export interface Manifest {
   /** Number of the last commit. */
@@ -38,17 +39,22 @@ export interface Manifest {
   /** The index includes all journal entries below this position. */
   readonly applied: Position
   readonly nextLog: LogNumber
-  /** Journal entries of unknown logs were lost, so a missing log may be one that existed: no log may be created. */
+  /**
+   * True if journal entries were lost and it is unknown which logs they belonged to. No log may be created then,
+   * because it might replace a lost log. The code calls this `lostEntries`; the stored key has an older name.
+   */
   readonly lostSteps: boolean
-  /** The last process acknowledged only flushed writes. Absent means false. */
+  /** True if the last process acknowledged writes only after they were flushed. Absent means false. */
   readonly flushesBeforeAck?: boolean
-  /** A data loss that was not yet reported to the controller. Absent means false. */
+  /**
+   * True if a data loss has not been reported to the controller yet ("untold" means unreported). Absent means false.
+   */
   readonly untoldLoss?: boolean
-  /** Identifies the files of the directory, as opposed to copies of them. Earlier releases did not write it. */
+  /** Distinguishes the original files of the directory from copies of them. Earlier releases did not write it. */
   readonly fileId?: string
   /** Absent until the first start of a node; earlier releases did not write it. */
   readonly history?: DirectoryHistory
-  /** Stores of format 1 lack `initialVoters`. */
+  /** The identity of the directory. Stores of format 1 do not have `initialVoters`. */
   readonly identity: (Omit<Identity, 'initialVoters'> & Partial<Pick<Identity, 'initialVoters'>>) | null
   readonly quorum: SavedQuorumState | null
   readonly metadata: MetadataRange
@@ -67,8 +73,8 @@ export const emptyManifest: Manifest = {
 }
 
 /**
- * Commit entries are kept as long as their commit may still be in a write-ahead log: LevelDB has two memtables, and
- * this leaves a margin.
+ * A commit entry is kept while its commit may still be in a write-ahead log. LevelDB has at most two memtables, so
+ * keeping the commits of four leaves a safety margin.
  */
 const coveredMemtables = 4
 
@@ -82,12 +88,12 @@ interface PendingCommit {
 const manifestKey = tableKey(table.manifest)
 
 /**
- * Group commit. A failed commit may have reached the disk all the same. So it stays first in the queue, and `resume`
- * writes it again under the same number; nothing else is written in between.
+ * Writes commits in groups. A failed commit may still have reached the disk, so it stays at the head of the queue, and
+ * `resume` writes it again under the same number. Nothing else is written in between.
  */
 export class IndexWriter {
   readonly #database: Database
-  /** Must call `stop`, or `resume` once the database accepts writes again. */
+  /** Called after a failed write. It must call `stop`, or call `resume` once the database accepts writes again. */
   readonly #onFailure: (error: StorageError) => void
   #onCommit: (commit: number) => void = () => undefined
   readonly #keepBytes: number
@@ -95,7 +101,7 @@ export class IndexWriter {
   #pending: PendingCommit[] = []
   #writing = false
   #running: Promise<void> = Promise.resolve()
-  /** A commit failed; nothing is written until `resume`. */
+  /** True after a failed commit. Nothing is written until `resume` is called. */
   #halted = false
   #stopped: StorageError | undefined
   /** Size of each commit whose entry is kept, oldest first. */
@@ -125,8 +131,8 @@ export class IndexWriter {
   }
 
   /**
-   * Writes atomically and flushes. `change` derives the new manifest from the current one. Commits keep the order of
-   * the calls.
+   * Writes the operations atomically and flushes them. `change` derives the new manifest from the current one. Commits
+   * are applied in call order.
    */
   commit(
     operations: readonly Operation[],
@@ -147,10 +153,10 @@ export class IndexWriter {
   /** Rejects all pending and later commits. */
   stop(error: StorageError): void {
     this.#stopped = error
-    for (const one of this.#pending.splice(0)) one.reject(error)
+    for (const commit of this.#pending.splice(0)) commit.reject(error)
   }
 
-  /** Continues with the failed commit, after the database was reopened. */
+  /** Retries the failed commit after the database has been reopened. */
   resume(): void {
     this.#halted = false
     this.#start()
@@ -165,13 +171,13 @@ export class IndexWriter {
   async #run(): Promise<void> {
     while (this.#pending.length > 0) {
       const group = this.#pending.splice(0)
-      const operations = group.flatMap((one) => one.operations)
+      const operations = group.flatMap((commit) => commit.operations)
       const bytes = operations.reduce(
-        (sum, one) => sum + one.key.length + (one.type === 'put' ? one.value.length : 0),
+        (sum, operation) => sum + operation.key.length + (operation.type === 'put' ? operation.value.length : 0),
         64,
       )
       const drop = this.#obsoleteEntries()
-      const changed = group.reduce((manifest, one) => one.change(manifest), this.#manifest)
+      const changed = group.reduce((manifest, commit) => commit.change(manifest), this.#manifest)
       const manifest: Manifest = {
         ...changed,
         commit: this.#manifest.commit + 1,
@@ -196,7 +202,7 @@ export class IndexWriter {
       for (const size of this.#sizes.splice(0, drop)) this.#keptBytes -= size
       this.#sizes.push(bytes)
       this.#keptBytes += bytes
-      for (const one of group) one.resolve()
+      for (const commit of group) commit.resolve()
     }
     this.#writing = false
   }
@@ -206,7 +212,7 @@ export class IndexWriter {
     let [count, bytes] = [0, this.#keptBytes]
     while (count < this.#sizes.length && bytes - (this.#sizes[count] as number) > this.#keepBytes)
       bytes -= this.#sizes[count++] as number
-    // Delete many at once, since each deletion is a write.
+    // Delete commit entries in bulk, because each deletion is a write.
     return count >= 64 ? count : 0
   }
 }
@@ -238,13 +244,16 @@ export async function readManifest(database: Database, where: string): Promise<M
   return manifest
 }
 
-/** Not by `get`, which may return an older one if a version of Samsa without `SnapshotOrder` wrote the index. */
+/**
+ * Reads the manifest with a scan. `get` may return an outdated manifest if the index was written by a version of Samsa
+ * that did not have `SnapshotOrder`.
+ */
 async function manifestValue(database: Database): Promise<Buffer | undefined> {
   for await (const [pair] of database.scan(tableRange(table.manifest), false)) return pair?.[1]
   return undefined
 }
 
-/** The error for an index that cannot be trusted. */
+/** Creates the error for an index that cannot be trusted. */
 export function corruptIndex(where: string, fault: string): StorageError {
   return new StorageError('corrupt', `${where}: the index is damaged: ${fault}. ${corruptStoreAdvice}`)
 }

@@ -2,7 +2,7 @@
 import type { KeyRange } from './database.ts'
 import { readLong, writeLong } from './longs.ts'
 
-/** Number of one incarnation of a partition log, from 1; never reused. */
+/** Identifies one incarnation of a partition log. Log numbers start at 1 and are never reused. */
 export type LogNumber = number
 
 /** Tables of the index database, with the first byte of their keys. */
@@ -18,7 +18,7 @@ export const table = {
   aborted: 'A',
 } as const
 
-/** Key in a table: its letter and any number of 64-bit integers. */
+/** Builds a key from the letter of its table and any number of 64-bit integers. */
 export function tableKey(letter: string, ...parts: readonly number[]): Buffer {
   const key = Buffer.allocUnsafe(1 + 8 * parts.length)
   key[0] = letter.charCodeAt(0)
@@ -26,12 +26,12 @@ export function tableKey(letter: string, ...parts: readonly number[]): Buffer {
   return key
 }
 
-/** The 64-bit integer at `index` of a key. */
+/** Returns the 64-bit integer at `index` in a key. */
 export function keyPart(key: Buffer, index: number): number {
   return readLong(key, 1 + 8 * index)
 }
 
-/** All keys of a table, or those that begin with `parts`. */
+/** Returns the range of all keys in a table, or of the keys that start with `parts`. */
 export function tableRange(letter: string, ...parts: readonly number[]): KeyRange {
   const last = parts.at(-1)
   if (last === undefined) return { gte: tableKey(letter), lt: Buffer.from([letter.charCodeAt(0) + 1]) }

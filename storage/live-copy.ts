@@ -2,7 +2,10 @@
 import { stat } from 'node:fs/promises'
 import type { IndexWriter } from './index-writer.ts'
 
-/** Identifies a file independently of its path and content, so that a copy has another id. Undefined if unknown. */
+/**
+ * Returns an id that is independent of a file's path and contents, so a copy has a different id. Returns undefined if
+ * the file cannot be accessed.
+ */
 export async function fileIdentity(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined)
   // File systems reuse the inode numbers of deleted files, and some have no birth time, so neither is enough alone.

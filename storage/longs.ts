@@ -1,12 +1,12 @@
-/** Integers of up to 53 bits, in eight bytes. */
+/** Encodes unsigned integers of up to 53 bits in eight big-endian bytes. */
 
-/** Writes one. */
-export function writeLong(target: Buffer, value: number, at: number): void {
-  target.writeUInt32BE(Math.floor(value / 4294967296), at)
-  target.writeUInt32BE(value % 4294967296, at + 4)
+/** Writes an integer at `offset`. */
+export function writeLong(target: Buffer, value: number, offset: number): void {
+  target.writeUInt32BE(Math.floor(value / 4294967296), offset)
+  target.writeUInt32BE(value % 4294967296, offset + 4)
 }
 
-/** Reads one. */
-export function readLong(bytes: Buffer, at: number): number {
-  return bytes.readUInt32BE(at) * 4294967296 + bytes.readUInt32BE(at + 4)
+/** Reads the integer at `offset`. */
+export function readLong(bytes: Buffer, offset: number): number {
+  return bytes.readUInt32BE(offset) * 4294967296 + bytes.readUInt32BE(offset + 4)
 }

@@ -1,8 +1,8 @@
-/** The disk of a node in memory. It outlives the node, which can be started again with its data. */
+/** An in-memory disk for a node. It outlives the node, so the node can be restarted with its data. */
 import { type Database, MemoryDatabase } from './database.ts'
 import { type FileFolder, MemoryFolder } from './journal/folder.ts'
 
-/** Options of a store that keeps its data here. */
+/** An in-memory index and journal. Pass `openIndex` and `openJournal` to `openStore` to keep a store's data here. */
 export class MemoryDisk {
   readonly #index: MemoryDatabase
   readonly #journal: MemoryFolder
@@ -16,7 +16,7 @@ export class MemoryDisk {
     this.openJournal = () => journal
   }
 
-  /** The data as it is when this is called, as a crash of the node would leave it. */
+  /** Returns a copy of the current data, as a crash of the node would leave it. */
   async copy(): Promise<MemoryDisk> {
     const journal = this.#journal.copy()
     return new MemoryDisk(await this.#index.copy(), journal)

@@ -1,6 +1,6 @@
 /**
- * MetadataStore over the index database. Entries that are found damaged at startup are only ignored. The first write
- * deletes them, and marks this replica as recovering in the same step.
+ * The MetadataStore implementation, which uses the index database. Corrupt entries found at startup are ignored at
+ * first. The first write deletes them and atomically marks this replica as recovering.
  */
 import type { Offset } from '../lib/common/ids.ts'
 import type { Logger } from '../lib/common/ports.ts'
@@ -36,12 +36,12 @@ function packEntry(key: Buffer, epoch: number, bytes: Uint8Array): Buffer {
   return encodeValue(key, payload)
 }
 
-function unpackEntry(key: Buffer, value: Buffer, what: string): MetadataEntry {
-  const payload = decodeValue(key, value, what)
+function unpackEntry(key: Buffer, value: Buffer, description: string): MetadataEntry {
+  const payload = decodeValue(key, value, description)
   return { epoch: payload.readInt32BE(0), bytes: payload.subarray(4) }
 }
 
-/** undefined if the entry is damaged. */
+/** Decodes an entry. Returns undefined if it is corrupt. */
 function intactEntry(key: Buffer, value: Buffer): MetadataEntry | undefined {
   try {
     return unpackEntry(key, value, 'an entry of the metadata log')
@@ -53,7 +53,7 @@ function intactEntry(key: Buffer, value: Buffer): MetadataEntry | undefined {
 
 function deletions(from: Offset, to: Offset): Operation[] {
   const operations: Operation[] = []
-  for (let at = from; at < to; at++) operations.push({ type: 'del', key: tableKey(table.metadataEntry, at) })
+  for (let offset = from; offset < to; offset++) operations.push({ type: 'del', key: tableKey(table.metadataEntry, offset) })
   return operations
 }
 
@@ -63,13 +63,13 @@ function savedState({ epoch, votedFor, votedForDirectory, recovering }: QuorumSt
   return { epoch, votedFor: votedFor ?? null, votedForDirectory: votedForDirectory ?? null, recovering }
 }
 
-/** One per store. */
+/** The metadata log, its snapshot and the vote of one node. */
 export class StoredMetadata implements MetadataStore {
   readonly #database: Database
   readonly #writer: IndexWriter
   /**
-   * The intact part of the log, if it is less than the manifest says; undefined once a write has corrected the
-   * manifest.
+   * The intact part of the log, if it is smaller than the range in the manifest. Undefined once a write has corrected
+   * the manifest.
    */
   #intact: MetadataRange | undefined
   #lostEntries = false
@@ -80,7 +80,7 @@ export class StoredMetadata implements MetadataStore {
     this.#writer = writer
   }
 
-  /** Verifies all entries, so that damage is known before anything relies on them. */
+  /** Opens the metadata log and verifies all entries, so that corruption is detected before anything relies on them. */
   static async open(database: Database, writer: IndexWriter, logger: Logger): Promise<StoredMetadata> {
     const store = new StoredMetadata(database, writer)
     await store.#verify(logger)
@@ -130,7 +130,8 @@ export class StoredMetadata implements MetadataStore {
       snapshot = { endOffset: install.endOffset, epoch: install.epoch }
     }
     if (truncateTo !== undefined && truncateTo < end) end = Math.max(start, truncateTo)
-    // Entries below the new end are overwritten, or lie below the start and are deleted later.
+    // Entries below the new end need no deletion here. They are overwritten, or are below the start and are deleted
+    // later.
     operations.push(...deletions(end, onDisk.end))
     for (const { epoch, bytes } of append) {
       const key = tableKey(table.metadataEntry, end++)
@@ -167,7 +168,7 @@ export class StoredMetadata implements MetadataStore {
         bytes += value.length
         next++
       }
-      // No second chunk: entries may be replaced before it is read.
+      // Return after the first chunk, because entries may be replaced before a second chunk is read.
       return entries
     }
     throw corruptIndex('metadata log', `entry ${next} is missing`)
@@ -188,21 +189,21 @@ export class StoredMetadata implements MetadataStore {
   }
 
   async latestSnapshot(): Promise<MetadataSnapshot | undefined> {
-    const known = this.#metadata.snapshot
-    if (known === null) return undefined
-    const key = tableKey(table.metadataSnapshot, known.endOffset)
+    const snapshot = this.#metadata.snapshot
+    if (snapshot === null) return undefined
+    const key = tableKey(table.metadataSnapshot, snapshot.endOffset)
     const value = await this.#database.get(key)
     if (value !== undefined) {
       return {
-        endOffset: known.endOffset,
-        epoch: known.epoch,
-        bytes: decodeValue(key, value, `the metadata snapshot that ends at ${known.endOffset}`),
+        endOffset: snapshot.endOffset,
+        epoch: snapshot.epoch,
+        bytes: decodeValue(key, value, `the metadata snapshot that ends at ${snapshot.endOffset}`),
       }
     }
-    // A newer snapshot may just have replaced it.
+    // A newer snapshot may have replaced this snapshot during the read.
     await this.#writer.settled()
-    if (this.#metadata.snapshot?.endOffset !== known.endOffset) return this.latestSnapshot()
-    throw corruptIndex('metadata snapshot', `the snapshot that ends at ${known.endOffset} is missing`)
+    if (this.#metadata.snapshot?.endOffset !== snapshot.endOffset) return this.latestSnapshot()
+    throw corruptIndex('metadata snapshot', `the snapshot that ends at ${snapshot.endOffset} is missing`)
   }
 
   async saveSnapshot(snapshot: MetadataSnapshot, startOffset: Offset): Promise<void> {
@@ -229,8 +230,8 @@ export class StoredMetadata implements MetadataStore {
   /** Deletes entries below the log start in the background. A crash leaves some of them until the next start. */
   #deleteBelow(from: Offset, to: Offset): void {
     const drop = async (): Promise<void> => {
-      for (let at = from; at < to; at += deletionsPerWrite)
-        await this.#writer.commit(deletions(at, Math.min(to, at + deletionsPerWrite)))
+      for (let offset = from; offset < to; offset += deletionsPerWrite)
+        await this.#writer.commit(deletions(offset, Math.min(to, offset + deletionsPerWrite)))
     }
     // The index writer reports failed writes.
     this.#deleting = this.#deleting.then(drop).catch(() => undefined)
@@ -254,9 +255,7 @@ export class StoredMetadata implements MetadataStore {
     this.#intact = undefined
   }
 
-  /**
-   * Finds the intact part of the log. Damage that could affect the vote is found earlier, when the manifest is read.
-   */
+  /** Finds the intact part of the log. Corruption that could affect the vote is detected earlier, in `readManifest`. */
   async #verify(logger: Logger): Promise<void> {
     const { manifest } = this.#writer
     const { start, end } = manifest.metadata
@@ -278,18 +277,18 @@ export class StoredMetadata implements MetadataStore {
       this.#intact = { start: snapshotEnd, end: Math.max(end, snapshotEnd), snapshot }
       logger.warn(
         { offset: fault.offset, snapshotEnd },
-        `${fault.error.message}: covered by the snapshot, so the log now begins at the end of it`,
+        `${fault.error.message}; the snapshot covers this entry, so the log now starts at the end of the snapshot`,
       )
       return
     }
     this.#markLost(logger, { start, end: fault.offset, snapshot }, fault.error.message)
   }
 
-  #markLost(logger: Logger, found: MetadataRange, message: string): void {
-    this.#intact = found
+  #markLost(logger: Logger, intact: MetadataRange, message: string): void {
+    this.#intact = intact
     this.#lostEntries = true
     logger.error(
-      { endOffset: found.end, wasEndOffset: this.#writer.manifest.metadata.end },
+      { endOffset: intact.end, wasEndOffset: this.#writer.manifest.metadata.end },
       `${message}; ignoring all entries after it`,
     )
   }
@@ -299,15 +298,15 @@ export class StoredMetadata implements MetadataStore {
     end: Offset,
   ): Promise<{ readonly offset: Offset; readonly error: StorageError } | undefined> {
     const { metadata } = this.#writer.manifest
-    for (let at = from; at < end;) {
+    for (let offset = from; offset < end;) {
       const error = await this.#corruption(
-        async () => void (at += (await this.#read(at, verifyReadBytes, metadata)).length),
+        async () => void (offset += (await this.#read(offset, verifyReadBytes, metadata)).length),
       )
       if (error === undefined) continue
-      // Find the first damaged entry of this read.
-      while (at < end && (await this.#corruption(() => this.#read(at, 1, { ...metadata, end: at + 1 }))) === undefined)
-        at++
-      if (at < end) return { offset: at, error }
+      // Read the entries one by one to find the first corrupt entry.
+      while (offset < end && (await this.#corruption(() => this.#read(offset, 1, { ...metadata, end: offset + 1 }))) === undefined)
+        offset++
+      if (offset < end) return { offset: offset, error }
     }
     return undefined
   }

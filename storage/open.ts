@@ -29,14 +29,16 @@ export interface StoreOptions {
   readonly directory: string | undefined
   readonly clock: Clock
   readonly logger: Logger
-  /** A write failed for good: the process must end, and recover at its next start. */
+  /** Called after a fatal write error. The process must exit, and the store recovers at the next start. */
   readonly onFailure: (error: StorageError) => void
   /** Size of the cache of the newest batches. */
   readonly tailCacheBytes?: number
-  /** Size after which a new journal file begins. */
+  /** The size at which the journal rolls over to a new file. */
   readonly journalFileBytes?: number
   readonly index?: Partial<DatabaseSizes>
-  /** Appended bytes after which a checkpoint is written. After a crash, up to this much is read again. */
+  /**
+   * The number of appended bytes after which a checkpoint is written. Recovery replays up to this much after a crash.
+   */
   readonly checkpointBytes?: number
   /** For tests: wraps the index database. */
   readonly openIndex?: (open: () => Promise<Database>) => Promise<Database>
@@ -46,7 +48,7 @@ export interface StoreOptions {
   readonly flushesBeforeAck?: boolean
   /** For tests: the id of the current boot of the machine. */
   readonly bootId?: () => Promise<string | undefined>
-  /** Disk space to reserve for a full disk; none by default. */
+  /** The disk space to reserve for recovery from a full disk. The default is 0. */
   readonly reserveBytes?: number
   /** For tests: replaces the reserve on disk. */
   readonly reserve?: SpaceReserve
@@ -68,7 +70,7 @@ const defaultCheckpointBytes = 32 << 20
 const defaultJournalFileBytes = 32 << 20
 
 const formatFile = 'samsa-format'
-/** Format 3 added the journal. Format 2 is converted at startup. */
+/** The current disk format. Format 3 added the journal, and format 2 is converted at startup. */
 const formatVersion = 3
 const readableVersions: readonly string[] = ['2', String(formatVersion)]
 
@@ -104,14 +106,14 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     journal = await openJournal(options, { older, bootId, faults: faulty })
     return await NodeStore.open(options, { journal, index, fresh, isConverted, reserve: faulty ?? real })
   } catch (error) {
-    // The journal closes the older batches, too.
+    // Closing the journal also closes the batches of format 2.
     await (journal ?? older)?.close()
     await index.close()
     throw error
   }
 }
 
-/** Converts a store of format 2. Returns false if that was done before. */
+/** Converts a store of format 2. Returns false if it has already been converted. */
 async function convertOlder(
   { directory = '', logger }: StoreOptions,
   index: ReopenableDatabase,
@@ -131,7 +133,7 @@ interface JournalParts {
   readonly faults: DiskFaults | undefined
 }
 
-/** Called with the index locked. */
+/** Opens the journal. The caller must hold the lock of the index database. */
 async function openJournal(
   { directory, ...options }: StoreOptions,
   { older, bootId, faults }: JournalParts,
@@ -142,7 +144,7 @@ async function openJournal(
   try {
     if (path !== undefined) {
       await mkdir(path, { recursive: true })
-      // This is done at every start, because the process that created the names may have been killed before its sync.
+      // Sync at every start, because the process that created the folders may have been killed before it synced them.
       await syncDirectory(dirname(path))
     }
     const real = options.openJournal === undefined ? plain() : options.openJournal(plain)
@@ -160,19 +162,19 @@ async function prepareDirectory(directory: string): Promise<boolean> {
     const entries = await readdir(directory, { withFileTypes: true })
     if (entries.some((entry) => entry.name === formatFile)) {
       const text = (await readFile(join(directory, formatFile), 'utf8')).trim()
-      // Earlier versions could lose its content with the power. The index tells the format, too.
+      // Earlier versions could leave this file empty after a power loss. The format is then detected from the index.
       if (text !== '' && !readableVersions.includes(text)) {
-        const found = `${directory} has store format ${JSON.stringify(text.slice(0, 40))}; this version reads formats up to ${formatVersion}`
+        const problem = `${directory} has store format ${JSON.stringify(text.slice(0, 40))}; this version reads formats up to ${formatVersion}`
         throw new StorageError(
           'format',
-          `${found}. Start the version of Samsa that wrote it, or choose another data directory for this node.`,
+          `${problem}. Start the version of Samsa that wrote it, or choose another data directory for this node.`,
         )
       }
       return false
     }
-    const ours = ['journal', 'index', 'lost+found']
+    const expectedFolders = ['journal', 'index', 'lost+found']
     const foreign = entries.find((entry) => {
-      const folder = entry.isDirectory() && !ours.includes(entry.name) && !entry.name.startsWith('.')
+      const folder = entry.isDirectory() && !expectedFolders.includes(entry.name) && !entry.name.startsWith('.')
       return folder || entry.name === 'meta.properties'
     })
     if (foreign !== undefined) {
@@ -191,13 +193,19 @@ async function prepareDirectory(directory: string): Promise<boolean> {
   }
 }
 
-/** Called with the index locked. Older versions could not read what is written from now on. */
+/**
+ * Updates the format file, because older versions cannot read what is written from now on. The caller must hold the
+ * lock of the index database.
+ */
 async function upgradeFormat(directory: string): Promise<void> {
   if ((await readFile(join(directory, formatFile), 'utf8')).trim() !== String(formatVersion))
     await writeFormat(directory)
 }
 
-/** The file gets its name once it is on the disk: a later process would not notice that this one was killed before. */
+/**
+ * Writes the format file atomically. It is flushed before it is renamed, because a later process could not tell that an
+ * existing file was never synced.
+ */
 async function writeFormat(directory: string): Promise<void> {
   const path = join(directory, formatFile)
   await writeFile(`${path}.new`, `${formatVersion}\n`, { flush: true })
@@ -208,7 +216,8 @@ async function writeFormat(directory: string): Promise<void> {
 /** Makes the name of a new data directory survive a power loss. Any of its ancestors may be new as well. */
 async function syncAncestors(directory: string): Promise<void> {
   for (let path = resolve(directory); path !== dirname(path); path = dirname(path)) {
-    // An ancestor may be unreadable, or on a read-only file system that rejects syncs. A node did not create that one.
+    // An ancestor may be unreadable, or on a read-only file system that rejects fsync. The node did not create such a
+    // directory, so the error can be ignored.
     await syncDirectory(dirname(path)).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'EIO') throw storageError(error, `syncing ${dirname(path)}`)
     })
@@ -218,9 +227,9 @@ async function syncAncestors(directory: string): Promise<void> {
 interface OpenParts {
   readonly journal: Journal
   readonly index: ReopenableDatabase
-  /** The directory had no store. */
+  /** True if the directory did not contain a store. */
   readonly fresh: boolean
-  /** The store had format 2. */
+  /** True if the store was just converted from format 2. */
   readonly isConverted: boolean
   readonly reserve: SpaceReserve
 }
@@ -260,23 +269,23 @@ class NodeStore implements Store {
   static async open(options: StoreOptions, parts: OpenParts): Promise<NodeStore> {
     const { journal, index, fresh, isConverted, reserve } = parts
     const where = options.directory ?? 'memory'
-    const found = await readManifest(index, where)
-    if (found === undefined && !fresh && options.directory !== undefined)
+    const manifest = await readManifest(index, where)
+    if (manifest === undefined && !fresh && options.directory !== undefined)
       throw corruptIndex(where, 'it is empty, but the directory had a store')
-    // Until the logs are open, a failed write of the index only ends the opening. Later the log store handles it.
+    // Until the logs are open, a failed index write just makes the opening fail. Afterwards, the log store handles it.
     let onFailure = (error: StorageError): void => writer.stop(error)
     const writeBufferBytes = options.index?.writeBufferBytes ?? indexSizes.writeBufferBytes
-    const writer: IndexWriter = new IndexWriter(index, found ?? emptyManifest, writeBufferBytes, (error) =>
+    const writer: IndexWriter = new IndexWriter(index, manifest ?? emptyManifest, writeBufferBytes, (error) =>
       onFailure(error),
     )
-    if (found === undefined) await writer.commit([])
+    if (manifest === undefined) await writer.commit([])
     if (fresh && options.directory !== undefined) {
       await syncAncestors(options.directory)
       await writeFormat(options.directory)
     }
     const metadata = await StoredMetadata.open(index, writer, options.logger)
     const { clock, logger, flushesBeforeAck = false } = options
-    const startup = { writer, journal, isComplete: found === undefined || isConverted, flushesBeforeAck }
+    const startup = { writer, journal, isComplete: manifest === undefined || isConverted, flushesBeforeAck }
     const fileId = options.directory && (await fileIdentity(join(options.directory, formatFile)))
     const opened = await NodeLogStore.open({
       journal,

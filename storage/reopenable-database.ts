@@ -12,7 +12,7 @@ export class ReopenableDatabase implements Database {
   #onFailure: (error: StorageError) => void = () => undefined
   #current: Database | undefined
   #ready: Promise<void> = Promise.resolve()
-  /** The last queued write or reopening; the next one starts when it has ended. */
+  /** The last queued write or reopen operation. The next operation starts when it has finished. */
   #queue: Promise<unknown> = Promise.resolve()
   /** The first failed write since the database was opened. */
   #failure: StorageError | undefined
@@ -22,7 +22,7 @@ export class ReopenableDatabase implements Database {
     this.#open = open
   }
 
-  /** Why writes are rejected, if they are. */
+  /** The error with which writes are rejected, or undefined if they are accepted. */
   get failure(): StorageError | undefined {
     return this.#failure
   }

@@ -1,21 +1,22 @@
 /**
  * Orders the reads and writes of a LevelDB database so that no compaction sees a snapshot that is older than a value in
- * a table. LevelDB 1.20 could otherwise give old values and deleted keys back (google/leveldb#320).
+ * a table. Otherwise, LevelDB 1.20 could resurrect old values and deleted keys (google/leveldb#320).
  *
- * While such a snapshot is open, a compaction keeps several versions of a key, and may put them into two files of one
- * level. A later compaction that takes only the file with the newest version moves it below an older one, or drops the
- * deletion in it. Short reads do not help: the snapshot only has to be open when the first compaction begins.
+ * While such a snapshot is open, a compaction keeps several versions of a key, and may put them into two files of the
+ * same level. A later compaction that takes only the file with the newest version moves that version below an older
+ * one, or drops its deletion marker. Keeping reads short does not help, because the snapshot only has to be open at the
+ * moment when the first compaction starts.
  *
- * Every asynchronous read takes a snapshot. The newest write is never in a table, because LevelDB begins a new memtable
- * only at the start of a write. So it is enough that each write waits for the reads that began before the end of the
- * write before it. Reads never wait.
+ * Every asynchronous read takes a snapshot. The newest write is never in a table, because LevelDB switches to a new
+ * memtable only at the start of a write. It is therefore sufficient that each write waits for the reads that started
+ * before the previous write finished. Reads never wait.
  */
 export class SnapshotOrder {
-  /** Reads that began before the end of the last write. */
+  /** The reads that started before the last write finished. */
   #earlier = new Reads()
-  /** Reads that began after it. */
+  /** The reads that started after the last write finished. */
   #recent = new Reads()
-  /** The last write, which never rejects. */
+  /** Resolves when the last write has finished, even if it failed. */
   #written: Promise<void> = Promise.resolve()
 
   async read<T>(run: () => Promise<T>): Promise<T> {
@@ -28,7 +29,7 @@ export class SnapshotOrder {
     }
   }
 
-  /** Writes run one at a time, in the order of the calls. */
+  /** Runs writes one at a time, in call order. */
   write(run: () => Promise<void>): Promise<void> {
     const result = this.#written.then(async () => {
       await this.#earlier.ended()

@@ -1,12 +1,17 @@
 /**
- * Finds keys with versions in several tables of LevelDB. Versions of Samsa without `SnapshotOrder` left some. Their old
- * values may have come back already, or may do so with the next compaction.
+ * Finds keys whose versions are split across several LevelDB tables. Versions of Samsa without `SnapshotOrder` could
+ * create such keys. Their old values may already have reappeared, or may reappear at the next compaction.
  */
 
-/** In LevelDB's list of tables: "number:size['smallest' @ sequence : type .. 'largest' @ sequence : type]". */
+/**
+ * Matches a line of LevelDB's table list: "number:size['smallest' @ sequence : type .. 'largest' @ sequence : type]".
+ */
 const tablePattern = /^ \d+:\d+\['(.*)' @ \d+ : \d \.\. '(.*)' @ \d+ : \d\]$/gm
 
-/** Keys with which one table ends and another one begins. `tables` is LevelDB's property "leveldb.sstables". */
+/**
+ * Returns the keys that are the last key of one table and the first key of another. `tables` is the value of LevelDB's
+ * "leveldb.sstables" property.
+ */
 export function splitKeys(tables: string): readonly Buffer[] {
   const ranges = Array.from(tables.matchAll(tablePattern), ([, first = '', last = '']) => ({ first, last }))
   const begun = new Map<string, number>()

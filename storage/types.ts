@@ -1,6 +1,6 @@
 /**
- * The contract of storage with the rest of Samsa: partition logs, the metadata log and the identity of a node. How
- * bytes lie on disk stays behind these interfaces.
+ * The interfaces through which the rest of Samsa uses storage: partition logs, the metadata log and the identity of a
+ * node. They hide the layout on disk.
  */
 import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp, TopicPartition, Uuid } from '../lib/common/ids.ts'
 import type { DirectoryHistory } from './directory-history.ts'
@@ -27,28 +27,28 @@ export interface LogSlice {
 }
 
 /**
- * The unit of retention and compaction, as in Kafka. It is metadata only, not a file of its own. The last segment of a
- * log is the active one: it is never compacted, and deleted only after a new one was rolled.
+ * The unit of retention and compaction, as in Kafka. A segment is only metadata, not a separate file. The last segment
+ * of a log is the active segment, which is never compacted and is deleted only after a new one has been rolled.
  */
 export interface LogSegment {
   readonly baseOffset: Offset
   /** Base offset of the next segment, or the log's end (exclusive). */
   readonly endOffset: Offset
   readonly sizeBytes: number
-  /** Timestamp of its first batch that has one, from which `segment.ms` counts; else -1. */
+  /** The timestamp of the first batch that has one, or -1. `segment.ms` is measured from this time. */
   readonly firstTimestamp: Timestamp
-  /** -1 if the segment is empty or its batches have no timestamps. */
+  /** The largest timestamp, or -1 if the segment is empty or its batches have no timestamps. */
   readonly maxTimestamp: Timestamp
 }
 
 /**
- * When to roll a new segment: before a batch that would exceed `segmentBytes`, or whose timestamp is more than
- * `segmentMs` after the first one.
+ * The limits of a segment. A new segment is rolled before a batch that would exceed `segmentBytes`, or whose timestamp
+ * is more than `segmentMs` after the first timestamp of the segment.
  */
 export interface SegmentLimits {
-  /** `segment.bytes` */
+  /** The topic's `segment.bytes`. */
   readonly segmentBytes: number
-  /** `segment.ms` */
+  /** The topic's `segment.ms`. */
   readonly segmentMs: Millis
 }
 
@@ -75,17 +75,20 @@ export interface PartitionLog {
   /** Size of the batches between log start and end. */
   readonly sizeBytes: number
   /**
-   * Whether stored batches were lost. A damaged log refuses appends, and its end offset proves nothing about the
-   * batches below. `resetTo` repairs it.
+   * Whether stored batches were lost or are corrupt. A damaged log rejects appends, and its end offset does not imply
+   * that it has all earlier batches. `resetTo` repairs the log.
    */
   readonly isDamaged: boolean
-  /** Never empty, oldest first, contiguous from log start to log end. `sizeBytes` excludes compacted batches. */
+  /**
+   * The segments, oldest first. There is always at least one, and they cover the log from start to end without gaps.
+   * Their sizes exclude batches that compaction has removed.
+   */
   readonly segments: readonly LogSegment[]
   /** Start offset of every leader epoch in the log. */
   readonly epochs: LeaderEpochs
   /** State of idempotent and transactional producers at the end of the log. */
   readonly producers: ProducerStates
-  /** Transactions that ended in the log, as far as readers need them. */
+  /** The aborted and not yet replicated transactions of the log. */
   readonly transactions: TransactionIndex
 
   /**
@@ -104,14 +107,14 @@ export interface PartitionLog {
    */
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined
   /**
-   * Reads from the cache or the disk. Every batch from the disk is verified; a bad one is a StorageError that names
-   * partition and offsets.
+   * Reads from the cache or the disk. Every batch from the disk is verified. A corrupt batch causes a StorageError
+   * whose message includes the partition and the offsets.
    */
   read(from: Offset, limits: ReadLimits): Promise<LogSlice>
 
   /**
-   * Drops all batches that end above `offset`, so also the one that contains it. If `offset` lies in a gap, the log
-   * ends there. Resolves when the truncation survives a power loss.
+   * Removes all batches that end above `offset`, including the batch that contains it. If `offset` is in a gap, the log
+   * ends at `offset`. Resolves when the truncation is durable.
    */
   truncateTo(offset: Offset): Promise<void>
   /**
@@ -120,7 +123,7 @@ export interface PartitionLog {
   deleteTo(offset: Offset): Promise<void>
   /** Drops all batches; the log is then empty and starts at `offset`. */
   resetTo(offset: Offset): Promise<void>
-  /** Limits for new segments. */
+  /** Sets the limits at which new segments are rolled. */
   setSegmentLimits(limits: SegmentLimits): void
   /** Rolls a new segment, unless the active one is empty. */
   roll(): void
@@ -135,8 +138,8 @@ export interface PartitionLog {
    */
   replace(from: Offset, to: Offset, batches: readonly Buffer[]): Promise<boolean>
   /**
-   * First offset that compaction has not processed. A truncation lowers it, and a crash may: then some compaction is
-   * repeated.
+   * The first offset that compaction has not processed. A truncation or a crash may lower it, in which case some
+   * compaction work is repeated.
    */
   readonly cleanedTo: Offset
   /** Records that compaction has processed everything below `offset`. It is saved with the next checkpoint. */
@@ -149,29 +152,31 @@ export interface PartitionLog {
   /** Raises `purgedTo`. Call it before the `replace` that removes the records, which stores the value atomically. */
   setPurgedTo(offset: Offset): void
 
-  /** The first batch with records, below `endOffset`, whose largest timestamp is at least `timestamp`. */
+  /** Returns the first non-empty batch below `endOffset` whose largest timestamp is at least `timestamp`. */
   batchForTimestamp(timestamp: Timestamp, endOffset: Offset): Promise<Buffer | undefined>
   /**
-   * The first of the batches with the largest timestamp below `endOffset`. Batches without records do not count, though
-   * they keep their timestamp after compaction.
+   * Returns the first batch that has the largest timestamp below `endOffset`. Batches without records are ignored,
+   * although they keep their timestamp after compaction.
    */
   batchOfMaxTimestamp(endOffset: Offset): Promise<Buffer | undefined>
 }
 
-/** What an injected fault does to a write: nothing, fail it as on a full disk, or delay it. */
+/** The effect of an injected fault on a write: let it pass, fail it as on a full disk, or delay it. */
 export type DiskFault = 'pass' | 'full' | { readonly delayMs: Millis }
 
-/** Injected disk faults, for tests of whole clusters. Asked before each write. */
+/** A source of injected disk faults for cluster tests. It is consulted before each write. */
 export interface DiskFaults {
   write(): DiskFault
 }
 
-/** `full` ends automatically once there is space; `failed` ends only with the process. */
+/**
+ * The state of a store. It leaves `full` automatically once there is space, but `failed` lasts until the process exits.
+ */
 export type StoreState = 'open' | 'full' | 'failed'
 
-/** Damage that a verification found. */
+/** A fault that the verification of a log has found. */
 export interface LogFault {
-  /** Half-open; both are -1 if the fault does not concern single offsets. */
+  /** The affected offsets are [from, to). Both are -1 if the fault does not affect specific offsets. */
   readonly from: Offset
   readonly to: Offset
   readonly fault: string
@@ -182,7 +187,7 @@ export interface LogStore {
   readonly state: StoreState
   /** Whether a read, a write, or a call of `flush` has been in progress for several seconds. */
   readonly isStalled: boolean
-  /** All logs of the node, open or not. */
+  /** Lists all logs of the node, whether or not they are open. */
   partitions(): readonly TopicPartition[]
   /** Opens a log, or creates an empty one at offset 0. The same partition always gives the same object. */
   open(topicPartition: TopicPartition): Promise<PartitionLog>
@@ -195,7 +200,7 @@ export interface LogStore {
   flush(): Promise<void>
   /** The listener is called with true when the disk is full, and with false when appends are accepted again. */
   onFull(listener: (full: boolean) => void): void
-  /** Saves high watermarks in one write, without a flush: an outdated one does no harm. */
+  /** Saves high watermarks in one write. The write is not flushed, because an outdated high watermark is harmless. */
   saveHighWatermarks(
     marks: readonly { readonly topicPartition: TopicPartition; readonly highWatermark: Offset }[],
   ): Promise<void>
@@ -204,7 +209,7 @@ export interface LogStore {
    * `progress` with the number of bytes read so far. Resolves with all faults found.
    */
   verify(topicPartition: TopicPartition, progress: (bytes: number) => void): Promise<readonly LogFault[]>
-  /** The saved high watermark, undefined if none. Available once the log is open. */
+  /** Returns the saved high watermark, or undefined if there is none. It is available once the log is open. */
   savedHighWatermark(topicPartition: TopicPartition): Offset | undefined
 }
 
@@ -220,8 +225,7 @@ export interface QuorumState {
   readonly votedFor: NodeId | undefined
   readonly votedForDirectory: DirectoryId | undefined
   /**
-   * Entries of the log that were once durable are lost, and no leader has replaced them yet: this replica must not
-   * vote.
+   * True if durable log entries were lost and no leader has replaced them yet. The replica must not vote in this state.
    */
   readonly recovering: boolean
 }
@@ -247,14 +251,15 @@ export interface MetadataSnapshot {
  * The metadata log and the vote. Every write is flushed to disk before its promise resolves; on a full disk it waits.
  */
 export interface MetadataStore {
-  /** Durable entries were found missing or corrupt at startup. The log ends before the first of them. */
+  /** True if durable entries were missing or corrupt at startup. The log then ends before the first such entry. */
   readonly lostEntries: boolean
   readonly startOffset: Offset
   readonly endOffset: Offset
-  /** One call at a time. A crash leaves all or nothing of it. */
+  /** Applies a change atomically, even across a crash. Calls must not overlap. */
   write(write: MetadataWrite): Promise<void>
   /**
-   * Reads some entries from `from` on: at least one, and at most about `maxBytes`. A corrupt entry is a StorageError.
+   * Reads at least one entry starting at `from`, and at most about `maxBytes`. Rejects with a StorageError if an entry
+   * is corrupt.
    */
   read(from: Offset, maxBytes: number): Promise<readonly MetadataEntry[]>
   readonly quorumState: QuorumState | undefined
@@ -282,10 +287,13 @@ export interface InitialVoter {
 
 /** The storage of one node. */
 export interface Store {
-  /** undefined in a new directory, until `saveIdentity`. */
+  /** The identity of the directory. It is undefined in a new directory until `saveIdentity` is called. */
   readonly identity: Identity | undefined
   saveIdentity(identity: Identity): Promise<void>
-  /** Undefined until the first `saveHistory`, which earlier releases never called. */
+  /**
+   * The run history of the directory. It is undefined until the first `saveHistory`, which earlier releases never
+   * called.
+   */
   readonly history: DirectoryHistory | undefined
   /** Resolves when the history is flushed. */
   saveHistory(history: DirectoryHistory): Promise<void>
@@ -300,8 +308,8 @@ export interface Store {
    */
   readonly keptLogs: boolean
   /**
-   * All intact entries of the metadata log in order, including those after a corrupt one, where `metadata` ends: for
-   * inspecting damaged data. Throws StorageError.
+   * Yields all intact entries of the metadata log in order, for inspecting a corrupt directory. Unlike `metadata`, it
+   * continues past corrupt entries. Throws a StorageError if a read fails.
    */
   salvagedMetadata(): AsyncIterable<MetadataEntry>
   /**
@@ -317,11 +325,11 @@ export interface Store {
 
 /** Kinds of storage errors. The message says what failed, where, and what to do. */
 export type StorageErrorKind =
-  | 'locked' // another process uses the directory
-  | 'format' // written by an unknown format version, or not by Samsa
-  | 'corrupt' // a wrong checksum, or missing data
-  | 'full' // no space left on the device
-  | 'io' // any other failure of a read or write
+  | 'locked' // Another process is using the directory.
+  | 'format' // The directory has an unknown format version, or was not written by Samsa.
+  | 'corrupt' // A checksum does not match, or data is missing.
+  | 'full' // There is no space left on the device.
+  | 'io' // A read or write failed for any other reason.
   | 'closed'
 
 /** A failure of the store. */

@@ -13,13 +13,13 @@ export function encodeValue(key: Buffer, payload: Uint8Array): Buffer {
 }
 
 /**
- * Verifies the checksum and returns the payload.
- * @throws {StorageError} corrupt; the message names `what`.
+ * Verifies the checksum and returns the payload. `description` names the value in the error message.
+ * @throws {StorageError} corrupt
  */
-export function decodeValue(key: Buffer, value: Buffer, what: string): Buffer {
+export function decodeValue(key: Buffer, value: Buffer, description: string): Buffer {
   const payload = value.subarray(0, Math.max(0, value.length - 4))
   if (value.length < 4 || value.readUInt32BE(payload.length) !== crc32c(payload, crc32c(key))) {
-    throw new StorageError('corrupt', `${what} is damaged: its checksum does not match`)
+    throw new StorageError('corrupt', `${description} is damaged: its checksum does not match`)
   }
   return payload
 }
@@ -29,7 +29,7 @@ export function encodeJson(key: Buffer, record: unknown): Buffer {
   return encodeValue(key, Buffer.from(JSON.stringify(record)))
 }
 
-/** Decodes a record of `encodeJson`. Its type is not checked, only its checksum. */
-export function decodeJson<T>(key: Buffer, value: Buffer, what: string): T {
-  return JSON.parse(decodeValue(key, value, what).toString()) as T
+/** Decodes a record that `encodeJson` wrote. The checksum is verified, but the type is not. */
+export function decodeJson<T>(key: Buffer, value: Buffer, description: string): T {
+  return JSON.parse(decodeValue(key, value, description).toString()) as T
 }

@@ -1,6 +1,6 @@
 /**
- * Converts a store of format 2 to format 3: brings the index up to date, as a start of the old version would have done,
- * and lets the journal begin after that. The batches stay in their database.
+ * Converts a store from format 2 to format 3. The conversion replays the old entries into the index, as the old version
+ * does at startup, and the new journal continues from there. Existing batches stay in their LevelDB database.
  */
 import type { Operation } from '../database.ts'
 import { corruptIndex, IndexWriter, type Manifest } from '../index-writer.ts'
@@ -22,12 +22,15 @@ interface ConversionSource extends OldSource {
   readonly where: string
 }
 
-/** Whether the index was not converted yet. */
+/** Whether the index still needs to be converted. */
 export function isFormat2(manifest: Manifest): manifest is OldManifest {
   return manifest.applied < firstPosition
 }
 
-/** May be repeated after a crash at any time. @throws {StorageError} corrupt, if the index cannot be trusted */
+/**
+ * Converts the store. It is safe to repeat the conversion after a crash at any point.
+ * @throws {StorageError} corrupt, if the index cannot be trusted
+ */
 export async function convert(source: ConversionSource): Promise<void> {
   const { index, older, manifest, savedProgress, where, logger } = source
   if (manifest.commit < savedProgress.commit)
@@ -37,19 +40,19 @@ export async function convert(source: ConversionSource): Promise<void> {
   const findMissing = (state: LogState, page: IndexPage): void => recent.findMissingBatches(state, page)
   const savedSource = { index, pages, batches: older, where, logger }
   const saved = await readSavedLogs(savedSource, findMissing)
-  // Nothing is deleted here, so it does not matter what is in use.
+  // The conversion deletes nothing, so it does not need to track which files are in use.
   const live = new LiveBytes({ fileOf: () => undefined })
-  const found = await replay({ ...savedSource, manifest, live, findMissing }, saved, oldEntries(source, recent))
+  const recovered = await replay({ ...savedSource, manifest, live, findMissing }, saved, oldEntries(source, recent))
   const writer: IndexWriter = new IndexWriter(index, manifest, 1 << 20, (error) => writer.stop(error))
-  const states = [...found.logs.values()]
+  const states = [...recovered.logs.values()]
   const save = (state: LogState): readonly Operation[] => {
     // Batches below the log start would keep the old database in use.
     state.trim((firstOffset) => pages.readPageSync(state.number, firstOffset))
     return checkpointLog(state).operations
   }
-  for (let at = 0; at < states.length; at += logsPerWrite)
-    await writer.commit(states.slice(at, at + logsPerWrite).flatMap(save))
-  const { nextLog, lostEntries: lostSteps, hasLoss, closedCleanly } = found
+  for (let start = 0; start < states.length; start += logsPerWrite)
+    await writer.commit(states.slice(start, start + logsPerWrite).flatMap(save))
+  const { nextLog, lostEntries: lostSteps, hasLoss, closedCleanly } = recovered
   const pageCacheSurvived = (closedCleanly || savedProgress.isSameBoot) && recent.tornAt.size === 0
   const untoldLoss =
     manifest.untoldLoss === true || hasLoss || (manifest.flushesBeforeAck !== true && !pageCacheSurvived)

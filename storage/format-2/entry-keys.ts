@@ -1,8 +1,9 @@
 /**
- * Keys of the LevelDB database `batches`, the journal of format 2: one entry for every change of a partition log, in
- * the order of its sequence number. Most are record batches; the others are markers.
+ * Keys of the LevelDB database `batches`, which is the journal of format 2. It has one entry for every change to a
+ * partition log, ordered by sequence number. Most entries are record batches, and the others are markers. The fields of
+ * a key and their sizes in bytes are:
  *
- *   sequence 8 | log number 4 | kind 1 | offset 8 | leader epoch 4 | CRC-32C of these 25 bytes
+ * sequence 8 | log number 4 | kind 1 | offset 8 | leader epoch 4 | CRC-32C of these 25 bytes
  */
 import { crc32c } from '../../lib/common/crc32c.ts'
 import type { Offset } from '../../lib/common/ids.ts'
@@ -12,10 +13,10 @@ import { readLong, writeLong } from '../longs.ts'
 import { entryKind } from '../journal/entry.ts'
 import type { BatchPlace } from '../journal/reading.ts'
 
-/** Sequence number of an entry, from 1. */
+/** The sequence number of an entry, starting at 1. */
 export type Sequence = number
 
-/** The kind of a marker before staged batches, with their number. All other kinds are those of the journal. */
+/** The kind of the marker that precedes staged batches and holds their count. All other kinds are as in `entryKind`. */
 export const stageKind = 7
 
 /** An entry, as described by its key. */
@@ -23,7 +24,7 @@ export interface OldEntry {
   readonly sequence: Sequence
   readonly log: LogNumber
   readonly kind: number
-  /** Base offset of a batch, or the offset that a marker is about. */
+  /** The base offset of a batch, or the offset that a marker refers to. */
   readonly offset: Offset
   /** Leader epoch of a batch; 0 for markers. */
   readonly epoch: number
@@ -31,7 +32,7 @@ export interface OldEntry {
 
 const entryKeyBytes = 29
 
-/** Key of a batch. */
+/** Returns the key of a batch. */
 export function batchKey({ position: sequence, log, base, epoch }: BatchPlace): Buffer {
   const key = Buffer.allocUnsafe(entryKeyBytes)
   writeLong(key, sequence, 0)
@@ -43,7 +44,7 @@ export function batchKey({ position: sequence, log, base, epoch }: BatchPlace): 
   return key
 }
 
-/** undefined if the key is damaged. */
+/** Parses the key of an entry. Returns undefined if the key is corrupt. */
 export function parseEntryKey(key: Buffer): OldEntry | undefined {
   if (key.length !== entryKeyBytes || crc32c(key.subarray(0, 25)) !== key.readUInt32BE(25)) return undefined
   return {
@@ -55,7 +56,7 @@ export function parseEntryKey(key: Buffer): OldEntry | undefined {
   }
 }
 
-/** Keys of all entries from `from` on. */
+/** Returns the key range of all entries with a sequence number of at least `from`. */
 export function entriesFrom(from: Sequence): KeyRange {
   const gte = Buffer.alloc(8)
   writeLong(gte, from, 0)

@@ -1,4 +1,4 @@
-/** The batches of a store that had format 2. Their database is only read, until it can be deleted. */
+/** The batches that a converted store wrote in format 2. Their database is read-only until it can be deleted. */
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Database, openLevel } from '../database.ts'
@@ -14,7 +14,7 @@ const sizes = {
 }
 
 const folder = 'batches'
-/** LevelDB cannot open a part of a database, so it gets another name before it is deleted. */
+/** LevelDB cannot open a partly deleted database, so the folder is renamed before it is deleted. */
 const deletedFolder = 'batches.deleted'
 
 /** Reads batches by location. */
@@ -27,7 +27,7 @@ export class OldBatches implements OlderBatches {
     this.database = database
   }
 
-  /** undefined if the store has none. */
+  /** Opens the database of format 2. Returns undefined if the store has no such database. */
   static async open(directory: string): Promise<OldBatches | undefined> {
     const path = join(directory, folder)
     await rm(join(directory, deletedFolder), { recursive: true, force: true })
@@ -42,8 +42,8 @@ export class OldBatches implements OlderBatches {
     return this.database.getMany(places.map(batchKey))
   }
 
-  readSync(place: BatchPlace): Buffer | undefined {
-    return this.database.getSync(batchKey(place))
+  readSync(location: BatchPlace): Buffer | undefined {
+    return this.database.getSync(batchKey(location))
   }
 
   async remove(): Promise<void> {

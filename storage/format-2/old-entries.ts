@@ -1,4 +1,4 @@
-/** Reads the entries of format 2 since the last checkpoint as if they were in the journal. */
+/** Reads the format 2 entries since the last checkpoint and presents them as journal entries. */
 import type { Logger } from '../../lib/common/ports.ts'
 import { entryKind, hasIntactValue } from '../journal/entry.ts'
 import type { Scanned } from '../journal/scan.ts'
@@ -10,7 +10,7 @@ import type { OldManifest } from './old-manifest.ts'
 import type { SavedProgress } from './progress-file.ts'
 import type { RecentEntries } from './recent-entries.ts'
 
-/** The old store. */
+/** The parts of a format 2 store. */
 export interface OldSource {
   readonly older: OldBatches
   readonly manifest: OldManifest
@@ -18,21 +18,21 @@ export interface OldSource {
   readonly logger: Logger
 }
 
-/** No kind of the journal: it makes the state of the log uncertain. */
+/** An entry kind that the journal does not define. Replaying it marks the whole log as lost. */
 const damagedKind = 255
 
-/** Sequence numbers take the place of positions. */
+/** Yields the entries after the checkpoint, with their sequence numbers as positions. */
 export async function* oldEntries(
   { older, manifest, savedProgress, logger }: OldSource,
   recent: RecentEntries,
 ): AsyncGenerator<Scanned> {
-  /** Batches of a log up to this entry are staged, not appended. */
+  /** For each log, the sequence number up to which its batches are staged instead of appended. */
   const stagedUntil = new Map<LogNumber, Sequence>()
   let next: Sequence = manifest.applied + 1
   for await (const pairs of older.database.scan(entriesFrom(next), false)) {
     for (const [key, value] of pairs) {
       const entry = parseEntryKey(key)
-      // An entry whose key is damaged is lost.
+      // An entry with a corrupt key is treated as lost.
       const sequence = entry?.sequence ?? next + 1
       if (sequence !== next) yield { kind: 'gap', position: next, to: sequence }
       next = entry === undefined ? sequence : sequence + 1

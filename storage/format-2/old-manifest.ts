@@ -1,4 +1,4 @@
-/** The manifest of format 2, as far as it differs. */
+/** The fields in which the manifest of format 2 differs from the current manifest. */
 import type { Manifest } from '../index-writer.ts'
 import type { Sequence } from './entry-keys.ts'
 
@@ -6,6 +6,6 @@ import type { Sequence } from './entry-keys.ts'
 export interface OldManifest extends Manifest {
   /** All entries up to this one survive a power loss. */
   readonly durable: Sequence
-  /** Entries from this one on may exist only in a write-ahead log of LevelDB. */
+  /** Entries with this or a higher sequence number may exist only in LevelDB's write-ahead log. */
   readonly verifyFrom: Sequence
 }

@@ -1,8 +1,8 @@
 /**
- * The file `samsa-witness` of format 2: what its process had stored. LevelDB silently drops a damaged end of its
- * write-ahead log; this file reveals that.
+ * The `samsa-witness` file of format 2, which records how much the last process had stored. LevelDB silently drops a
+ * corrupt end of its write-ahead log, and this file reveals the loss. The fields and their sizes in bytes are:
  *
- *   commits of the index 8 | last sequence 8 | boot id 36 | CRC-32C 4
+ * last index commit 8 | last sequence number 8 | boot id 36 | CRC-32C 4
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,16 +14,16 @@ import type { Sequence } from './entry-keys.ts'
 export interface SavedProgress {
   /** Last commit of the index. */
   readonly commit: number
-  /** Last journal entry; 0 if the machine restarted since. */
+  /** The sequence number of the last entry, or 0 if the machine has rebooted since the file was written. */
   readonly sequence: Sequence
-  /** The machine has not restarted since, so the page cache still has all writes. */
+  /** True if the machine has not rebooted since the file was written, so the page cache still has all writes. */
   readonly isSameBoot: boolean
 }
 
 const bootBytes = 36
 const witnessBytes = 8 + 8 + bootBytes + 4
 
-/** Reads the file. If it is missing or damaged, nothing is known. */
+/** Reads the file. A missing or corrupt file is treated as if nothing had been stored. */
 export async function readProgress(directory: string, bootId: string | undefined): Promise<SavedProgress> {
   const bytes = await readFile(join(directory, 'samsa-witness')).catch((error: unknown) => {
     if ((error as { code?: string }).code !== 'ENOENT') throw error

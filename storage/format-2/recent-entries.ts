@@ -1,7 +1,4 @@
-/**
- * Journal entries that LevelDB may have lost with its write-ahead log: which of them exist, and which batches are
- * missing.
- */
+/** Checks the recent entries that LevelDB may have lost with its write-ahead log, to find missing batches. */
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Database } from '../database.ts'
 import type { IndexPage } from '../log/index-page.ts'
@@ -10,13 +7,13 @@ import { entriesFrom, parseEntryKey, type Sequence } from './entry-keys.ts'
 import type { OldManifest } from './old-manifest.ts'
 import type { SavedProgress } from './progress-file.ts'
 
-/** One per conversion. */
+/** The sequence numbers of the recent entries that exist. */
 export class RecentEntries {
   readonly #manifest: OldManifest
   readonly #savedProgress: SavedProgress
   readonly #found = new Set<Sequence>()
   #last: Sequence = 0
-  /** Offsets at which logs end because later batches were lost before they were flushed. */
+  /** For each log with a torn tail, the offset of the first batch that was lost before it was flushed. */
   readonly tornAt = new Map<LogState, Offset>()
 
   private constructor(manifest: OldManifest, savedProgress: SavedProgress) {
@@ -37,7 +34,7 @@ export class RecentEntries {
     return entries
   }
 
-  /** Marks missing batches as lost, or the log as torn. */
+  /** Records each missing batch of an index page, either as a lost range or as a torn tail. */
   findMissingBatches(state: LogState, page: IndexPage): void {
     for (let i = 0; i < page.count; i++) {
       const [sequence, base, end] = [page.positions[i] as Sequence, page.bases[i] as Offset, page.ends[i] as Offset]
@@ -47,7 +44,7 @@ export class RecentEntries {
     }
   }
 
-  /** Whether a power loss explains the missing entry: none after it exists, and it was never flushed. */
+  /** Whether a power loss explains a missing entry: no later entry exists, and the entry was never flushed. */
   #isTorn(sequence: Sequence): boolean {
     return sequence > this.#last && sequence > Math.max(this.#manifest.durable, this.#savedProgress.sequence)
   }

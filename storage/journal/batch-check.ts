@@ -2,7 +2,7 @@
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
 
-/** What the index contains about a batch. */
+/** The properties of a batch according to the index. */
 export interface Expected {
   readonly base: Offset
   readonly size: number
@@ -10,8 +10,8 @@ export interface Expected {
 }
 
 /**
- * Returns what is wrong with a batch, or undefined. Its own CRC-32C covers the bytes from 21 on; the others must match
- * the index.
+ * Verifies a batch and returns a description of its fault, or undefined if it is intact. The batch's CRC-32C does not
+ * cover its first 21 bytes, so those header fields are compared with the index.
  */
 export function checkBatch(batch: Buffer, expected: Expected): string | undefined {
   if (batch.length !== expected.size || batch.length < recordBatch.batchHeaderBytes)

@@ -7,14 +7,14 @@ import type { GrowingFile, FileFolder } from './folder.ts'
 
 const maxOpenFiles = 64
 
-/** Makes the names in a directory survive a power loss. */
+/** Calls fsync on a directory, so that created, renamed and deleted files survive a power loss. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r')
-  // Not directory.sync(), which Yarn's Plug'n'Play lacks.
+  // The file handles of Yarn's Plug'n'Play have no sync() method, so call fsync on the descriptor.
   await promisify(fsync)(directory.fd).finally(() => directory.close())
 }
 
-/** An existing directory. */
+/** A FileFolder that is backed by an existing directory. */
 export class DiskFolder implements FileFolder {
   readonly #path: string
   /** Open files, the least recently used first. */
@@ -48,7 +48,7 @@ export class DiskFolder implements FileFolder {
 
   async rename(name: string, newName: string): Promise<GrowingFile> {
     await rename(join(this.#path, name), join(this.#path, newName))
-    for (const one of [name, newName]) this.#files.get(one)?.retire()
+    for (const staleName of [name, newName]) this.#files.get(staleName)?.retire()
     this.#files.delete(name)
     return this.open(newName)
   }
@@ -73,11 +73,11 @@ class DiskFile implements GrowingFile {
   #flags: string
   readonly #open: Set<DiskFile>
   #descriptor: number | undefined
-  /** Pending calls in helper threads. Invariant: the descriptor stays open during a call. */
+  /** The number of calls in flight in the thread pool. Invariant: the descriptor stays open during a call. */
   #calls = 0
   /**
-   * Invariant: the file stays open until everything written to it is synced. If no process has it open, the system may
-   * forget that a write to the disk failed.
+   * True if the file has unsynced writes. Invariant: the file stays open until they are synced, because the kernel may
+   * discard a writeback error if no process has the file open.
    */
   #isUnsynced = false
   #isRetired = false
@@ -98,7 +98,7 @@ class DiskFile implements GrowingFile {
 
   async #writeLater(parts: readonly Buffer[], offset: number): Promise<void> {
     const written = await this.#call<number>((descriptor, done) => writev(descriptor, parts, offset, done))
-    // Only now: a sync during the write may not have included it.
+    // Set the flag after the write, because an fsync that ran concurrently may not have covered the write.
     this.#isUnsynced = true
     const rest = remaining(parts, written)
     if (rest.length > 0) await this.#writeLater(rest, offset + written)
@@ -108,8 +108,8 @@ class DiskFile implements GrowingFile {
     let filled = 0
     let left = parts
     while (left.length > 0) {
-      const [rest, at] = [left, offset + filled]
-      const count = await this.#call<number>((descriptor, done) => readv(descriptor, rest, at, done))
+      const [rest, position] = [left, offset + filled]
+      const count = await this.#call<number>((descriptor, done) => readv(descriptor, rest, position, done))
       if (count === 0) break
       filled += count
       left = remaining(rest, count)
@@ -133,7 +133,7 @@ class DiskFile implements GrowingFile {
     ftruncateSync(this.descriptor(), size)
   }
 
-  /** Opens the file if necessary, and closes others if there are too many. */
+  /** Returns the file descriptor. Opens the file if necessary, and closes other files if too many are open. */
   descriptor(): number {
     const isOpen = this.#descriptor !== undefined
     this.#descriptor ??= openSync(this.#path, this.#flags)
@@ -150,8 +150,8 @@ class DiskFile implements GrowingFile {
 
   closeIdle(): void {
     if (this.#calls > 0 || this.#descriptor === undefined || (this.#isUnsynced && !this.#isRetired)) return
-    // In a helper thread, because closing a deleted file frees its space, which takes up to 0.1 s. What must last was
-    // synced before, so an error loses nothing.
+    // Close asynchronously, because closing a deleted file frees its space, which takes up to 0.1 s. All data that must
+    // be durable has already been synced, so an error can be ignored.
     close(this.#descriptor, () => undefined)
     this.#descriptor = undefined
     this.#open.delete(this)
@@ -177,7 +177,7 @@ class DiskFile implements GrowingFile {
   }
 }
 
-/** What is left after the first `written` bytes. */
+/** Returns the parts that remain after the first `written` bytes. */
 function remaining(parts: readonly Buffer[], written: number): readonly Buffer[] {
   let left = written
   for (const [i, part] of parts.entries()) {

@@ -1,47 +1,50 @@
 /**
- * Decides which writes may block the event loop. A small write to the page cache takes less time than passing it to a
- * helper thread. But while the disk stands still, as cloud volumes do for seconds, the system holds writers back, and
- * the event loop must go on: heartbeats, elections and reads need no disk.
+ * Decides which writes may block the event loop. A small write to the page cache is faster than a handoff to the thread
+ * pool. However, when the disk stalls, as cloud volumes do for seconds, the kernel blocks writers. The event loop must
+ * keep running then, because heartbeats, elections and cached reads do not need the disk.
  */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Clock } from '../../lib/common/ports.ts'
 
-/** The system may delay writes that are large, or that follow much unsynced data. */
+/** Limits for synchronous writes. The kernel may throttle a write that is large or that follows much unsynced data. */
 const directBytes = 1 << 20
 const directUnsyncedBytes = 64 << 20
 
-/** On busy cores, quick writes may take several ms. */
+/** The duration above which a write is considered slow. Even a fast write may take several ms on busy cores. */
 const slowWriteMs: Millis = 25
 const afterSlowWriteMs: Millis = 2000
 
-/** A disk that stood still for longer, beyond the time for the data, will do so again. */
+/**
+ * The duration, beyond the expected transfer time, that indicates a stall. A disk that stalled is likely to stall
+ * again.
+ */
 const stillMs: Millis = 250
 const afterStillMs: Millis = 15 * 60_000
 const bytesPerMs = 100_000
 
-/** One per journal. */
+/** Measures the writes and fsyncs of a journal, and avoids synchronous writes for a while after a slow one. */
 export class DiskPace {
   readonly #clock: Clock
-  /** Until then, helper threads write. */
+  /** All writes use the thread pool until this time. */
   #isSlowUntil: Millis = -Infinity
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** Whether a write of this size may block the event loop, after `unsynced` bytes. */
+  /** Whether a write of `bytes` may block the event loop when `unsynced` bytes are waiting for an fsync. */
   mayBlock(bytes: number, unsynced: number): boolean {
     return bytes <= directBytes && unsynced < directUnsyncedBytes && this.#clock.monotonic() >= this.#isSlowUntil
   }
 
-  /** A write that blocked the event loop has ended. */
+  /** Records the end of a synchronous write. */
   wrote(began: Millis): void {
     const tookMs = this.#clock.monotonic() - began
     if (tookMs > stillMs) this.#avoidFor(afterStillMs)
     else if (tookMs > slowWriteMs) this.#avoidFor(afterSlowWriteMs)
   }
 
-  /** A sync of this much data has ended. */
+  /** Records the end of an fsync that covered `bytes` of data. */
   synced(began: Millis, bytes: number): void {
     if (this.#clock.monotonic() - began > stillMs + bytes / bytesPerMs) this.#avoidFor(afterStillMs)
   }

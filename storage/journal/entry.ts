@@ -1,10 +1,11 @@
 /**
- * Entries of the journal: a header and a value. Most values are record batches, stored unchanged; the other entries are
- * markers, which say that a log was created, truncated, compacted or deleted.
+ * The format of journal entries, which consist of a header and a value. Most values are record batches, stored
+ * unchanged. The other entries are markers, which record that a log was created, truncated, compacted or deleted. The
+ * header fields and their sizes in bytes are:
  *
- *   header CRC 4 | value length 4 | position 8 | synced 8 | log 4 | kind 1 | 0 3 | offset 8 | epoch 4 | value CRC 4
+ * header CRC 4 | value length 4 | position 8 | synced 8 | log 4 | kind 1 | 0 3 | offset 8 | epoch 4 | value CRC 4
  *
- * The CRCs are CRC-32C. That of the value is 0 for a batch, which has its own.
+ * Both checksums are CRC-32C. The value CRC is 0 for a batch, because a batch contains its own checksum.
  */
 import { crc32c } from '../../lib/common/crc32c.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
@@ -13,15 +14,15 @@ import { readLong, writeLong } from '../longs.ts'
 import { checkBatch } from './batch-check.ts'
 
 /**
- * Position of an entry: the number of bytes written to the journal before it, counted from `firstPosition`. An
- * acknowledged entry keeps its position for good. The maximum is 2^52, reached after a year at 140 MB/s.
+ * The position of an entry: the number of bytes written to the journal before it, counted from `firstPosition`. The
+ * position of an acknowledged entry never changes. The maximum is 2^52, which is reached after a year at 140 MB/s.
  */
 export type Position = number
 
-/** Lower positions belong to stores of format 2, which numbered the entries instead. */
+/** The position of the first journal entry. Lower values are the sequence numbers of entries in format 2. */
 export const firstPosition: Position = 2 ** 44
 
-/** Kinds of entries, as stored. */
+/** The kinds of entries. The numbers are part of the disk format. */
 export const entryKind = {
   batch: 0,
   create: 1,
@@ -33,36 +34,39 @@ export const entryKind = {
   roll: 6,
   /** A batch written by compaction. It is part of the log once a `replace` marker lists it. */
   staged: 7,
-  /** `offset` is the log's `purgedTo`. Earlier versions wrote the first replaced offset, a harmless estimate. */
+  /**
+   * Replaces a range of a log with staged batches. `offset` is the log's `purgedTo`. Earlier versions wrote the first
+   * replaced offset instead, which is a harmless estimate.
+   */
   replace: 8,
-  /** The index stored a commit; `offset` is its number. */
+  /** Records that the index has stored a commit. `offset` is the commit number. */
   commit: 9,
 } as const
 
 /** An entry to write. */
 export interface Entry {
   readonly kind: number
-  /** 0 where the entry belongs to no log. */
+  /** The log that the entry belongs to, or 0 for an entry about the whole store. */
   readonly log: LogNumber
-  /** Base offset of a batch, or the offset that a marker is about. */
+  /** The base offset of a batch, or the offset that a marker refers to. */
   readonly offset: Offset
   /** Leader epoch of a batch; 0 for markers. */
   readonly epoch: LeaderEpoch
   readonly value: Buffer
 }
 
-/** An entry that was read. */
+/** An entry that was read from the journal. */
 export interface StoredEntry extends Entry {
   readonly position: Position
-  /** The journal was synced up to here when the entry was written. */
+  /** The position up to which the journal had been synced when the entry was written. */
   readonly synced: Position
   readonly valueCrc: number
 }
 
-/** Bytes before the value. */
+/** The size of an entry's header. */
 export const headerBytes = 48
 
-/** Size of an entry: the next one begins that many bytes later. */
+/** Returns the total size of an entry, which is the distance to the next entry. */
 export function entryBytes(valueBytes: number): number {
   return headerBytes + valueBytes
 }
@@ -70,42 +74,42 @@ export function entryBytes(valueBytes: number): number {
 const isBatch = (kind: number): boolean => kind === entryKind.batch || kind === entryKind.staged
 
 /** Writes the header of an entry into `target`. */
-export function writeHeader(target: Buffer, at: number, entry: Entry, position: Position, synced: Position): void {
+export function writeHeader(target: Buffer, start: number, entry: Entry, position: Position, synced: Position): void {
   const { kind, log, offset, epoch, value } = entry
-  target.writeUInt32BE(value.length, at + 4)
-  writeLong(target, position, at + 8)
-  writeLong(target, synced, at + 16)
-  target.writeUInt32BE(log, at + 24)
-  target.writeUInt32BE(kind * 0x1000000, at + 28)
-  writeLong(target, offset, at + 32)
-  target.writeInt32BE(epoch, at + 40)
-  target.writeUInt32BE(isBatch(kind) ? 0 : crc32c(value), at + 44)
-  target.writeUInt32BE(crc32c(target.subarray(at + 4, at + headerBytes)), at)
+  target.writeUInt32BE(value.length, start + 4)
+  writeLong(target, position, start + 8)
+  writeLong(target, synced, start + 16)
+  target.writeUInt32BE(log, start + 24)
+  target.writeUInt32BE(kind * 0x1000000, start + 28)
+  writeLong(target, offset, start + 32)
+  target.writeInt32BE(epoch, start + 40)
+  target.writeUInt32BE(isBatch(kind) ? 0 : crc32c(value), start + 44)
+  target.writeUInt32BE(crc32c(target.subarray(start + 4, start + headerBytes)), start)
 }
 
-/** Length of the value, if there is an intact header of this position; otherwise undefined. */
-export function valueBytesAt(bytes: Buffer, at: number, position: Position): number | undefined {
-  if (bytes.length - at < headerBytes || readLong(bytes, at + 8) !== position) return undefined
-  const isIntact = bytes.readUInt32BE(at) === crc32c(bytes.subarray(at + 4, at + headerBytes))
-  return isIntact ? bytes.readUInt32BE(at + 4) : undefined
+/** Returns the length of the value if `bytes` has an intact header for `position` at `start`, or else undefined. */
+export function valueBytesAt(bytes: Buffer, start: number, position: Position): number | undefined {
+  if (bytes.length - start < headerBytes || readLong(bytes, start + 8) !== position) return undefined
+  const isIntact = bytes.readUInt32BE(start) === crc32c(bytes.subarray(start + 4, start + headerBytes))
+  return isIntact ? bytes.readUInt32BE(start + 4) : undefined
 }
 
 /** Parses an entry with an intact header whose whole value is in `bytes`. */
-export function entryAt(bytes: Buffer, at: number): StoredEntry {
-  const valueAt = at + headerBytes
+export function entryAt(bytes: Buffer, start: number): StoredEntry {
+  const valueAt = start + headerBytes
   return {
-    kind: bytes[at + 28] as number,
-    log: bytes.readUInt32BE(at + 24),
-    offset: readLong(bytes, at + 32),
-    epoch: bytes.readInt32BE(at + 40),
-    value: bytes.subarray(valueAt, valueAt + bytes.readUInt32BE(at + 4)),
-    position: readLong(bytes, at + 8),
-    synced: readLong(bytes, at + 16),
-    valueCrc: bytes.readUInt32BE(at + 44),
+    kind: bytes[start + 28] as number,
+    log: bytes.readUInt32BE(start + 24),
+    offset: readLong(bytes, start + 32),
+    epoch: bytes.readInt32BE(start + 40),
+    value: bytes.subarray(valueAt, valueAt + bytes.readUInt32BE(start + 4)),
+    position: readLong(bytes, start + 8),
+    synced: readLong(bytes, start + 16),
+    valueCrc: bytes.readUInt32BE(start + 44),
   }
 }
 
-/** Whether the value is intact. */
+/** Whether the value of an entry matches its checksum. */
 export function hasIntactValue({ kind, value, offset, epoch, valueCrc }: StoredEntry): boolean {
   if (!isBatch(kind)) return crc32c(value) === valueCrc
   return checkBatch(value, { base: offset, size: value.length, epoch }) === undefined

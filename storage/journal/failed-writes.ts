@@ -1,13 +1,14 @@
 /**
- * Writes of the page cache to the disk that failed.
+ * Protects the journal against failed writeback from the page cache to the disk.
  *
- * Linux reports such a failure once, by the next sync, and from then on counts the pages as written. The next process
- * still reads them from memory, and its syncs succeed, but the disk lacks them: they vanish when the memory is needed.
- * On ext4, even writing them again in the same place does not help. So each start copies what may not be synced to new
- * files, and relies on it only once these are synced.
+ * Linux reports a writeback error only once, in the next fsync, and then treats the pages as clean. The next process
+ * can still read those pages from memory and its fsyncs succeed, but the data is not on the disk and disappears when
+ * the pages are evicted. On ext4, even rewriting the data in place does not help. Every start therefore copies the
+ * possibly unsynced part of the journal to new files, and relies on it only after those files are synced.
  *
- * If the memory was needed before, some of it is missing. A mark tells the next start to expect that. It is an empty
- * file, which the disk stores without a write of its own; the name has the position where the journal ended.
+ * If pages were evicted before the restart, some data is already missing. A mark file tells the next start to expect
+ * this. The mark is an empty file, so it needs no data write, and its name contains the position at which the journal
+ * ended.
  */
 import { storageError } from '../database.ts'
 import type { Position } from './entry.ts'
@@ -15,31 +16,31 @@ import type { FileFolder } from './folder.ts'
 import { fileHeaderBytes, fileName, type JournalFile, writeFileHeader } from './journal-file.ts'
 
 const markName = /^(\d{16})\.failed$/
-/** Renamed once it is complete. */
+/** The temporary name of a copy, which is renamed once it is complete. */
 const copyName = 'unsynced.copy'
 const chunkBytes = 1 << 20
 
-/** One per journal. */
+/** Manages the mark files of a journal, and copies its unsynced data at startup. */
 export class FailedWrites {
   readonly #folder: FileFolder
   readonly #marks: string[]
   #journalEnd: Position
 
-  /** `names` are those of all files in the folder. */
+  /** `names` lists all files in the folder. */
   constructor(folder: FileFolder, names: readonly string[]) {
     this.#folder = folder
     this.#marks = names.filter((name) => markName.test(name))
     this.#journalEnd = Math.max(0, ...this.#marks.map((name) => Number(name.slice(0, 16))))
   }
 
-  /** The journal ended here when a write failed; 0 if none has since the last successful start. */
+  /** The end of the journal when a write failed, or 0 if no write has failed since the last successful start. */
   get journalEnd(): Position {
     return this.#journalEnd
   }
 
   /**
-   * Makes what the files have from `from` on survive a power loss; everything below was synced before. Returns the
-   * files to use from now on.
+   * Makes the entries from position `from` onward durable. Earlier entries must already be synced. Returns the files
+   * that the journal must use from now on.
    */
   async secure(files: readonly JournalFile[], from: Position): Promise<JournalFile[]> {
     const secured: JournalFile[] = []
@@ -63,21 +64,22 @@ export class FailedWrites {
       const failure = storageError(error, `copying ${info.name}`)
       if (failure.kind !== 'full') this.mark(info.end)
       if (failure.kind !== 'full' || this.#journalEnd > 0) throw failure
-      // Without space for a copy, a sync is enough unless a write has failed.
+      // There is no space for a copy. An fsync is sufficient here, because no write has failed.
       await this.#folder.remove(copyName)
       await info.file.sync()
       return undefined
     }
   }
 
-  /** Marks that a write failed: any unsynced part of the journal, which ends at `end`, may be missing. */
+  /** Records that a write failed, so any unsynced part of the journal, which ends at `end`, may be missing. */
   mark(end: Position): void {
     const name = `${String(end).padStart(16, '0')}.failed`
     this.#marks.push(name)
     try {
       this.#folder.create(name)
     } catch {
-      // A file system that accepts no more changes must be mounted again.
+      // The file system rejects all changes. It must be remounted before the node can restart, which drops the page
+      // cache.
     }
   }
 
@@ -88,17 +90,17 @@ export class FailedWrites {
   }
 }
 
-/** Copies the entries of a file from `from` on to a file of their own, which replaces one of that name. */
+/** Copies the entries from position `from` onward to a separate file, replacing any existing file of the same name. */
 async function copyEntries(folder: FileFolder, info: JournalFile, from: Position): Promise<JournalFile> {
   const first = Math.max(info.first, from)
   const copy = folder.create(copyName)
   await copy.write([writeFileHeader({ first, bootId: info.bootId })], 0, false)
-  for (let at = first; at < info.end;) {
-    const chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, info.end - at))
-    const count = await info.file.read([chunk], fileHeaderBytes + at - info.first)
+  for (let position = first; position < info.end;) {
+    const chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, info.end - position))
+    const count = await info.file.read([chunk], fileHeaderBytes + position - info.first)
     if (count === 0) break
-    await copy.write([chunk.subarray(0, count)], fileHeaderBytes + at - first, false)
-    at += count
+    await copy.write([chunk.subarray(0, count)], fileHeaderBytes + position - first, false)
+    position += count
   }
   await copy.sync()
   const name = fileName(first)

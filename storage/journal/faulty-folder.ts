@@ -3,7 +3,7 @@ import type { Clock } from '../../lib/common/ports.ts'
 import { type DiskFaults, StorageError } from '../types.ts'
 import { changedFile, type FileFolder, wrapFolder } from './folder.ts'
 
-/** A folder whose files have these faults. */
+/** Wraps a folder so that writes to its files are subject to `faults`. */
 export function faultyFolder(folder: FileFolder, faults: DiskFaults, clock: Clock): FileFolder {
   const delay = (delayMs: number): Promise<void> => new Promise((resolve) => void clock.after(delayMs, resolve))
   return wrapFolder(folder, (file) =>

@@ -1,15 +1,15 @@
-/** Append-only files, in a directory or in memory. Errors are those of the system. */
+/** Append-only files, in a directory or in memory. Operating system errors are passed through unchanged. */
 
 /** An append-only file. */
 export interface GrowingFile {
   /**
-   * Writes consecutive parts at `offset`. With `now` it may block the event loop, and is done if it returns undefined.
-   * A failed write may leave some bytes in the file.
+   * Writes the parts consecutively, starting at `offset`. With `now`, the write may block the event loop, and a result
+   * of undefined means that it has already completed. A failed write may leave some bytes in the file.
    */
   write(parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined
-  /** Fills consecutive parts, or reads up to the end of the file. Resolves with the number of bytes. */
+  /** Reads into the parts until they are full or the file ends. Resolves with the number of bytes read. */
   read(parts: readonly Buffer[], offset: number): Promise<number>
-  /** Fills `target`, or reads up to the end of the file; blocks the event loop. */
+  /** Reads into `target` until it is full or the file ends. Blocks the event loop. */
   readSync(target: Buffer, offset: number): number
   /** Makes everything written so far survive a power loss. */
   sync(): Promise<void>
@@ -17,14 +17,14 @@ export interface GrowingFile {
   truncate(size: number): void
 }
 
-/** A folder of such files. */
+/** A folder of append-only files. */
 export interface FileFolder {
   list(): Promise<readonly { readonly name: string; readonly bytes: number }[]>
   open(name: string): GrowingFile
   /** Creates a file; blocks the event loop. */
   create(name: string): GrowingFile
   remove(name: string): Promise<void>
-  /** Renames a file, which replaces any other of the new name. Returns it for further use. */
+  /** Renames a file, replacing any existing file with the new name. Returns the renamed file. */
   rename(name: string, newName: string): Promise<GrowingFile>
   /** Makes creations and deletions survive a power loss. */
   sync(): Promise<void>
@@ -44,7 +44,7 @@ export function wrapFolder(folder: FileFolder, wrap: (file: GrowingFile, name: s
   }
 }
 
-/** A file as it is, but for some methods. */
+/** Wraps a file and overrides some of its methods. */
 export function changedFile(file: GrowingFile, changes: Partial<GrowingFile>): GrowingFile {
   return {
     write: (parts, offset, now) => file.write(parts, offset, now),
@@ -56,7 +56,7 @@ export function changedFile(file: GrowingFile, changes: Partial<GrowingFile>): G
   }
 }
 
-/** Fills consecutive parts; blocks the event loop. */
+/** Reads into the parts until they are full or the file ends. Blocks the event loop. */
 export function readParts(file: Pick<GrowingFile, 'readSync'>, parts: readonly Buffer[], offset: number): number {
   let filled = 0
   for (const part of parts) {
@@ -67,7 +67,7 @@ export function readParts(file: Pick<GrowingFile, 'readSync'>, parts: readonly B
   return filled
 }
 
-/** Files in memory. */
+/** A FileFolder that keeps its files in memory. */
 export class MemoryFolder implements FileFolder {
   readonly #files = new Map<string, MemoryFile>()
 
@@ -102,10 +102,10 @@ export class MemoryFolder implements FileFolder {
   }
 
   close(): void {
-    // Another store may open the same folder.
+    // Keep the files, because another store may open the same folder.
   }
 
-  /** Shares the bytes written so far. */
+  /** Returns a copy of the folder that shares the buffers written so far. */
   copy(): MemoryFolder {
     const folder = new MemoryFolder()
     for (const [name, file] of this.#files) folder.#files.set(name, file.copy())
@@ -119,7 +119,7 @@ interface Part {
 }
 
 class MemoryFile implements GrowingFile {
-  /** Consecutive pieces. */
+  /** The contents of the file, ordered by offset and without gaps. */
   #parts: Part[] = []
   bytes = 0
 

@@ -1,29 +1,31 @@
 /**
- * Files of the journal: names, and the header:
+ * The names and headers of journal files. The header fields and their sizes in bytes are:
  *
- *   "samsajn1" 8 | position of its first entry 8 | boot id 36 | CRC-32C of these 4 | 0 8
+ * "samsajn1" 8 | position of the first entry 8 | boot id 36 | CRC-32C of these fields 4 | 0 8
  */
 import { crc32c } from '../../lib/common/crc32c.ts'
 import { readLong, writeLong } from '../longs.ts'
 import type { Position } from './entry.ts'
 import type { GrowingFile } from './folder.ts'
 
-/** Bytes before the first entry. */
+/** The size of the file header, which precedes the first entry. */
 export const fileHeaderBytes = 64
 const magic = 'samsajn1'
 const bootIdBytes = 36
 const crcAt = 16 + bootIdBytes
 
-/** An open file. */
+/** An open journal file. */
 export interface JournalFile {
   readonly name: string
   readonly file: GrowingFile
   readonly first: Position
-  /** Exclusive end of its entries. */
+  /** The position after the last entry in the file. */
   end: Position
-  /** The boot of the machine that it was written in, undefined if unknown. */
+  /** The boot id of the machine when the file was written, or undefined if unknown. */
   readonly bootId: string | undefined
-  /** Written since the machine started: its end can be torn by a kill only, not by a power loss. */
+  /**
+   * True if the file was written since the machine booted. Its end may then be torn by a kill, but not by a power loss.
+   */
   readonly isOfThisBoot: boolean
   isSynced: boolean
 }
@@ -31,7 +33,7 @@ export interface JournalFile {
 /** The header of a file. */
 export type FileHeader = Pick<JournalFile, 'first' | 'bootId'>
 
-/** Names sort by position. */
+/** Returns the name of the file that starts at `first`. The names sort by position. */
 export function fileName(first: Position): string {
   return `${String(first).padStart(16, '0')}.journal`
 }
@@ -46,7 +48,10 @@ export function writeFileHeader({ first, bootId = '' }: FileHeader): Buffer {
   return bytes
 }
 
-/** Reads a header; undefined if the file is not part of a journal. The name has the position too, in case of damage. */
+/**
+ * Reads the header of a file. Returns undefined if the file is not a journal file. The position is taken from the file
+ * name, so it is known even if the header is corrupt.
+ */
 export async function readFileHeader(file: GrowingFile, name: string): Promise<FileHeader | undefined> {
   if (!/^\d{16}\.journal$/.test(name)) return undefined
   const first = Number(name.slice(0, 16))

@@ -1,4 +1,4 @@
-/** Syncs the files of the journal: one sync at a time, for all callers that asked for it before it began. */
+/** Syncs the journal files. One fsync runs at a time, and it serves all callers that requested it before it started. */
 import type { Clock } from '../../lib/common/ports.ts'
 import { storageError } from '../database.ts'
 import type { StorageError } from '../types.ts'
@@ -7,7 +7,7 @@ import type { Position } from './entry.ts'
 import type { FileFolder } from './folder.ts'
 import type { JournalFile } from './journal-file.ts'
 
-/** The journal, as it is at the moment. */
+/** Access to the current state of the journal. */
 export interface SyncedFiles {
   readonly folder: FileFolder
   readonly clock: Clock
@@ -16,16 +16,19 @@ export interface SyncedFiles {
   end(): Position
 }
 
-/** One per journal. */
+/** Coalesces the sync requests of a journal. */
 export class JournalSync {
   readonly #journal: SyncedFiles
-  /** Everything below survives a power loss. */
+  /** All entries below this position survive a power loss. */
   synced: Position = 0
-  /** Files were created since the folder was synced. */
+  /** True if files were created since the folder was last synced. */
   hasNewFiles = false
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
-  /** The first failed sync. Later ones could succeed without writing what that one did not (failed-writes.ts). */
+  /**
+   * The error of the first failed fsync. It is permanent, because a later fsync could succeed without writing the
+   * affected data (see failed-writes.ts).
+   */
   #failure: StorageError | undefined
 
   constructor(journal: SyncedFiles) {
@@ -60,7 +63,7 @@ export class JournalSync {
       const isNew = this.hasNewFiles
       this.hasNewFiles = false
       for (const info of this.#journal.files()) {
-        // The reclaimer may have deleted it in the meantime.
+        // The reclaimer may have deleted the file during an earlier iteration.
         if (info.isSynced || !this.#journal.files().includes(info)) continue
         info.isSynced = true
         await info.file.sync()

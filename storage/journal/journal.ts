@@ -1,9 +1,9 @@
 /**
- * The journal: all record batches and markers of the node, in order, in append-only files. Acknowledged writes depend
- * on it alone. The index database is derived from it and never contains anything that is not synced here, so after any
- * crash the entries since the last checkpoint bring it up to date.
+ * The journal stores all record batches and markers of the node, in order, in append-only files. Acknowledged writes
+ * depend only on the journal. The index database is derived from it and never refers to unsynced entries, so after any
+ * crash, replaying the entries since the last checkpoint brings the index up to date.
  *
- * Each process starts a new file. What a crash left after the last intact entry of an older file is ignored.
+ * Each process starts a new file. Bytes that a crash left after the last intact entry of an older file are ignored.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Clock } from '../../lib/common/ports.ts'
@@ -21,20 +21,20 @@ import { fileHeaderBytes, fileName, readFileHeader, type JournalFile, writeFileH
 export interface JournalOptions {
   readonly folder: FileFolder
   readonly clock: Clock
-  /** Size after which a new file begins. */
+  /** The size at which the journal rolls over to a new file. */
   readonly fileBytes: number
   /** Batches of format 2, if the store still has any. */
   readonly older?: OlderBatches | undefined
-  /** The current boot of the machine, undefined if unknown. */
+  /** The boot id of the machine, or undefined if unknown. */
   readonly bootId: string | undefined
 }
 
-/** One per store. */
+/** The journal of a store. */
 export class Journal implements BatchReader {
   readonly #options: JournalOptions
-  /** In order. Invariant: after `start`, the last one belongs to this process. */
+  /** The files, ordered by position. Invariant: after `start`, the last file belongs to this process. */
   #files: JournalFile[]
-  /** Whether the last process ran since the machine started: then the page cache still has all its writes. */
+  /** True if the machine has not rebooted since the last process ran, so the page cache still has all its writes. */
   readonly isOfThisBoot: boolean
   readonly failedWrites: FailedWrites
   #end: Position
@@ -76,13 +76,13 @@ export class Journal implements BatchReader {
       files.push({ name, file, first, end, bootId: writtenIn, isOfThisBoot, isSynced: false })
     }
     files.sort((a, b) => a.first - b.first)
-    // Bytes after the last intact entry of a crashed process.
+    // Ignore any bytes that a crashed process left after its last intact entry.
     for (const [i, info] of files.entries()) info.end = Math.min(info.end, files[i + 1]?.first ?? Infinity)
     const names = listed.map(({ name }) => name)
     return new Journal(options, files, new FailedWrites(folder, names))
   }
 
-  /** Makes everything in the files survive a power loss, before it is read. All below `from` was synced before. */
+  /** Makes the files durable before recovery reads them. Entries below `from` must already be synced. */
   async secure(from: Position): Promise<void> {
     this.#files = await this.failedWrites.secure(this.#files, from)
   }
@@ -92,7 +92,7 @@ export class Journal implements BatchReader {
     return this.#end
   }
 
-  /** Everything below survives a power loss. */
+  /** The position below which all entries survive a power loss. */
   get synced(): Position {
     return this.#sync.synced
   }
@@ -106,13 +106,13 @@ export class Journal implements BatchReader {
     return this.#files
   }
 
-  /** Opens the journal for writing, after the last entry that counts. */
+  /** Opens the journal for writing at `end`, the end of the recovered entries, and discards everything after it. */
   async start(end: Position): Promise<void> {
     const { folder } = this.#options
     const dropped = this.#files.filter(({ first }) => first >= end)
     this.#files = this.#files.filter(({ first }) => first < end)
     for (const info of this.#files) info.end = Math.min(info.end, end)
-    // A power loss must not restore them once new entries have the same positions.
+    // Delete the discarded files durably, so that a power loss cannot restore them after their positions are reused.
     for (const { name } of dropped) await folder.remove(name)
     if (dropped.length > 0) await folder.sync()
     this.#end = end
@@ -121,7 +121,10 @@ export class Journal implements BatchReader {
     this.#createFile()
   }
 
-  /** Appends entries in one write, all or none. It is done if undefined is returned. */
+  /**
+   * Appends all entries in one write, or none if the write fails. Returns undefined if the write completed
+   * synchronously.
+   */
   append(entries: readonly Entry[]): Promise<void> | undefined {
     const headers = Buffer.allocUnsafe(entries.length * headerBytes)
     const parts: Buffer[] = []
@@ -171,18 +174,18 @@ export class Journal implements BatchReader {
   /** Whether a write of this size may block the event loop. */
   #mayBlock(bytes: number): boolean {
     const unsynced = this.#end - Math.max(this.#sync.synced, this.#began)
-    // A sync makes other writes wait, for as long as the disk stands still.
+    // A write blocks while an fsync is running, which lasts as long as the disk is stalled.
     return !this.#sync.isRunning && this.#pace.mayBlock(bytes, unsynced)
   }
 
   #written(info: JournalFile, to: Position): void {
     this.#end = to
     info.end = to
-    // Only now: a sync during the write may not have included it.
+    // Clear the flag after the write, because an fsync that ran concurrently may not have covered the write.
     info.isSynced = false
   }
 
-  /** Removes what a failed write left in the file, which recovery would take for acknowledged. */
+  /** Removes the remains of a failed write from the file, because recovery would treat them as acknowledged. */
   #failed(error: unknown): StorageError {
     const info = this.#last()
     info.file.truncate(sizeOf(info))
@@ -208,19 +211,22 @@ export class Journal implements BatchReader {
     return this.#sync.sync()
   }
 
-  /** Reads batches, in this order; undefined for missing ones. The caller verifies them. */
+  /**
+   * Reads batches and returns them in the requested order, with undefined for a missing batch. The caller must verify
+   * them.
+   */
   async read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]> {
     const old = places.filter(({ position }) => position < firstPosition)
     if (old.length === 0) return this.#reads.read(places)
-    const found = [...((await this.#older?.read(old)) ?? [])]
+    const oldBatches = [...((await this.#older?.read(old)) ?? [])]
     const others = [...(await this.#reads.read(places.filter(({ position }) => position >= firstPosition)))]
-    return places.map(({ position }) => (position < firstPosition ? found : others).shift())
+    return places.map(({ position }) => (position < firstPosition ? oldBatches : others).shift())
   }
 
-  /** As `read`, but blocks the event loop. */
-  readSync(place: BatchPlace): Buffer | undefined {
-    const { position, size } = place
-    if (position < firstPosition) return this.#older?.readSync(place)
+  /** Reads one batch synchronously, which blocks the event loop. */
+  readSync(location: BatchPlace): Buffer | undefined {
+    const { position, size } = location
+    if (position < firstPosition) return this.#older?.readSync(location)
     const info = this.fileOf(position)
     const batch = Buffer.allocUnsafeSlow(size)
     const offset = info === undefined ? 0 : fileHeaderBytes + position + headerBytes - info.first
@@ -234,7 +240,7 @@ export class Journal implements BatchReader {
     return info !== undefined && position + entryBytes(size) <= info.end
   }
 
-  /** The file with the entry at `position`. */
+  /** Returns the file that contains the entry at `position`. */
   fileOf(position: Position): JournalFile | undefined {
     let [low, high] = [0, this.#files.length]
     while (low < high) {
@@ -246,11 +252,11 @@ export class Journal implements BatchReader {
     return info !== undefined && info.first <= position ? info : undefined
   }
 
-  /** Deletes files, none of them the last one. */
+  /** Deletes files. The last file must not be among them. */
   async remove(files: readonly JournalFile[]): Promise<void> {
     assert(!files.includes(this.#last()), 'the last file is in use')
     for (const info of files) {
-      this.#files = this.#files.filter((one) => one !== info)
+      this.#files = this.#files.filter((file) => file !== info)
       await this.#options.folder.remove(info.name)
     }
   }
@@ -273,7 +279,7 @@ export class Journal implements BatchReader {
   }
 }
 
-/** Size of a file. Its header is written with the first entry. */
+/** Returns the size of a file on disk. The file header is written together with the first entry. */
 function sizeOf({ first, end }: JournalFile): number {
   return end === first ? 0 : fileHeaderBytes + end - first
 }

@@ -1,4 +1,4 @@
-/** Reads batches by location. Neighbours are read together. */
+/** Reads batches by their location in the journal, and combines adjacent batches into one read. */
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { ReusableMemory } from '../../lib/common/reusable-memory.ts'
 import { storageError } from '../database.ts'
@@ -6,7 +6,7 @@ import type { LogNumber } from '../keys.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 
-/** Location of a batch. Only stores of format 2 need the number of its log, and its offset and epoch. */
+/** The location of a batch. `log`, `base` and `epoch` are needed to find a batch only in format 2. */
 export interface BatchPlace {
   readonly position: Position
   readonly size: number
@@ -15,36 +15,36 @@ export interface BatchPlace {
   readonly epoch: LeaderEpoch
 }
 
-/** Reads a batch and blocks the event loop; undefined if it is missing. */
+/** A synchronous reader of batches, which returns undefined for a missing batch. */
 export interface BatchReader {
   readSync(place: BatchPlace): Buffer | undefined
 }
 
-/** The batches that a store had in format 2, with positions below `firstPosition`. */
+/** The batches that a converted store wrote in format 2. Their positions are below `firstPosition`. */
 export interface OlderBatches extends BatchReader {
   read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]>
-  /** Deletes all of them. */
+  /** Deletes all batches of format 2. */
   remove(): Promise<void>
   close(): Promise<void>
 }
 
 /**
- * Limits of one read: its length, the gaps in it and the batches. A gap of this size is read in less time than another
- * read takes.
+ * Limits of one read: its total length, the size of each gap, and the number of batches. Reading through a gap of this
+ * size is faster than starting another read.
  */
 const readBytes = 16 << 20
 const gapBytes = 128 << 10
 const readBatches = 500
 
-/** Gaps are read to here. Reads may overwrite each other's. */
+/** A scratch buffer that receives the gaps between batches. Its contents are never used, so all reads can share it. */
 const unused = Buffer.allocUnsafeSlow(gapBytes)
 
 interface Wanted {
   readonly place: BatchPlace
-  /** Where the batch goes. */
+  /** The buffer that receives the batch. */
   readonly target: Buffer
   isComplete: boolean
-  /** The read that it is part of. */
+  /** The read that includes this batch. */
   run: Promise<void>
 }
 
@@ -56,14 +56,14 @@ interface Run {
   readonly wanted: Wanted[]
 }
 
-/** For batches whose file is missing. */
+/** The placeholder read of a batch whose file is missing. */
 const noRun = Promise.resolve()
 
 const startOf = ({ position }: BatchPlace): Position => position + headerBytes
 
 /**
- * Reads batches. Those that are asked for in one turn of the event loop share reads: logs that are written together lie
- * between each other.
+ * Reads batches from the journal files. Requests made in the same turn of the event loop share reads, because the
+ * batches of logs that are written concurrently are interleaved in the journal.
  */
 export class BatchReads {
   readonly #fileOf: (position: Position) => JournalFile | undefined
@@ -75,15 +75,15 @@ export class BatchReads {
     this.#fileOf = fileOf
   }
 
-  /** See `Journal.read`. The batches are next to each other in memory, so that they can be sent as one piece. */
+  /** See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer. */
   async read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]> {
     const memory = this.#memory.take(places.reduce((sum, { size }) => sum + size, 0))
-    let at = 0
-    const wanted = places.map((place): Wanted => {
-      const target = memory.subarray(at, (at += place.size))
-      return { place, target, isComplete: false, run: noRun }
+    let offset = 0
+    const requests = places.map((location): Wanted => {
+      const target = memory.subarray(offset, (offset += location.size))
+      return { place: location, target, isComplete: false, run: noRun }
     })
-    for (const one of wanted) this.#wanted.push(one)
+    for (const request of requests) this.#wanted.push(request)
     this.#begun ??= new Promise((resolve) => {
       setImmediate(() => {
         this.#begin()
@@ -91,8 +91,8 @@ export class BatchReads {
       })
     })
     await this.#begun
-    await Promise.all(new Set(wanted.map(({ run }) => run)))
-    return wanted.map(({ target, isComplete }) => (isComplete ? target : undefined))
+    await Promise.all(new Set(requests.map(({ run }) => run)))
+    return requests.map(({ target, isComplete }) => (isComplete ? target : undefined))
   }
 
   #begin(): void {
@@ -103,21 +103,24 @@ export class BatchReads {
       const { runs, repeated } = this.#plan(left)
       for (const run of runs) {
         const reading = readRun(run)
-        for (const one of run.wanted) one.run = reading
+        for (const request of run.wanted) request.run = reading
       }
       left = repeated
     }
   }
 
-  /** Reads for batches that are ordered by position. `repeated` are those that another in the list already reads. */
-  #plan(wanted: readonly Wanted[]): { runs: readonly Run[]; repeated: Wanted[] } {
+  /**
+   * Groups requests, which must be sorted by position, into reads. Duplicate requests for a batch are returned in
+   * `repeated` and need another pass.
+   */
+  #plan(requests: readonly Wanted[]): { runs: readonly Run[]; repeated: Wanted[] } {
     const runs: Run[] = []
     const repeated: Wanted[] = []
     let run: Run | undefined
-    for (const one of wanted) {
-      const [start, end] = [startOf(one.place), startOf(one.place) + one.place.size]
+    for (const request of requests) {
+      const [start, end] = [startOf(request.place), startOf(request.place) + request.place.size]
       if (run !== undefined && start < run.to) {
-        repeated.push(one)
+        repeated.push(request)
         continue
       }
       const continues =
@@ -127,14 +130,14 @@ export class BatchReads {
         end - run.from <= readBytes &&
         run.wanted.length < readBatches
       if (run === undefined || !continues) {
-        const info = this.#fileOf(one.place.position)
+        const info = this.#fileOf(request.place.position)
         if (info === undefined) continue
         run = { info, from: start, to: start, parts: [], wanted: [] }
         runs.push(run)
       }
       if (start > run.to) run.parts.push(unused.subarray(0, start - run.to))
-      run.parts.push(one.target)
-      run.wanted.push(one)
+      run.parts.push(request.target)
+      run.wanted.push(request)
       run.to = end
     }
     return { runs, repeated }
@@ -149,5 +152,5 @@ async function readRun({ info, from, parts, wanted }: Run): Promise<void> {
     throw storageError(error, `reading ${info.name}`)
   }
   const end = Math.min(from + count, info.end)
-  for (const one of wanted) one.isComplete = startOf(one.place) + one.place.size <= end
+  for (const request of wanted) request.isComplete = startOf(request.place) + request.place.size <= end
 }

@@ -1,16 +1,19 @@
 /**
- * Reads the entries from a position on, and tells a torn end from damage.
+ * Scans the journal from a given position, and distinguishes a torn tail from corruption.
  *
- * A killed process leaves at most one incomplete entry, at the very end. After a power loss or a failed write to the
- * disk, any unsynced bytes may be missing, also in the middle: the journal then ends there, and later entries are
- * ignored. But each entry contains the position up to which the journal was synced before; anything missing below that
- * is damage.
+ * A killed process leaves at most one incomplete entry, at the very end. After a power loss or failed writeback, any
+ * unsynced bytes may be missing, even in the middle. The journal then ends at the first hole, and later entries are
+ * ignored. However, each entry records the position up to which the journal had been synced, so a hole below that
+ * position is corruption.
  */
 import { storageError } from '../database.ts'
 import { entryAt, hasIntactValue, headerBytes, type Position, type StoredEntry, valueBytesAt } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 
-/** Results of a scan. `damaged`: only the value is damaged. `gap`: all entries in [position, to) are lost. */
+/**
+ * One result of a scan. `damaged` means that the header is intact but the value is corrupt. `gap` means that all
+ * entries in [position, to) are lost.
+ */
 export type Scanned =
   | { readonly kind: 'entry' | 'damaged'; readonly entry: StoredEntry }
   | { readonly kind: 'gap'; readonly position: Position; readonly to: Position }
@@ -33,12 +36,12 @@ class Window {
     return this.#info.first <= position && position < this.#info.end
   }
 
-  /** Bytes from `position` on: at least `count`, or up to the end of the file. */
+  /** Returns at least `count` bytes starting at `position`, or fewer if the file ends. */
   async at(position: Position, count: number): Promise<Buffer> {
     const info = this.#info
-    const wanted = Math.min(count, info.end - position)
+    const available = Math.min(count, info.end - position)
     const start = position - this.#from
-    if (start >= 0 && this.#bytes.length - start >= wanted) return this.#bytes.subarray(start)
+    if (start >= 0 && this.#bytes.length - start >= available) return this.#bytes.subarray(start)
     const bytes = Buffer.allocUnsafeSlow(Math.min(Math.max(count, chunkBytes), info.end - position))
     const read = await info.file.read([bytes], fileHeaderBytes + position - info.first).catch((error: unknown) => {
       throw storageError(error, `reading ${info.name}`)
@@ -49,16 +52,16 @@ class Window {
   }
 }
 
-/** Where to scan, and what to expect. */
+/** The start of a scan, and the facts that distinguish a torn tail from corruption. */
 export interface ScanRange {
   readonly from: Position
-  /** Everything below was synced, since the index refers to it. */
+  /** All entries below this position are known to have been synced, because the index refers to them. */
   readonly syncedTo: Position
-  /** A write to the disk has failed, so any unsynced bytes may be missing even if the machine did not restart. */
+  /** True if a write to the disk has failed, so unsynced bytes may be missing even if the machine did not reboot. */
   readonly hasFailedWrites: boolean
 }
 
-/** Scans the journal. It ends after the last entry or gap. */
+/** Yields the entries and gaps of the journal in order, and stops at its end or at a torn tail. */
 export async function* scan(
   files: readonly JournalFile[],
   { from, syncedTo: to, hasFailedWrites }: ScanRange,
@@ -68,11 +71,11 @@ export async function* scan(
   let window: Window | undefined
   while (position < end) {
     if (window?.includes(position) !== true) {
-      const info = files.find((one) => one.first <= position && position < one.end)
+      const info = files.find((file) => file.first <= position && position < file.end)
       window = info === undefined ? undefined : new Window(info, position)
     }
-    const found = window === undefined ? 'torn' : await entryIn(window, position)
-    const entry = typeof found === 'string' ? undefined : found
+    const result = window === undefined ? 'torn' : await entryIn(window, position)
+    const entry = typeof result === 'string' ? undefined : result
     if (entry !== undefined && hasIntactValue(entry)) {
       yield { kind: 'entry', entry }
       position += headerBytes + entry.value.length
@@ -80,7 +83,7 @@ export async function* scan(
     }
     const { next, provesSync } = await lookAfter(files, position)
     const isOfThisBoot = files.findLast(({ first }) => first <= position)?.isOfThisBoot === true
-    const isTorn = isOfThisBoot && !hasFailedWrites ? found === 'torn' && next === undefined : !provesSync
+    const isTorn = isOfThisBoot && !hasFailedWrites ? result === 'torn' && next === undefined : !provesSync
     if (isTorn && position >= to) return
     if (entry === undefined) {
       const until = next?.position ?? Math.max(to, end)
@@ -94,7 +97,7 @@ export async function* scan(
   if (position < to) yield { kind: 'gap', position, to }
 }
 
-/** Reads an entry; its value may be damaged. `torn`: the file ends inside the entry. */
+/** Reads an entry without verifying its value. Returns `torn` if the file ends inside the entry. */
 async function entryIn(window: Window, position: Position): Promise<StoredEntry | 'damaged' | 'torn'> {
   const header = await window.at(position, headerBytes)
   if (header.length < headerBytes) return 'torn'
@@ -124,16 +127,16 @@ async function lookAfter(
   return { next, provesSync: false }
 }
 
-/** Searches for the next intact entry: its header contains its position. */
+/** Searches byte by byte for the next intact entry, which is recognizable because its header contains its position. */
 async function nextIntact(window: Window, from: Position, end: Position): Promise<StoredEntry | undefined> {
   for (let position = from; position + headerBytes <= end;) {
     const bytes = await window.at(position, chunkBytes)
     const searched = bytes.length - headerBytes
     if (searched < 0) return undefined
-    for (let at = 0; at <= searched; at++) {
-      if (valueBytesAt(bytes, at, position + at) === undefined) continue
-      const found = await entryIn(window, position + at)
-      if (typeof found !== 'string' && hasIntactValue(found)) return found
+    for (let i = 0; i <= searched; i++) {
+      if (valueBytesAt(bytes, i, position + i) === undefined) continue
+      const candidate = await entryIn(window, position + i)
+      if (typeof candidate !== 'string' && hasIntactValue(candidate)) return candidate
     }
     position += searched + 1
   }

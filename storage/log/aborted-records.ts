@@ -1,4 +1,4 @@
-/** Aborted transactions in the index database: each has a record, at the offset of its marker. */
+/** Stores aborted transactions in the index database. Each has one record, keyed by the offset of its abort marker. */
 import type { Offset } from '../../lib/common/ids.ts'
 import { addTo } from '../../lib/common/lists.ts'
 import type { Database, Operation } from '../database.ts'
@@ -7,7 +7,7 @@ import { readLong, writeLong } from '../longs.ts'
 import { decodeValue, encodeValue } from '../value-codec.ts'
 import type { AbortedTransaction, UnsavedTransactions } from './transaction-index.ts'
 
-/** The operations that save the aborted transactions of a log. */
+/** Returns the operations that save the aborted transactions of a log. */
 export function saveAborted(log: LogNumber, { added, obsolete }: UnsavedTransactions): readonly Operation[] {
   return [
     ...obsolete.map((offset): Operation => ({ type: 'del', key: abortedKey(log, offset) })),
@@ -28,7 +28,10 @@ function putAborted(log: LogNumber, transaction: AbortedTransaction): Operation 
   return { type: 'put', key, value: encodeValue(key, payload) }
 }
 
-/** Reads all aborted transactions, by log. Damaged ones are left out, which their number in the log's record shows. */
+/**
+ * Reads all aborted transactions, grouped by log. Corrupt records are skipped. The caller detects this by comparing
+ * with the count in the log's record.
+ */
 export async function readAborted(index: Database): Promise<ReadonlyMap<LogNumber, AbortedTransaction[]>> {
   const saved = new Map<LogNumber, AbortedTransaction[]>()
   for await (const pairs of index.scan(tableRange(table.aborted), false)) {

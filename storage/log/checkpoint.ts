@@ -1,6 +1,6 @@
 /**
- * Saves logs to the index database. Recovery replays only journal entries after the last checkpoint. A few logs at a
- * time are saved, so that thousands of them do not block the event loop.
+ * Saves the state of logs to the index database, so that recovery replays only the journal entries after the last
+ * checkpoint. Logs are saved in small groups, so that thousands of logs do not block the event loop.
  */
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Operation } from '../database.ts'
@@ -12,9 +12,11 @@ import type { LogState } from './log-state.ts'
 import { pageKey, producersKey } from './page-store.ts'
 import type { ProducerState } from './producer-states.ts'
 
-/** Logs saved by one write. */
+/** The maximum number of logs that one write saves. */
 export const logsPerWrite = 200
-/** Number of producer states kept per log, at different offsets: a truncation starts from one of them. */
+/**
+ * The number of producer state snapshots that are kept per log. A truncation rebuilds the producers from one of them.
+ */
 const keptProducerStates = 10
 
 /** Key of a log's record. */
@@ -22,7 +24,10 @@ export function logKey(log: LogNumber): Buffer {
   return tableKey(table.log, log)
 }
 
-/** The write that leaves only the number of a log, which shows that its record is not missing. */
+/**
+ * Returns the operation that replaces a deleted log's record with a tombstone. The tombstone lets recovery distinguish
+ * a deleted log from a lost record.
+ */
 export function markGone(log: LogNumber): Operation {
   const key = logKey(log)
   return { type: 'put', key, value: encodeJson(key, { gone: true }) }
@@ -75,13 +80,14 @@ export function checkpointLog(state: LogState): LogCheckpoint {
 }
 
 function saveProducers(state: LogState, operations: Operation[]): Pick<LogCheckpoint, 'saved' | 'failed'> | undefined {
-  const { endOffset: at } = state
-  const key = producersKey(state.number, at)
-  // After a truncation, an earlier write for the same offset may still be in progress; each is tracked separately.
+  const { endOffset: snapshotOffset } = state
+  const key = producersKey(state.number, snapshotOffset)
+  // After a truncation, an earlier write for the same offset may still be in flight, so each write is tracked by
+  // identity.
   const write = [...state.producers.all()]
   operations.push({ type: 'put', key, value: encodeJson(key, write) })
-  const isNew = !state.producersAt.includes(at)
-  const kept = [...state.producersAt.filter((offset) => offset >= state.startOffset && offset !== at), at]
+  const isNew = !state.producersAt.includes(snapshotOffset)
+  const kept = [...state.producersAt.filter((offset) => offset >= state.startOffset && offset !== snapshotOffset), snapshotOffset]
   if (kept.length > keptProducerStates) kept.splice(leastUseful(kept, state.startOffset), 1)
   const obsolete = state.producersAt.filter((offset) => !kept.includes(offset))
   state.obsoleteProducers = [...state.obsoleteProducers, ...obsolete]
@@ -89,17 +95,17 @@ function saveProducers(state: LogState, operations: Operation[]): Pick<LogCheckp
   state.producersChanged = false
   if (!isNew) return undefined
   const unsaved = (state.unsavedProducers ??= new Map<Offset, readonly ProducerState[]>())
-  unsaved.set(at, write)
-  const ended = (): boolean => unsaved.get(at) === write && unsaved.delete(at)
+  unsaved.set(snapshotOffset, write)
+  const ended = (): boolean => unsaved.get(snapshotOffset) === write && unsaved.delete(snapshotOffset)
   const failed = (): void => {
-    if (ended()) state.producersAt = state.producersAt.filter((offset) => offset !== at)
+    if (ended()) state.producersAt = state.producersAt.filter((offset) => offset !== snapshotOffset)
   }
   return { saved: ended, failed }
 }
 
 /**
- * The saved state that truncations can best do without. They read the batches after the one below, which should be few
- * where they remove few: so the older the states, the further apart they are.
+ * Returns the index of the producer snapshot to drop. A truncation replays the batches after the nearest snapshot below
+ * it. Short truncations should replay few batches, so older snapshots are spaced further apart than recent ones.
  */
 function leastUseful(offsets: readonly Offset[], startOffset: Offset): number {
   const end = offsets.at(-1) as Offset

@@ -1,4 +1,7 @@
-/** Saved high watermarks. They have records of their own, because they change without a journal entry. */
+/**
+ * Stores high watermarks in the index database. They have separate records, because they change without a journal
+ * entry.
+ */
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Database, Operation } from '../database.ts'
 import { keyPart, type LogNumber, table, tableKey, tableRange } from '../keys.ts'
@@ -9,7 +12,7 @@ export function highWatermarkKey(log: LogNumber): Buffer {
   return tableKey(table.highWatermark, log)
 }
 
-/** The operation that saves a high watermark. */
+/** Returns the operation that saves a high watermark. */
 export function putHighWatermark(log: LogNumber, highWatermark: Offset): Operation {
   const key = highWatermarkKey(log)
   const payload = Buffer.allocUnsafe(8)
@@ -17,7 +20,7 @@ export function putHighWatermark(log: LogNumber, highWatermark: Offset): Operati
   return { type: 'put', key, value: encodeValue(key, payload) }
 }
 
-/** Reads all saved high watermarks, by log. Damaged ones are ignored. */
+/** Reads all saved high watermarks, keyed by log. Corrupt records are ignored. */
 export async function readHighWatermarks(index: Database): Promise<ReadonlyMap<LogNumber, Offset>> {
   const saved = new Map<LogNumber, Offset>()
   for await (const pairs of index.scan(tableRange(table.highWatermark), false)) {

@@ -1,7 +1,7 @@
 /**
- * A page of the offset index: the location of up to 128 consecutive batches. Packed, an entry takes about ten bytes,
- * since it stores differences to the previous entry as varints. Compaction leaves gaps between entries, and after the
- * last one.
+ * A page of the offset index, which holds the locations of up to 128 consecutive batches. A packed entry takes about
+ * ten bytes, because it stores the differences from the previous entry as varints. Compaction may leave offset gaps
+ * between entries and after the last entry.
  */
 import type { LeaderEpoch, Offset, Timestamp } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
@@ -9,21 +9,21 @@ import type { Position } from '../journal/entry.ts'
 import type { BatchPlace } from '../journal/reading.ts'
 import type { LogNumber } from '../keys.ts'
 
-/** Entries of a full page. */
+/** The number of entries in a full page. */
 export const pageEntries = 128
 
-/** Differences of positions are stored modulo this, because replaced batches make a few of them negative. */
+/** Position deltas are stored modulo this number, because replaced batches make some deltas negative. */
 const positionModulus = 2 ** 52
 
-/** Shared columns of empty pages, which most logs of a large cluster have. */
+/** The column that all empty pages share. This saves memory, because most logs of a large cluster are empty. */
 const noColumn: number[] = []
 Object.freeze(noColumn)
 
-/** Entries in columns, ordered by offset. */
+/** The entries of a page, stored as one array per field and ordered by offset. */
 export class IndexPage {
   readonly firstOffset: Offset
   bases: Offset[] = noColumn
-  /** Exclusive. */
+  /** The end offset of each batch (exclusive). */
   ends: Offset[] = noColumn
   positions: Position[] = noColumn
   sizes: number[] = noColumn
@@ -34,7 +34,7 @@ export class IndexPage {
   /** End of the page (exclusive), where the next one begins: the end of the last batch, or of the gap after it. */
   endOffset: Offset
 
-  /** The first batch begins at `firstOffset` or above. */
+  /** Creates an empty page whose first batch will start at or above `firstOffset`. */
   constructor(firstOffset: Offset) {
     this.firstOffset = firstOffset
     this.endOffset = firstOffset
@@ -46,10 +46,13 @@ export class IndexPage {
 
   /** Position of the oldest batch, Infinity if empty. */
   get oldestPosition(): Position {
-    return this.positions.reduce((min, one) => (one < min ? one : min), Infinity)
+    return this.positions.reduce((min, entryPosition) => (entryPosition < min ? entryPosition : min), Infinity)
   }
 
-  /** Position of the newest batch, 0 if empty. It need not be the last one: replaced batches have newer positions. */
+  /**
+   * The position of the newest batch, or 0 if the page is empty. This is not always the last batch, because replaced
+   * batches have newer positions.
+   */
   get newestPosition(): Position {
     return this.positions.reduce((max, s) => (s > max ? s : max), 0)
   }
@@ -58,7 +61,7 @@ export class IndexPage {
     return this.timestamps.reduce((max, t) => (t > max ? t : max), -1)
   }
 
-  /** Largest timestamp of the entries that overlap [from, to), -1 if there are none. */
+  /** Returns the largest timestamp of the entries that overlap [from, to), or -1 if there are none. */
   maxTimestampBetween(from: Offset, to: Offset): Timestamp {
     return this.timestamps.reduce(
       (max, t, i) => (t > max && (this.ends[i] as Offset) > from && (this.bases[i] as Offset) < to ? t : max),
@@ -87,7 +90,7 @@ export class IndexPage {
     this.timestamps = []
   }
 
-  /** Location of the batch of entry `i`. */
+  /** Returns the journal location of the batch at index `i`. */
   placeOf(log: LogNumber, i: number): BatchPlace {
     return {
       position: this.positions[i] as Position,
@@ -98,23 +101,23 @@ export class IndexPage {
     }
   }
 
-  /** A copy with only the entries in [from, to). */
+  /** Returns a copy with only the entries at indexes [from, to). */
   slice(from: number, to: number): IndexPage {
     const page = new IndexPage(this.firstOffset)
     for (let i = from; i < to; i++) page.copy(this, i)
     return page
   }
 
-  /** A copy without the entries at these positions. */
+  /** Returns a copy without the entries at the given journal positions. */
   without(positions: ReadonlySet<Position>): IndexPage {
     const page = new IndexPage(this.firstOffset)
     for (const [i, position] of this.positions.entries()) if (!positions.has(position)) page.copy(this, i)
     return page
   }
 
-  /** A copy with only the batches at positions below `position`. */
+  /** Returns a copy with only the entries at journal positions below `position`. */
   below(position: Position): IndexPage {
-    return this.without(new Set(this.positions.filter((one) => one >= position)))
+    return this.without(new Set(this.positions.filter((entryPosition) => entryPosition >= position)))
   }
 
   /** Copies an entry of another page to the end of this one. */
@@ -123,7 +126,7 @@ export class IndexPage {
     this.add(base, end, position, sizes[i] as number, epochs[i] as LeaderEpoch, timestamps[i] as Timestamp)
   }
 
-  /** Index of the first entry that ends above `offset`, or `count`. */
+  /** Returns the index of the first entry that ends above `offset`, or `count` if there is none. */
   find(offset: Offset): number {
     let [low, high] = [0, this.ends.length]
     while (low < high) {
@@ -151,7 +154,7 @@ export class IndexPage {
     return i < this.count && (this.bases[i] as Offset) < offset
   }
 
-  /** Size of the entries that end at or below `offset`. */
+  /** Returns the total size of the batches that end at or below `offset`. */
   bytesBelow(offset: Offset): number {
     let sum = 0
     for (let i = 0; i < this.count && (this.ends[i] as Offset) <= offset; i++) sum += this.sizes[i] as number
@@ -196,7 +199,7 @@ export function unpackPage(bytes: Buffer): IndexPage {
     timestamp += reader.signed()
     page.add(base, end, position, size, epoch, timestamp)
   }
-  // Pages of format 1 end here, which reads as 0: they have no gap after the last batch.
+  // Pages of format 1 do not have this field. It then reads as 0, which means no gap after the last batch.
   page.endOffset = end + reader.unsigned()
   return page
 }

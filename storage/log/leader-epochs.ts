@@ -9,7 +9,10 @@ import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 export interface EpochStart {
   readonly epoch: LeaderEpoch
   readonly startOffset: Offset
-  /** End of the previous records (exclusive), if a gap precedes this epoch: it began somewhere in that gap. */
+  /**
+   * The end of the preceding records (exclusive), if an offset gap precedes this epoch. The epoch really started
+   * somewhere in that gap.
+   */
   readonly after?: Offset
 }
 
@@ -21,7 +24,7 @@ export interface EpochEnd {
 
 const none: readonly EpochStart[] = []
 
-/** The epochs in memory; the store saves `entries`. */
+/** The leader epoch cache of one log. Checkpoints save its `entries`. */
 export class LeaderEpochs {
   /** Invariant: epochs and start offsets strictly increase. */
   #entries: readonly EpochStart[]
@@ -59,17 +62,17 @@ export class LeaderEpochs {
   }
 
   /**
-   * Returns the largest epoch up to `epoch` and its end; `logEndOffset` is the end of the latest one. After a gap this
-   * is the highest possible end: a reader up to there has read no truncated records. Returns undefined if all epochs
-   * are larger, or there is no epoch: then nothing is known to be common.
+   * Returns the largest epoch that is at most `epoch`, and its end offset. The latest epoch ends at `logEndOffset`. If
+   * a gap follows the epoch, this is the highest possible end: a reader below it has not read any truncated records.
+   * Returns undefined if there is no such epoch, in which case the two logs have no known common prefix.
    */
   endOffsetFor(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     return this.#endOf(epoch, logEndOffset, (next) => next.startOffset)
   }
 
   /**
-   * Like `endOffsetFor`, but returns the end of the existing records, which is the lowest possible end: records of
-   * another log after it may belong to a truncated branch.
+   * Like `endOffsetFor`, but returns the end of the epoch's remaining records, which is the lowest possible end.
+   * Records that another replica has beyond that offset may have diverged.
    */
   recordsEndFor(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     return this.#endOf(epoch, logEndOffset, (next) => next.after ?? next.startOffset)
@@ -84,7 +87,7 @@ export class LeaderEpochs {
     return undefined
   }
 
-  /** Restores earlier entries, in a log that now starts at `startOffset`. */
+  /** Restores an earlier list of entries, and trims it to the current log start `startOffset`. */
   restore(entries: readonly EpochStart[], startOffset: Offset): void {
     this.#entries = entries
     this.deleteTo(startOffset)

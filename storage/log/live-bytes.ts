@@ -1,16 +1,16 @@
-/** Counts how much of each journal file is still in use, and by which logs. */
+/** Tracks how many bytes of each journal file are still in use, and by which logs. */
 import type { LogNumber } from '../keys.ts'
 import { type Entry, entryBytes, entryKind, type Position } from '../journal/entry.ts'
 import type { JournalFile } from '../journal/journal-file.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { IndexPage } from './index-page.ts'
 
-/** undefined stands for the batches that the store had in format 2. */
+/** A journal file, or undefined for the database that holds the batches of format 2. */
 export type CountedFile = JournalFile | undefined
 
 const nothing: ReadonlyMap<LogNumber, number> = new Map()
 
-/** One per store. */
+/** The live bytes of a store, by file and log. */
 export class LiveBytes {
   readonly #journal: Pick<Journal, 'fileOf'>
   readonly #files = new Map<CountedFile, Map<LogNumber, number>>()
@@ -27,12 +27,12 @@ export class LiveBytes {
       if (kind === entryKind.batch) this.#change(log, file, entryBytes(value.length))
   }
 
-  /** Keeps the files of staged batches, including those that are added to the page later. */
+  /** Prevents the deletion of the files that hold the staged batches of `page`, including batches added to it later. */
   hold(page: IndexPage): void {
     this.#held.add(page)
   }
 
-  /** Ends `hold`. */
+  /** Releases a page that was passed to `hold`. */
   letGo(page: IndexPage): void {
     this.#held.delete(page)
   }
@@ -41,7 +41,7 @@ export class LiveBytes {
   uses(file: JournalFile): boolean {
     return (
       this.of(file).size > 0 ||
-      [...this.#held].some((page) => page.positions.some((one) => this.#journal.fileOf(one) === file))
+      [...this.#held].some((page) => page.positions.some((entryPosition) => this.#journal.fileOf(entryPosition) === file))
     )
   }
 
@@ -55,7 +55,7 @@ export class LiveBytes {
     for (let i = 0; i < page.count; i++) this.add(log, page.positions[i] as Position, page.sizes[i] as number)
   }
 
-  /** Removes the batches of an index page, which must not reappear after a crash. */
+  /** Subtracts the batches of an index page. Their removal must already be durable. */
   removePage(log: LogNumber, page: IndexPage): void {
     for (let i = 0; i < page.count; i++)
       this.#change(log, this.#journal.fileOf(page.positions[i] as Position), -entryBytes(page.sizes[i] as number))
@@ -66,19 +66,19 @@ export class LiveBytes {
     for (const logs of this.#files.values()) logs.delete(log)
   }
 
-  /** Bytes in use, by log. */
+  /** Returns the live bytes of a file, keyed by log. */
   of(file: CountedFile): ReadonlyMap<LogNumber, number> {
     return this.#files.get(file) ?? nothing
   }
 
-  /** Bytes in use. */
+  /** Returns the total live bytes of a file. */
   sizeOf(file: CountedFile): number {
     let sum = 0
     for (const bytes of this.of(file).values()) sum += bytes
     return sum
   }
 
-  /** Forgets a deleted file. */
+  /** Stops tracking a deleted file. */
   forget(file: CountedFile): void {
     this.#files.delete(file)
   }

@@ -1,4 +1,7 @@
-/** Reads of a log: the newest batches come from the tail cache, others from the disk, where the index locates them. */
+/**
+ * Reads batches from a log. The newest batches come from the tail cache. Older batches are located through the index
+ * and read from disk.
+ */
 import type { Offset, Timestamp, TopicPartition } from '../../lib/common/ids.ts'
 import { checkBatch } from '../journal/batch-check.ts'
 import type { Journal } from '../journal/journal.ts'
@@ -10,11 +13,11 @@ import type { PageStore } from './page-store.ts'
 import type { StallDetector } from './stall-detector.ts'
 import type { CachedTail } from './tail-cache.ts'
 
-/** The log that is read, as it is now. */
+/** The current state of the log that is read. */
 export interface ReadableLog {
   readonly state: LogState
   readonly tail: CachedTail
-  /** Changes when batches are removed or replaced: a read that was in progress starts again. */
+  /** Incremented when batches are removed or replaced, which restarts the reads in flight. */
   readonly generation: number
   readonly isDeleted: boolean
 }
@@ -33,7 +36,7 @@ interface BatchLocation {
 
 interface LocatedBatches {
   readonly locations: readonly BatchLocation[]
-  /** All batches below the offset where the search had to stop are included. */
+  /** True if the result includes all batches below the `stop` offset of the search. */
   readonly reachedStop: boolean
 }
 
@@ -91,12 +94,15 @@ export class LogReader {
 
   async #search(find: () => Promise<Buffer | undefined>): Promise<Buffer | undefined> {
     while (true) {
-      const found = await this.#ifUnchanged(async () => ({ batch: await find() }))
-      if (found !== undefined) return found.batch
+      const result = await this.#ifUnchanged(async () => ({ batch: await find() }))
+      if (result !== undefined) return result.batch
     }
   }
 
-  /** undefined if the log changed during the read: its result, or its error, may then be about removed batches. */
+  /**
+   * Runs `read`. Returns undefined if the log changed in the meantime, because the result or the error may then refer
+   * to removed batches.
+   */
   async #ifUnchanged<T>(read: () => Promise<T>): Promise<T | undefined> {
     const { generation, state } = this.#log
     const { startOffset } = state
@@ -116,15 +122,15 @@ export class LogReader {
     const lostFrom = state.lostRanges.find((range) => range.from > from)?.from ?? Infinity
     const cachedFrom = tail.firstOffset ?? Infinity
     const { locations, reachedStop } = await this.#locate(from, Math.min(lostFrom, cachedFrom), limits)
-    const found = locations.length === 0 ? [] : await this.#files.journal.read(locations.map(({ place }) => place))
-    const slice = verifiedSlice(state.topicPartition, from, locations, found)
+    const storedBatches = locations.length === 0 ? [] : await this.#files.journal.read(locations.map(({ place }) => place))
+    const slice = verifiedSlice(state.topicPartition, from, locations, storedBatches)
     if (!reachedStop || slice.batches.length < locations.length) return slice
     if (lostFrom <= cachedFrom) {
       if (slice.batches.length === 0) throwIfLost(this.#log.state, lostFrom)
       return slice
     }
     if (this.#log.tail.firstOffset === cachedFrom) return this.#withCachedTail(slice, limits)
-    // Batches left the cache during the read: the next read finds them on disk.
+    // Batches were evicted from the cache during the read. The next read finds them on disk.
     return slice.batches.length > 0 ? slice : undefined
   }
 
@@ -141,7 +147,7 @@ export class LogReader {
     }
   }
 
-  /** Locates the batches of a read from `from`, but none at or above `stop`. */
+  /** Locates the batches for a read that starts at `from`, excluding batches at or above `stop`. */
   async #locate(from: Offset, stop: Offset, limits: ReadLimits): Promise<LocatedBatches> {
     const { state } = this.#log
     const locations: BatchLocation[] = []
@@ -161,20 +167,20 @@ export class LogReader {
   }
 
   /**
-   * The index pages between `from` and `to` with a timestamp of at least `minTimestamp()`. Pages are found by offset,
-   * since their numbers change when others are deleted during a read.
+   * Yields the index pages between `from` and `to` that have a timestamp of at least `minTimestamp()`. Pages are looked
+   * up by offset, because page numbers shift when earlier pages are deleted during a read.
    */
   async *#pagesFrom(from: Offset, to: Offset, minTimestamp: () => Timestamp): AsyncGenerator<IndexPage> {
     const { state } = this.#log
-    let at = from
-    while (at < Math.min(to, state.index.endOffset)) {
+    let offset = from
+    while (offset < Math.min(to, state.index.endOffset)) {
       const { index } = state
-      const number = index.pageOf(at)
+      const number = index.pageOf(offset)
       const summary = index.summaryOf(number)
       if (summary.firstOffset >= to) return
       if (summary.maxTimestamp >= minTimestamp())
         yield index.inMemory(number) ?? (await this.#files.pages.readPage(state.number, summary.firstOffset))
-      at = summary.endOffset
+      offset = summary.endOffset
     }
   }
 
@@ -182,7 +188,7 @@ export class LogReader {
     const { startOffset } = this.#log.state
     for await (const page of this.#pagesFrom(startOffset, endOffset, () => timestamp)) {
       const i = page.timestamps.findIndex(
-        (largest, at) => largest >= timestamp && page.hasRecords(at) && (page.ends[at] as Offset) > startOffset,
+        (largest, entry) => largest >= timestamp && page.hasRecords(entry) && (page.ends[entry] as Offset) > startOffset,
       )
       if (i !== -1) return (page.bases[i] as Offset) < endOffset ? this.#readBatch(page, i) : undefined
     }
@@ -204,23 +210,23 @@ export class LogReader {
 
   async #readBatch(page: IndexPage, i: number): Promise<Buffer | undefined> {
     const endOffset = page.ends[i] as Offset
-    // The first offset of the batch may be below the log start, the last one is not.
+    // Read at the last offset of the batch, because its first offset may be below the log start.
     const slice = await this.read(endOffset - 1, { maxBytes: 0, endOffset, atLeastOne: true })
     return slice.batches[0]
   }
 }
 
-/** The batches before the first damaged one. Throws if that is the first of all. */
+/** Returns the batches before the first corrupt or missing batch. Throws if the very first batch is affected. */
 function verifiedSlice(
   topicPartition: TopicPartition,
   from: Offset,
   locations: readonly BatchLocation[],
-  found: readonly (Buffer | undefined)[],
+  storedBatches: readonly (Buffer | undefined)[],
 ): LogSlice {
   const batches: Buffer[] = []
   let [sizeBytes, nextOffset] = [0, from]
   for (const [i, location] of locations.entries()) {
-    const batch = found[i]
+    const batch = storedBatches[i]
     const fault = batch === undefined ? 'the batch is missing' : checkBatch(batch, location.place)
     if (batch === undefined || fault !== undefined) {
       if (batches.length > 0) break
@@ -239,7 +245,7 @@ function throwIfLost(state: LogState, offset: Offset): void {
   if (lost !== undefined) throw lostBatches(state.topicPartition, lost.from, lost.to)
 }
 
-/** The error for batches that were stored and are missing. */
+/** Creates the error for batches that were stored but are now missing. */
 export function lostBatches(topicPartition: TopicPartition, from: Offset, to: Offset): StorageError {
   return corruptRange(topicPartition, from, to, 'stored batches are missing')
 }
@@ -251,7 +257,7 @@ function corruptRange(topicPartition: TopicPartition, from: Offset, to: Offset, 
   return new StorageError('corrupt', `${nameOf(topicPartition)}: ${offsets} are damaged: ${fault}. ${advice}`)
 }
 
-/** Name of a log in messages. */
+/** Formats the name of a log for messages. */
 export function nameOf({ topicId, partition }: TopicPartition): string {
   return `partition ${partition} of topic ${topicId}`
 }

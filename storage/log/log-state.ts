@@ -1,6 +1,6 @@
 /**
- * The state of a log in memory: offsets, sizes, epochs, producers and index. Operations change it at once; recovery
- * replays journal entries through the same methods. `record` is its durable form in the index database.
+ * The in-memory state of a log: offsets, sizes, epochs, producers and index. Operations update it immediately, and
+ * recovery replays journal entries through the same methods. `record` returns its durable form for the index database.
  */
 import type { Offset, Timestamp, TopicPartition } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
@@ -13,7 +13,7 @@ import { type ProducerState, ProducerStates } from './producer-states.ts'
 import { type SegmentRecord, Segments, type SizeChange } from './segments.ts'
 import { type AbortedTransaction, TransactionIndex } from './transaction-index.ts'
 
-/** End of a lost range that may have extended the log, to an unknown offset. */
+/** The end of a lost range that may have extended the log to an unknown offset. */
 export const unknownEnd: Offset = Number.MAX_SAFE_INTEGER
 
 /** Offsets [from, to) whose stored batches are missing. */
@@ -23,14 +23,15 @@ export interface LostRange {
 }
 
 /**
- * A log in the index database, as JSON: its keys are a format on disk. Pages and producers have records of their own.
+ * The JSON record of a log in the index database. Its keys are part of the disk format and must not be renamed. Index
+ * pages and producer states are stored in separate records.
  */
 export interface LogRecord {
   readonly topicId: string
   readonly partition: number
   /** Log start offset. */
   readonly start: Offset
-  /** Log end offset (exclusive), where the pages end too. */
+  /** The log end offset (exclusive), which is also the end of the last index page. */
   readonly end: Offset
   /** First offset of the first page. */
   readonly first: Offset
@@ -38,26 +39,33 @@ export interface LogRecord {
   readonly bytes: number
   /** Position of the last journal entry that this record includes. */
   readonly applied: Position
-  /** Epoch and start offset; after a gap also the end of the previous epoch. */
+  /** Each leader epoch with its start offset and, after a gap, the end offset of the previous epoch. */
   readonly epochs: readonly (readonly [number, Offset, Offset?])[]
   /** Offsets at which producer states were saved, ascending. */
   readonly producersAt: readonly Offset[]
+  /** The lost ranges (`LogState.lostRanges`). They are unrelated to the offset gaps that compaction leaves. */
   readonly holes: readonly LostRange[]
   readonly segments: readonly SegmentRecord[]
   /** See `PartitionLog.cleanedTo`. Absent if it is the log start. */
   readonly cleaned?: Offset
-  /** See `PartitionLog.purgedTo`. Where it is absent, as in records of earlier versions, it equals `cleaned`. */
+  /** See `PartitionLog.purgedTo`. If it is absent, as in records of earlier versions, it equals `cleaned`. */
   readonly purged?: Offset
-  /** First offset and marker of transactions that may not be replicated yet. Absent if there are none. */
+  /**
+   * The first offset and marker offset of each transaction whose marker may not be replicated yet. Absent if there are
+   * none.
+   */
   readonly unreplicated?: readonly (readonly [Offset, Offset])[]
-  /** Number of aborted transactions, each with a record of its own. Absent if there are none. */
+  /** The number of aborted transactions, which are stored in separate records. Absent if there are none. */
   readonly aborted?: number
   readonly dropped: boolean
-  /** The log was deleted, and only this record is left: it shows that no log number is missing. */
+  /** True if this record is the tombstone of a deleted log, which shows that the log number was not lost. */
   readonly gone: boolean
 }
 
-/** How to roll back an append: the state of its producer before, and the epochs if it began one. */
+/**
+ * The information to roll back an append: the previous state of its producer, and the previous epochs if the append
+ * started a new epoch.
+ */
 interface Undo {
   readonly end: Offset
   readonly id: number
@@ -65,7 +73,7 @@ interface Undo {
   readonly epochs: readonly EpochStart[] | undefined
 }
 
-/** Shared constants, since most logs of a large cluster need only these. */
+/** Shared empty arrays. They save memory, because most logs of a large cluster never need their own. */
 const noLostRanges: readonly LostRange[] = []
 const noOffsets: readonly Offset[] = []
 const noUndo: Undo[] = []
@@ -81,14 +89,14 @@ export class LogState {
   transactions = new TransactionIndex()
   startOffset: Offset
   segments: Segments
-  /** May be below the log start; `PartitionLog.cleanedTo` is not. */
+  /** The first offset that has not been compacted. Unlike `PartitionLog.cleanedTo`, it may be below the log start. */
   cleanedTo: Offset = 0
   /** See `PartitionLog.purgedTo`. */
   purgedTo: Offset = 0
   sizeBytes = 0
   /** The saved high watermark, if any; never above the log end. */
   savedHighWatermark: Offset | undefined
-  /** A truncation lowered the saved high watermark, and the index does not have the new value yet. */
+  /** True if a truncation lowered the saved high watermark and the index does not have the new value yet. */
   highWatermarkLowered = false
   /** Position of the last journal entry that changed this log. */
   applied: Position = 0
@@ -96,14 +104,14 @@ export class LogState {
   dropped = false
   /** Log start offset as saved in the index: batches below it may be deleted. */
   recordedStart: Offset
-  /** No index page has batches on both sides of this offset. */
+  /** The log start offset at the last trim. No index page has batches on both sides of this offset. */
   trimmedTo: Offset
-  /** During recovery: log end offset as saved in the index. */
+  /** The log end offset as saved in the index. Only recovery uses it. */
   recordedEnd: Offset = 0
   producersAt: readonly Offset[] = noOffsets
-  /** Producer states that are not saved yet; a truncation uses them like saved ones. */
+  /** Producer snapshots that are still being written. A truncation can use them like saved snapshots. */
   unsavedProducers: Map<Offset, readonly ProducerState[]> | undefined
-  /** Saved producer states to delete. */
+  /** The offsets of the saved producer snapshots that the next checkpoint deletes. */
   obsoleteProducers: readonly Offset[] = noOffsets
   /** Whether the producers changed since they were last saved. */
   producersChanged = false
@@ -133,8 +141,8 @@ export class LogState {
   }
 
   /**
-   * Whether a batch may be appended: at or above the log end, since compaction leaves gaps; or across the start of an
-   * empty log, which a truncation inside a batch leaves behind.
+   * Whether a batch may be appended. It must start at or above the log end, because compaction leaves gaps. In an empty
+   * log it may also span the log start, which happens after a truncation inside a batch.
    */
   continuesWith(base: Offset, end: Offset): boolean {
     if (base >= this.endOffset) return end > base
@@ -170,10 +178,10 @@ export class LogState {
     if (firstOffset !== undefined) this.transactions.add(batch, firstOffset, this.producers.firstOpenOffset)
   }
 
-  /** Appends up to `end` are stored and are never rolled back. */
+  /** Records that the appends up to `end` are stored, so they will never be rolled back. */
   stored(end: Offset): void {
     if (this.#undo.length === 0) return
-    const first = this.#undo.findIndex((one) => one.end > end)
+    const first = this.#undo.findIndex((undo) => undo.end > end)
     if (first === -1) this.#undo = noUndo
     else if (first > 0) this.#undo.splice(0, first)
   }
@@ -191,7 +199,7 @@ export class LogState {
       epochs = last.epochs ?? epochs
     }
     this.truncateIndex(offset, load)
-    // The truncation removed epochs without records, which existed before the appends.
+    // Restore the epochs without records that existed before the appends, because the truncation removed them.
     this.epochs.restore(epochs, this.startOffset)
   }
 
@@ -213,8 +221,8 @@ export class LogState {
       this.highWatermarkLowered = true
     }
     this.lostRanges = this.lostRanges.filter((range) => range.from < this.endOffset)
-    this.#keepProducers((at) => at <= this.endOffset)
-    if (this.#undo !== noUndo) this.#undo = this.#undo.filter((one) => one.end <= this.endOffset)
+    this.#keepProducers((snapshotOffset) => snapshotOffset <= this.endOffset)
+    if (this.#undo !== noUndo) this.#undo = this.#undo.filter((undo) => undo.end <= this.endOffset)
     return removed
   }
 
@@ -232,8 +240,8 @@ export class LogState {
   }
 
   /**
-   * Removes batches below the log start from the index page that contains it, and returns them. Whole pages below are
-   * deleted with their batches.
+   * Removes the batches below the log start from the index page that contains the log start, and returns them. The
+   * reclaimer deletes pages that are entirely below the log start.
    */
   trim(load: LoadPage): IndexPage | undefined {
     return this.index.trimBelow(this.startOffset, load)
@@ -241,7 +249,7 @@ export class LogState {
 
   /**
    * Replaces the batches within the bounds of `staged`. Returns index pages of the removed batches, or undefined if a
-   * bound lies inside a batch. Applying it twice does no harm.
+   * bound is inside a batch. This operation is idempotent.
    */
   replace(staged: IndexPage, load: LoadPage): readonly IndexPage[] | undefined {
     const removed = this.index.replace(staged, this.startOffset, load)
@@ -261,21 +269,22 @@ export class LogState {
   }
 
   /**
-   * Batches below `offset` are gone. With a state from before them, a truncation would open transactions again whose
-   * marker is gone, and refuse producers whose last batch is gone.
+   * Drops the producer snapshots below `offset` after compaction has removed batches there. A truncation that started
+   * from such a snapshot would reopen transactions whose marker was removed, and would reject producers whose last
+   * batch was removed.
    */
   #forgetProducersBelow(offset: Offset): void {
-    if (!this.producersAt.some((at) => at < offset)) return
-    this.#keepProducers((at) => at >= offset)
+    if (!this.producersAt.some((snapshotOffset) => snapshotOffset < offset)) return
+    this.#keepProducers((snapshotOffset) => snapshotOffset >= offset)
     this.producersChanged = true
   }
 
   #keepProducers(isKept: (at: Offset) => boolean): void {
-    this.obsoleteProducers = [...this.obsoleteProducers, ...this.producersAt.filter((at) => !isKept(at))]
+    this.obsoleteProducers = [...this.obsoleteProducers, ...this.producersAt.filter((snapshotOffset) => !isKept(snapshotOffset))]
     this.producersAt = this.producersAt.filter(isKept)
   }
 
-  /** The batches that count in the size of the log. */
+  /** Returns the offset and size of each batch in `pages` that contributes to the size of the log. */
   #sizeChanges(pages: readonly IndexPage[]): SizeChange[] {
     const counted: SizeChange[] = []
     for (const { bases, ends, sizes } of pages) {

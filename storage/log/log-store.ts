@@ -1,4 +1,4 @@
-/** The logs of a node: opens and deletes them, writes checkpoints, and handles failed writes. */
+/** Manages the partition logs of a node: opens and deletes them, writes checkpoints, and handles failed writes. */
 import { assert } from '../../lib/common/assert.ts'
 import { messageOf } from '../../lib/common/errors.ts'
 import { type Offset, partitionKey, type TopicPartition } from '../../lib/common/ids.ts'
@@ -36,24 +36,24 @@ export interface LogStoreParts {
   readonly tailCacheBytes: number
   /** Appended bytes after which a checkpoint is written. */
   readonly checkpointBytes: number
-  /** The data directory, for messages. */
+  /** The name of the data directory, used in messages. */
   readonly where: string
   readonly onFailure: (error: StorageError) => void
   /** Detects and records data loss before anything else is written; returns `Store.keptLogs`. */
   readonly detectDataLoss: (recovered: RecoveryResult) => Promise<boolean>
 }
 
-/** Longest wait for a checkpoint after a deletion, which frees its space. */
+/** The maximum delay between a deletion and the checkpoint that frees its space. */
 const spaceDelayMs = 3000
 
 /**
- * Longest time until a write is synced in the background. It must be well below the 5 s after which Linux starts to
- * write its own journal: a write that comes then waits for the disk, and the event loop with it. During a sync of ours,
- * helper threads write.
+ * The maximum delay before a write is synced in the background. It must be well below the 5 s interval at which Linux
+ * commits the file system journal, because a synchronous write during that commit waits for the disk and blocks the
+ * event loop. During our own fsync, writes use the thread pool instead.
  */
 const unsyncedMs = 1000
 
-/** One per store. */
+/** The LogStore implementation, which keeps all logs in one journal and one index database. */
 export class NodeLogStore implements LogStore, LogHost {
   readonly queue: WriteQueue
   readonly cache: TailCache
@@ -67,19 +67,19 @@ export class NodeLogStore implements LogStore, LogHost {
   readonly #dirty = new Set<StoredLog>()
   /** Deleted logs whose record in the index is not updated yet. */
   #retired: LogState[] = []
-  /** Batches that no log contains since the last checkpoint. */
+  /** Batches that were removed from their logs since the last checkpoint. */
   #released: { readonly log: LogNumber; readonly page: IndexPage }[] = []
   #nextLog: LogNumber
   #lostEntries: boolean
   #checkpoint: Promise<void> | undefined
   #checkpointedTo: Position
   #state: StoreState = 'open'
-  /** A write failed on a full disk, and nothing is written until `restart`. */
+  /** True after a write has failed on a full disk. Nothing is written until `restart` is called. */
   #isHalted = false
   #onHalt: () => void = () => undefined
-  /** Callers that wait until it ends, or fails. */
+  /** Callers that are waiting until the store resumes writing, fails or is closed. */
   #resumeWaiters: (() => void)[] = []
-  /** Why appends are refused on a full disk. */
+  /** The error with which appends are rejected while the disk is full. */
   #full: StorageError | undefined
   #spaceTimer: Timer | undefined
   #syncTimer: Timer | undefined
@@ -120,14 +120,14 @@ export class NodeLogStore implements LogStore, LogHost {
       manifest: parts.writer.manifest,
     }
     const recovered = await recover(source)
-    // Before this process creates a journal file, which records the current boot as seen.
+    // This must run before the journal starts, because the new journal file records the current boot id.
     const keptLogs = await parts.detectDataLoss(recovered)
     await parts.journal.start(recovered.end)
     const store = new NodeLogStore(parts, recovered)
     for (const state of recovered.logs.values()) store.#restoreLog(state, recovered.changed.has(state))
     if (recovered.lostLogs.length > 0) await parts.writer.commit(recovered.lostLogs.map(markGone))
-    // Removes the mark of a clean close before the first append. A power loss may still take what is only in the page
-    // cache, and the next start must look for it.
+    // Commit before the first append, which invalidates the marker of a clean shutdown. A power loss may drop writes
+    // that are only in the page cache, and the next start must then check for lost data.
     if (recovered.changed.size > 0 || !recovered.closedCleanly || recovered.lostEntries) await store.checkpoint()
     else {
       await parts.writer.commit([])
@@ -141,7 +141,7 @@ export class NodeLogStore implements LogStore, LogHost {
     return this.#state
   }
 
-  /** Whether nothing at all is written, on a full disk. Otherwise only appends are refused. */
+  /** Whether a full disk has stopped all writes, and not only appends. */
   get isHalted(): boolean {
     return this.#isHalted
   }
@@ -164,10 +164,10 @@ export class NodeLogStore implements LogStore, LogHost {
 
   async open(topicPartition: TopicPartition): Promise<PartitionLog> {
     const key = partitionKey(topicPartition)
-    const known = this.#logs.get(key)
-    if (known !== undefined) {
+    const openLog = this.#logs.get(key)
+    if (openLog !== undefined) {
       await this.queue.stored()
-      return known
+      return openLog
     }
     if (this.queue.stopped !== undefined) throw this.queue.stopped
     if (this.#lostEntries) {
@@ -186,14 +186,14 @@ export class NodeLogStore implements LogStore, LogHost {
     return log
   }
 
-  /** The controller no longer expects this node to have any record, so a log that is missing may be created empty. */
+  /** Called once the controller knows about the data loss. From then on, a missing log may be created empty. */
   lossReported(): void {
     this.#lostEntries = false
   }
 
   async delete(topicPartition: TopicPartition): Promise<void> {
     const key = partitionKey(topicPartition)
-    // Waits only if it must: otherwise `open` would return the deleted log in the meantime.
+    // Await only when halted, because `open` would otherwise return the deleted log during the await.
     if (this.#isHalted) await this.#resumed()
     const log = this.#logs.get(key)
     if (log === undefined) return
@@ -207,13 +207,14 @@ export class NodeLogStore implements LogStore, LogHost {
     return this.stalls.watch(this.sync())
   }
 
-  /** Flushes for the store itself. No client waits for that, so a slow flush does not count as a stall. */
+  /** Flushes for the store's own purposes. No client waits for this flush, so a slow one is not reported as a stall. */
   async sync(): Promise<void> {
     await this.queue.stored()
     try {
       await this.journal.sync()
     } catch (error) {
-      // The disk may lack what the page cache has. Only the next start writes it again (journal/failed-writes.ts).
+      // The page cache may now hold data that is not on disk. Only a restart rewrites it (see
+      // journal/failed-writes.ts).
       const failure = new StorageError('io', messageOf(error), { cause: error })
       this.fail(failure)
       throw failure
@@ -250,7 +251,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.#fullListeners.push(listener)
   }
 
-  /** Calls `listener` when a full disk stops all writes. It must make space and call `restart`. */
+  /** Calls `listener` when a full disk stops all writes. The listener must free space and call `restart`. */
   onHalt(listener: () => void): void {
     this.#onHalt = listener
     if (this.#isHalted) listener()
@@ -265,7 +266,7 @@ export class NodeLogStore implements LogStore, LogHost {
     if (pages.length > 0) this.scheduleReclaim()
   }
 
-  /** Deleted batches are reclaimed after a checkpoint. If there are few writes, this timer starts one. */
+  /** Schedules a checkpoint, so that the space of deleted batches is reclaimed even if there are few writes. */
   scheduleReclaim(): void {
     if (this.#spaceTimer !== undefined || !this.#acceptsWrites) return
     this.#spaceTimer = this.#parts.clock.after(spaceDelayMs, () => {
@@ -284,7 +285,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.scheduleReclaim()
   }
 
-  /** Handles a failed write of the journal or the index: a full disk is temporary, anything else ends the process. */
+  /** Handles a failed write to the journal or the index. A full disk is temporary, and any other error is fatal. */
   fail(error: StorageError): void {
     if (this.#state === 'failed') return
     if (error.kind !== 'full') {
@@ -302,7 +303,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.#isHalted = true
     this.queue.rollBack(error)
     const { storedEnd } = this.queue
-    // Positions from here on are used again, also those that a checkpoint in progress began with.
+    // Positions from `storedEnd` onward will be reused, including the target position of a checkpoint in progress.
     this.#checkpointedTo = Math.min(this.#checkpointedTo, storedEnd)
     this.#released = this.#released.map(({ log, page }) => ({ log, page: page.below(storedEnd) }))
     for (const log of this.#logs.values()) log.rollBackUnstored(storedEnd)
@@ -336,7 +337,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.scheduleReclaim()
   }
 
-  /** Accepts appends again. Returns false if another write has failed since `restart`. */
+  /** Resumes appends. Returns false if another write has failed since `restart`. */
   resume(): boolean {
     if (this.#state !== 'full' || this.#isHalted) return false
     this.#state = 'open'
@@ -358,8 +359,8 @@ export class NodeLogStore implements LogStore, LogHost {
   }
 
   /**
-   * Stops background work, stores all queued entries and marks the store as closed. On a full disk the marker is
-   * missing, as after a kill.
+   * Stops background work, stores all queued entries and marks the store as closed. On a full disk the marker cannot be
+   * written, so the next start treats the shutdown like a kill.
    */
   async close(): Promise<void> {
     this.#closed = true
@@ -367,7 +368,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.#spaceTimer?.cancel()
     this.#syncTimer?.cancel()
     const closed = new StorageError('closed', 'the store is closed')
-    // Nothing waits for space any longer.
+    // Reject the commits that are waiting for disk space.
     if (!this.#acceptsWrites) this.#parts.writer.stop(closed)
     await this.#reclaimer.close()
     try {
@@ -381,7 +382,7 @@ export class NodeLogStore implements LogStore, LogHost {
   async #markClosed(closed: StorageError): Promise<void> {
     const { writer } = this.#parts
     await this.checkpoint()
-    // The marker names the last commit, so there must be none after it.
+    // The marker contains the number of the last commit, so no further commit may follow it.
     writer.stop(closed)
     await writer.settled()
     this.queue.addMarker(0, entryKind.closed, writer.manifest.commit)
@@ -431,7 +432,8 @@ export class NodeLogStore implements LogStore, LogHost {
         for (const log of some) await log.trim()
         await this.#saveLogs(some.map((log) => log.state))
       }
-      // With logs that were reset meanwhile, as the others no longer include their last entries.
+      // Include the logs that were reset during this checkpoint. The records saved above no longer cover their last
+      // entries.
       retired = this.#retired.splice(0)
       await this.#saveLogs(retired, { applied: this.#checkpointedTo })
       for (const { log, page } of this.#released.splice(0, released)) this.live.removePage(log, page)
@@ -445,20 +447,20 @@ export class NodeLogStore implements LogStore, LogHost {
     }
   }
 
-  /** Saves logs as they are now, after their journal entries: the index must never contain more than the journal. */
+  /** Saves the current state of logs. The journal is synced first, because the index must never be ahead of it. */
   async #saveLogs(states: readonly LogState[], changes: Partial<Manifest> = {}): Promise<void> {
-    // A rollback queued the markers of deleted logs again, at other positions.
+    // A rollback may have requeued the markers of deleted logs at lower positions.
     for (const state of states) state.applied = Math.min(state.applied, this.queue.end - 1)
     const checkpoints = states.map((state) => checkpointLog(state))
     const [nextLog, lostSteps] = [this.#nextLog, this.#lostEntries]
     try {
       await this.sync()
-      const operations = checkpoints.flatMap((one) => one.operations)
+      const operations = checkpoints.flatMap((checkpoint) => checkpoint.operations)
       await this.#parts.writer.commit(operations, (manifest) => ({ ...manifest, nextLog, lostSteps, ...changes }))
     } catch (error) {
-      for (const one of checkpoints) one.failed()
+      for (const checkpoint of checkpoints) checkpoint.failed()
       throw error
     }
-    for (const one of checkpoints) one.saved()
+    for (const checkpoint of checkpoints) checkpoint.saved()
   }
 }

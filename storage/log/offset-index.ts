@@ -1,6 +1,6 @@
 /**
- * The offset index of a log. Only the last page and summaries of the others are in memory; full pages are read when
- * needed. An index of 10 GB in batches of 16 KB takes about 500 KB of memory.
+ * The offset index of a log. Only the last page and summaries of the other pages are kept in memory, and full pages are
+ * read on demand. The index of a 10 GB log with 16 KB batches takes about 500 KB of memory.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { LeaderEpoch, Offset, Timestamp } from '../../lib/common/ids.ts'
@@ -19,7 +19,7 @@ export interface PageSummary {
   readonly newestPosition: Position
 }
 
-/** Loads a page of this log by its first offset. Throws StorageError if it is damaged or missing. */
+/** Loads a page of this log by its first offset. Throws a StorageError if the page is corrupt or missing. */
 export type LoadPage = (firstOffset: Offset) => IndexPage
 
 function summary(page: IndexPage): PageSummary {
@@ -42,12 +42,12 @@ export interface UnsavedPages {
   readonly saved: () => void
 }
 
-/** Shared by small logs, which most logs of a large cluster are. */
+/** Shared empty arrays. They save memory, because most logs of a large cluster have no full pages. */
 const noPages: PageSummary[] = []
 Object.freeze(noPages)
 const noObsoletePages: readonly { readonly firstOffset: Offset }[] = []
 
-/** One per log. */
+/** Maps the offsets of one log to journal locations. */
 export class OffsetIndex {
   /** Summaries of the full pages, in order. */
   #full: PageSummary[] = noPages
@@ -55,8 +55,8 @@ export class OffsetIndex {
   /** Full pages that are not saved yet, by first offset. */
   #unsaved: Map<Offset, IndexPage> | undefined
   /**
-   * Saved pages to delete. Objects, not offsets, because a page may be created and removed again while an earlier
-   * deletion is saved.
+   * Saved pages to delete. They are tracked as objects instead of offsets, because a page may be recreated and removed
+   * again while an earlier deletion is being saved.
    */
   #obsolete: readonly { readonly firstOffset: Offset }[] = noObsoletePages
   #isTailSaved = true
@@ -106,7 +106,7 @@ export class OffsetIndex {
     this.#isTailSaved = false
   }
 
-  /** Number of the first page that ends above `offset`, or of the last page. */
+  /** Returns the number of the first page that ends above `offset`, or the number of the last page. */
   pageOf(offset: Offset): number {
     let [low, high] = [0, this.#full.length]
     while (low < high) {
@@ -117,18 +117,18 @@ export class OffsetIndex {
     return low
   }
 
-  /** Summary of a page, without loading it. */
+  /** Returns the summary of a page without loading the page. */
   summaryOf(number: number): PageSummary {
     return this.#full[number] ?? summary(this.#tail)
   }
 
-  /** The page, if it is in memory. */
+  /** Returns a page if it is in memory. */
   inMemory(number: number): IndexPage | undefined {
     if (number >= this.#full.length) return this.#tail
     return this.#unsaved?.get((this.#full[number] as PageSummary).firstOffset)
   }
 
-  /** Size of the batches that end at or below `offset`. */
+  /** Returns the total size of the batches that end at or below `offset`. */
   bytesBelow(offset: Offset, load: LoadPage): number {
     const number = this.pageOf(offset)
     let sum = 0
@@ -162,11 +162,11 @@ export class OffsetIndex {
       page = this.inMemory(--number) ?? load(before.firstOffset)
       keep = page.find(offset)
     }
-    // Changed only now, so that a page that cannot be read leaves the index as it was.
+    // Modify the index only after all pages are loaded, so that a failed read leaves it unchanged.
     for (const { firstOffset } of this.#full.slice(number)) this.#unsaved?.delete(firstOffset)
     if (number < this.#full.length) this.#full = this.#full.slice(0, number)
     this.#obsolete = [...this.#obsolete, ...obsolete]
-    // A copy, since a checkpoint may be saving the page.
+    // Use a copy, because a checkpoint may be saving the page.
     this.#tail = page.slice(0, keep)
     this.#tail.endOffset = Math.max(end, page.firstOffset)
     this.#isTailSaved = false
@@ -174,9 +174,10 @@ export class OffsetIndex {
   }
 
   /**
-   * Replaces the batches within the bounds of `staged`, a page of any size, and returns the removed ones as pages, in
-   * order. Returns undefined and changes nothing if a bound is inside a batch, unless that batch contains
-   * `startOffset`. A small previous page is merged, if it ends above `startOffset`; others may be about to be deleted.
+   * Replaces the batches within the bounds of `staged`, which may have any number of entries, and returns the removed
+   * batches as pages, in order. Returns undefined and changes nothing if a bound is inside a batch, unless that batch
+   * contains `startOffset`. A small preceding page is merged, but only if it ends above `startOffset`, because pages
+   * below the log start are about to be deleted.
    */
   replace(staged: IndexPage, startOffset: Offset, load: LoadPage): readonly IndexPage[] | undefined {
     const { firstOffset: from, endOffset: to } = staged
@@ -223,15 +224,15 @@ export class OffsetIndex {
     this.#full = [...this.#full.slice(0, first), ...full.map(summary), ...this.#full.slice(last + 1)]
   }
 
-  /** Largest timestamp of the batches in [from, to), -1 if there are none. */
+  /** Returns the largest timestamp of the batches in [from, to), or -1 if there are none. */
   maxTimestampBetween(from: Offset, to: Offset, load: LoadPage): Timestamp {
     let max = -1
     for (let number = this.pageOf(from); number < this.pageCount; number++) {
-      const known = this.summaryOf(number)
-      if (known.firstOffset >= to) break
-      if (known.maxTimestamp <= max) continue
-      if (known.firstOffset >= from && known.endOffset <= to) max = known.maxTimestamp
-      else max = Math.max(max, (this.inMemory(number) ?? load(known.firstOffset)).maxTimestampBetween(from, to))
+      const pageSummary = this.summaryOf(number)
+      if (pageSummary.firstOffset >= to) break
+      if (pageSummary.maxTimestamp <= max) continue
+      if (pageSummary.firstOffset >= from && pageSummary.endOffset <= to) max = pageSummary.maxTimestamp
+      else max = Math.max(max, (this.inMemory(number) ?? load(pageSummary.firstOffset)).maxTimestampBetween(from, to))
     }
     return max
   }
@@ -241,26 +242,26 @@ export class OffsetIndex {
    */
   trimBelow(offset: Offset, load: LoadPage): IndexPage | undefined {
     const number = this.pageOf(offset)
-    const known = this.summaryOf(number)
-    if (known.firstOffset >= offset || known.count === 0) return undefined
-    const page = this.inMemory(number) ?? load(known.firstOffset)
+    const pageSummary = this.summaryOf(number)
+    if (pageSummary.firstOffset >= offset || pageSummary.count === 0) return undefined
+    const page = this.inMemory(number) ?? load(pageSummary.firstOffset)
     const keep = page.find(offset)
     if (keep === 0) return undefined
     const rest = page.slice(keep, page.count)
-    rest.endOffset = known.endOffset
-    this.#unsaved?.delete(known.firstOffset)
+    rest.endOffset = pageSummary.endOffset
+    this.#unsaved?.delete(pageSummary.firstOffset)
     this.#putPages(number, number, [rest])
     return page.slice(0, keep)
   }
 
-  /** An empty index at another offset, which replaces this one. */
+  /** Returns an empty index at `offset` to replace this index. Saving the new index deletes the old pages. */
   emptyAt(offset: Offset): OffsetIndex {
     const next = new OffsetIndex(offset)
     next.#obsolete = [...this.#obsolete, ...this.#full, this.#tail].map(({ firstOffset }) => ({ firstOffset }))
     return next
   }
 
-  /** The first page, if all of it is at or below `offset` and it is not the last one: its batches may be deleted. */
+  /** Returns the first page if it can be deleted, which requires that it is full and ends at or below `offset`. */
   firstPageBelow(offset: Offset): PageSummary | undefined {
     const first = this.#full[0]
     return first !== undefined && first.endOffset <= offset ? first : undefined
@@ -281,7 +282,7 @@ export class OffsetIndex {
     if (!this.#isTailSaved) pages.push(this.#tail)
     const taken = new Set(this.#obsolete)
     const kept = new Set(pages.map((page) => page.firstOffset))
-    const obsolete = this.#obsolete.map((one) => one.firstOffset).filter((offset) => !kept.has(offset))
+    const obsolete = this.#obsolete.map((obsoletePage) => obsoletePage.firstOffset).filter((offset) => !kept.has(offset))
     const [tail, count, end] = [this.#tail, this.#tail.count, this.#tail.endOffset]
     const isAsTaken = (): boolean => tail.count === count && tail.endOffset === end
     return {
@@ -291,10 +292,10 @@ export class OffsetIndex {
         for (const page of pages)
           if (page !== tail && this.#unsaved?.get(page.firstOffset) === page) this.#unsaved?.delete(page.firstOffset)
         if (this.#tail === tail && isAsTaken()) this.#isTailSaved = true
-        // The page became full during the write without another entry, so it is saved completely.
+        // The saved tail page has since been closed without gaining an entry, so its saved version is complete.
         if (this.#tail !== tail && isAsTaken() && this.#unsaved?.get(tail.firstOffset) === tail)
           this.#unsaved?.delete(tail.firstOffset)
-        this.#obsolete = this.#obsolete.filter((one) => !taken.has(one))
+        this.#obsolete = this.#obsolete.filter((obsoletePage) => !taken.has(obsoletePage))
       },
     }
   }

@@ -7,7 +7,7 @@ import { StorageError } from '../types.ts'
 import { type IndexPage, unpackPage } from './index-page.ts'
 import type { ProducerState } from './producer-states.ts'
 
-/** Size of the cache; a page takes about 5 KB. */
+/** The capacity of the cache in pages. A page takes about 5 KB. */
 const cachedPages = 256
 
 /** Key of an index page. */
@@ -20,12 +20,12 @@ export function producersKey(log: LogNumber, offset: Offset): Buffer {
   return tableKey(table.producers, log, offset)
 }
 
-/** One per store. */
+/** Reads index pages through an LRU cache, and reads producer snapshots. */
 export class PageStore {
   readonly #index: Database
-  /** By log number and first offset, least recently used first. */
+  /** Cached pages, keyed by log number and first offset. The least recently used page comes first. */
   readonly #cache = new Map<string, IndexPage>()
-  /** Number of calls of `evict`: a page that was read during one may be outdated. */
+  /** Counts the calls to `evict`. A page whose read overlapped an eviction may be outdated and is not cached. */
   #evictions = 0
 
   constructor(index: Database) {
@@ -50,7 +50,7 @@ export class PageStore {
     return page
   }
 
-  /** A page that `readPage` has read, which the caller must not change; undefined if it is no longer in the cache. */
+  /** Returns a page from the cache, or undefined if it is not cached. The caller must not modify it. */
   cachedPage(log: LogNumber, firstOffset: Offset): IndexPage | undefined {
     return this.#cache.get(`${log}/${firstOffset}`)
   }

@@ -1,7 +1,7 @@
 /**
- * Rebuilds the producers of a log after a truncation, from the newest state that was saved at or below its end and the
- * batches since. A state from below the log start is not used, since batches after it may be deleted: a producer with
- * an outdated sequence number would be refused, but an unknown one may continue.
+ * Rebuilds the producer states of a log after a truncation, from the newest snapshot at or below the log end and the
+ * batches after it. Snapshots below the log start are not used, because later batches may have been deleted. A producer
+ * with an outdated sequence number would be rejected, whereas an unknown producer may continue.
  */
 import type { Offset } from '../../lib/common/ids.ts'
 import { checkBatch } from '../journal/batch-check.ts'
@@ -12,8 +12,8 @@ import type { PageStore } from './page-store.ts'
 import type { CachedTail } from './tail-cache.ts'
 
 /**
- * Restores the producers at the log end after a truncation. Blocks the event loop, but truncations are rare, and states
- * are saved so that few batches are read after a short one.
+ * Rebuilds the producer states at the log end. This blocks the event loop, but truncations are rare, and the snapshots
+ * are spaced so that a short truncation reads few batches.
  */
 export function rebuildProducers(state: LogState, pages: PageStore, batches: BatchReader, tail: CachedTail): void {
   if (state.producers.size === 0 && state.producersAt.length === 0) return
@@ -22,12 +22,12 @@ export function rebuildProducers(state: LogState, pages: PageStore, batches: Bat
   state.producersChanged = true
 }
 
-/** Restores the newest state that is not damaged, and returns its offset. */
+/** Restores the newest intact producer snapshot and returns its offset. */
 function restoreSaved(state: LogState, pages: PageStore): Offset | undefined {
-  return state.producersAt.findLast((at) => {
-    if (at < state.startOffset) return false
+  return state.producersAt.findLast((snapshotOffset) => {
+    if (snapshotOffset < state.startOffset) return false
     try {
-      const saved = state.unsavedProducers?.get(at) ?? pages.readProducersSync(state.number, at)
+      const saved = state.unsavedProducers?.get(snapshotOffset) ?? pages.readProducersSync(state.number, snapshotOffset)
       for (const producer of saved) state.producers.restore(producer.producerId, producer)
       return true
     } catch (error) {
@@ -43,13 +43,13 @@ function replay(state: LogState, from: Offset, pages: PageStore, batches: BatchR
     const page =
       state.index.inMemory(number) ?? pages.readPageSync(state.number, state.index.summaryOf(number).firstOffset)
     for (let i = page.find(from); i < page.count && (page.bases[i] as Offset) < cachedFrom; i++) {
-      const place = page.placeOf(state.number, i)
-      const batch = batches.readSync(place)
+      const location = page.placeOf(state.number, i)
+      const batch = batches.readSync(location)
       // Recovery has recorded missing batches as lost.
       if (batch === undefined) continue
-      if (checkBatch(batch, place) === undefined) state.producers.update(batch)
+      if (checkBatch(batch, location) === undefined) state.producers.update(batch)
       // Without this batch, sequences and open transactions are unknown, so the log must not accept appends.
-      else addLostRange(state, place.base, page.ends[i] as Offset)
+      else addLostRange(state, location.base, page.ends[i] as Offset)
     }
   }
   for (const cached of tail.from(Math.max(from, cachedFrom))) {

@@ -6,10 +6,10 @@ import type { Offset, ProducerId, Timestamp } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
 import { readMarker, type TransactionMarker } from '../../lib/common/transaction-marker.ts'
 
-/** Batches remembered per producer: the maximum that an idempotent client has in flight. */
+/** The number of batches retained per producer, which is the maximum that an idempotent client has in flight. */
 export const rememberedBatches = 5
 
-/** A remembered batch. */
+/** The metadata of a producer's recent batch. */
 export interface ProducerBatch {
   readonly firstSequence: number
   readonly lastSequence: number
@@ -22,16 +22,16 @@ export interface ProducerBatch {
 export interface ProducerState {
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** Oldest first, at most `rememberedBatches`; empty after an epoch bump without data. */
+  /** The latest batches, oldest first and at most `rememberedBatches`. Empty after an epoch bump without data. */
   readonly batches: readonly ProducerBatch[]
   readonly lastTimestamp: Timestamp
   /** Start of the open transaction, if any. */
   readonly currentTransactionFirstOffset: Offset | undefined
-  /** Of the newest marker, or -1. */
+  /** The coordinator epoch of the producer's latest transaction marker, or -1. */
   readonly coordinatorEpoch: number
 }
 
-/** Result of the check of a batch. */
+/** The result of validating the producer epoch and sequence number of a batch. */
 export type SequenceVerdict =
   | { readonly kind: 'next' }
   | { readonly kind: 'duplicate'; readonly batch: ProducerBatch }
@@ -40,7 +40,7 @@ export type SequenceVerdict =
   /** The batch is not transactional, but the producer has an open transaction. */
   | { readonly kind: 'transactionOpen' }
 
-/** Result of the check of a transaction marker. */
+/** The result of validating a transaction marker. */
 export type MarkerVerdict = 'next' | 'staleEpoch' | 'staleCoordinator'
 
 function checkBatch(state: ProducerState | undefined, batch: Buffer): SequenceVerdict {
@@ -60,7 +60,7 @@ function checkSequence(state: ProducerState | undefined, batch: Buffer): Sequenc
   const epoch = recordBatch.producerEpoch(batch)
   const first = recordBatch.baseSequence(batch)
   if (epoch < state.producerEpoch) return { kind: 'staleEpoch', current: state.producerEpoch, got: epoch }
-  // Offsets that the group coordinator commits in a transaction.
+  // The batches in which the group coordinator commits transactional offsets have no sequence number.
   if (first < 0) return { kind: 'next' }
   if (epoch > state.producerEpoch)
     return first === 0 ? { kind: 'next' } : { kind: 'outOfOrder', expected: 0, got: first }
@@ -73,7 +73,7 @@ function checkSequence(state: ProducerState | undefined, batch: Buffer): Sequenc
   return first === expected ? { kind: 'next' } : { kind: 'outOfOrder', expected, got: first }
 }
 
-/** The state after a batch. */
+/** Returns the state of a producer after appending `batch`. */
 function advance(state: ProducerState | undefined, batch: Buffer): ProducerState {
   const producerId = recordBatch.producerId(batch)
   const producerEpoch = recordBatch.producerEpoch(batch)
@@ -112,11 +112,11 @@ function advance(state: ProducerState | undefined, batch: Buffer): ProducerState
 
 /** The producers of one log. */
 export class ProducerStates {
-  /** undefined while empty, as in most logs of a large cluster. */
+  /** The states, keyed by producer id. The map is created on demand, because most logs of a large cluster have none. */
   #states: Map<ProducerId, ProducerState> | undefined
-  /** First offsets of the open transactions; undefined before the first. */
+  /** The first offset of each open transaction, keyed by producer id. The map is created on demand. */
   #open: Map<ProducerId, Offset> | undefined
-  /** Whether the first one in the map is the oldest. */
+  /** Whether the first entry of `#open` is known to be the oldest transaction. */
   #isOpenSorted = true
 
   get size(): number {
@@ -166,8 +166,9 @@ export class ProducerStates {
   }
 
   /**
-   * Checks a transaction marker before it is appended. From version 2 on, its epoch is above that of the data
-   * (KIP-1228). A coordinator that got no answer sends it again.
+   * Validates a transaction marker before it is appended. From transaction version 2 on, the marker's producer epoch
+   * must be higher than the epoch of the transaction's data (KIP-1228). A repeated marker is accepted, because a
+   * coordinator retries when it gets no response.
    */
   checkMarker(marker: TransactionMarker, transactionVersion: number): MarkerVerdict {
     const state = this.#states?.get(marker.producerId)

@@ -1,7 +1,7 @@
 /**
- * Frees disk space in the background, in small steps: deletes journal files that no log uses, after moving the rest out
- * of files that are mostly unused. Only checkpoints make batches unused, so that a crash neither restores them nor
- * leaves them on disk.
+ * Frees disk space in the background, in small steps. It deletes journal files that no log uses, and moves the
+ * remaining batches out of files that are mostly unused. Batches become unused only at a checkpoint, so a crash can
+ * neither restore a deleted batch nor leak its space.
  */
 import type { Clock, Logger, Timer } from '../../lib/common/ports.ts'
 import type { Database, Operation } from '../database.ts'
@@ -19,7 +19,7 @@ import type { LogState } from './log-state.ts'
 import { pageKey } from './page-store.ts'
 import type { StoredLog } from './stored-log.ts'
 
-/** Parts of the store that it uses. */
+/** The parts of the store that the reclaimer uses. */
 export interface ReclaimerParts {
   readonly journal: Journal
   readonly live: LiveBytes
@@ -33,26 +33,31 @@ export interface ReclaimerParts {
   scheduleCheckpoint(): void
 }
 
-/** Pause between steps, which leaves time for appends. */
+/** The delay between two steps, which leaves time for appends. */
 const pauseMs = 2
 /** If less than this share of a file is in use, its batches are moved. */
 const sparseShare = 0.4
-/** Each start begins a new file, so frequent restarts leave small ones. If there are more, the smallest are merged. */
+/**
+ * The number of small files above which the smallest are merged. Frequent restarts leave small files, because every
+ * start creates a new file.
+ */
 const maxSmallFiles = 16
 
-/** Batches of format 2 are moved to the journal once there are no more than this. Until then they stay. */
+/**
+ * The batches of format 2 stay in their database until at most this many bytes are live, and then move to the journal.
+ */
 const maxOlderBytes = 256 << 20
 
-/** One per store. */
+/** The background task that frees the disk space of a store. */
 export class Reclaimer {
   readonly #parts: ReclaimerParts
   readonly #watched = new Set<LogState>()
   readonly #dropped: LogNumber[] = []
   /** Files whose batches were moved; the next checkpoint makes them unused. */
   readonly #emptied = new Set<JournalFile>()
-  /** Files with damaged batches, which cannot be moved. */
+  /** Files that cannot be emptied because they contain corrupt batches. */
   readonly #stuck = new Set<JournalFile>()
-  /** The batches of format 2 were moved since the last checkpoint. */
+  /** True if the batches of format 2 were moved since the last checkpoint. */
   #olderMoved = false
   #running: Promise<void> | undefined
   #closed = false
@@ -63,12 +68,12 @@ export class Reclaimer {
     this.#parts = parts
   }
 
-  /** Adds a log that may have index pages below its saved start. */
+  /** Schedules the deletion of a log's index pages below its saved log start, if there are any. */
   watch(state: LogState): void {
     if (state.index.firstPageBelow(state.recordedStart) !== undefined) this.#watched.add(state)
   }
 
-  /** Adds a log that is deleted according to its record in the index. */
+  /** Schedules the cleanup of a log whose deletion has been saved in the index. */
   retire(log: LogNumber): void {
     this.#dropped.push(log)
   }
@@ -80,7 +85,7 @@ export class Reclaimer {
     this.wake()
   }
 
-  /** Starts, unless it is already running. */
+  /** Starts reclaiming space, unless that is already in progress. */
   wake(): void {
     if (this.#running !== undefined || this.#closed || !this.#parts.isWritable()) return
     this.#running = this.#run().then(
@@ -118,7 +123,7 @@ export class Reclaimer {
     })
   }
 
-  /** One small step; false if there is nothing to do. */
+  /** Performs one small step. Returns false if there is nothing to do. */
   async #step(): Promise<boolean> {
     for (const state of this.#watched) {
       if (!state.dropped && (await this.#dropPage(state))) return true
@@ -146,7 +151,7 @@ export class Reclaimer {
     return true
   }
 
-  /** Deletes some records of a deleted log; false once nothing is left of it. */
+  /** Deletes some index records of a deleted log. Returns false once no records are left. */
   async #dropLog(log: LogNumber): Promise<boolean> {
     const { index, writer, live } = this.#parts
     live.removeLog(log)
@@ -162,7 +167,7 @@ export class Reclaimer {
 
   async #deleteFiles(): Promise<boolean> {
     const { journal, live, writer } = this.#parts
-    // Recovery replays all entries since the last checkpoint.
+    // Keep the files after the last checkpoint, because recovery replays their entries.
     const files = journal.files.slice(0, -1).filter((file) => file.end <= writer.manifest.applied && !live.uses(file))
     await journal.remove(files)
     for (const file of files) {
@@ -186,7 +191,7 @@ export class Reclaimer {
     return true
   }
 
-  /** Moves all batches out of a file that is mostly unused; false if none. */
+  /** Moves all batches out of a file that is mostly unused. Returns false if there is no such file. */
   async #emptyFile(): Promise<boolean> {
     const file = this.#sparseFile()
     if (file === undefined) return false
@@ -196,18 +201,21 @@ export class Reclaimer {
     return true
   }
 
-  /** Resolves with the number of moved bytes, or undefined if the store stopped accepting writes. */
+  /**
+   * Moves the live batches at positions [from, to) to the end of the journal. Resolves with the number of bytes moved,
+   * or with undefined if the store stopped accepting writes.
+   */
   async #move(file: CountedFile, from: Position, to: Position): Promise<number | undefined> {
     const { live, scheduleCheckpoint, logs } = this.#parts
     let bytes = 0
     for (const log of [...logs()]) {
-      // A damaged log cannot change.
+      // A damaged log rejects all writes, so its batches cannot be moved.
       if (log.isDamaged || !live.of(file).has(log.state.number)) continue
-      for (let at = log.logStartOffset; at < log.storedEndOffset;) {
-        const moved = await log.moveFrom(at, from, to)
+      for (let offset = log.logStartOffset; offset < log.storedEndOffset;) {
+        const moved = await log.moveFrom(offset, from, to)
         if (this.#closed || !this.#parts.isWritable()) return undefined
         bytes += moved.bytes
-        at = Math.max(moved.next, at + 1)
+        offset = Math.max(moved.next, offset + 1)
         if (moved.bytes > 0) await this.#pause()
       }
     }
@@ -233,7 +241,7 @@ function readPage(key: Buffer, value: Buffer): IndexPage | undefined {
   try {
     return unpackPage(decodeValue(key, value, `index page ${keyPart(key, 1)} of log ${keyPart(key, 0)}`))
   } catch (error) {
-    // Its batches count as used until the next start.
+    // The batches of a corrupt page are considered live until the next start.
     if (error instanceof StorageError && error.kind === 'corrupt') return undefined
     throw error
   }

@@ -1,6 +1,6 @@
 /**
- * Recovers the logs at startup: reads their state of the last checkpoint from the index, then replays the journal. A
- * log without some of its stored batches is damaged and refuses to read them; it is never just shorter.
+ * Recovers the logs at startup: loads the last checkpoint from the index, and then replays the journal. A log that has
+ * lost stored batches is marked as damaged and rejects reads of them. It is never silently shortened.
  */
 import type { Journal } from '../journal/journal.ts'
 import { scan } from '../journal/scan.ts'
@@ -11,7 +11,7 @@ import { addLostRange, type LogState } from './log-state.ts'
 import { type RecoveryResult, replay } from './replay.ts'
 import { readSavedLogs, type SavedSource } from './saved-logs.ts'
 
-/** The journal, its index, and what is known about them. */
+/** The inputs of recovery: the journal, the index and the manifest. */
 interface RecoverySource extends SavedSource {
   readonly journal: Journal
   readonly manifest: Manifest
@@ -27,15 +27,15 @@ export async function recover(source: RecoverySource): Promise<RecoveryResult> {
     live.addPage(state.number, page)
     findMissing(state, page)
   })
-  // A checkpoint that was interrupted has saved some logs with later entries.
-  let known = manifest.applied
-  for (const { applied } of saved.logs.values()) known = Math.max(known, applied + 1)
+  // An interrupted checkpoint may have saved some logs at a later position than the manifest records.
+  let syncedTo = manifest.applied
+  for (const { applied } of saved.logs.values()) syncedTo = Math.max(syncedTo, applied + 1)
   const hasFailedWrites = journal.failedWrites.journalEnd > 0
-  const entries = scan(journal.files, { from: manifest.applied, syncedTo: known, hasFailedWrites })
+  const entries = scan(journal.files, { from: manifest.applied, syncedTo: syncedTo, hasFailedWrites })
   return replay({ ...source, live, findMissing }, saved, entries)
 }
 
-/** Marks batches as lost whose file is missing or too short. */
+/** Marks batches as lost if their journal file is missing or too short. */
 function findMissingBatches(journal: Journal, state: LogState, page: IndexPage): void {
   for (let i = 0; i < page.count; i++) {
     const [base, end] = [page.bases[i] as number, page.ends[i] as number]

@@ -1,7 +1,7 @@
 /**
- * The first phase of a replacement: its batches are staged, that is written without being part of the log yet. They are
- * written in small groups, so that appends are not delayed. The marker of the second phase lists them; without it they
- * are ignored after a crash.
+ * The first phase of replacing batches after compaction. The new batches are staged: they are written to the journal,
+ * but are not part of the log yet. They are written in small groups, so that appends are not delayed. The second phase
+ * writes a marker that lists them. Without that marker, recovery ignores them.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset } from '../../lib/common/ids.ts'
@@ -16,28 +16,30 @@ import type { WriteQueue } from './write-queue.ts'
 export interface ReplacedRange {
   readonly from: Offset
   readonly to: Offset
-  /** The log was truncated, deleted or reset in this range in the meantime. */
+  /** True if this range of the log was truncated, deleted or reset after the replacement started. */
   isStale: boolean
 }
 
 /** Approximate size of a group. */
 const groupBytes = 256 << 10
 
-/** Checks that the batches fit the range. Only a batch across the log start may begin below it. */
+/**
+ * Asserts that the batches are in order and inside the range. Only a batch that spans the log start may start below it.
+ */
 export function assertFits(state: LogState, { from, to }: ReplacedRange, batches: readonly Buffer[]): void {
   assert(from < to, `replaced range ${from} to ${to} is empty`)
-  let at = from === state.startOffset ? 0 : from
+  let previousEnd = from === state.startOffset ? 0 : from
   for (const batch of batches) {
     const [base, end] = [recordBatch.baseOffset(batch), recordBatch.nextOffset(batch)]
     assert(
-      base >= at && end > Math.max(base, from) && end <= to,
-      `batch ${base} to ${end} does not follow ${at} in the replaced range ${from} to ${to}`,
+      base >= previousEnd && end > Math.max(base, from) && end <= to,
+      `batch ${base} to ${end} does not follow ${previousEnd} in the replaced range ${from} to ${to}`,
     )
-    at = end
+    previousEnd = end
   }
 }
 
-/** An empty index page for what replaces the range. */
+/** Creates the empty index page that will list the staged batches. */
 export function stagingPage({ from }: ReplacedRange, batches: readonly Buffer[]): IndexPage {
   const first = batches[0]
   return new IndexPage(first === undefined ? from : Math.min(from, recordBatch.baseOffset(first)))
@@ -66,21 +68,21 @@ export async function stageReplacement(
 }
 
 /**
- * Reads the index pages for the second phase into the page cache: it must neither wait nor block the event loop. The
- * cache drops those that change in the meantime, as when a checkpoint removes batches below the log start.
+ * Loads the index pages for the second phase into the cache, because that phase must neither wait nor block the event
+ * loop. The cache evicts pages that change in the meantime, for example when a checkpoint trims the log.
  */
 export async function loadPages(state: LogState, pages: PageStore, { from, to }: ReplacedRange): Promise<void> {
   const load = async (low: Offset, high: Offset): Promise<void> => {
-    for (let at = low; at < high;) {
+    for (let offset = low; offset < high;) {
       const { index } = state
-      const number = index.pageOf(at)
+      const number = index.pageOf(offset)
       const { firstOffset, endOffset } = index.summaryOf(number)
       if (index.inMemory(number) === undefined) await pages.readPage(state.number, firstOffset)
-      if (endOffset <= at) return
-      at = endOffset
+      if (endOffset <= offset) return
+      offset = endOffset
     }
   }
-  // A small page before the range is merged.
+  // Also load the page before the range, because it is merged if it is small.
   await load(Math.max(state.index.firstOffset, from - 1), to)
   for (const { baseOffset, endOffset } of state.segments.list(state.endOffset)) {
     if (baseOffset >= to || endOffset <= from) continue

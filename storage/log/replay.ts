@@ -12,31 +12,31 @@ import { rebuildProducers } from './producer-rebuild.ts'
 import type { SavedLogs, SavedSource } from './saved-logs.ts'
 import { CachedTail } from './tail-cache.ts'
 
-/** What a replay works with. */
+/** The inputs of a replay. */
 interface ReplaySource extends SavedSource {
   readonly manifest: Manifest
   readonly live: LiveBytes
-  /** Marks batches as lost that the index has, but the journal does not. */
+  /** Marks the batches of a page as lost if they are missing from the journal. */
   readonly findMissing: (state: LogState, page: IndexPage) => void
 }
 
-/** All logs of a node, as recovered. */
+/** The recovered state of all logs of a node. */
 export interface RecoveryResult {
-  /** Logs by number, including deleted ones that the index still has. */
+  /** The logs, keyed by log number. This includes deleted logs whose records are still in the index. */
   readonly logs: Map<LogNumber, LogState>
   readonly live: LiveBytes
-  /** Logs that changed since their record in the index. */
+  /** The logs that have changed since they were last saved to the index. */
   readonly changed: Set<LogState>
   /** End of the journal. */
   readonly end: Position
   readonly nextLog: LogNumber
-  /** Entries are missing that may have created or changed any log. */
+  /** True if journal entries are missing, which may have created or changed any log. */
   readonly lostEntries: boolean
-  /** Numbers of logs of which nothing is left, because the entries that created them are missing. */
+  /** The numbers of the logs that are lost completely, because the entries that created them are missing. */
   readonly lostLogs: readonly LogNumber[]
   /** See `Store.closedCleanly`. */
   readonly closedCleanly: boolean
-  /** Stored batches are missing. */
+  /** True if any stored data is missing. */
   readonly hasLoss: boolean
 }
 
@@ -53,9 +53,9 @@ class Replay {
   readonly #source: ReplaySource
   readonly #saved: SavedLogs
   readonly #changed = new Set<LogState>()
-  /** Logs whose end is certain, since an entry of theirs follows the last gap in the journal. */
+  /** Logs whose end is certain, because they have an entry after the last gap in the journal. */
   #confirmed = new Set<LogState>()
-  /** Logs whose last batch is damaged. */
+  /** Logs whose last batch is corrupt. */
   readonly #endDamaged = new Set<LogState>()
   #end: Position
   #nextLog: LogNumber
@@ -72,15 +72,15 @@ class Replay {
   }
 
   async run(entries: AsyncIterable<Scanned>): Promise<RecoveryResult> {
-    for await (const found of entries) {
+    for await (const scanned of entries) {
       this.#closedCleanly = false
-      if (found.kind === 'gap') {
-        this.#gap(found.position, found.to)
-        this.#end = found.to
+      if (scanned.kind === 'gap') {
+        this.#gap(scanned.position, scanned.to)
+        this.#end = scanned.to
       } else {
-        if (found.kind === 'damaged') this.#damaged(found.entry)
-        else this.#apply(found.entry)
-        this.#end = found.entry.position + entryBytes(found.entry.value.length)
+        if (scanned.kind === 'damaged') this.#damaged(scanned.entry)
+        else this.#apply(scanned.entry)
+        this.#end = scanned.entry.position + entryBytes(scanned.entry.value.length)
       }
     }
     if (this.#gaps > 0) this.#markUncertainEnds()
@@ -107,10 +107,10 @@ class Replay {
     this.#confirmed = new Set()
   }
 
-  /** A damaged batch concerns only its log. A damaged marker may have changed any log. */
+  /** Handles an entry with a corrupt value. A batch affects only its own log, but a marker may have changed any log. */
   #damaged(entry: StoredEntry): void {
     const { kind, log, offset, position, value } = entry
-    // Reported when it is read, if a replace marker follows.
+    // If a replace marker later adds this batch to its log, reading the batch reports the corruption.
     if (kind === entryKind.staged) return
     const state = this.#saved.logs.get(log)
     if (kind !== entryKind.batch || state === undefined) return this.#gap(position, position + entryBytes(value.length))
@@ -160,7 +160,7 @@ class Replay {
         state.purgedTo = Math.max(state.purgedTo, entry.offset)
         break
       default:
-        // Unknown, so written by a later version: the state of the log is uncertain.
+        // An unknown kind was written by a later version, so the state of the log is uncertain.
         addLostRange(state, state.startOffset, unknownEnd)
     }
   }
@@ -222,7 +222,10 @@ class Replay {
     this.#confirmed.add(state)
   }
 
-  /** LevelDB silently drops a damaged end of its write-ahead log. The journal shows which commits it had stored. */
+  /**
+   * Checks that the index has a commit that the journal recorded. LevelDB silently drops a corrupt end of its
+   * write-ahead log, and this check reveals the loss.
+   */
   #committed({ kind, offset: commit }: StoredEntry): void {
     const { manifest, where } = this.#source
     if (manifest.commit < commit)
@@ -234,7 +237,7 @@ class Replay {
     return (firstOffset) => this.#source.pages.readPageSync(state.number, firstOffset)
   }
 
-  /** After a gap, logs without later entries may have lost their end. */
+  /** Marks the logs that have no entry after the last journal gap, because they may have lost their end. */
   #markUncertainEnds(): void {
     for (const state of this.#saved.logs.values()) {
       if (state.dropped || this.#confirmed.has(state)) continue

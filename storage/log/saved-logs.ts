@@ -1,4 +1,4 @@
-/** Reads the logs as the last checkpoints saved them. */
+/** Loads the logs from the index database, in the state of the last checkpoint. */
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Logger } from '../../lib/common/ports.ts'
 import type { Database } from '../database.ts'
@@ -15,7 +15,7 @@ import { rebuildProducers } from './producer-rebuild.ts'
 import { CachedTail } from './tail-cache.ts'
 import type { AbortedTransaction } from './transaction-index.ts'
 
-/** The index database. */
+/** Access to the index database and the batches that it refers to. */
 export interface SavedSource {
   readonly index: Database
   readonly pages: PageStore
@@ -24,11 +24,11 @@ export interface SavedSource {
   readonly logger: Logger
 }
 
-/** The logs without the journal entries since the last checkpoint. */
+/** The state of the logs before the journal is replayed. */
 export interface SavedLogs {
-  /** By number, including deleted ones that the index still has. */
+  /** The logs, keyed by log number. This includes deleted logs whose records are still in the index. */
   readonly logs: Map<LogNumber, LogState>
-  /** Deleted logs of which only the number is left. */
+  /** The numbers of the deleted logs of which only a tombstone is left. */
   readonly gone: ReadonlySet<LogNumber>
   readonly highWatermarks: ReadonlyMap<LogNumber, Offset>
 }
@@ -72,13 +72,13 @@ function restore(
 ): LogState {
   const state = restoreLog(number, record, aborted)
   if (aborted.length === (record.aborted ?? 0) || state.dropped) return state
-  // Any record may be one that consumers must not see.
+  // Any record might belong to a missing aborted transaction, so the whole log must be treated as lost.
   source.logger.error(state.topicPartition, 'aborted transactions are missing: the log refuses reads and appends')
   addLostRange(state, state.startOffset, unknownEnd)
   return state
 }
 
-/** Loads the index pages. Missing or damaged pages become lost ranges. */
+/** Loads the index pages. Missing or corrupt pages become lost ranges. */
 async function readPages(
   source: SavedSource,
   logs: Map<LogNumber, LogState>,
@@ -87,7 +87,8 @@ async function readPages(
   for await (const pairs of source.index.scan(tableRange(table.page), false)) {
     for (const [key, value] of pairs) {
       const state = logs.get(keyPart(key, 0))
-      // Pages below the first one are being deleted. A missing log record is found later, by its number.
+      // Skip pages below the first page, which are being deleted. The replay detects a missing log record by its
+      // number.
       if (state === undefined || keyPart(key, 1) < state.index.firstOffset) continue
       const page = readPage(key, value)
       if (page === undefined) continue
@@ -106,16 +107,16 @@ function readPage(key: Buffer, value: Buffer): IndexPage | undefined {
   try {
     return unpackPage(decodeValue(key, value, 'page'))
   } catch {
-    // Reported as a lost range: the next page does not follow the previous one.
+    // The caller records a lost range when the next page does not continue the previous one.
     return undefined
   }
 }
 
 function restoreProducers(source: SavedSource, state: LogState): void {
-  const at = state.producersAt.at(-1)
-  if (at === undefined || state.dropped) return
+  const snapshotOffset = state.producersAt.at(-1)
+  if (snapshotOffset === undefined || state.dropped) return
   try {
-    for (const producer of source.pages.readProducersSync(state.number, at))
+    for (const producer of source.pages.readProducersSync(state.number, snapshotOffset))
       state.producers.restore(producer.producerId, producer)
   } catch (error) {
     const { message } = error as StorageError

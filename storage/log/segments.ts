@@ -1,20 +1,20 @@
 /**
- * The segments of a log: one small object each, without files of their own. They are rolled by the rule of Kafka
- * (LogSegment.shouldRoll), so that retention and compaction see the segments that a Kafka log would have.
+ * The segments of a log. A segment is a small metadata object, not a file. Segments are rolled by the same rule as in
+ * Kafka (LogSegment.shouldRoll), so retention and compaction see the segments that a Kafka log would have.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset, Timestamp } from '../../lib/common/ids.ts'
 import type { LogSegment, SegmentLimits } from '../types.ts'
 
-/** Defaults of Kafka, used until the broker sets its own. */
+/** Kafka's default limits, which apply until the broker sets the limits of the topic. */
 export const defaultSegmentLimits: SegmentLimits = { segmentBytes: 1 << 30, segmentMs: 7 * 24 * 3600 * 1000 }
 
 /**
- * Kafka stores offsets in a segment as 31-bit deltas. Nothing here needs this limit; it only gives the same segments.
+ * Kafka stores the offsets in a segment as 31-bit deltas. Samsa applies the same limit only to roll the same segments.
  */
 const maxOffsetSpan = 0x7fffffff
 
-/** A segment in the record of a log: base offset, bytes, first and largest timestamp. */
+/** The stored form of a segment: base offset, size in bytes, first timestamp and largest timestamp. */
 export type SegmentRecord = readonly [Offset, number, Timestamp, Timestamp]
 
 interface Segment {
@@ -30,10 +30,10 @@ export interface SizeChange {
   readonly bytes: number
 }
 
-/** Largest timestamp of the batches in [from, to); -1 if there are none. */
+/** Returns the largest timestamp of the batches in [from, to), or -1 if there are none. */
 export type MaxTimestampBetween = (from: Offset, to: Offset) => Timestamp
 
-/** Shared by logs that have only an active segment, which most logs of a large cluster are. */
+/** A shared empty array. It saves memory, because most logs of a large cluster have only an active segment. */
 const noSegments: Segment[] = []
 Object.freeze(noSegments)
 
@@ -57,7 +57,7 @@ export class Segments {
     return restored
   }
 
-  /** The segments for the record of a log. */
+  /** Returns the stored form of the segments. */
   records(): readonly SegmentRecord[] {
     return [...this.#closed, this.#active].map(({ base, bytes, first, max }) => [base, bytes, first, max] as const)
   }
@@ -82,7 +82,7 @@ export class Segments {
     return active.first >= 0 && timestamp >= 0 && timestamp - active.first > limits.segmentMs
   }
 
-  /** Starts a new segment at the log end; false if the active one is empty. */
+  /** Starts a new segment at the log end. Returns false and does nothing if the active segment is empty. */
   roll(endOffset: Offset): boolean {
     if (this.#active.bytes === 0) return false
     if (this.#closed === noSegments) this.#closed = []
@@ -103,7 +103,7 @@ export class Segments {
   truncateTo(endOffset: Offset, removed: readonly SizeChange[], maxBetween: MaxTimestampBetween): void {
     if (removed.length === 0 && this.#active.base <= endOffset) return
     this.#resize(removed, -1)
-    // As in Kafka, a segment that begins at the new log end stays, empty.
+    // As in Kafka, a segment that starts at the new log end is kept and becomes empty.
     while (this.#closed.length > 0 && this.#active.base > endOffset) this.#active = this.#closed.pop() as Segment
     this.#active.base = Math.min(this.#active.base, endOffset)
     this.#refresh(this.#active, endOffset, maxBetween)
@@ -164,7 +164,9 @@ export class Segments {
     for (const { offset, bytes } of changes) this.#segmentAt(offset).bytes += sign * bytes
   }
 
-  /** The segment that contains an offset. A batch that begins below the log start belongs to the first one. */
+  /**
+   * Returns the segment that contains an offset. A batch that starts below the log start belongs to the first segment.
+   */
   #segmentAt(offset: Offset): Segment {
     if (offset >= this.#active.base) return this.#active
     let [low, high] = [0, this.#closed.length - 1]

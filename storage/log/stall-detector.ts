@@ -2,12 +2,14 @@
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Clock, Logger } from '../../lib/common/ports.ts'
 
-/** The time after which an operation counts as stalled. The leader of the metadata quorum resigns after as long. */
+/** The time after which an operation is considered stalled. The metadata quorum leader resigns after the same time. */
 const stallMs: Millis = 5000
-/** When a suspended process resumes, its timers fire before it learns that an operation has completed. */
+/**
+ * The delay that confirms a stall. When a suspended process resumes, its timers fire before its I/O completions arrive.
+ */
 const confirmMs: Millis = 200
 
-/** The detector of one store. */
+/** Watches the disk operations of one store. */
 export class StallDetector {
   readonly #clock: Clock
   readonly #logger: Logger

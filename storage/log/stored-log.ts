@@ -1,4 +1,4 @@
-/** PartitionLog: the state in memory, and the journal entries that store each change of it. */
+/** The PartitionLog implementation, which updates the in-memory state and writes a journal entry for each change. */
 import { AssertionError } from '../../lib/common/assert.ts'
 import type { Offset, Timestamp, TopicPartition } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
@@ -22,20 +22,20 @@ import { CachedTail, type TailCache } from './tail-cache.ts'
 import type { TransactionIndex } from './transaction-index.ts'
 import type { StoredListener, WriteQueue } from './write-queue.ts'
 
-/** What a log needs from the store of its node. */
+/** The services that the log store provides to each log. */
 export interface LogHost extends LogFiles {
   readonly queue: WriteQueue
   readonly cache: TailCache
   readonly live: LiveBytes
-  /** Why appends are refused, on a full disk. Markers are still accepted. */
+  /** The error with which appends are rejected while the disk is full. Markers are still accepted. */
   readonly full: StorageError | undefined
   /** Frees the space of deleted batches soon. */
   scheduleReclaim(): void
   /** See `LogStore.flush`. */
   sync(): Promise<void>
-  /** The next checkpoint must save this log. */
+  /** Includes the log in the next checkpoint. */
   markDirty(log: StoredLog): void
-  /** The log no longer contains these batches; their space is freed in the background. */
+  /** Frees the space of batches that were removed from a log, in the background. */
   release(log: LogNumber, pages: readonly IndexPage[]): void
   newLogNumber(): LogNumber
   /** Deletes the batches and index of a deleted log in the background. */
@@ -56,10 +56,10 @@ export function writeCreateMarker(queue: WriteQueue, state: LogState): void {
   state.applied = queue.addMarker(state.number, entryKind.create, state.startOffset, value)
 }
 
-/** Shared by logs that were never compacted. */
+/** The initial value of `#replacement`, shared by all logs that were never compacted. */
 const noReplacement: Promise<unknown> = Promise.resolve()
 
-/** Maximum size of a group of batches that are moved together, approximately. */
+/** The approximate maximum size of a group of batches that are moved together. */
 const movedBytes = 1 << 20
 
 /** One partition log. */
@@ -73,9 +73,9 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
   #generation = 0
   #isDeleted = false
   #segmentLimits = defaultSegmentLimits
-  /** Ranges of replacements that are in progress or wait for another one. */
+  /** The ranges of the replacements that are running or queued. */
   readonly #replaced = new Set<ReplacedRange>()
-  /** The last replacement; the next one starts when it has ended. */
+  /** The latest replacement. The next replacement starts when it has finished. */
   #replacement = noReplacement
 
   constructor(host: LogHost, state: LogState) {
@@ -265,7 +265,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     return this.#replaceIf(() => true, from, to, batches)
   }
 
-  /** `isCurrent` is called once no other replacement is in progress. */
+  /** Queues a replacement. When its turn comes, the replacement runs only if `isCurrent` returns true. */
   async #replaceIf(isCurrent: () => boolean, from: Offset, to: Offset, batches: readonly Buffer[]): Promise<boolean> {
     const range: ReplacedRange = { from, to, isStale: from < this.#state.startOffset || to > this.#storedEnd }
     this.#replaced.add(range)
@@ -297,7 +297,10 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     return true
   }
 
-  /** Puts staged batches in place; a crash after this marker is stored keeps them. False if they do not fit. */
+  /**
+   * Makes the staged batches part of the log. They survive a crash once the marker is stored. Returns false if a bound
+   * of the range is inside an existing batch.
+   */
   #swapIn(state: LogState, staged: IndexPage): boolean {
     const host = this.#host
     const load: LoadPage = (firstOffset) =>
@@ -315,8 +318,8 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
   }
 
   /**
-   * Copies batches with positions in [from, to) to the end of the journal, so that this part of it can be deleted: some
-   * of those at or after `offset`. Resolves with the offset at which to continue.
+   * Copies the next group of batches at or after `offset` whose positions are in [from, to) to the end of the journal,
+   * so that this part of the journal can be deleted. Resolves with the offset at which to continue.
    */
   async moveFrom(offset: Offset, from: Position, to: Position): Promise<{ next: Offset; bytes: number }> {
     const generation = this.#generation
@@ -335,12 +338,12 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     if (first === end) return { next: endOffset, bytes: 0 }
     const places = Array.from({ length: end - first }, (_, i) => page.placeOf(number, first + i))
     const next = page.ends[end - 1] as Offset
-    const found = await this.#host.journal.read(places)
-    const batches = found.filter(
+    const storedBatches = await this.#host.journal.read(places)
+    const batches = storedBatches.filter(
       (batch, i): batch is Buffer =>
         batch !== undefined && checkBatch(batch, places[i] as (typeof places)[0]) === undefined,
     )
-    // Damaged batches stay: reads report them.
+    // Leave corrupt batches where they are, so that reads report the corruption.
     if (batches.length < places.length) return { next, bytes: 0 }
     const start = Math.max(page.bases[first] as Offset, startOffset)
     // Batches that were truncated or compacted in the meantime must not come back.
@@ -360,8 +363,9 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
   }
 
   /**
-   * Removes batches below the log start from the index page that contains the start, and deletes them. A checkpoint
-   * does this, not `deleteTo`: until then a truncation may need them to rebuild the producers.
+   * Removes the batches below the log start from the index page that contains the log start, and frees their space.
+   * This happens at a checkpoint and not in `deleteTo`, because until then a truncation may need those batches to
+   * rebuild the producer states.
    */
   async trim(): Promise<void> {
     const [host, state] = [this.#host, this.#state]
@@ -370,7 +374,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     const { index, startOffset } = state
     const number = index.pageOf(startOffset)
     const { firstOffset } = index.summaryOf(number)
-    // The batches of a damaged page stay; reads report the damage.
+    // The batches of a corrupt page are kept, and reads report the corruption.
     const page = index.inMemory(number) ?? (await host.pages.readPage(state.number, firstOffset).catch(() => undefined))
     if (generation !== this.#generation || state.dropped || state.startOffset !== startOffset) return
     state.trimmedTo = startOffset
@@ -380,7 +384,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     if (trimmed !== undefined) host.release(state.number, [trimmed])
   }
 
-  /** Removes appends that failed on a full disk. Positions from `storedEnd` on are used again. */
+  /** Rolls back the appends that failed on a full disk. Journal positions from `storedEnd` onward will be reused. */
   rollBackUnstored(storedEnd: Position): void {
     const state = this.#state
     state.applied = Math.min(state.applied, storedEnd - 1)
@@ -402,7 +406,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     host.addDropped(state)
   }
 
-  /** Limits the stored end, also for appends in progress, and restarts reads in progress. */
+  /** Caps the stored end offset at `offset`, including for appends in flight, and restarts the reads in flight. */
   #forgetAbove(offset: Offset): void {
     this.#storedEnd = Math.min(this.#storedEnd, offset)
     this.#host.queue.truncate(this, offset)
@@ -426,7 +430,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
   }
 }
 
-/** Other calls may set it during an await, which the type checker would not see. */
+/** Reads `isStale` without TypeScript's narrowing, because other calls may set it during an await. */
 function isStale(range: ReplacedRange): boolean {
   return range.isStale
 }

@@ -1,10 +1,10 @@
 /**
- * Cache of the newest batches of all logs, so that readers at the end of a log never need the disk. Batches that are
- * not stored yet can be read only from here. The size is limited per node; the oldest batch is evicted first, but never
- * before it is stored.
+ * Caches the newest batches of all logs, so that readers at the end of a log do not need the disk. Batches that are not
+ * stored yet can be read only from this cache. Its size is limited per node. The oldest batch is evicted first, but
+ * never before it is stored.
  *
- * Logs that no one reads, such as those of followers, keep their batches only until they are stored. That leaves the
- * cache to the others, and V8 frees such young buffers at once, where evicted ones wait for a full collection.
+ * Logs without readers, such as follower replicas, keep their batches only until they are stored. This leaves more room
+ * for other logs. V8 also frees such young buffers quickly, whereas evicted buffers wait for a major collection.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset } from '../../lib/common/ids.ts'
@@ -17,14 +17,14 @@ export interface CachedBatch {
   readonly end: Offset
   readonly position: Position
   readonly bytes: Buffer
-  /** No longer part of the log. */
+  /** True if the batch was removed from its tail before the cache evicted it. */
   isRemoved: boolean
 }
 
-/** In place of a batch that was removed, whose bytes would otherwise stay in memory with the list. */
+/** A placeholder for removed batches, so that the lists do not keep their bytes in memory. */
 const removed: CachedBatch = { base: 0, end: 0, position: 0, bytes: Buffer.alloc(0), isRemoved: true }
 
-/** Shared by empty tails: most logs of a large cluster have no cached batches. */
+/** A shared empty array. It saves memory, because most logs of a large cluster have no cached batches. */
 const noBatches: CachedBatch[] = []
 Object.freeze(noBatches)
 
@@ -32,10 +32,10 @@ Object.freeze(noBatches)
 export class CachedTail {
   #batches: CachedBatch[] = noBatches
   #first = 0
-  /** End of the last batch that was pushed, and what that was at the last read. */
+  /** The end offset of the last cached batch, now and at the time of the last read. */
   #end: Offset = 0
   #endAtRead: Offset = 0
-  /** False from the eviction of a batch that no read has followed, until the next read. */
+  /** Becomes false when a batch is evicted that was appended after the last read, and true again at the next read. */
   #hasReaders = true
   /**
    * End of the last batch that was added without readers. The cache neither counts nor evicts such a batch, so the tail
@@ -59,18 +59,18 @@ export class CachedTail {
     if (!this.#hasReaders) this.#uncountedEnd = batch.end
   }
 
-  /** The log is read, from here or from disk. */
+  /** Records that the log is being read, from the cache or from disk. */
   noteRead(): void {
     this.#hasReaders = true
     this.#endAtRead = this.#end
   }
 
-  /** All batches below `end` are stored. */
+  /** Records that all batches below `end` are stored, and drops those that were cached only until then. */
   stored(end: Offset): void {
     this.dropBelow(this.#hasReaders ? Math.min(end, this.#uncountedEnd) : end)
   }
 
-  /** The batch that contains `offset`, and all after it. */
+  /** Yields the batch that contains `offset` and all later batches. */
   *from(offset: Offset): Generator<CachedBatch> {
     let [low, high] = [this.#first, this.#batches.length]
     while (low < high) {
@@ -122,7 +122,7 @@ const copyBelowBytes = 32 * 1024
 export class TailCache {
   readonly #maxBytes: number
   #bytes = 0
-  /** In order of their positions: the oldest first, those not stored yet last. */
+  /** The batches in journal order. The oldest come first, and those that are not stored yet come last. */
   #queue: { readonly tail: CachedTail; batch: CachedBatch }[] = []
   #first = 0
   /** The number of large batches in each allocation, such as a request with the batches of many partitions. */

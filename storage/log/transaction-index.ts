@@ -1,15 +1,15 @@
 /**
- * The transactions of a log that have ended, as far as readers need them: the aborted ones, whose records consumers
- * skip, and those whose marker may not be replicated yet. Open transactions are in the producer states.
+ * Tracks the completed transactions of a log that matter to readers: aborted transactions, whose records consumers
+ * skip, and transactions whose marker may not be replicated yet. The producer states track open transactions.
  */
 import type { Offset, ProducerId } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
 import { readMarker } from '../../lib/common/transaction-marker.ts'
 
-/** A transaction that ended. */
+/** A committed or aborted transaction. */
 export interface EndedTransaction {
   readonly firstOffset: Offset
-  /** Offset of its marker. */
+  /** The offset of the transaction marker. */
   readonly lastOffset: Offset
 }
 
@@ -20,27 +20,27 @@ export interface AbortedTransaction extends EndedTransaction {
   readonly lastStableOffset: Offset
 }
 
-/** What a checkpoint has to write. */
+/** The changes that the next checkpoint must write. */
 export interface UnsavedTransactions {
   readonly added: readonly AbortedTransaction[]
-  /** Last offsets of transactions to delete, before the others are added. */
+  /** The marker offsets of the transactions to delete. The deletions are applied before the additions. */
   readonly obsolete: readonly Offset[]
 }
 
-/** Shared constants, since most logs have no transactions. */
+/** Shared empty arrays. They save memory, because most logs have no transactions. */
 const noneAborted: AbortedTransaction[] = []
 Object.freeze(noneAborted)
 const noneUnreplicated: EndedTransaction[] = []
 Object.freeze(noneUnreplicated)
 const noOffsets: readonly Offset[] = []
 
-/** One per log; both lists are in the order of their markers. */
+/** The completed transactions of one log. Both lists are ordered by marker offset. */
 export class TransactionIndex {
   #aborted = noneAborted
   #unreplicated = noneUnreplicated
   /** Aborted transactions whose marker is below this offset are saved. */
   #savedTo: Offset = 0
-  /** Saved transactions that the index no longer has. */
+  /** The marker offsets of saved transactions that have since been removed from this index. */
   #obsolete = noOffsets
 
   /** Restores the saved transactions. */
@@ -60,13 +60,16 @@ export class TransactionIndex {
     return this.#unreplicated
   }
 
-  /** First offset of the transactions whose marker may not be replicated yet. */
+  /** The lowest first offset of the transactions whose marker may not be replicated yet. */
   get firstUnreplicatedOffset(): Offset | undefined {
     if (this.#unreplicated.length === 0) return undefined
     return this.#unreplicated.reduce((first, { firstOffset }) => Math.min(first, firstOffset), Infinity)
   }
 
-  /** Adds the transaction that `marker` ends. `firstOpenOffset` is that of the transactions that are still open. */
+  /**
+   * Adds the transaction that `marker` ends. `firstOpenOffset` is the start of the oldest transaction that is still
+   * open.
+   */
   add(marker: Buffer, firstOffset: Offset, firstOpenOffset: Offset | undefined): void {
     const lastOffset = recordBatch.lastOffset(marker)
     if (this.#unreplicated === noneUnreplicated) this.#unreplicated = []
@@ -77,41 +80,44 @@ export class TransactionIndex {
     this.#aborted.push({ producerId: recordBatch.producerId(marker), firstOffset, lastOffset, lastStableOffset })
   }
 
-  /** All records below `highWatermark` are replicated. */
+  /** Stops tracking the unreplicated transactions whose marker is now below the high watermark. */
   replicated(highWatermark: Offset): void {
     if (this.#unreplicated.length === 0) return
     this.#unreplicated = this.#unreplicated.filter(({ lastOffset }) => lastOffset >= highWatermark)
   }
 
-  /** The aborted transactions with records in [from, to). */
+  /** Returns the aborted transactions that have records in [from, to). */
   abortedBetween(from: Offset, to: Offset): readonly AbortedTransaction[] {
-    const found: AbortedTransaction[] = []
+    const overlapping: AbortedTransaction[] = []
     for (let i = this.#find(from); i < this.#aborted.length; i++) {
       const transaction = this.#aborted[i] as AbortedTransaction
-      if (transaction.firstOffset < to) found.push(transaction)
+      if (transaction.firstOffset < to) overlapping.push(transaction)
       if (transaction.lastStableOffset >= to) break
     }
-    return found
+    return overlapping
   }
 
-  /** The log was truncated: transactions whose marker is gone are open again, or gone too. */
+  /** Removes the transactions whose marker was truncated. They are either open again or truncated completely. */
   truncateTo(endOffset: Offset): void {
     this.#unreplicated = this.#unreplicated.filter(({ lastOffset }) => lastOffset < endOffset)
     this.#filter(this.#find(endOffset), this.#aborted.length, () => false)
     this.#savedTo = Math.min(this.#savedTo, endOffset)
   }
 
-  /** The log start was raised. */
+  /** Removes the aborted transactions whose marker is below the new log start. */
   deleteTo(startOffset: Offset): void {
     this.#filter(0, this.#find(startOffset), () => false)
   }
 
-  /** Compaction replaced the batches in [from, to). It removes markers, or their records, when the data is gone. */
+  /**
+   * Removes the aborted transactions in [from, to) whose marker was removed or emptied by compaction. Compaction does
+   * this only after it has removed the transaction's data.
+   */
   replaced(from: Offset, to: Offset, hasRecord: (offset: Offset) => boolean): void {
     this.#filter(this.#find(from), this.#find(to), ({ lastOffset }) => hasRecord(lastOffset))
   }
 
-  /** Takes what a checkpoint has to write; if that fails, give it to `saveAgain`. */
+  /** Returns the unsaved changes and marks them as saved. If the checkpoint fails, pass them to `saveAgain`. */
   takeUnsaved(): UnsavedTransactions {
     const unsaved = { added: this.#aborted.slice(this.#find(this.#savedTo)), obsolete: this.#obsolete }
     this.#obsolete = noOffsets
@@ -124,7 +130,7 @@ export class TransactionIndex {
     this.#savedTo = Math.min(this.#savedTo, added[0]?.lastOffset ?? Infinity)
   }
 
-  /** Index of the first aborted transaction whose marker is at or above `offset`. */
+  /** Returns the index of the first aborted transaction whose marker is at or above `offset`. */
   #find(offset: Offset): number {
     let [low, high] = [0, this.#aborted.length]
     while (low < high) {
@@ -135,11 +141,11 @@ export class TransactionIndex {
     return low
   }
 
-  /** Of the aborted transactions in [from, to), keeps only those for which `isKept` is true. */
+  /** Removes the aborted transactions at indexes [from, to) for which `isKept` returns false. */
   #filter(from: number, to: number, isKept: (transaction: AbortedTransaction) => boolean): void {
     const kept: AbortedTransaction[] = []
     const removed: AbortedTransaction[] = []
-    for (const one of this.#aborted.slice(from, to)) (isKept(one) ? kept : removed).push(one)
+    for (const aborted of this.#aborted.slice(from, to)) (isKept(aborted) ? kept : removed).push(aborted)
     if (removed.length === 0) return
     this.#aborted.splice(from, to - from, ...kept)
     const saved = removed.map(({ lastOffset }) => lastOffset).filter((offset) => offset < this.#savedTo)

@@ -11,7 +11,7 @@ import { type LogState, unknownEnd } from './log-state.ts'
 import type { PageStore } from './page-store.ts'
 import type { WriteQueue } from './write-queue.ts'
 
-/** The log to verify. If `generation` changes, batches were removed in the meantime, and a fault may be none. */
+/** The log to verify. A change of `generation` means that batches were removed, so a detected fault may be spurious. */
 export interface VerifiedLog {
   readonly state: LogState
   readonly generation: number
@@ -21,7 +21,7 @@ export interface VerifiedLog {
 export interface VerificationParts {
   readonly journal: Journal
   readonly pages: PageStore
-  /** Entries at or after its `storedEnd` are not stored yet. */
+  /** The write queue. Entries at or after its `storedEnd` are not on disk yet. */
   readonly queue: WriteQueue
 }
 
@@ -42,17 +42,17 @@ export async function verifyLog(
     fault: 'batches that were stored are missing',
   }))
   let bytes = 0
-  let at = log.state.startOffset
-  while (faults.length < maxFaults && !log.state.dropped && at < log.state.index.endOffset) {
+  let offset = log.state.startOffset
+  while (faults.length < maxFaults && !log.state.dropped && offset < log.state.index.endOffset) {
     const [state, generation] = [log.state, log.generation]
-    at = Math.max(at, state.startOffset)
-    const found = await verifyPage(state, parts, at)
-    // The log changed in the meantime, so the fault may be none: verify the same offset again.
-    if (log.state !== state || log.generation !== generation || state.startOffset > at) continue
-    faults.push(...found.faults.filter((one) => !isInHole(state, one)))
-    bytes += found.bytes
+    offset = Math.max(offset, state.startOffset)
+    const verified = await verifyPage(state, parts, offset)
+    // The log changed during the check, so a fault may be spurious. Verify the same offset again.
+    if (log.state !== state || log.generation !== generation || state.startOffset > offset) continue
+    faults.push(...verified.faults.filter((fault) => !isInHole(state, fault)))
+    bytes += verified.bytes
     progress(bytes)
-    at = found.endOffset
+    offset = verified.endOffset
   }
   faults.push(...sumFaults(log.state, parts.pages))
   return faults.sort((a, b) => a.from - b.from)
@@ -69,16 +69,16 @@ interface VerifiedPage {
   readonly endOffset: Offset
 }
 
-async function verifyPage(state: LogState, parts: VerificationParts, at: Offset): Promise<VerifiedPage> {
+async function verifyPage(state: LogState, parts: VerificationParts, offset: Offset): Promise<VerifiedPage> {
   const { index } = state
-  const number = index.pageOf(at)
-  const known = index.summaryOf(number)
-  const { firstOffset, endOffset } = known
+  const number = index.pageOf(offset)
+  const pageSummary = index.summaryOf(number)
+  const { firstOffset, endOffset } = pageSummary
   const before = number === 0 ? firstOffset : index.summaryOf(number - 1).endOffset
   const inMemory = index.inMemory(number)
   let page: IndexPage
   try {
-    // The last page grows during the verification.
+    // Copy an in-memory page, because appends may extend it during the verification.
     page = inMemory?.slice(0, inMemory.count) ?? (await parts.pages.readPageUncached(state.number, firstOffset))
   } catch (error) {
     if (error instanceof StorageError && error.kind === 'corrupt')
@@ -87,7 +87,7 @@ async function verifyPage(state: LogState, parts: VerificationParts, at: Offset)
   }
   const faults: LogFault[] = []
   const isWhole = inMemory !== undefined || page.endOffset === endOffset
-  const isIt = page.firstOffset === firstOffset && page.count === known.count && page.bytes === known.bytes && isWhole
+  const isIt = page.firstOffset === firstOffset && page.count === pageSummary.count && page.bytes === pageSummary.bytes && isWhole
   if (!isIt) faults.push({ from: firstOffset, to: endOffset, fault: 'the index page is outdated' })
   if (before !== firstOffset)
     faults.push({
@@ -96,22 +96,22 @@ async function verifyPage(state: LogState, parts: VerificationParts, at: Offset)
       fault: `an index page ends at ${before}, but the next one begins at ${firstOffset}`,
     })
   faults.push(...orderFaults(page))
-  const found = await verifyBatches(state, parts, page)
-  return { faults: [...faults, ...found.faults], bytes: found.bytes, endOffset }
+  const verified = await verifyBatches(state, parts, page)
+  return { faults: [...faults, ...verified.faults], bytes: verified.bytes, endOffset }
 }
 
 function* orderFaults(page: IndexPage): Generator<LogFault> {
   if (page.count > pageEntries)
     yield { from: page.firstOffset, to: page.endOffset, fault: `an index page has ${page.count} entries` }
   const seen = new Set<number>()
-  let at = page.firstOffset
+  let previousEnd = page.firstOffset
   for (let i = 0; i < page.count; i++) {
     const [base, end, position] = [page.bases[i] as Offset, page.ends[i] as Offset, page.positions[i] as number]
-    if (base < at || end <= base)
-      yield { from: base, to: end, fault: `the index has a batch from ${base} to ${end} after one that ends at ${at}` }
+    if (base < previousEnd || end <= base)
+      yield { from: base, to: end, fault: `the index has a batch from ${base} to ${end} after one that ends at ${previousEnd}` }
     if (seen.has(position)) yield { from: base, to: end, fault: `the index has journal entry ${position} twice` }
     seen.add(position)
-    at = end
+    previousEnd = end
   }
 }
 
@@ -126,7 +126,7 @@ async function verifyBatches(
     const part: number[] = []
     for (let sum = 0; i < page.count && (sum === 0 || sum + (page.sizes[i] as number) <= readBytes); i++) {
       sum += page.sizes[i] as number
-      // Batches below the log start may be deleted already.
+      // Skip batches below the log start, which may already have been deleted.
       if ((page.ends[i] as Offset) > state.startOffset && (page.positions[i] as number) < queue.storedEnd) part.push(i)
     }
     const stored = await journal.read(part.map((entry) => page.placeOf(state.number, entry)))
@@ -144,9 +144,9 @@ function batchFault(page: IndexPage, i: number, batch: Buffer | undefined): stri
   return checkBatch(batch, page.placeOf(0, i))
 }
 
-/** Whether index, segments and log agree on the size of the log. */
+/** Checks that the index, the segments and the log state agree on the size of the log. */
 function sumFaults(state: LogState, pages: PageStore): readonly LogFault[] {
-  // Lost batches count differently in each of them.
+  // The three sizes account for lost batches differently, so they cannot be compared in a damaged log.
   if (state.dropped || state.lostRanges.length > 0) return []
   const { index, startOffset, endOffset, sizeBytes } = state
   const faults: LogFault[] = []
@@ -155,13 +155,13 @@ function sumFaults(state: LogState, pages: PageStore): readonly LogFault[] {
   try {
     const listed = total - index.bytesBelow(startOffset, (firstOffset) => pages.readPageSync(state.number, firstOffset))
     if (listed !== sizeBytes)
-      faults.push({ from: -1, to: -1, fault: `the index has ${listed} bytes, but the log ${sizeBytes}` })
+      faults.push({ from: -1, to: -1, fault: `the index has ${listed} bytes, but the log has ${sizeBytes}` })
   } catch (error) {
-    // Already reported for that page.
+    // A corrupt page has already been reported by `verifyPage`.
     if (!(error instanceof StorageError && error.kind === 'corrupt')) throw error
   }
   const inSegments = state.segments.list(endOffset).reduce((sum, segment) => sum + segment.sizeBytes, 0)
   if (inSegments !== sizeBytes)
-    faults.push({ from: -1, to: -1, fault: `the segments have ${inSegments} bytes, but the log ${sizeBytes}` })
+    faults.push({ from: -1, to: -1, fault: `the segments have ${inSegments} bytes, but the log has ${sizeBytes}` })
   return faults
 }

@@ -11,7 +11,7 @@ import type { LogNumber } from '../keys.ts'
 import type { StorageError } from '../types.ts'
 import type { StallDetector } from './stall-detector.ts'
 
-/** A log, which the queue notifies in order of its appends. */
+/** A log that the queue notifies, in append order, when its batches are stored. */
 export interface StoredListener {
   stored(endOffset: Offset): void
 }
@@ -23,7 +23,7 @@ export interface NewBatch {
   readonly bytes: Buffer
 }
 
-/** Maximum size of a group, approximately. */
+/** The approximate maximum size of the entries in one write. */
 const groupBytes = 1 << 20
 
 interface Group {
@@ -39,7 +39,7 @@ export type WriteFailure = (error: StorageError) => void
 
 const noValue = Buffer.alloc(0)
 
-/** One per store. */
+/** Queues the journal entries of a store and writes them in groups. */
 export class WriteQueue {
   readonly #journal: Journal
   readonly #stalls: StallDetector
@@ -47,7 +47,7 @@ export class WriteQueue {
   #groups: Group[] = []
   #writing = false
   #scheduled = false
-  /** The write in progress was rolled back: it is undone when it ends. */
+  /** True if the write in flight was rolled back, so it must be undone when it completes. */
   #undoesWrite = false
   #stopped: StorageError | undefined
   #end: Position
@@ -70,12 +70,12 @@ export class WriteQueue {
     return this.#journal.end
   }
 
-  /** Why nothing is written at the moment, if so. */
+  /** The error that has stopped the queue, or undefined while it is running. */
   get stopped(): StorageError | undefined {
     return this.#stopped
   }
 
-  /** Calls `listener` after every write and the notifications of the logs. */
+  /** Calls `listener` after every write, once the logs have been notified. */
   afterWrite(listener: (entries: readonly Entry[]) => void): void {
     this.#afterWrite = listener
   }
@@ -108,7 +108,7 @@ export class WriteQueue {
     return position
   }
 
-  /** After a truncation: pending appends of this log count only up to `offset`. */
+  /** Caps the end offsets that pending appends will report to `log` at `offset`, after a truncation. */
   truncate(log: StoredListener, offset: Offset): void {
     for (const group of this.#groups)
       for (const end of group.ends) if (end.log === log && end.endOffset > offset) end.endOffset = offset
@@ -180,7 +180,7 @@ export class WriteQueue {
         const writing = this.#journal.append(group.entries)
         if (writing !== undefined) await this.#stalls.watch(writing)
       } catch (error) {
-        // The logs are about to shrink, and replicas should first hear what was stored before.
+        // The rollback will shorten the logs, so first let the replicas process the notifications of earlier writes.
         await new Promise<void>((resolve) => setImmediate(resolve))
         this.#writing = false
         this.#undoesWrite = false
@@ -193,7 +193,7 @@ export class WriteQueue {
         this.#journal.undo(group.position)
         continue
       }
-      // Stopped during the write: the group was already rejected.
+      // The queue was stopped during the write, which has already rejected the group.
       if (this.#groups[0] !== group) break
       this.#groups.shift()
       for (const end of group.ends) end.log.stored(end.endOffset)
