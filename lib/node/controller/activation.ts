@@ -1,6 +1,6 @@
 /**
- * The records that a new active controller writes first: those of a new cluster, and what the previous controller did
- * not finish.
+ * The records that a newly active controller writes first, to bootstrap a new cluster or to complete the unfinished
+ * work of the previous controller.
  */
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
@@ -10,22 +10,23 @@ import { initialFeatures, clusterMinInSync } from './features.ts'
 import { unfinishedUpdates } from './leader-isr-updates.ts'
 
 /**
- * The first records of a new cluster: feature levels, and the cluster-wide min.insync.replicas, which all brokers must
- * agree on for eligible leader replicas (KIP-966).
+ * Returns the first records of a new cluster: the initial security settings, the feature levels, and the cluster-wide
+ * min.insync.replicas, on which all brokers must agree for eligible leader replicas (KIP-966).
  */
 export function bootstrapRecords(config: BrokerConfig): MetadataRecord[] {
   return [...initialSecurity(config), ...initialFeatures(), clusterMinInSync(String(config['min.insync.replicas']))]
 }
 
-/** The first users, without whom nobody could log in to create any. */
+/** Returns the initial users and ACLs. Without them, no client could authenticate in order to create other users. */
 function initialSecurity(config: BrokerConfig): SecurityRecord[] {
   const text = config['samsa.initial.security']
   return text === null ? [] : (JSON.parse(text) as SecurityRecord[])
 }
 
 /**
- * Records that the log lacks: those of a new cluster, feature levels of a cluster from before they existed, or leader
- * and ISR updates that the previous controller did not finish. Usually none. They need not be atomic.
+ * Returns the records that are missing from the log, which is usually none. These are the bootstrap records of a new
+ * cluster, the feature levels of a cluster that predates them, or the leader and ISR updates that the previous
+ * controller did not finish. They do not need to be written atomically.
  */
 export function activationRecords(image: MetadataImage, config: BrokerConfig): MetadataRecord[] {
   if (image.features.size > 0) return [...unfinishedUpdates(image, config)]

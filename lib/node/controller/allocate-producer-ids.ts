@@ -1,4 +1,4 @@
-/** AllocateProducerIds: gives brokers blocks of ids for their producers. */
+/** AllocateProducerIds: allocates blocks of producer ids to brokers. */
 import type { MetadataImage } from '../metadata/image.ts'
 import { registeredBroker } from './brokers.ts'
 import type { Decision } from './decision.ts'

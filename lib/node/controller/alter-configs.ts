@@ -23,14 +23,14 @@ import type { ConfigChange, DecidedRequest, ControllerResponses, ResourceChanges
 
 type Request = Extract<DecidedRequest, { kind: 'alterConfigs' }>
 
-/** Changes configs. Some of these also change leaders or the ELR. */
+/** Changes configs, and writes the changes of leaders or ELRs that follow from them. */
 export function alterConfigs(
   image: MetadataImage,
   { resources, replace, validateOnly }: Request,
   inputs: DecisionInputs,
 ): Decision<ControllerResponses['alterConfigs']> {
   const records: ConfigRecord[] = []
-  const answers = resources.map((resource) => {
+  const results = resources.map((resource) => {
     const { resourceType, resourceName } = resource
     const before: ConfigTexts = image.configs.get(configKey(resourceType, resourceName)) ?? new Map<string, string>()
     const after = resourceProblem(image, resource) ?? changed(image, resource, before, replace, inputs)
@@ -44,7 +44,7 @@ export function alterConfigs(
   return {
     records: validateOnly ? [] : [...before, ...records, ...after],
     atomic: false,
-    response: { resources: answers },
+    response: { resources: results },
   }
 }
 
@@ -71,7 +71,7 @@ function resourceProblem(
     : failure('INVALID_REQUEST', `Cannot update these configs dynamically: [${fixed.join(', ')}]`)
 }
 
-/** The resource's configs after the changes. */
+/** Applies and validates the changes of one resource, and returns its resulting configs. */
 function changed(
   image: MetadataImage,
   resource: ResourceChanges,
@@ -86,7 +86,8 @@ function changed(
   }
   const failed = floorProblem(image, resource, before, replace, after)
   if (failed !== undefined) return { failed }
-  // Configs that an earlier release has accepted may stay. Clients that replace all of them repeat those too.
+  // Existing configs are not validated again, because an earlier release may have accepted values that are invalid now.
+  // This includes the unchanged values that a client repeats when it replaces all configs.
   const set = new Set(replace ? [] : resource.changes.map(({ name }) => name))
   const kept = new Map([...before].filter(([name]) => !set.has(name)))
   const problem = problemOf(image, resource, kept, after, inputs)
@@ -105,7 +106,7 @@ function problemOf(
       return topicConfigProblem(after, kept)
     case 'broker':
       return brokerConfigProblem(resourceName, after, kept)
-    // The limits are cluster-wide, as any broker may coordinate the group.
+    // Use the cluster-wide limits, because any broker may coordinate the group.
     case 'group':
       return groupConfigProblem(after, effectiveBrokerConfig(brokerLayers(image.configs, -1, config)))
     default:
@@ -114,7 +115,8 @@ function problemOf(
 }
 
 /**
- * With ELR all brokers must have the same min.insync.replicas: the cluster-wide value may change, but not be removed.
+ * Validates a change of a broker's min.insync.replicas. With ELR, all brokers must use the same value, so only the
+ * cluster-wide value may be changed, and it may not be removed.
  */
 function floorProblem(
   image: MetadataImage,
@@ -130,7 +132,7 @@ function floorProblem(
   if (becomes !== undefined) return undefined
   if (!replace || was === undefined)
     return itemError('INVALID_CONFIG', `Cluster-level ${minInSyncConfig} cannot be removed while ELR is enabled.`)
-  // A request that replaces all configs must not remove this one.
+  // Keep the value when a request that replaces all configs omits it.
   after.set(minInSyncConfig, was)
   return undefined
 }
@@ -168,8 +170,8 @@ function apply(
       const named = splitList(value ?? '')
       const result =
         operation === 'append'
-          ? [...members, ...named.filter((one) => !members.includes(one))]
-          : members.filter((one) => !named.includes(one))
+          ? [...members, ...named.filter((member) => !members.includes(member))]
+          : members.filter((member) => !named.includes(member))
       after.set(name, result.join(','))
       return undefined
     }

@@ -1,7 +1,7 @@
 /**
- * AlterPartitionReassignments (KIP-455): assigns new replicas to partitions, each separately and idempotently. If the
- * new replicas are in sync already, the reassignment completes at once; otherwise it completes with a later ISR change
- * (`completeReassignment`).
+ * AlterPartitionReassignments (KIP-455): assigns new replicas to partitions. Each partition is handled independently,
+ * and repeating a request has no further effect. If the new replicas are already in sync, the reassignment completes
+ * immediately. Otherwise it completes with a later ISR change (`completeReassignment`).
  */
 import type { NodeId } from '../../common/ids.ts'
 import { isManagedTopic } from '../../config/internal-topics.ts'
@@ -28,8 +28,8 @@ type Request = Extract<DecidedRequest, { kind: 'alterPartitionReassignments' }>
 type RequestedReassignment = Request['partitions'][number]
 
 /**
- * Decides the reassignments of a client. One that changes the replication factor of an internal topic also turns off
- * its automatic increase.
+ * Decides the reassignments that a client requested. Changing the replication factor of an internal topic also disables
+ * the automatic increase of that factor.
  */
 export function alterPartitionReassignments(
   image: MetadataImage,
@@ -39,7 +39,7 @@ export function alterPartitionReassignments(
   const decision = decideReassignments(image, partitions, allowReplicationFactorChange, inputs)
   const { response } = decision
   const resized = partitions
-    .filter((wanted, at) => response.partitions[at]?.failed === undefined && isResized(image, wanted))
+    .filter((requested, i) => response.partitions[i]?.failed === undefined && isResized(image, requested))
     .map(({ topic }) => topic)
   return {
     ...decision,
@@ -69,20 +69,20 @@ export function decideReassignments(
 ): Decision<ControllerResponses['alterPartitionReassignments']> {
   const records: PartitionChangeRecord[] = []
   const seen = new Set<string>()
-  const answers = partitions.map((wanted) => {
-    const { topic, partition } = wanted
+  const results = partitions.map((requested) => {
+    const { topic, partition } = requested
     const name = `${topic}-${partition}`
     const change = seen.has(name)
-      ? failure('INVALID_REQUEST', `Partition ${name} is named twice.`)
-      : changeOf(image, wanted, allowReplicationFactorChange, inputs)
+      ? failure('INVALID_REQUEST', `Partition ${name} is listed more than once.`)
+      : changeOf(image, requested, allowReplicationFactorChange, inputs)
     seen.add(name)
     if (change.failed === undefined && change.value !== undefined) records.push(change.value)
     return { topic, partition, failed: change.failed }
   })
-  return { records, atomic: false, response: { partitions: answers } }
+  return { records, atomic: false, response: { partitions: results } }
 }
 
-/** The record of the reassignment; undefined if nothing changes. */
+/** Returns the record for one reassignment, or undefined if nothing changes. */
 function changeOf(
   image: MetadataImage,
   { topic: name, partition: index, replicas }: RequestedReassignment,
@@ -131,15 +131,15 @@ function factorProblem(partition: PartitionImage, replicas: readonly NodeId[]): 
 function lastCopy(
   topic: string,
   { partition, isr, elr, lastKnownElr, addingReplicas }: PartitionImage,
-  what: string,
+  action: string,
 ): string {
   const added = addingReplicas.filter((id) => [...isr, ...elr, ...lastKnownElr].includes(id)).join(', ')
-  return `The reassignment of ${topic}:${partition} cannot be ${what} now: only replicas that it added (${added}) have all records or can lead, so records would be lost.`
+  return `The reassignment of ${topic}:${partition} cannot be ${action} now: only replicas that it added (${added}) have all records or can lead, so records would be lost.`
 }
 
 const lists = ['isr', 'elr', 'lastKnownElr', 'addingReplicas', 'removingReplicas'] as const
 
-/** Whether the change has no effect. The order matters only for the replicas. */
+/** Whether the change has no effect. Only the order of `replicas` matters, not the order of the other lists. */
 function isSame(partition: PartitionImage, change: ReassignmentChange): boolean {
   if (change.leader !== undefined || change.replicas.join() !== partition.replicas.join()) return false
   return lists.every(

@@ -16,7 +16,7 @@ import type { ControllerResponses, DecidedRequest, IsrChange, IsrMember } from '
 
 type Request = Extract<DecidedRequest, { kind: 'alterPartition' }>
 
-/** Changes the ISR of each partition separately. Throws ApiError BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH. */
+/** Changes the ISR of each partition independently. Throws ApiError BROKER_ID_NOT_REGISTERED or STALE_BROKER_EPOCH. */
 export function alterPartition(
   image: MetadataImage,
   { brokerId, brokerEpoch, partitions }: Request,
@@ -26,66 +26,66 @@ export function alterPartition(
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
   const seen = new Set<string>()
-  const answers = partitions.map((change) => {
+  const results = partitions.map((change) => {
     const { topicId, partition } = change
     const topic = image.topicsById.get(topicId)
-    const known = topic?.partitions[partition]
+    const current = topic?.partitions[partition]
     const name = `${topicId}/${partition}`
     const failed = seen.has(name)
-      ? itemError('INVALID_REQUEST', 'the partition is named twice')
-      : refusal(image, rules, brokerId, known, change)
+      ? itemError('INVALID_REQUEST', 'the partition is listed more than once')
+      : refusal(image, rules, brokerId, current, change)
     seen.add(name)
-    if (failed === undefined && topic !== undefined && known !== undefined) {
+    if (failed === undefined && topic !== undefined && current !== undefined) {
       const isr = change.isr.map(({ id }) => id)
       const step = completeReassignment(
-        known,
+        current,
         isr,
         rules.minInSync(topic.name),
         (id) => rules.brokerState(id) === 'active',
       )
-      const { replicas, addingReplicas, removingReplicas } = step ?? known
+      const { replicas, addingReplicas, removingReplicas } = step ?? current
       const cause = { reason: step === undefined ? 'leaderAsked' : 'reassignmentStep', because: brokerId } as const
-      records.push(partitionChange(rules, topic, known, { isr, replicas, addingReplicas, removingReplicas }, cause))
+      records.push(partitionChange(rules, topic, current, { isr, replicas, addingReplicas, removingReplicas }, cause))
     }
     return { topicId, partition, failed }
   })
-  return { records, atomic: false, response: { partitions: answers } }
+  return { records, atomic: false, response: { partitions: results } }
 }
 
 function refusal(
   image: MetadataImage,
   rules: LeaderRules,
   brokerId: NodeId,
-  known: PartitionImage | undefined,
+  current: PartitionImage | undefined,
   change: IsrChange,
 ): ItemError | undefined {
-  if (known === undefined) return itemError('UNKNOWN_TOPIC_OR_PARTITION', 'there is no such partition')
+  if (current === undefined) return itemError('UNKNOWN_TOPIC_OR_PARTITION', 'there is no such partition')
   const { leaderEpoch, partitionEpoch } = change
   const isr = change.isr.map(({ id }) => id)
-  if (leaderEpoch < known.leaderEpoch)
-    return itemError('FENCED_LEADER_EPOCH', `leader epoch ${leaderEpoch} is over; it is ${known.leaderEpoch}`)
-  if (known.leader !== brokerId || leaderEpoch > known.leaderEpoch)
+  if (leaderEpoch < current.leaderEpoch)
+    return itemError('FENCED_LEADER_EPOCH', `leader epoch ${leaderEpoch} is stale; the current epoch is ${current.leaderEpoch}`)
+  if (current.leader !== brokerId || leaderEpoch > current.leaderEpoch)
     return itemError('INVALID_REQUEST', `broker ${brokerId} does not lead the partition in epoch ${leaderEpoch}`)
-  if (partitionEpoch !== known.partitionEpoch)
+  if (partitionEpoch !== current.partitionEpoch)
     return itemError(
       'INVALID_UPDATE_VERSION',
-      `partition epoch ${partitionEpoch} is not the newest, ${known.partitionEpoch}`,
+      `partition epoch ${partitionEpoch} is not the newest, ${current.partitionEpoch}`,
     )
-  if (!isr.includes(brokerId)) return itemError('INVALID_REQUEST', 'the leader is always in sync')
-  if (new Set(isr).size !== isr.length || isr.some((id) => !known.replicas.includes(id)))
+  if (!isr.includes(brokerId)) return itemError('INVALID_REQUEST', 'the ISR must include the leader')
+  if (new Set(isr).size !== isr.length || isr.some((id) => !current.replicas.includes(id)))
     return itemError(
       'INVALID_REQUEST',
-      `in-sync replicas [${isr.join()}] are not among the replicas [${known.replicas.join()}]`,
+      `in-sync replicas [${isr.join()}] are not among the replicas [${current.replicas.join()}]`,
     )
   const why = change.isr
-    .map((member) => ineligible(image, rules, known, member))
+    .map((member) => ineligible(image, rules, current, member))
     .find((problem) => problem !== undefined)
   return why === undefined ? undefined : itemError('INELIGIBLE_REPLICA', why)
 }
 
 /**
- * Why a broker may not join the ISR. Current members need not be active: the leader must be able to send the ISR as it
- * is.
+ * Returns the reason why a broker may not join the ISR, if any. Current members do not need to be active, because the
+ * leader must be able to resend the current ISR.
  */
 function ineligible(
   { brokers }: MetadataImage,
@@ -97,7 +97,7 @@ function ineligible(
   const registered = brokers.get(id)?.brokerEpoch
   if (state === 'fenced' || registered === undefined) return `broker ${id} is fenced`
   if (brokerEpoch !== -1 && brokerEpoch !== registered)
-    return `broker ${id} has epoch ${registered}, and the leader heard ${brokerEpoch}`
+    return `broker ${id} has epoch ${registered}, but the leader sent epoch ${brokerEpoch}`
   if (state === 'active' || isr.includes(id)) return undefined
-  return state === 'shuttingDown' ? `broker ${id} is about to stop` : `the disk of broker ${id} is full`
+  return state === 'shuttingDown' ? `broker ${id} is shutting down` : `the disk of broker ${id} is full`
 }

@@ -13,15 +13,17 @@ export function createAcls(
   { security }: MetadataImage,
   { acls }: Request<'createAcls'>,
 ): Decision<SecurityResponses['createAcls']> {
-  const wanted = new Map<string, Acl>()
-  for (const acl of acls) if (!security.acls.has(aclKey(acl))) wanted.set(aclKey(acl), acl)
+  const newAcls = new Map<string, Acl>()
+  for (const acl of acls) if (!security.acls.has(aclKey(acl))) newAcls.set(aclKey(acl), acl)
   return decision(
-    Array.from(wanted.values(), (acl) => ({ type: 'acl', ...acl })),
+    Array.from(newAcls.values(), (acl) => ({ type: 'acl', ...acl })),
     {},
   )
 }
 
-/** Deletes all ACLs that a filter selects. One that several select is in the response for each. */
+/**
+ * Deletes all ACLs that match a filter. An ACL that matches several filters is listed in the response for each of them.
+ */
 export function deleteAcls(
   { security }: MetadataImage,
   { filters }: Request<'deleteAcls'>,
@@ -34,7 +36,7 @@ export function deleteAcls(
   )
 }
 
-/** Changes the passwords of users. */
+/** Creates, updates and deletes SCRAM credentials. */
 export function alterCredentials(
   { security }: MetadataImage,
   { deletions, upsertions }: Request<'alterCredentials'>,
@@ -54,7 +56,7 @@ export function alterCredentials(
   })
 }
 
-/** Changes quotas that have another value now. */
+/** Sets and removes quotas. Quotas that already have the requested value produce no record. */
 export function alterQuotas(
   { security }: MetadataImage,
   { changes }: Request<'alterQuotas'>,
@@ -65,7 +67,7 @@ export function alterQuotas(
   return decision(records, {})
 }
 
-/** Each record takes effect on its own, so that very many may be split. */
+/** Builds the decision. The records are independent of each other, so a very large decision may be split. */
 function decision<Response>(records: readonly SecurityRecord[], response: Response): Decision<Response> {
   return { records, atomic: records.length <= maxAtomicRecords, response }
 }

@@ -1,6 +1,4 @@
-/**
- * The replicas of new partitions, placed by the controller or assigned by the client, and the records that create them.
- */
+/** Assigns replicas to new partitions, automatically or as the client specified, and builds the partition records. */
 import type { LeaderEpoch, NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { PartitionRecord } from '../metadata/records.ts'
@@ -35,7 +33,7 @@ export function placePartitions(
 const wrong = (message: string): ItemError =>
   itemError('INVALID_REPLICA_ASSIGNMENT', `The manual partition assignment ${message}`)
 
-/** The error in a list of replicas from a client. */
+/** Validates a replica list from a client, and returns the error if it is invalid. */
 export function replicaListProblem(image: MetadataImage, replicas: readonly NodeId[]): ItemError | undefined {
   if (replicas.length === 0) return wrong('includes an empty replica list.')
   const seen = new Set<NodeId>()
@@ -48,7 +46,7 @@ export function replicaListProblem(image: MetadataImage, replicas: readonly Node
 }
 
 /**
- * The error in the replicas that a client assigns to a new partition; `expected` is the replication factor of the other
+ * Validates the replicas that a client assigned to a new partition. `expected` is the replication factor of the other
  * partitions.
  */
 export function assignmentProblem(
@@ -69,15 +67,15 @@ export function assignmentProblem(
   return itemError('INVALID_REPLICA_ASSIGNMENT', message)
 }
 
-/** The topic of new partitions. `minInSync` is its own min.insync.replicas, where that is not in the image yet. */
+/** The topic that new partitions belong to. `minInSync` is its min.insync.replicas if that is not in the image yet. */
 export interface GrowingTopic extends TopicName {
   readonly minInSync?: number | undefined
 }
 
 /**
- * The records of new partitions. Leader epochs start at the end offset of the metadata log, which is higher than any
- * leader epoch of a deleted topic with the same name: clients such as librdkafka remember those forever, and would
- * ignore the new leader.
+ * Returns the records that create partitions. Leader epochs start at the end offset of the metadata log, which is
+ * higher than any leader epoch of a deleted topic with the same name. Clients such as librdkafka cache those old epochs
+ * indefinitely, and would otherwise ignore the new leader.
  */
 export function partitionRecords(
   image: MetadataImage,
@@ -90,8 +88,8 @@ export function partitionRecords(
   const rules = leaderRules(image, config)
   return assignments.map((replicas, i) => {
     const isr = initialIsr(rules, replicas)
-    // With so few in sync nothing is committed, so the others lack nothing: the loss of a disk must not leave the
-    // partition without a leader.
+    // An ISR below the minimum cannot commit anything, so the other replicas are complete too. Putting them in the ELR
+    // keeps the partition available if the leader loses its disk.
     const isFrozen = rules.hasElr && isr.length < Math.min(minInSync ?? rules.minInSync(name), replicas.length)
     return {
       type: 'partition',

@@ -11,10 +11,10 @@ import { leaderRules } from './leader-rules.ts'
 import { partitionChange } from './partition-change.ts'
 import type { ControllerResponses } from './requests.ts'
 
-/** Limit of elections per round, as in Kafka: after each one, clients must find the new leader. */
+/** The maximum number of elections per round, as in Kafka. Each election forces clients to look up the new leader. */
 const maxElections = 1000
 
-/** Elects preferred replicas that are active and in sync, where brokers are out of balance. */
+/** Elects the preferred replicas of imbalanced brokers, provided that those replicas are active and in sync. */
 export function balanceLeaders(
   image: MetadataImage,
   { config }: DecisionInputs,
@@ -45,7 +45,10 @@ export function balanceLeaders(
 const preferred = ({ replicas }: PartitionImage): NodeId => replicas[0] ?? -1
 
 interface Share {
-  /** The partitions that the broker should lead, and how many of them it does not. */
+  /**
+   * `total` counts the partitions that prefer this broker as leader. `elsewhere` counts how many of them it does not
+   * lead.
+   */
   total: number
   elsewhere: number
 }

@@ -1,7 +1,7 @@
 /**
- * Elects the replica with the best log for partitions that have no replica known to be complete. The controller waits
- * for the logs of all replicas, because any of them may have the most records. It waits for the live replicas only if
- * the last leader is back with its own disk, or if the topic allows unclean elections.
+ * Elects the replica with the best log for partitions that have no replica that is known to be complete. The controller
+ * normally waits for the logs of all replicas, because any of them may have the most records. It settles for the live
+ * replicas only if the last leader has returned with its original disk, or if the topic allows unclean elections.
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { MetadataImage, PartitionImage, TopicImage } from '../metadata/image.ts'
@@ -13,12 +13,12 @@ import { rankByLog } from './log-comparison.ts'
 import type { PartitionReports } from './log-reports.ts'
 import { partitionChange, type PartitionTarget } from './partition-change.ts'
 
-/** How long replicas that are down get to return, if the last leader is back. Nodes rarely start at the same moment. */
+/** How long to wait for offline replicas after the last leader has returned. Nodes rarely start at the same moment. */
 const absentReplicaWaitMs: Millis = 5000
-/** How long a live replica gets to report its log. Brokers of earlier releases never do. */
+/** How long to wait for a live replica to report its log. Brokers of earlier releases never send a report. */
 const reportWaitMs: Millis = 5000
 
-/** Elects leaders wherever enough logs are known. */
+/** Elects a leader for each partition for which enough logs have been reported. */
 export function electBestReplicas(image: MetadataImage, { config, reportsOf }: DecisionInputs): Decision<object> {
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
@@ -42,7 +42,7 @@ export function isComparisonPending(image: MetadataImage, config: DecisionInputs
   return false
 }
 
-/** Whether a partition without a leader has several live replicas, of which one has not reported its log yet. */
+/** Whether any leaderless partition with several live replicas is still waiting for the log report of one of them. */
 export function areReportsMissing(
   image: MetadataImage,
   { config, reportsOf }: Omit<DecisionInputs, 'random' | 'session'>,
@@ -59,7 +59,7 @@ export function areReportsMissing(
   return false
 }
 
-/** The live replicas of a partition, the one with the best log first. The last leader wins among equal logs. */
+/** Returns the live replicas of a partition, sorted by their logs, best first. The last leader wins a tie. */
 export function rankLiveReplicas(
   rules: LeaderRules,
   partition: PartitionImage,
@@ -78,7 +78,7 @@ function liveReplicas(rules: LeaderRules, { replicas }: PartitionImage): readonl
 
 function needsComparison(rules: LeaderRules, topic: string, partition: PartitionImage): boolean {
   const { leader, isr, elr, replicas } = partition
-  // An only replica that has lost its disk waits for an operator, who may still have that disk.
+  // A partition whose only replica has lost its disk waits for an operator, who may be able to restore that disk.
   if (leader !== -1 || replicas.length === 1 || liveReplicas(rules, partition).length === 0) return false
   return isr.length + elr.length === 0 || rules.isUnclean(topic)
 }
@@ -94,7 +94,8 @@ function bestReplica(
   const { waitedMs, logOf } = reports
   const live = rankLiveReplicas(rules, partition, reports)
   if (live.length > 1 && live.some((id) => logOf(id) === undefined) && waitedMs < reportWaitMs) return undefined
-  // A replica that is being added may be empty, so it leads without an operator only in a comparison with the others.
+  // A replica that is being added may be empty, so it is elected automatically only if it was compared with an original
+  // replica.
   const [id] = live
   if (id === undefined || live.every((replica) => addingReplicas.includes(replica))) return undefined
   const hasAll = replicas.every((replica) => live.includes(replica) || !image.brokers.has(replica))

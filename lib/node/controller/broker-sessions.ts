@@ -1,14 +1,18 @@
 /**
- * Broker sessions of the active controller, kept in memory only, so that a heartbeat costs no write. A session expires
- * when the broker has been silent for too long, or has not reconnected within the grace period. Times are monotonic.
+ * The broker sessions of the active controller. They are kept only in memory, so a heartbeat needs no write. A session
+ * expires when the broker has not sent a heartbeat for too long, or has not reconnected within the grace period. All
+ * times come from the monotonic clock.
  */
 import type { BrokerEpoch, Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 
-/** 'disconnected': not connected, or silent so far in this controller's epoch, but not expired yet. */
+/**
+ * The state of a session. 'disconnected' means that the session has not expired, but the broker is not connected or has
+ * not sent a heartbeat in this controller's epoch.
+ */
 export type SessionState = 'connected' | 'disconnected' | 'expired'
 
-/** How long a broker may be silent, and how long it may be without a connection. */
+/** How long a session survives without a heartbeat (`timeoutMs`) and without a connection (`graceMs`). */
 export interface SessionLimits {
   readonly timeoutMs: Millis
   readonly graceMs: Millis
@@ -28,7 +32,10 @@ interface Session {
   /** Whether there was a heartbeat in this epoch. */
   heard: boolean
   disconnectedMs: Millis | undefined
-  /** The incarnation that has connected since the last heartbeat. If it is a new one, the registered one is dead. */
+  /**
+   * The incarnation that has connected since the last heartbeat. If it is not the registered one, the broker has
+   * restarted.
+   */
   peer: Uuid | undefined
   expired: boolean
 }
@@ -39,23 +46,23 @@ export class BrokerSessions {
   readonly #sessions = new Map<NodeId, Session>()
 
   /**
-   * Starts a session for each registered broker, since the previous controller's sessions are unknown. It lasts only
-   * half the timeout without a heartbeat: live brokers find the new controller within a heartbeat or two, and hung ones
-   * (often the previous controller) have been silent for some time already.
+   * Starts a session for each registered broker, because the previous controller's sessions are unknown. Without a
+   * heartbeat, such a session lasts only half the timeout. Live brokers find the new controller within one or two
+   * heartbeats, and a hung broker (often the previous controller) has already been unresponsive for some time.
    */
   constructor(limits: SessionLimits, brokers: Iterable<BrokerImage>, nowMs: Millis) {
     this.#limits = limits
     for (const { brokerId, brokerEpoch } of brokers) this.#sessions.set(brokerId, fresh(brokerEpoch, nowMs, false))
   }
 
-  /** The broker has registered or sent a heartbeat. */
+  /** Renews a session after a registration or a heartbeat. */
   touch(brokerId: NodeId, brokerEpoch: BrokerEpoch, nowMs: Millis): void {
-    const known = this.#sessions.get(brokerId)
-    if (known === undefined || brokerEpoch >= known.brokerEpoch)
+    const session = this.#sessions.get(brokerId)
+    if (session === undefined || brokerEpoch >= session.brokerEpoch)
       this.#sessions.set(brokerId, fresh(brokerEpoch, nowMs, true))
   }
 
-  /** The node has connected, perhaps as a new incarnation. */
+  /** Records that a node has connected, possibly as a new incarnation. */
   connected(brokerId: NodeId, incarnationId: Uuid): void {
     const session = this.#sessions.get(brokerId)
     if (session === undefined) return
@@ -63,13 +70,13 @@ export class BrokerSessions {
     session.peer = incarnationId
   }
 
-  /** The last connection to the node has closed, or none could be opened. */
+  /** Records that the last connection to a node has closed, or that connecting to it failed. */
   disconnected(brokerId: NodeId, nowMs: Millis): void {
     const session = this.#sessions.get(brokerId)
     if (session !== undefined) session.disconnectedMs ??= nowMs
   }
 
-  /** The broker is unregistered. */
+  /** Removes the session of an unregistered broker. */
   remove(brokerId: NodeId): void {
     this.#sessions.delete(brokerId)
   }
@@ -82,7 +89,7 @@ export class BrokerSessions {
     return session.heard && session.disconnectedMs === undefined && !replaced ? 'connected' : 'disconnected'
   }
 
-  /** Sessions that have expired since the last call. */
+  /** Returns the sessions that have expired since the last call. */
   expired(nowMs: Millis): ExpiredSession[] {
     const expired: ExpiredSession[] = []
     for (const [brokerId, session] of this.#sessions) {
@@ -97,7 +104,7 @@ export class BrokerSessions {
     return expired
   }
 
-  /** When the next session expires without a further heartbeat; undefined if none. */
+  /** Returns the time at which the next session expires unless it is renewed, or undefined if no session is live. */
   deadline(): Millis | undefined {
     const deadlines = [...this.#sessions.values()]
       .filter(({ expired }) => !expired)

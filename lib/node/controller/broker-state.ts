@@ -1,15 +1,15 @@
-/** The state of brokers, as far as it matters for their partitions. */
+/** The broker states that determine whether a broker may lead partitions and be in their ISRs. */
 import type { NodeId } from '../../common/ids.ts'
 import type { BrokerImage, MetadataImage } from '../metadata/image.ts'
 
 /** The state of a broker. */
 export type BrokerState =
-  | 'active' // alive, with disk space
-  | 'diskFull' // alive, but leads only if no other replica can, and is in sync only if no active one is
-  | 'shuttingDown' // alive and still in sync, but must not lead or join an ISR
-  | 'fenced' // or not registered
+  | 'active' // Alive, with free disk space.
+  | 'diskFull' // Alive, but leads only if no other replica can, and stays in an ISR only if it has no active member.
+  | 'shuttingDown' // Alive and still in sync, but must not be elected or join an ISR.
+  | 'fenced' // Fenced or not registered.
 
-/** The state of a broker; undefined stands for one that is not registered. */
+/** Returns the state of a broker. An unregistered broker (undefined) is considered fenced. */
 export function brokerStateOf(broker: BrokerImage | undefined): BrokerState {
   if (broker?.fenced !== false) return 'fenced'
   if (broker.isShuttingDown) return 'shuttingDown'
@@ -26,7 +26,7 @@ export function canLead(state: BrokerState): boolean {
   return state === 'active' || state === 'diskFull'
 }
 
-/** The first active broker, or else the first with a full disk; undefined if none may lead. */
+/** Returns the first active broker, or else the first broker with a full disk, or undefined if no broker may lead. */
 export function firstLeaderCandidate(ids: readonly NodeId[], stateOf: (id: NodeId) => BrokerState): NodeId | undefined {
   return ids.find((id) => stateOf(id) === 'active') ?? ids.find((id) => stateOf(id) === 'diskFull')
 }

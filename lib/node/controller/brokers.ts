@@ -17,7 +17,7 @@ type Removal = Extract<DecidedRequest, { kind: 'unregisterBroker' }>
 type Heartbeat = Extract<DecidedRequest, { kind: 'brokerHeartbeat' }>
 type Fencing = Extract<DecidedRequest, { kind: 'fenceBroker' }>
 
-/** The broker with that id and epoch. Throws ApiError BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH. */
+/** Returns the broker with the given id and epoch. Throws ApiError BROKER_ID_NOT_REGISTERED or STALE_BROKER_EPOCH. */
 export function registeredBroker(image: MetadataImage, brokerId: NodeId, brokerEpoch: BrokerEpoch): BrokerImage {
   const broker = image.brokers.get(brokerId)
   if (broker === undefined)
@@ -28,10 +28,11 @@ export function registeredBroker(image: MetadataImage, brokerId: NodeId, brokerE
 }
 
 /**
- * Registers an incarnation of a broker, idempotently. The broker epoch is the offset of the registration. A new
- * incarnation replaces the previous one only if that is dead: its session has expired, or it is disconnected and the
- * new one has its data directory, which only one process can open. It starts outside every ISR, and outside every ELR
- * too if it has lost logs. Throws ApiError DUPLICATE_BROKER_REGISTRATION.
+ * Registers an incarnation of a broker. Repeating a registration has no effect. The broker epoch is the offset of the
+ * registration. A new incarnation replaces the previous one only if the previous one is dead: either its session has
+ * expired, or it is disconnected and the new incarnation has the same data directory, which only one process can open.
+ * The broker is removed from every ISR, and also from every ELR if it has lost data. Throws ApiError
+ * DUPLICATE_BROKER_REGISTRATION.
  */
 export function registerBroker(
   image: MetadataImage,
@@ -39,21 +40,21 @@ export function registerBroker(
   { session, config }: DecisionInputs,
 ): Decision<ControllerResponses['registerBroker']> {
   const { brokerId, incarnationId, directoryId } = registration
-  const known = image.brokers.get(brokerId)
-  if (known?.incarnationId === incarnationId)
-    return { records: [], atomic: true, response: { brokerEpoch: known.brokerEpoch } }
-  if (known !== undefined) {
-    const state = session(known)
-    if (state === 'connected' || (state === 'disconnected' && known.directoryId !== directoryId)) {
-      const again = state === 'connected' ? '' : ' It may have gone: ask again when its session is over.'
+  const previous = image.brokers.get(brokerId)
+  if (previous?.incarnationId === incarnationId)
+    return { records: [], atomic: true, response: { brokerEpoch: previous.brokerEpoch } }
+  if (previous !== undefined) {
+    const state = session(previous)
+    if (state === 'connected' || (state === 'disconnected' && previous.directoryId !== directoryId)) {
+      const again = state === 'connected' ? '' : ' That broker may have stopped: retry after its session has expired.'
       throw new ApiError(
         'DUPLICATE_BROKER_REGISTRATION',
-        `Another broker is registered as ${brokerId} and its session is not over.${again}`,
+        `Another broker is registered as ${brokerId} and its session has not expired.${again}`,
       )
     }
   }
-  // The directory of an unregistered broker is unknown, so it counts as a new one.
-  const isWiped = known?.directoryId !== directoryId || isOutdated === true
+  // The previous directory of an unregistered broker is unknown, so its directory is treated as new.
+  const isWiped = previous?.directoryId !== directoryId || isOutdated === true
   const isLost = isWiped || !keptLogs ? { isWiped } : undefined
   const reason =
     isOutdated === true ? 'brokerOutdatedDisk' : isLost === undefined ? 'brokerRegistered' : 'brokerLostLog'
@@ -74,8 +75,8 @@ export function registerBroker(
 }
 
 /**
- * Unregisters a broker, alive or not. A live one learns it from its next heartbeat. Throws ApiError
- * BROKER_ID_NOT_REGISTERED.
+ * Unregisters a broker, even if it is alive. A live broker finds out when its next heartbeat is rejected. Throws
+ * ApiError BROKER_ID_NOT_REGISTERED.
  */
 export function unregisterBroker(
   image: MetadataImage,
@@ -94,10 +95,13 @@ export function unregisterBroker(
 }
 
 /**
- * Handles a heartbeat, which usually changes nothing. A broker that wants to shut down first hands over its leadership,
- * while it still serves clients; the next heartbeat fences it, and it may stop. With `wantFence` it is fenced at once.
- * A broker with a full disk hands over its leadership, and leaves ISRs that have other members, until it has space
- * again. Throws ApiError BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH.
+ * Handles a heartbeat, which usually changes nothing.
+ *
+ * In a controlled shutdown, the broker first hands over its leaderships while it still serves clients. The next
+ * heartbeat fences it and allows it to stop. With `wantFence`, the broker is fenced immediately. A broker with a full
+ * disk hands over its leaderships and leaves the ISRs that have other members, until it has space again.
+ *
+ * Throws ApiError BROKER_ID_NOT_REGISTERED or STALE_BROKER_EPOCH.
  */
 export function brokerHeartbeat(
   image: MetadataImage,
@@ -107,7 +111,7 @@ export function brokerHeartbeat(
   const { brokerId, brokerEpoch, metadataEndOffset, wantFence, wantShutDown } = heartbeat
   const broker = registeredBroker(image, brokerId, brokerEpoch)
   const isCaughtUp = metadataEndOffset > brokerEpoch
-  const answer = (
+  const respond = (
     records: MetadataRecord[],
     isFenced: boolean,
     shouldShutDown: boolean,
@@ -116,15 +120,15 @@ export function brokerHeartbeat(
     response: { isFenced, isCaughtUp, shouldShutDown },
   })
   if (wantShutDown) {
-    if (broker.fenced) return answer([], true, true)
+    if (broker.fenced) return respond([], true, true)
     const moves = wantFence ? [] : handedOn(image, config, broker)
     return moves.length > 0
-      ? answer(moves, false, false)
-      : answer(fenced(image, config, broker, 'shutDown'), true, true)
+      ? respond(moves, false, false)
+      : respond(fenced(image, config, broker, 'shutDown'), true, true)
   }
-  if (wantFence) return answer(broker.fenced ? [] : fenced(image, config, broker, 'asked'), true, false)
-  if (broker.fenced && !isCaughtUp) return answer([], true, false)
-  return answer(lives(image, config, broker, heartbeat.isDiskFull), false, false)
+  if (wantFence) return respond(broker.fenced ? [] : fenced(image, config, broker, 'asked'), true, false)
+  if (broker.fenced && !isCaughtUp) return respond([], true, false)
+  return respond(lives(image, config, broker, heartbeat.isDiskFull), false, false)
 }
 
 /** Fences a broker whose session has expired, unless it has registered again or is fenced already. */
@@ -138,7 +142,10 @@ export function fenceBroker(
   return { ...group(records), response: {} }
 }
 
-/** The partition changes come first: if the controller dies between them, the next one fences the broker again. */
+/**
+ * Returns the records that fence a broker. The partition changes come first, so if the controller fails partway
+ * through, the next controller fences the broker again.
+ */
 function fenced(
   image: MetadataImage,
   config: BrokerConfig,
@@ -153,8 +160,8 @@ function fenced(
 }
 
 /**
- * Hands the leadership of a broker that shuts down to others. It stays in sync, as it is still alive. Empty if there is
- * nothing to hand over.
+ * Returns the records that move leadership away from a broker in controlled shutdown, or none if it has nothing to hand
+ * over. The broker stays in its ISRs, because it is still alive.
  */
 function handedOn(
   image: MetadataImage,
@@ -169,8 +176,9 @@ function handedOn(
 }
 
 /**
- * Unfences a live broker and records the state of its disk. The broker comes first, as a fenced one must not lead. If
- * the controller dies in between, the next one finishes the partition changes (`activationRecords`).
+ * Returns the records that unfence a live broker and update its disk state. The broker records come first, because a
+ * fenced broker must not lead. If the controller fails partway through, the next controller completes the partition
+ * changes (`activationRecords`).
  */
 function lives(image: MetadataImage, config: BrokerConfig, broker: BrokerImage, isDiskFull: boolean): MetadataRecord[] {
   const { brokerId, brokerEpoch } = broker
@@ -191,7 +199,7 @@ function lives(image: MetadataImage, config: BrokerConfig, broker: BrokerImage, 
   ]
 }
 
-/** Makes the records atomic if there are not too many. They are also safe when split. */
+/** Marks the records as atomic unless there are too many of them. They are also safe to split. */
 function group(records: MetadataRecord[]): { readonly records: MetadataRecord[]; readonly atomic: boolean } {
   return { records, atomic: records.length <= maxAtomicRecords }
 }

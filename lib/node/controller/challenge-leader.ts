@@ -12,11 +12,13 @@ type Request = Extract<DecidedRequest, { kind: 'challengeLeader' }>
 type Result = Decision<ControllerResponses['challengeLeader']>
 
 /**
- * A leader that is missing committed records is neither in sync nor eligible, and the usual rules find the next leader.
+ * Decides a follower's challenge. A leader that is missing committed records is removed from the ISR and ELR, and the
+ * usual rules elect the next leader.
  *
- * If the records are not known to be committed, the leader may be complete. The follower then leads in its place, but
- * only while the ISR is too small to commit anything: the follower's log is then certain to include all that the leader
- * has committed. ELECTION_NOT_NEEDED tells the follower to truncate. Throws ApiError for a stale broker epoch.
+ * If the records are not known to be committed, the leader may be complete. The follower then replaces the leader only
+ * while the ISR is too small to commit anything, because only then is the follower's log certain to include everything
+ * that the leader has committed. Otherwise, ELECTION_NOT_NEEDED tells the follower to truncate. Throws ApiError for a
+ * stale broker epoch.
  */
 export function challengeLeader(
   image: MetadataImage,

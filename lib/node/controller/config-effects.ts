@@ -1,6 +1,6 @@
 /**
- * Partition changes that follow from config changes. If a lower min.insync.replicas makes the ISR large enough, the
- * high watermark moves again, and the ELR no longer has everything that is acknowledged. A new
+ * The partition changes that follow from config changes. If a lower min.insync.replicas makes the ISR large enough, the
+ * high watermark advances again, so the ELR may no longer have all acknowledged records and must be cleared. Enabling
  * unclean.leader.election.enable may give a partition a leader.
  */
 import type { BrokerConfig } from '../../config/resolve.ts'
@@ -10,7 +10,10 @@ import { replay } from '../metadata/replay.ts'
 import { leaderRules } from './leader-rules.ts'
 import { hasChanges, partitionChange } from './partition-change.ts'
 
-/** Partition changes that must be applied before or after the config changes, wherever the records are split. */
+/**
+ * The partition changes to write before and after the config records. This order is safe wherever the records are
+ * split.
+ */
 export interface ConfigEffects {
   readonly before: readonly PartitionChangeRecord[]
   readonly after: readonly PartitionChangeRecord[]
@@ -18,7 +21,7 @@ export interface ConfigEffects {
 
 const concerned: ReadonlySet<string> = new Set(['min.insync.replicas', 'unclean.leader.election.enable'])
 
-/** The partition changes that follow from `configs`. */
+/** Returns the partition changes that follow from `configs`. */
 export function partitionChangesForConfigs(
   image: MetadataImage,
   configs: readonly ConfigRecord[],

@@ -20,18 +20,18 @@ export function createPartitions(
   checkPartitionLimit(topics.reduce((sum, { name, count }) => sum + Math.max(0, count - partitionsOf(name)), 0))
   const repeated = repeatedIn(topics.map(({ name }) => name))
   const records: MetadataRecord[] = []
-  const answers = topics.map((wanted) => {
-    const { name } = wanted
+  const results = topics.map((requested) => {
+    const { name } = requested
     if (repeated.has(name)) return { name, ...failure('INVALID_REQUEST', 'Duplicate topic name.') }
     const topic = image.topicsByName.get(name)
     if (topic === undefined)
       return { name, ...failure('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.') }
-    const assignments = addedAssignments(image, topic, wanted, inputs)
+    const assignments = addedAssignments(image, topic, requested, inputs)
     if (assignments.failed !== undefined) return { name, failed: assignments.failed }
     records.push(...partitionRecords(image, inputs, topic, topic.partitions.length, assignments.value))
     return { name, failed: undefined }
   })
-  return { records: validateOnly ? [] : records, atomic: true, response: { topics: answers } }
+  return { records: validateOnly ? [] : records, atomic: true, response: { topics: results } }
 }
 
 function addedAssignments(

@@ -29,14 +29,14 @@ export function createTopics(
   const repeated = repeatedIn(topics.map(({ name }) => name))
   const records: MetadataRecord[] = []
   const parts: number[] = []
-  const answers: CreatedTopic[] = []
+  const results: CreatedTopic[] = []
   const fresh: Fresh = { names: new Set(), ids: new Set() }
   for (const topic of topics) {
     const { name } = topic
     const isRepeated = repeated.has(name)
     const before = createdBefore(image, topic)
     if (before !== undefined && !isRepeated) {
-      answers.push(before)
+      results.push(before)
       continue
     }
     const failed = isRepeated
@@ -44,7 +44,7 @@ export function createTopics(
       : (identityProblem(image, topic, fresh) ?? configProblem(topic))
     const assignments = failed === undefined ? assignmentsOf(image, topic, inputs) : { failed }
     if (assignments.failed !== undefined) {
-      answers.push({ name, failed: assignments.failed })
+      results.push({ name, failed: assignments.failed })
       continue
     }
     const topicId = topic.topicId ?? freshTopicId(image, inputs)
@@ -52,7 +52,7 @@ export function createTopics(
     fresh.ids.add(topicId)
     parts.push(records.length)
     records.push(...topicRecords(image, inputs, topic, topicId, assignments.value))
-    answers.push({
+    results.push({
       name,
       topicId,
       partitions: assignments.value.length,
@@ -63,7 +63,7 @@ export function createTopics(
     records: validateOnly ? [] : records,
     atomic: true,
     parts: validateOnly ? [] : parts,
-    response: { topics: answers },
+    response: { topics: results },
   }
 }
 
@@ -77,7 +77,7 @@ interface Fresh {
   readonly ids: Set<TopicId>
 }
 
-/** The response for a topic that an earlier attempt of the same request has created. */
+/** Returns the response for a topic that an earlier attempt of the same request has created, or else undefined. */
 export function createdBefore(image: MetadataImage, { name, topicId }: TopicToCreate): CreatedTopic | undefined {
   const topic = image.topicsByName.get(name)
   if (topic === undefined || topic.topicId !== topicId) return undefined
@@ -100,7 +100,7 @@ function configProblem({ configs }: TopicToCreate): ItemError | undefined {
   const texts = new Map<string, string>()
   for (const { name, value } of configs) {
     if (value === null) return itemError('INVALID_CONFIG', `Null value not supported for topic configs: ${name}`)
-    if (texts.has(name)) return itemError('INVALID_CONFIG', `Topic config ${name} is given twice`)
+    if (texts.has(name)) return itemError('INVALID_CONFIG', `Topic config ${name} is specified more than once`)
     texts.set(name, value)
   }
   const problem = topicConfigProblem(texts)

@@ -1,7 +1,4 @@
-/**
- * Dispatches requests to the functions that decide them. Each decides against an image with all earlier decisions
- * applied.
- */
+/** Dispatches each request to the function that decides it, against an image that includes all earlier decisions. */
 import { unreachable } from '../../common/assert.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { alterConfigs } from './alter-configs.ts'
@@ -29,7 +26,7 @@ export function decide<R extends DecidedRequest>(
   request: R,
   inputs: DecisionInputs,
 ): Decision<ControllerResponse<R>> {
-  // The type checker cannot tie the kinds of request and response together.
+  // TypeScript cannot correlate the kind of the request with the type of the response.
   return decideKind(image, request, inputs) as Decision<ControllerResponse<R>>
 }
 

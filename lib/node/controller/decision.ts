@@ -8,11 +8,11 @@ import type { ItemError } from './item-error.ts'
 import type { ReportsOf } from './log-reports.ts'
 import type { SessionState } from './broker-sessions.ts'
 
-/** What a decision depends on besides the image and the request. */
+/** The inputs of a decision, in addition to the image and the request. */
 export interface DecisionInputs {
-  /** The controller's own settings, which are the defaults of topics. */
+  /** The controller's own config, which provides the defaults for topics. */
   readonly config: BrokerConfig
-  /** For topic ids and the placement of replicas. A seeded source makes decisions repeatable. */
+  /** The source of topic ids and replica placement. A seeded source makes decisions reproducible. */
   readonly random: Random
   /** The state of a broker's session. */
   readonly session: (broker: BrokerImage) => SessionState
@@ -20,7 +20,7 @@ export interface DecisionInputs {
   readonly reportsOf: ReportsOf
 }
 
-/** The records to commit, and the response to send after that. */
+/** The records to commit, and the response to send once they are committed. */
 export interface Decision<Response> {
   readonly records: readonly MetadataRecord[]
   /** Whether the records must be in one entry of the log. Otherwise they may be split anywhere. */
@@ -30,23 +30,23 @@ export interface Decision<Response> {
   readonly response: Response
 }
 
-/** Decisions with more records are split into several entries where that is safe. */
+/** A decision with more records than this is split into several entries, if splitting is safe. */
 export const maxAtomicRecords = 10_000
 
-/** The error of one item. */
+/** Creates the error for one item of a request, such as a topic or a partition. */
 export function itemError(error: ErrorName, message: string): ItemError {
   return { error, message }
 }
 
-/** A value, or the error of the item. */
+/** The result for one item of a request: a value or an error. */
 export type ItemResult<T> = { readonly value: T; readonly failed?: undefined } | { readonly failed: ItemError }
 
-/** The result of an item that has failed. */
+/** Creates the result of a failed item. */
 export function failure(error: ErrorName, message: string): { readonly failed: ItemError } {
   return { failed: { error, message } }
 }
 
-/** Limit of partitions that one request may create, as in Kafka. */
+/** The maximum number of partitions that one request may create, as in Kafka. */
 export const maxPartitionsPerRequest = 10_000
 
 /** Throws ApiError POLICY_VIOLATION if a request creates too many partitions. */
@@ -54,6 +54,6 @@ export function checkPartitionLimit(partitions: number): void {
   if (partitions <= maxPartitionsPerRequest) return
   throw new ApiError(
     'POLICY_VIOLATION',
-    `Excessively large number of partitions per request: ${partitions}, and ${maxPartitionsPerRequest} are allowed.`,
+    `Excessively large number of partitions per request: ${partitions}, but at most ${maxPartitionsPerRequest} are allowed.`,
   )
 }

@@ -13,8 +13,8 @@ import type { ControllerResponses, DecidedRequest, ElectionType, PartitionElecti
 type Request = Extract<DecidedRequest, { kind: 'electLeaders' }>
 
 /**
- * Elects leaders, each partition separately. A request for all partitions gets no response for those that need no
- * election.
+ * Elects a leader for each partition independently. If the request is for all partitions, the response omits the
+ * partitions that need no election.
  */
 export function electLeaders(
   image: MetadataImage,
@@ -24,7 +24,7 @@ export function electLeaders(
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
   const elected = new Set<string>()
-  const answers: PartitionElection[] = []
+  const results: PartitionElection[] = []
   for (const { topic, partition } of partitions ?? everyPartition(image)) {
     const name = `${topic}-${partition}`
     const change = elected.has(name) ? notNeeded : elect(image, rules, { topic, partition }, election, reportsOf)
@@ -33,9 +33,9 @@ export function electLeaders(
       records.push(change.value)
     }
     if (partitions !== null || change.failed?.error !== 'ELECTION_NOT_NEEDED')
-      answers.push({ topic, partition, failed: change.failed })
+      results.push({ topic, partition, failed: change.failed })
   }
-  return { records, atomic: false, response: { partitions: answers } }
+  return { records, atomic: false, response: { partitions: results } }
 }
 
 function* everyPartition(image: MetadataImage): Generator<{ readonly topic: string; readonly partition: number }> {
@@ -73,7 +73,7 @@ function elect(
     }
   }
   if (leader !== -1) return notNeeded
-  // A leader from outside the ISR becomes its only member, and records that it lacks are lost.
+  // A leader from outside the ISR becomes the only ISR member, and any records that it is missing are lost.
   const [id] = rankLiveReplicas(rules, partition, reportsOf(image, { topicId: topic.topicId, partition: index }))
   if (id === undefined)
     return failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', 'Eligible topic partition leaders are not available.')

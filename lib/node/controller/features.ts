@@ -1,6 +1,6 @@
 /**
- * Feature levels (KIP-584): those that this release supports, and changes of those that the cluster uses. Clients adapt
- * their requests to them, so only implemented features are listed.
+ * Feature levels (KIP-584): the levels that this release supports, and updates of the cluster's finalized levels.
+ * Clients adapt their requests to these levels, so only implemented features are listed.
  */
 import { ApiError } from '../../common/errors.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
@@ -20,11 +20,13 @@ export interface SupportedFeature {
 }
 
 /**
- * The supported features, with the ranges of Kafka 4.3. `metadata.version` only tells clients how new the cluster is,
- * as Samsa has its own metadata format. `kraft.version` 1: voters have directory ids (KIP-853).
- * `eligible.leader.replicas.version` 1: the last members of an ISR may lead when it is empty (KIP-966). `group.version`
- * 1: the new consumer group protocol (KIP-848). `transaction.version` 2: producers get a new epoch with each
- * transaction, and partitions join it with their first batch (KIP-890).
+ * The supported features, with the same ranges as in Kafka 4.3.
+ * - `metadata.version` only tells clients how new the cluster is, because Samsa has its own metadata format.
+ * - `kraft.version` 1: voters have directory ids (KIP-853).
+ * - `eligible.leader.replicas.version` 1: the last members of an ISR may lead after it has become empty (KIP-966).
+ * - `group.version` 1: the new consumer group protocol is enabled (KIP-848).
+ * - `transaction.version` 2: producers get a new epoch for each transaction, and a partition is added to the
+ *   transaction by its first batch (KIP-890).
  */
 export const supportedFeatures: readonly SupportedFeature[] = [
   { name: 'metadata.version', minLevel: 7, maxLevel: 30, newClusterLevel: 30 },
@@ -44,17 +46,17 @@ export function hasConsumerGroups(image: MetadataImage): boolean {
   return (image.features.get('group.version') ?? 0) >= 1
 }
 
-/** The minimum ISR for acks=all. */
+/** The name of the config that sets the minimum ISR size for acks=all. */
 export const minInSyncConfig = 'min.insync.replicas'
 
-/** The cluster-wide default of min.insync.replicas. */
+/** Creates the record that sets the cluster-wide min.insync.replicas. */
 export function clusterMinInSync(value: string): ConfigRecord {
   return { type: 'config', resourceType: 'broker', resourceName: '', name: minInSyncConfig, value }
 }
 
 /**
- * All replicas must agree on min.insync.replicas for eligible leader replicas: sets a cluster-wide value, and removes
- * those of single brokers.
+ * Returns the records that set a cluster-wide min.insync.replicas and remove per-broker overrides. Eligible leader
+ * replicas require all brokers to use the same value.
  */
 function minInSyncRecords(image: MetadataImage, standard: number): ConfigRecord[] {
   const records: ConfigRecord[] = []
@@ -73,7 +75,7 @@ export function initialFeatures(): FeatureLevelRecord[] {
   return supportedFeatures.map(({ name, newClusterLevel }) => ({ type: 'featureLevel', name, level: newClusterLevel }))
 }
 
-/** Changes feature levels, all or none. Throws ApiError INVALID_UPDATE_VERSION. */
+/** Updates feature levels atomically. Throws ApiError INVALID_UPDATE_VERSION. */
 export function updateFeatures(
   image: MetadataImage,
   { updates, validateOnly }: Request,

@@ -1,4 +1,4 @@
-/** Turns the metadata of one surviving node into that of a quorum whose only voter is that node. */
+/** Rewrites the metadata of a surviving node so that this node becomes the only voter of the quorum. */
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { MetadataRecord, MetadataVoter } from '../metadata/records.ts'
@@ -12,8 +12,8 @@ import { snapshotRecords } from '../metadata/snapshot.ts'
 const gaps = { epoch: 100_000, offset: 100_000_000, partitionEpoch: 100_000, producerIds: 100_000_000 } as const
 
 /**
- * Returns the recovered metadata. All brokers are fenced, and no replica counts as complete, because the survivor's
- * ISRs may be out of date: the controller elects leaders by comparing logs. `epoch` is the survivor's current Raft
+ * Returns the recovered metadata. All brokers are fenced, and no replica is considered complete, because the survivor's
+ * ISRs may be out of date. The controller then elects leaders by comparing logs. `epoch` is the survivor's current Raft
  * epoch.
  */
 export function recoveredImage(image: MetadataImage, voter: MetadataVoter, epoch: number): MetadataImage {
@@ -43,7 +43,7 @@ export function recoveredImage(image: MetadataImage, voter: MetadataVoter, epoch
   return imageOf(records, endOffset, Math.max(epoch, image.epoch) + gaps.epoch)
 }
 
-/** The replicas that had all acknowledged records, as far as the metadata knows. */
+/** Returns the replicas that had all acknowledged records according to the metadata. */
 export function lastCompleteReplicas({ isr, elr, lastKnownElr }: PartitionImage): readonly NodeId[] {
   return isr.length + elr.length > 0 ? [...isr, ...elr] : lastKnownElr
 }

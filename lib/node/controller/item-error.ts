@@ -1,10 +1,10 @@
-/** Errors of single items of a request. */
+/** Errors that apply to one item of a request, such as a topic or a partition. */
 import { type ErrorName, errorTable } from '../../common/errors.ts'
 import { knownWord, message, optional, text, type ValueOf } from '../../common/message.ts'
 
 const errorNames: readonly ErrorName[] = errorTable().map(({ name }) => name)
 
-/** An error in messages, of one item or of a whole request. */
+/** The wire format of an error, which applies to one item or to a whole request. */
 export const itemErrorType = message({
   error: [1, knownWord(errorNames, 'UNKNOWN_SERVER_ERROR')],
   message: [2, text],
@@ -13,5 +13,5 @@ export const itemErrorType = message({
 /** The error of one item. */
 export type ItemError = ValueOf<typeof itemErrorType>
 
-/** The error of an item that may have succeeded. */
+/** An optional error field, which is absent if the item succeeded. */
 export const failed = optional(itemErrorType)

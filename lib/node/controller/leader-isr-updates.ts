@@ -1,4 +1,4 @@
-/** Updates of leaders and ISRs when the state of a broker changes, as Kafka's generateLeaderAndIsrUpdates. */
+/** Updates leaders and ISRs when the state of a broker changes, like Kafka's generateLeaderAndIsrUpdates. */
 import type { NodeId } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
@@ -18,8 +18,9 @@ export interface BrokerUpdate {
 }
 
 /**
- * Updates the partitions of a broker. A fenced broker leaves the ISR and leads nothing; one that shuts down or has a
- * full disk hands its leadership to others where it can; one that has returned leads partitions without a leader.
+ * Yields the changes to the partitions of a broker. A fenced broker leaves every ISR and loses its leaderships. A
+ * broker that is shutting down or has a full disk hands over its leaderships where possible. A broker that has returned
+ * becomes the leader of its leaderless partitions.
  */
 export function* leaderAndIsrUpdates({
   image,
@@ -33,7 +34,7 @@ export function* leaderAndIsrUpdates({
   yield* changes(image, leaderRules(image, config, changed), ({ replicas }) => replicas.includes(id), target, cause)
 }
 
-/** Updates that the previous controller did not finish. */
+/** Yields the leader and ISR updates that the previous controller did not finish. */
 export function* unfinishedUpdates(image: MetadataImage, config: BrokerConfig): Generator<PartitionChangeRecord> {
   yield* changes(image, leaderRules(image, config), () => true, {}, { reason: undefined })
 }
@@ -55,8 +56,8 @@ function* changes(
 }
 
 /**
- * The ISR of a new partition: all replicas that may lead, as they are all empty. The first one leads. Without one, the
- * partition has no leader.
+ * Returns the ISR of a new partition. All replicas are empty, so it includes every replica that may lead. The first
+ * member becomes the leader, and an empty ISR leaves the partition without a leader.
  */
 export function initialIsr({ brokerState: stateOf }: LeaderRules, replicas: readonly NodeId[]): readonly NodeId[] {
   const fit = replicas.filter((id) => stateOf(id) === 'active')

@@ -1,16 +1,16 @@
-/** The inputs of leader elections and ISR changes besides the partition: brokers, configs and a feature level. */
+/** The cluster state that leader elections and ISR changes depend on: broker states, configs and a feature level. */
 import type { NodeId } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 import { isElrEnabled } from './features.ts'
 import { type BrokerState, brokerStateOf } from './broker-state.ts'
 
-/** The rules as of one image. */
+/** The election inputs, taken from one metadata image. */
 export interface LeaderRules {
   readonly brokerState: (id: NodeId) => BrokerState
   /**
-   * Whether eligible leader replicas are enabled (KIP-966): the ISR may then become empty, as the last members are
-   * remembered as eligible. Without them the last member stays in the ISR, alive or not.
+   * Whether eligible leader replicas are enabled (KIP-966). If so, the ISR may become empty, because its last members
+   * are tracked in the ELR. If not, the last member stays in the ISR even while it is offline.
    */
   readonly hasElr: boolean
   /** A topic's min.insync.replicas. */
@@ -25,7 +25,7 @@ export interface ChangedBroker {
   readonly state: BrokerState
 }
 
-/** The rules for `image`, with `changed` already applied. */
+/** Returns the rules for `image`, with the new state of `changed` already applied. */
 export function leaderRules(image: MetadataImage, config: BrokerConfig, changed?: ChangedBroker): LeaderRules {
   const ofAll = image.configs.get(configKey('broker', ''))
   const setting = (name: 'min.insync.replicas' | 'unclean.leader.election.enable'): ((topic: string) => string) => {

@@ -9,7 +9,7 @@ export interface ReplicaLogReport {
   readonly log: LogReport | undefined
 }
 
-/** A position in a log: the end of a record, and the epoch of that record. */
+/** A position in a log: an end offset, and the leader epoch of the record before it. */
 interface Position {
   readonly epoch: LeaderEpoch
   readonly endOffset: Offset
@@ -29,7 +29,7 @@ export function rankByLog(replicas: readonly ReplicaLogReport[]): readonly NodeI
     if (log === undefined) return [-1]
     const { epoch, endOffset } = positionAt(log, log.logEndOffset)
     const reaches = committed === undefined || endOfEpoch(log, committed.epoch) >= committed.endOffset
-    // A damaged log accepts no appends, so it leads only if it alone has committed records.
+    // A damaged log rejects appends, so it wins only if no intact log has all committed records.
     return [Number(reaches), Number(!log.isDamaged), epoch, endOffset]
   }
   return replicas

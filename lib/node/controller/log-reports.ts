@@ -9,7 +9,7 @@ import type { LogReport } from './recovery-requests.ts'
 
 /** The reports for one partition. */
 export interface PartitionReports {
-  /** The time since a replica was first able to lead. */
+  /** How long the controller has been waiting for reports, measured from when a replica was first able to lead. */
   readonly waitedMs: Millis
   logOf(id: NodeId): LogReport | undefined
 }
@@ -28,7 +28,7 @@ interface Entry {
 export class LogReports {
   readonly #entries = new Map<string, Entry>()
 
-  /** Stores the reports that are about the current state of one of the broker's replicas. */
+  /** Stores a broker's reports, ignoring any that are stale or that concern a partition it has no replica of. */
   add(image: MetadataImage, brokerId: NodeId, brokerEpoch: BrokerEpoch, logs: readonly LogReport[]): void {
     if (image.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch) return
     for (const log of logs) {
@@ -42,7 +42,10 @@ export class LogReports {
     }
   }
 
-  /** Returns the reports of the running processes, and starts the wait for the others. */
+  /**
+   * Returns the reports from the current incarnations of the brokers. The first call starts the wait for missing
+   * reports.
+   */
   of(image: MetadataImage, topicPartition: TopicPartition, nowMs: Millis): PartitionReports {
     const entry = this.#entry(image, topicPartition)
     entry.sinceMs ??= nowMs
@@ -62,8 +65,8 @@ export class LogReports {
   #entry(image: MetadataImage, { topicId, partition }: TopicPartition): Entry {
     const topicPartition = { topicId, partition }
     const leaderEpoch = leaderEpochOf(image, topicPartition)
-    const known = this.#entries.get(partitionKey(topicPartition))
-    if (known?.leaderEpoch === leaderEpoch) return known
+    const existing = this.#entries.get(partitionKey(topicPartition))
+    if (existing?.leaderEpoch === leaderEpoch) return existing
     const entry: Entry = { topicPartition, leaderEpoch, sinceMs: undefined, logs: new Map() }
     this.#entries.set(partitionKey(topicPartition), entry)
     return entry

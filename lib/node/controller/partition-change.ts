@@ -1,13 +1,14 @@
 /**
- * Chooses the leader, ISR and ELR of a partition: every change of them goes through here. Afterwards this always holds:
+ * Chooses the leader, ISR and ELR of a partition. Every change to them goes through this module, which maintains these
+ * invariants:
  *
- * - The leader is alive and in sync. Fenced brokers are not in the ISR (without ELR: except the last member).
- * - If a replica in the ISR or ELR may lead, the partition has a leader.
- * - Replicas in the ELR have everything that is acknowledged (KIP-966): they left an ISR that became smaller than
- *   min.insync.replicas, and from then on the high watermark did not move. So the ELR is empty when the ISR is large
- *   enough.
- * - Replicas that may have lost records are in neither list until they have caught up. One of them leads only after a
- *   comparison of logs (best-replica.ts), or if it is the only replica.
+ * - The leader is alive and in sync. Fenced brokers are not in the ISR, except for its last member if ELR is disabled.
+ * - If any replica in the ISR or ELR may lead, the partition has a leader.
+ * - Replicas in the ELR have all acknowledged records (KIP-966). They left the ISR when it shrank below
+ *   min.insync.replicas, and the high watermark has not advanced since. The ELR is therefore empty when the ISR is
+ *   large enough.
+ * - Replicas that may have lost records are in neither list until they have caught up. Such a replica leads only after
+ *   a comparison of logs (best-replica.ts), or if it is the only replica.
  */
 import type { NodeId, TopicId } from '../../common/ids.ts'
 import type { PartitionImage } from '../metadata/image.ts'
@@ -15,28 +16,28 @@ import type { ElectionKind, PartitionChangeReason, PartitionChangeRecord } from 
 import type { LeaderRules } from './leader-rules.ts'
 import { firstLeaderCandidate } from './broker-state.ts'
 
-/** A replica that has returned without everything it had stored. */
+/** A replica that has restarted without some of the data that it had stored. */
 export interface LostReplica {
   readonly id: NodeId
   /** Whether the broker has lost all its data: the data directory is a new one, or an older copy. */
   readonly isWiped: boolean
 }
 
-/** The wanted change. Fields that are not set stay as they are, as far as the rules allow. */
+/** The requested change. Fields that are not set keep their value, as far as the rules allow. */
 export interface PartitionTarget {
-  /** The wanted ISR. Brokers that may not be in it are left out. */
+  /** The requested ISR. Brokers that are not allowed in the ISR are left out. */
   readonly isr?: readonly NodeId[]
   readonly replicas?: readonly NodeId[]
   readonly addingReplicas?: readonly NodeId[]
   readonly removingReplicas?: readonly NodeId[]
   readonly lost?: LostReplica
-  /** The wanted leader, if it is in sync and active. */
+  /** The requested leader, which is elected only if it is in sync and active. */
   readonly leader?: NodeId
   /** Replicas that are known to be missing committed records. */
   readonly incomplete?: readonly NodeId[]
-  /** A replica whose log includes the whole log of the leader, which it replaces. */
+  /** A replica that replaces the current leader because it has all of the leader's log and more. */
   readonly successor?: NodeId
-  /** The leader if there is no complete candidate, at the price of the records that it is missing. */
+  /** The replica to elect if no complete replica is available. Any records that it is missing are lost. */
   readonly best?: { readonly id: NodeId; readonly election: 'lastKnown' | 'unclean' } | undefined
 }
 
@@ -55,8 +56,8 @@ export interface TopicName {
 const noNodes: readonly NodeId[] = []
 
 /**
- * Creates the record that brings a partition to the wanted state, as far as the rules allow. It may change nothing but
- * the partition epoch: see `hasChanges`.
+ * Creates the record that moves a partition to the requested state, as far as the rules allow. The record may change
+ * nothing except the partition epoch, which `hasChanges` detects.
  */
 export function partitionChange(
   rules: LeaderRules,
@@ -102,7 +103,7 @@ export function hasChanges({
   )
 }
 
-/** Returns `after` if it has other members than `before`. The order does not matter. */
+/** Returns `after` if its members differ from those in `before`, in any order, or else undefined. */
 function ifChanged(before: readonly NodeId[], after: readonly NodeId[]): readonly NodeId[] | undefined {
   return before.length === after.length && after.every((id) => before.includes(id)) ? undefined : after
 }
@@ -114,8 +115,7 @@ interface NextState extends Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr' 
 function nextState(rules: LeaderRules, topic: string, partition: PartitionImage, target: PartitionTarget): NextState {
   const { replicas = partition.replicas, lost, incomplete = noNodes } = target
   const isWiped = (id: NodeId): boolean => incomplete.includes(id) || (id === lost?.id && lost.isWiped)
-  // Without ELR a partition waits for the last member of its ISR even if that has lost records, but not if its disk is
-  // gone.
+  // Without ELR, a partition waits for the last ISR member even if it has lost records, unless its whole disk is gone.
   const isLost = (id: NodeId): boolean => isWiped(id) || (id === lost?.id && rules.hasElr)
   const isr = inSync(
     rules,
@@ -146,7 +146,7 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
   }
 }
 
-/** The effective min.insync.replicas. As on leaders, replicas that are being added do not count. */
+/** Returns the effective min.insync.replicas. As on the leader, replicas that are being added are not counted. */
 export function minInSyncOf(
   rules: LeaderRules,
   topic: string,
@@ -155,7 +155,7 @@ export function minInSyncOf(
   return Math.min(rules.minInSync(topic), replicas.length - addingReplicas.length)
 }
 
-/** The members that may be in the ISR. */
+/** Returns the members that are allowed in the ISR. */
 function inSync({ brokerState: stateOf, hasElr }: LeaderRules, members: readonly NodeId[]): readonly NodeId[] {
   const live = members.filter((id) => stateOf(id) !== 'fenced')
   if (live.some((id) => stateOf(id) === 'active')) return live.filter((id) => stateOf(id) !== 'diskFull')
@@ -184,7 +184,7 @@ function elect(
   const eligible = firstLeaderCandidate(elr, stateOf)
   if (eligible !== undefined) return { leader: eligible, election: 'eligible' }
   if (target.best !== undefined) return { leader: target.best.id, election: target.best.election }
-  // An only replica needs no comparison.
+  // A partition with a single replica needs no comparison of logs.
   const only = target.replicas.length === 1 ? firstLeaderCandidate(target.replicas, stateOf) : undefined
   if (only === undefined) return undefined
   if (lastKnownElr.includes(only)) return { leader: only, election: 'lastKnown' }

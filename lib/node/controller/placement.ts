@@ -1,6 +1,6 @@
 /**
- * Places the replicas of new partitions. Leaders are spread evenly over brokers, the replicas of a partition over racks
- * first. Fenced brokers come last and never lead.
+ * Places the replicas of new partitions. Leaders are spread evenly over the brokers, and the replicas of each partition
+ * are spread over racks. Fenced brokers are chosen last and never lead.
  */
 import { assert } from '../../common/assert.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -13,7 +13,7 @@ export interface Candidate {
   readonly fenced: boolean
 }
 
-/** The replicas of a topic on one broker. */
+/** The number of replicas and leaders of the topic that are assigned to one broker. */
 interface Load {
   readonly candidate: Candidate
   /** Position in the round-robin order, which breaks ties. */
@@ -23,9 +23,9 @@ interface Load {
 }
 
 /**
- * The replicas of `partitions` new partitions, the leader first. There must be at least `replicationFactor` candidates,
- * and one that is not fenced. `start` is a random offset into the round-robin order, so that topics with one partition
- * do not all land on the same broker.
+ * Returns the replicas of `partitions` new partitions, each with the leader first. There must be at least
+ * `replicationFactor` candidates, and at least one must be unfenced. `start` is a random offset into the round-robin
+ * order, so that single-partition topics do not all land on the same broker.
  */
 export function placeReplicas(
   candidates: readonly Candidate[],
@@ -44,7 +44,7 @@ export function placeReplicas(
   const loads = emptyLoads(candidates)
   return Array.from({ length: partitions }, (_, partition) => {
     const chosen: Load[] = []
-    // Followers shift by one in every round, so that several brokers take over the partitions of a failed one.
+    // Followers shift by one in every round, so that the partitions of a failed broker move to several other brokers.
     const round = Math.floor(partition / loads.length)
     for (let i = 0; i < replicationFactor; i++) {
       const from = start + partition + (i === 0 ? 0 : i + round)
@@ -60,9 +60,9 @@ export function placeReplicas(
 }
 
 /**
- * Adds replicas until each partition has `replicationFactor`. Existing ones stay, new ones go to unfenced brokers, of
- * which there must be enough. In partitions that grow, the broker that is preferred leader of the fewest others comes
- * first.
+ * Adds replicas until each partition has `replicationFactor` of them. Existing replicas stay, and new replicas go to
+ * unfenced brokers, of which there must be enough. In each partition that grows, the replica whose broker is the
+ * preferred leader of the fewest partitions is moved to the front.
  */
 export function addReplicas(
   candidates: readonly Candidate[],
@@ -79,21 +79,21 @@ export function addReplicas(
   return partitions.map((replicas, partition) => {
     if (replicas.length >= replicationFactor) return replicas
     const chosen = loadsOf(replicas)
-    const wanted = [...replicas]
-    while (wanted.length < replicationFactor) {
+    const assigned = [...replicas]
+    while (assigned.length < replicationFactor) {
       const next = best(loads, (load) =>
-        load.candidate.fenced ? undefined : followerRank(load, chosen, partition + wanted.length, loads.length),
+        load.candidate.fenced ? undefined : followerRank(load, chosen, partition + assigned.length, loads.length),
       )
       next.replicas++
       chosen.push(next)
-      wanted.push(next.candidate.brokerId)
+      assigned.push(next.candidate.brokerId)
     }
     for (const load of loadsOf(replicas.slice(0, 1))) load.leaders--
     const first = best(loads, (load) =>
       chosen.includes(load) && !load.candidate.fenced ? [load.leaders, chosen.indexOf(load)] : undefined,
     )
     first.leaders++
-    return [first.candidate.brokerId, ...wanted.filter((id) => id !== first.candidate.brokerId)]
+    return [first.candidate.brokerId, ...assigned.filter((id) => id !== first.candidate.brokerId)]
   })
 }
 
@@ -101,7 +101,10 @@ function emptyLoads(candidates: readonly Candidate[]): Load[] {
   return interleavedByRack(candidates).map((candidate, turn) => ({ candidate, turn, replicas: 0, leaders: 0 }))
 }
 
-/** Orders brokers so that neighbors are in different racks: one of each rack, then the next of each. */
+/**
+ * Orders the brokers so that neighbors are in different racks: the first broker of each rack, then the second, and so
+ * on.
+ */
 function interleavedByRack(candidates: readonly Candidate[]): Candidate[] {
   const racks = new Map<string, Candidate[]>()
   for (const candidate of [...candidates].sort((a, b) => a.brokerId - b.brokerId)) {
@@ -112,7 +115,7 @@ function interleavedByRack(candidates: readonly Candidate[]): Candidate[] {
   return Array.from({ length: rows }, (_, row) => columns.flatMap((members) => members[row] ?? [])).flat()
 }
 
-/** Compared like words, lowest first; undefined for brokers that must not be chosen. */
+/** A rank, compared lexicographically, where the lowest wins. Undefined excludes the broker. */
 type Rank = readonly number[] | undefined
 
 const distance = (turn: number, from: number, count: number): number => (((turn - from) % count) + count) % count

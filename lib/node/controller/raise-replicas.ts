@@ -13,7 +13,10 @@ type Request = Extract<DecidedRequest, { kind: 'raiseReplicas' }>
 /** Limit of concurrent reassignments per topic, so that they do not slow down clients. */
 const maxReassignments = 10
 
-/** The partitions of an internal topic that need more replicas. None if an operator has set the replication factor. */
+/**
+ * Returns the partitions of an internal topic that need more replicas, or none if an operator has set the replication
+ * factor.
+ */
 export function partitionsToRaise(
   image: MetadataImage,
   { name, partitions }: TopicImage,
@@ -22,16 +25,16 @@ export function partitionsToRaise(
   if (!isManagedTopic(name) || image.configs.get(configKey('topic', name))?.get('samsa.raise.replicas') === 'false')
     return []
   return partitions
-    .filter((each) => each.replicas.length < replicationFactor && each.leader !== -1 && !isReassigning(each))
+    .filter((candidate) => candidate.replicas.length < replicationFactor && candidate.leader !== -1 && !isReassigning(candidate))
     .map(({ partition }) => partition)
 }
 
-/** The number of brokers that may get replicas. */
+/** Counts the brokers that can be assigned new replicas. */
 export function countActiveBrokers({ brokers }: MetadataImage): number {
   return [...brokers.values()].filter((broker) => brokerStateOf(broker) === 'active').length
 }
 
-/** Starts some reassignments to more replicas, if there are enough active brokers. */
+/** Starts the next reassignments that add replicas, if there are enough active brokers. */
 export function raiseReplicas(
   image: MetadataImage,
   { topic: name, replicationFactor }: Request,
@@ -46,8 +49,8 @@ export function raiseReplicas(
   }))
   const assignments = addReplicas(candidates, topic.partitions.map(targetReplicas), replicationFactor)
   const room = maxReassignments - topic.partitions.filter(isReassigning).length
-  const wanted = partitionsToRaise(image, topic, replicationFactor)
+  const reassignments = partitionsToRaise(image, topic, replicationFactor)
     .slice(0, Math.max(0, room))
     .map((partition) => ({ topic: name, partition, replicas: assignments[partition] ?? null }))
-  return { ...decideReassignments(image, wanted, true, inputs), response: {} }
+  return { ...decideReassignments(image, reassignments, true, inputs), response: {} }
 }

@@ -1,11 +1,14 @@
 /**
- * Reassignments of partitions (KIP-455). During a reassignment `replicas` has the target replicas, in their final
- * order, and then those to remove. When all added replicas are in sync, the old ones are removed in one step.
+ * Partition reassignment (KIP-455). During a reassignment, `replicas` lists the target replicas in their final order,
+ * followed by the replicas to remove. When all added replicas are in sync, the old replicas are removed in one step.
  */
 import type { NodeId } from '../../common/ids.ts'
 import type { PartitionImage } from '../metadata/image.ts'
 
-/** The change of one step. `leader` is undefined if it stays the same. Removed replicas are in none of the lists. */
+/**
+ * The state after one reassignment step. `leader` is undefined if it is unchanged. Removed replicas are in none of the
+ * lists.
+ */
 export interface ReassignmentChange {
   readonly replicas: readonly NodeId[]
   readonly isr: readonly NodeId[]
@@ -21,20 +24,20 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionIma
   return addingReplicas.length > 0 || removingReplicas.length > 0
 }
 
-/** The replicas after the current reassignment, if there is one. */
+/** Returns the replicas that the partition will have once any current reassignment completes. */
 export function targetReplicas({ replicas, removingReplicas }: PartitionImage): readonly NodeId[] {
   return replicas.filter((id) => !removingReplicas.includes(id))
 }
 
-/** The replicas before the current reassignment, in any order. */
+/** Returns the replicas that the partition had before any current reassignment, in no particular order. */
 export function originalReplicas({ replicas, addingReplicas }: PartitionImage): readonly NodeId[] {
   return replicas.filter((id) => !addingReplicas.includes(id))
 }
 
 /**
- * Completes a reassignment if all added replicas are in `isr`, and enough replicas (`minInSync`, or all of the target)
- * stay in sync without the removed ones. Otherwise returns undefined. If the leader is removed, the first in-sync
- * replica that `mayLead` follows it.
+ * Completes a reassignment if all added replicas are in `isr`, and enough target replicas are in sync: `minInSync`, or
+ * all of them if there are fewer. Otherwise returns undefined. If the leader is removed, the first in-sync replica for
+ * which `mayLead` is true takes over.
  */
 export function completeReassignment(
   partition: PartitionImage,
@@ -51,8 +54,9 @@ export function completeReassignment(
 }
 
 /**
- * Starts a reassignment to `target`, or redirects the current one: replicas that only that one added are removed at
- * once. Returns undefined if no in-sync replica, no leader, or no replica with all records would be left.
+ * Starts a reassignment to `target`, or changes the target of the current reassignment. Replicas that were added only
+ * for the old target are removed immediately. Returns undefined if that would leave no in-sync replica, no leader, or
+ * no replica with all records.
  */
 export function startReassignment(
   partition: PartitionImage,
@@ -69,7 +73,10 @@ export function startReassignment(
   )
 }
 
-/** Cancels a reassignment: the added replicas are removed at once. Returns undefined as `startReassignment` does. */
+/**
+ * Cancels a reassignment and immediately removes the added replicas. Returns undefined in the same cases as
+ * `startReassignment`.
+ */
 export function cancelReassignment(
   partition: PartitionImage,
   mayLead: (id: NodeId) => boolean,
@@ -92,7 +99,7 @@ function withReplicas(
   const change = { replicas, isr, elr, lastKnownElr, ...reassignment, leader: undefined }
   const holders = counted.length + partition.elr.length > 0 ? [...counted, ...partition.elr] : partition.lastKnownElr
   if (holders.length > 0 && !holders.some(remains)) return undefined
-  // No member of the ISR is removed. If the partition has no leader or no ISR, that does not change.
+  // No ISR member is removed, so no election is needed. A partition without a leader or ISR stays that way.
   if (counted.every(remains) && (partition.leader === -1 || remains(partition.leader))) return change
   if (isr.includes(partition.leader)) return change
   const leader = isr.find(mayLead)

@@ -26,7 +26,7 @@ const leaderChallenge = message({
   isCommitted: [5, bool],
 })
 
-/** The claim of a follower that it has records which its leader should have. */
+/** A follower's claim that it has records that its leader is missing. */
 export type LeaderChallenge = ValueOf<typeof leaderChallenge>
 
 const resignation = message({
@@ -41,7 +41,7 @@ const resignation = message({
 /** A replica whose log is damaged or offline. */
 export type Resignation = ValueOf<typeof resignation>
 
-/** The requests. A controller of an earlier release rejects them with UNSUPPORTED_VERSION. */
+/** The recovery requests. A controller of an earlier release rejects them with UNSUPPORTED_VERSION. */
 export const recoveryApis = {
   /** Reports the logs of partitions that have no leader, and elects the best replica where enough logs are known. */
   reportLogs: call(40, { ...broker, logs: [3, list(logReport)] }, {}),

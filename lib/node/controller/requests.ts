@@ -1,7 +1,9 @@
 /**
  * Requests to the active controller and their responses, as plain data that nodes forward to each other. Errors of
- * single items are in the response; ApiError rejects the whole request. Nodes of an earlier release ignore a new field,
- * and leave it out: it must be optional, or its default must mean what they do.
+ * individual items are part of the response, whereas an ApiError rejects the whole request.
+ *
+ * Nodes of an earlier release ignore new fields and never send them. A new field must therefore be optional, or its
+ * default value must match the behavior of those nodes.
  */
 import type {
   BrokerEpoch,
@@ -56,17 +58,17 @@ const fencingReason: Type<FencingReason> = wordOf('sessionTimeout', 'connectionL
 const topicToCreate = message({
   name: [1, text],
   /**
-   * Chosen by the node that received the client's request, so that it can retry when the controller fails: an existing
-   * topic with this id was created by the same request. Undefined: the controller chooses.
+   * The id for the new topic, or undefined to let the controller choose. The node that received the client's request
+   * sets it, so that after a controller failover it can recognize a topic that its own earlier attempt created.
    */
   topicId: [2, optional(topicId)],
-  /** -1: the default. */
+  /** The number of partitions, or -1 for the default. */
   partitions: [3, sint32],
-  /** -1: the default. */
+  /** The replication factor, or -1 for the default. */
   replicationFactor: [4, sint32],
   /** Manual assignments; partitions and replicationFactor must then be -1. */
   assignments: [5, list(message({ partition: [1, sint32], replicas: [2, list(nodeId)] }))],
-  /** In the order of the request. Duplicate names are rejected. */
+  /** The topic configs, in request order. Duplicate names are rejected. */
   configs: [6, list(message({ name: [1, text], value: [2, nullable(text)] }))],
 })
 
@@ -117,16 +119,16 @@ export type ResourceChanges = ValueOf<typeof resourceChanges>
 const isrChange = message({
   topicId: [1, topicId],
   partition: [2, sint32],
-  // What the leader's decision is based on.
+  // The epochs on which the leader based its decision.
   leaderEpoch: [3, sint32 satisfies Type<LeaderEpoch>],
   partitionEpoch: [4, sint32 satisfies Type<PartitionEpoch>],
-  // Number 5 is taken.
+  // Field number 5 is reserved and must not be reused.
   isr: [
     6,
     list(
       message({
         id: [1, nodeId],
-        /** The broker epoch that the leader knows; -1: unknown (KIP-903). */
+        /** The member's broker epoch as the leader knows it, or -1 if unknown (KIP-903). */
         brokerEpoch: [2, brokerEpoch],
       }),
     ),
@@ -148,17 +150,17 @@ export type PartitionElection = ValueOf<typeof changedPartition>
 const featureUpdate = message({
   name: [1, text],
   level: [2, sint32],
-  /** Allowed changes (KIP-584): up, down without loss of metadata, or down in any case. */
+  /** The permitted kind of change (KIP-584): an upgrade, a downgrade that loses no metadata, or any downgrade. */
   upgradeType: [3, wordOf('upgrade', 'safeDowngrade', 'unsafeDowngrade')],
 })
 
-/** See `featureUpdate`. */
+/** The permitted kind of change of a feature level. */
 export type FeatureUpgradeType = ValueOf<typeof featureUpdate>['upgradeType']
 
 /** Elects the preferred replica, or for partitions without a leader any replica, even one that is not in sync. */
 const electionType = wordOf('preferred', 'unclean')
 
-/** See `electionType`. */
+/** The type of an ElectLeaders request. */
 export type ElectionType = ValueOf<typeof electionType>
 
 /** Requests that the controller decides against the metadata image. */
@@ -194,7 +196,7 @@ const decidedApis = {
     13,
     {
       resources: [1, list(resourceChanges)],
-      /** Other configs are reset to their defaults (the old AlterConfigs). */
+      /** Whether unlisted configs are reset to their defaults, as in the non-incremental AlterConfigs API. */
       replace: [2, bool],
       validateOnly: [3, bool],
     },
@@ -210,12 +212,12 @@ const decidedApis = {
       endpoints: [4, list(endpoint)],
       rack: [5, optional(text)],
       /**
-       * Whether the logs are complete: the previous process stopped cleanly, or crashed without its machine. Otherwise
-       * the broker must catch up before it counts as in sync (KIP-966).
+       * Whether the logs are complete, because the previous process shut down cleanly or crashed while the machine kept
+       * running. Otherwise the broker must catch up before it is considered in sync (KIP-966).
        */
       keptLogs: [6, bool],
       /**
-       * The directory is not the one from which the broker last registered, so any number of records may be missing.
+       * True if the broker last registered from another copy of the directory, so any number of records may be missing.
        */
       isOutdated: [7, optional(bool)],
     },
@@ -227,20 +229,24 @@ const decidedApis = {
     {
       ...broker,
       /**
-       * End offset of the metadata that the broker has replayed. It is unfenced once that includes its registration.
+       * The end offset of the metadata that the broker has replayed. The broker is unfenced once this includes its
+       * registration.
        */
       metadataEndOffset: [3, offset],
       wantFence: [4, bool],
-      /** The broker wants to shut down. */
+      /** True if the broker requests a controlled shutdown. */
       wantShutDown: [5, bool],
-      /** The broker's disk is full or stalled: it leads only if no other replica can, and leaves ISRs if it can. */
+      /**
+       * True if the broker's disk is full or stalled. It then leads only if no other replica can, and leaves ISRs that
+       * have other members.
+       */
       isDiskFull: [6, bool],
     },
     {
       isFenced: [1, bool],
-      /** The broker has replayed its own registration. */
+      /** True if the broker has replayed its own registration. */
       isCaughtUp: [2, bool],
-      /** The broker leads no partitions any more, and may stop. */
+      /** True if the broker has handed over its partitions and may stop. */
       shouldShutDown: [3, bool],
     },
   ),
@@ -250,8 +256,8 @@ const decidedApis = {
    */
   fenceBroker: call(18, { ...broker, reason: [3, fencingReason] }, {}),
   /**
-   * Changes the ISR of partitions that the broker leads (KIP-497). Each is rejected separately if the leader's state is
-   * out of date.
+   * Changes the ISR of partitions that the broker leads (KIP-497). A partition is rejected individually if the leader's
+   * state for it is out of date.
    */
   alterPartition: call(
     19,
@@ -262,7 +268,7 @@ const decidedApis = {
     20,
     {
       election: [1, electionType],
-      /** null: all partitions. */
+      /** The partitions to elect leaders for, or null for all partitions. */
       partitions: [2, nullable(boxedList(message(namedPartition)))],
     },
     { partitions: [1, list(changedPartition)] },
@@ -274,7 +280,7 @@ const decidedApis = {
   ),
   /** Elects preferred replicas for brokers that are out of balance. Sent by the active controller itself. */
   balanceLeaders: call(27, {}, {}),
-  /** Reassigns partitions, each separately (KIP-455). */
+  /** Reassigns each partition independently (KIP-455). */
   alterPartitionReassignments: call(
     28,
     {
@@ -283,7 +289,7 @@ const decidedApis = {
         list(
           message({
             ...namedPartition,
-            /** null: cancel the reassignment. */
+            /** The target replicas, or null to cancel the reassignment. */
             replicas: [3, nullable(boxedList(nodeId))],
           }),
         ),
@@ -304,16 +310,16 @@ const decidedApis = {
 const quorumReplica = {
   id: [1, nodeId],
   directoryId: [2, directoryId],
-  /** -1: unknown. */
+  /** The replica's log end offset, or -1 if unknown. */
   logEndOffset: [3, offset],
-  /** Time of the last fetch, and of the last one at which the replica had all committed entries; -1: never. */
+  /** The times of the replica's last fetch, and of its last fetch with all committed entries. -1 means never. */
   lastFetchTimestamp: [4, timestamp],
   lastCaughtUpTimestamp: [5, timestamp],
 } as const
 
 /** Requests that the leader of the quorum handles itself. */
 const quorumApis = {
-  /** The quorum as its leader sees it. */
+  /** Describes the quorum as its leader sees it. */
   describeQuorum: call(
     22,
     {},
@@ -321,19 +327,22 @@ const quorumApis = {
       leaderId: [1, nodeId],
       leaderEpoch: [2, epoch],
       highWatermark: [3, offset],
-      /** The voters in force, committed or not. */
+      /** The current voter set, even if it is not committed yet. */
       voters: [4, list(message({ ...quorumReplica, address: [6, text] }))],
       observers: [5, list(message(quorumReplica))],
     },
   ),
-  /** Makes an observer that has caught up a voter. Rejected while another change is not committed. */
+  /** Promotes a caught-up observer to a voter. It is rejected while another voter change is uncommitted. */
   addVoter: call(23, { voter: [1, voter] }, {}),
   removeVoter: call(24, { id: [1, nodeId], directoryId: [2, directoryId] }, {}),
   /** Changes the address of a voter. */
   updateVoter: call(25, { voter: [1, voter] }, {}),
   /** Transfers leadership to a voter. Completes when the current leader has seen the new one. */
   transferLeadership: call(26, { id: [1, nodeId] }, { leaderId: [1, nodeId], leaderEpoch: [2, epoch] }),
-  /** Counts what a client creates and deletes for its quota (lib/node/quotas/change-quotas.ts). */
+  /**
+   * Charges a client's partition creations and deletions to its controller mutation quota
+   * (lib/node/quotas/change-quotas.ts).
+   */
   countChanges: call(
     34,
     { scope: [1, text], limit: [2, double], partitions: [3, list(sint32)], refuses: [4, bool] },
@@ -341,19 +350,19 @@ const quorumApis = {
   ),
 }
 
-/** All requests with their responses. A controller refuses an unknown one with UNSUPPORTED_VERSION. */
+/** All requests with their responses. A controller rejects an unknown request with UNSUPPORTED_VERSION. */
 export const controllerApis = { ...decidedApis, ...quorumApis }
 
-/** See `decidedApis`. */
+/** A request that the controller decides against the metadata image. */
 export type DecidedRequest = CallRequest<typeof decidedApis>
 
-/** See `quorumApis`. */
+/** A request that the quorum leader handles itself. */
 export type QuorumRequest = CallRequest<typeof quorumApis>
 
-/** Any request. */
+/** Any request to the active controller. */
 export type ControllerRequest = DecidedRequest | QuorumRequest
 
-/** The responses, by kind of request. */
+/** The response types, keyed by request kind. */
 export type ControllerResponses = CallResponses<typeof controllerApis>
 
 /** The response to a request. */
@@ -362,5 +371,5 @@ export type ControllerResponse<R extends ControllerRequest> = ControllerResponse
 /** The quorum as its leader sees it. */
 export type QuorumView = ControllerResponses['describeQuorum']
 
-/** What the leader knows about one replica of the metadata log. */
+/** The leader's view of one replica of the metadata log. */
 export type QuorumReplica = QuorumView['observers'][number]

@@ -1,4 +1,6 @@
-/** Requests to the active controller about ACLs, credentials and quotas. The sender has checked their fields. */
+/**
+ * Requests to the active controller that change ACLs, credentials and quotas. The sender has already validated them.
+ */
 import {
   type Acl,
   type AclFilter,
@@ -55,7 +57,7 @@ const filter: Type<AclFilter> = message({
 export interface QuotaChange {
   readonly entity: QuotaEntity
   readonly key: string
-  /** null: remove. */
+  /** The new value, or null to remove the quota. */
   readonly value: number | null
 }
 
@@ -65,13 +67,13 @@ const quotaChange: Type<QuotaChange> = mapped(
   ({ key, value, ...parts }) => ({ entity: entityOf(parts), key, value }),
 )
 
-/** The requests and their responses. */
+/** The security requests and their responses. */
 export const securityApis = {
-  /** ACLs that exist already are left as they are. */
+  /** Creates ACLs. ACLs that already exist are left unchanged. */
   createAcls: call(30, { acls: [1, list(acl)] }, {}),
-  /** The response has the deleted ACLs by filter. */
+  /** Deletes ACLs. The response lists the deleted ACLs for each filter. */
   deleteAcls: call(31, { filters: [1, list(filter)] }, { deleted: [1, list(boxedList(acl))] }),
-  /** Each user is changed separately, and appears at most once. */
+  /** Changes SCRAM credentials. Each user is handled independently and may appear only once. */
   alterCredentials: call(
     32,
     { deletions: [1, list(message(scramUser))], upsertions: [2, list(scramCredential)] },
@@ -80,8 +82,8 @@ export const securityApis = {
   alterQuotas: call(33, { changes: [1, list(quotaChange)] }, {}),
 }
 
-/** The requests. */
+/** A request that changes ACLs, credentials or quotas. */
 export type SecurityRequest = CallRequest<typeof securityApis>
 
-/** The responses, by kind of request. */
+/** The response types of the security requests, keyed by request kind. */
 export type SecurityResponses = CallResponses<typeof securityApis>

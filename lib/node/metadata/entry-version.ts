@@ -1,16 +1,16 @@
 /**
- * The format versions of entries in the metadata log. A node stops at an entry of a later version than it reads, so the
- * active controller writes one only when all nodes read it.
+ * The format versions of metadata log entries. A node stops when it reaches an entry whose version it cannot read, so
+ * the active controller writes a new version only when all nodes support it.
  */
 import type { MetadataImage } from './image.ts'
 import type { MetadataRecord } from './records.ts'
 
-/** Every release reads this one. */
+/** The version that every release can read. */
 export const baseVersion = 2
-/** Added ACLs, credentials and quotas. */
+/** The version that added ACLs, credentials and quotas. */
 const securityVersion = 3
 
-/** The version of an entry with these records. */
+/** Returns the lowest entry version that can hold these records. */
 export function entryVersionOf(records: Iterable<MetadataRecord>): number {
   for (const { type } of records) {
     switch (type) {
@@ -26,7 +26,7 @@ export function entryVersionOf(records: Iterable<MetadataRecord>): number {
   return baseVersion
 }
 
-/** The version that every node reads already, because the log or its snapshot has such records. */
+/** Returns the version that all nodes must already support, because the metadata contains records of that version. */
 export function versionInUse({ security: { acls, credentials, quotas } }: MetadataImage): number {
   return acls.size + credentials.size + quotas.size > 0 ? securityVersion : baseVersion
 }

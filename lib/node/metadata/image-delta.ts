@@ -1,7 +1,7 @@
-/** The delta between two images, for listeners when a snapshot replaces the log. */
+/** Computes the delta between two images, which listeners need when a snapshot replaces the log. */
 import type { MetadataDelta, MetadataImage } from './image.ts'
 
-/** The keys of everything that differs. */
+/** Returns the keys of all brokers, topics and configs that differ. */
 export function imageDelta(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const topics = changedKeys(before.topicsById, after.topicsById)
   const deletedTopics = [...before.topicsById.values()].filter(({ topicId }) => !after.topicsById.has(topicId))
@@ -24,7 +24,7 @@ function isSame(a: unknown, b: unknown): boolean {
   return a === b || JSON.stringify(plain(a)) === JSON.stringify(plain(b))
 }
 
-/** The order of configs does not matter. */
+/** Converts a config map to a sorted array, so that the comparison ignores the order of its entries. */
 function plain(value: unknown): unknown {
   return value instanceof Map ? [...(value as Map<string, string>)].sort(([a], [b]) => (a < b ? -1 : 1)) : value
 }

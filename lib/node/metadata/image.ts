@@ -1,12 +1,15 @@
 /**
- * The state of the cluster at one offset of the metadata log. Immutable: replay creates the next image, which shares
- * the unchanged parts.
+ * The state of the cluster at one offset of the metadata log. An image is immutable. Replaying records creates a new
+ * image that shares the unchanged parts.
  */
 import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId } from '../../common/ids.ts'
 import type { ConfigResourceType, MetadataVoter, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import { emptySecurity, type SecurityImage } from './security-image.ts'
 
-/** A registered broker. A live one that has a full disk or shuts down leads only if no other can, and joins no ISR. */
+/**
+ * A registered broker. If its disk is full or it is shutting down, it leads only if no other replica can, and joins no
+ * ISR.
+ */
 export interface BrokerImage extends Omit<RegisterBrokerRecord, 'type' | 'brokerEpoch'> {
   readonly brokerEpoch: BrokerEpoch
 }
@@ -35,11 +38,11 @@ export interface MetadataImage {
   readonly brokers: ReadonlyMap<NodeId, BrokerImage>
   readonly topicsById: ReadonlyMap<TopicId, TopicImage>
   readonly topicsByName: ReadonlyMap<string, TopicImage>
-  /** By `configKey`. Resources without configs are absent. */
+  /** The configs of each resource, keyed by `configKey`. Resources without configs are absent. */
   readonly configs: ReadonlyMap<string, ReadonlyMap<string, string>>
   readonly nextProducerId: ProducerId
   readonly features: ReadonlyMap<string, number>
-  /** The newest committed voter set; empty at offset -1 before the first. */
+  /** The latest committed voter set. Before the first one is committed, it is empty and has offset -1. */
   readonly voters: VotersImage
   readonly security: SecurityImage
 }
@@ -63,15 +66,17 @@ export const emptyImage: MetadataImage = {
   security: emptySecurity,
 }
 
-/** The keys of what has changed. The new state is in the image, or absent if it was deleted. */
+/** The keys of everything that changed. The image has the new state for each key, unless it was deleted. */
 export interface MetadataDelta {
   readonly brokers: ReadonlySet<NodeId>
   /** Topics that were created or deleted, or that have a changed partition. */
   readonly topics: ReadonlySet<TopicId>
   /** The last state of deleted topics. */
   readonly deletedTopics: readonly TopicImage[]
-  /** Keys of `MetadataImage.configs`. */
+  /** The changed keys of `MetadataImage.configs`. */
   readonly configs: ReadonlySet<string>
-  /** Set if a snapshot has replaced the image. What is missing in a snapshot may have been lost rather than deleted. */
+  /**
+   * Set if a snapshot has replaced the image. Anything missing from a snapshot may have been lost rather than deleted.
+   */
   readonly isSnapshot?: true
 }

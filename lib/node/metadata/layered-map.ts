@@ -1,6 +1,6 @@
 /**
- * An immutable map with cheap updates: each costs about the square root of its size. Most entries are in a shared base
- * map, recent changes in a small one on top, which is merged into a new base when it has grown. With plain maps,
+ * An immutable map whose update cost is about the square root of its size. Most entries are in a shared base map.
+ * Recent changes are in a small top map, which is merged into a new base when it grows too large. With plain maps,
  * creating ten thousand topics one by one would copy a hundred million entries.
  */
 
@@ -63,14 +63,14 @@ class LayeredMap<K, V extends object> implements ReadonlyMap<K, V> {
       if (value === undefined && !this.#base.has(key)) top.delete(key)
       else top.set(key, value)
     }
-    // With this limit, copying the top for each update and merging the base now and then cost about the same.
+    // This limit balances the cost of copying the top map on each update against the cost of the occasional merge.
     const room = 16 + Math.sqrt(this.#base.size)
     const next = new LayeredMap(this.#base, top)
     return top.size <= room ? next : new LayeredMap(new Map(next), new Map<K, V | undefined>())
   }
 }
 
-/** The next version of a map, under construction. */
+/** Collects changes to an immutable map and builds its next version. */
 export class MapDraft<K, V extends object> {
   readonly #before: ReadonlyMap<K, V>
   readonly #changes = new Map<K, V | undefined>()

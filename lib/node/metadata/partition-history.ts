@@ -1,7 +1,7 @@
 /**
- * The history of partitions from entries of the metadata log: leaders and why they changed, ISRs, and configs that
- * matter for elections. State from before the start of the log is reported as unknown; only epochs are derived, by
- * counting back from the current ones.
+ * Reconstructs the history of partitions from the metadata log: leader changes and their reasons, ISR changes, and
+ * configs that affect elections. State from before the start of the log is reported as unknown, except for epochs,
+ * which are derived by counting back from the current epochs.
  */
 import {
   type LeaderEpoch,
@@ -24,7 +24,7 @@ import type {
   PartitionState,
 } from './records.ts'
 
-/** A position in the metadata log; timestamp -1: unknown. */
+/** A position in the metadata log. The timestamp is -1 if unknown. */
 export interface LogPosition {
   readonly offset: Offset
   readonly timestamp: Timestamp
@@ -52,15 +52,13 @@ export type PartitionEvent = LogPosition & { readonly topicId: TopicId } & (
         readonly partitionEpoch: PartitionEpoch
         readonly reason: PartitionChangeReason | undefined
         readonly because: NodeId | undefined
-        /** Why broker `because` was fenced, if that is the reason. */
+        /** The reason why broker `because` was fenced, if fencing caused the change. */
         readonly fencing: FencingReason | undefined
         readonly election: ElectionKind | undefined
       }
     /** The topic was deleted. */
     | { readonly kind: 'deleted' }
-    /**
-     * A config that matters for elections has changed, for the topic or the cluster; undefined: reset to the default.
-     */
+    /** A topic or cluster config that affects elections was changed. An undefined value resets it to the default. */
     | {
         readonly kind: 'configured'
         readonly scope: 'topic' | 'cluster'
@@ -69,22 +67,24 @@ export type PartitionEvent = LogPosition & { readonly topicId: TopicId } & (
       }
   )
 
-/** The current state of a broker, and since when. */
+/** The current state of a broker, and the log position at which it entered that state. */
 export interface BrokerStatus extends LogPosition {
   readonly brokerId: NodeId
   readonly state: 'fenced' | 'alive' | 'unregistered'
-  /** Why it was fenced; undefined if it has just registered. */
+  /** The reason why the broker was fenced, or undefined if it has only just registered. */
   readonly reason: FencingReason | undefined
 }
 
 /** A query for the history of a topic. */
 export interface HistoryQuery {
   readonly topic: string
-  /** Undefined: all partitions. */
+  /** The partition to query, or undefined for all partitions. */
   readonly partition: number | undefined
-  /** Only events since then; -1: all. Events without a timestamp are always included. */
+  /**
+   * The timestamp of the oldest event to return, or -1 for no limit. Events without a timestamp are always included.
+   */
   readonly since: Timestamp
-  /** Only events before this offset; undefined: all. */
+  /** The offset before which to return events, or undefined for no limit. */
   readonly before: Offset | undefined
   /** Maximum number of events. The newest are returned. */
   readonly maxEvents: number
@@ -92,15 +92,18 @@ export interface HistoryQuery {
 
 /** The result of a query. */
 export interface HistoryResult {
-  /** Oldest first. */
+  /** The events, oldest first. */
   readonly events: readonly PartitionEvent[]
-  /** There are more events: query those before the first one's offset. */
+  /** True if older events were omitted. To get them, query again with `before` set to the offset of the first event. */
   readonly isCutOff: boolean
   /** Start of the log; undefined if it is empty. */
   readonly logStart: LogPosition | undefined
-  /** By broker id. */
+  /** The status of each broker, keyed by broker id. */
   readonly brokers: ReadonlyMap<NodeId, BrokerStatus>
-  /** Since when each partition has its current leader and ISR. Absent if that is from before the start of the log. */
+  /**
+   * The position at which each partition got its current leader and its current ISR. A partition is absent if that
+   * happened before the start of the log.
+   */
   readonly leaderSince: ReadonlyMap<number, LogPosition>
   readonly isrSince: ReadonlyMap<number, LogPosition>
 }
@@ -117,11 +120,11 @@ const unknownState: PartitionState = {
   removingReplicas: undefined,
 }
 
-/** Epochs counted from the start of the log, where they are 0. */
+/** Epochs that are counted from 0 at the start of the log. */
 interface EpochCounts {
   leaderEpoch: number
   partitionEpoch: number
-  /** The partition was created within the log, so the counts are the epochs. */
+  /** True if the partition was created after the start of the log, so the counts are its real epochs. */
   isAbsolute: boolean
 }
 
@@ -132,7 +135,7 @@ interface TrackedPartition {
 
 type Draft = PartitionEvent & { readonly tracked?: TrackedPartition }
 
-/** Answers one query: add all entries in order, then call `finish`. */
+/** Evaluates one query. Add all entries in order, and then call `finish`. */
 export class PartitionHistory {
   readonly #query: HistoryQuery
   readonly #image: MetadataImage
@@ -157,16 +160,16 @@ export class PartitionHistory {
   /** Adds the next entry. Entries beyond the image are ignored. */
   add({ offset, timestamp, records }: LogEntry): void {
     if (offset >= this.#image.endOffset) return
-    const place = { offset, timestamp }
-    this.#logStart ??= place
-    // Within an entry, the record with the reason of a fencing may follow the changes that it caused.
-    for (const record of records) this.#trackBroker(place, record)
-    for (const record of records) this.#process(place, record)
+    const position = { offset, timestamp }
+    this.#logStart ??= position
+    // Track brokers first, because the record with the fencing reason may follow the partition changes that it caused.
+    for (const record of records) this.#trackBroker(position, record)
+    for (const record of records) this.#process(position, record)
   }
 
   /** Returns the result. */
   finish(): HistoryResult {
-    // Cluster configs alone are no history if the topic has never existed.
+    // If the topic has never existed, return no events, even if cluster configs have changed.
     const isKnown = this.#topicIds.size > 0
     const events = isKnown ? this.#newest(this.#query.maxEvents).map((event) => this.#withEpochs(event)) : []
     return {
@@ -179,21 +182,21 @@ export class PartitionHistory {
     }
   }
 
-  #trackBroker(place: LogPosition, record: MetadataRecord): void {
+  #trackBroker(position: LogPosition, record: MetadataRecord): void {
     if (record.type === 'fenceBroker') {
       const { brokerId, fenced } = record
       this.#brokers.set(brokerId, {
-        ...place,
+        ...position,
         brokerId,
         state: fenced ? 'fenced' : 'alive',
         reason: fenced ? record.reason : undefined,
       })
     } else if (record.type === 'registerBroker') {
       const { brokerId, fenced } = record
-      this.#brokers.set(brokerId, { ...place, brokerId, state: fenced ? 'fenced' : 'alive', reason: undefined })
+      this.#brokers.set(brokerId, { ...position, brokerId, state: fenced ? 'fenced' : 'alive', reason: undefined })
     } else if (record.type === 'unregisterBroker') {
       this.#brokers.set(record.brokerId, {
-        ...place,
+        ...position,
         brokerId: record.brokerId,
         state: 'unregistered',
         reason: undefined,
@@ -201,7 +204,7 @@ export class PartitionHistory {
     }
   }
 
-  #process(place: LogPosition, record: MetadataRecord): void {
+  #process(position: LogPosition, record: MetadataRecord): void {
     switch (record.type) {
       case 'topic':
         if (record.name !== this.#query.topic) return
@@ -210,24 +213,24 @@ export class PartitionHistory {
         this.#topicIds.add(record.topicId)
         return
       case 'removeTopic':
-        if (this.#topicIds.has(record.topicId)) this.#add({ ...place, kind: 'deleted', topicId: record.topicId })
+        if (this.#topicIds.has(record.topicId)) this.#add({ ...position, kind: 'deleted', topicId: record.topicId })
         return
       case 'partition':
-        return this.#created(place, record)
+        return this.#created(position, record)
       case 'partitionChange':
-        return this.#changed(place, record)
+        return this.#changed(position, record)
       case 'config':
-        return this.#configured(place, record)
+        return this.#configured(position, record)
       default:
     }
   }
 
   #isAskedFor({ topicId, partition }: { readonly topicId: TopicId; readonly partition: number }): boolean {
-    const { partition: wanted } = this.#query
-    return this.#topicIds.has(topicId) && (wanted === undefined || wanted === partition)
+    const { partition: queried } = this.#query
+    return this.#topicIds.has(topicId) && (queried === undefined || queried === partition)
   }
 
-  #created(place: LogPosition, record: PartitionRecord): void {
+  #created(position: LogPosition, record: PartitionRecord): void {
     if (!this.#isAskedFor(record)) return
     const { topicId, partition, leaderEpoch, partitionEpoch } = record
     const { leader, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas } = record
@@ -236,12 +239,12 @@ export class PartitionHistory {
       state: after,
       counted: { leaderEpoch, partitionEpoch, isAbsolute: true },
     })
-    this.#leaderSince.set(partition, place)
-    this.#isrSince.set(partition, place)
-    this.#add({ ...place, kind: 'created', topicId, partition, after, leaderEpoch })
+    this.#leaderSince.set(partition, position)
+    this.#isrSince.set(partition, position)
+    this.#add({ ...position, kind: 'created', topicId, partition, after, leaderEpoch })
   }
 
-  #changed(place: LogPosition, record: PartitionChangeRecord): void {
+  #changed(position: LogPosition, record: PartitionChangeRecord): void {
     if (!this.#isAskedFor(record)) return
     const { topicId, partition, reason, because, election } = record
     const tracked = this.#partitions.get(partitionKey(record)) ?? {
@@ -254,15 +257,15 @@ export class PartitionHistory {
     tracked.state = after
     counted.partitionEpoch++
     if (record.leader !== undefined) counted.leaderEpoch++
-    if (record.leader !== undefined && record.leader !== before.leader) this.#leaderSince.set(partition, place)
-    if (record.isr !== undefined && !sameNodes(record.isr, before.isr)) this.#isrSince.set(partition, place)
+    if (record.leader !== undefined && record.leader !== before.leader) this.#leaderSince.set(partition, position)
+    if (record.isr !== undefined && !sameNodes(record.isr, before.isr)) this.#isrSince.set(partition, position)
     // An unchanged ISR is written only to invalidate older requests.
     if (record.leader === undefined && isSame(before, after)) return
     const brokerStatus = because === undefined ? undefined : this.#brokers.get(because)
     const fencing = reason === 'brokerFenced' && brokerStatus?.state === 'fenced' ? brokerStatus.reason : undefined
     const { leaderEpoch, partitionEpoch } = counted
     this.#add({
-      ...place,
+      ...position,
       kind: 'changed',
       topicId,
       partition,
@@ -278,11 +281,11 @@ export class PartitionHistory {
     })
   }
 
-  #configured(place: LogPosition, { resourceType, resourceName, name, value }: ConfigRecord): void {
+  #configured(position: LogPosition, { resourceType, resourceName, name, value }: ConfigRecord): void {
     if (!electionConfigs.includes(name)) return
     const isTopic = resourceType === 'topic' && resourceName === this.#query.topic
     if (!isTopic && !(resourceType === 'broker' && resourceName === '')) return
-    this.#add({ ...place, kind: 'configured', topicId: '', scope: isTopic ? 'topic' : 'cluster', name, value })
+    this.#add({ ...position, kind: 'configured', topicId: '', scope: isTopic ? 'topic' : 'cluster', name, value })
   }
 
   #add(event: Draft): void {
@@ -293,20 +296,19 @@ export class PartitionHistory {
     if (this.#events.length >= 2 * maxEvents) this.#events = this.#newest(maxEvents)
   }
 
-  /**
-   * The newest events, without the partial entry at the cut, so that the next query for older events misses nothing.
-   */
+  /** Returns the newest events. An entry that would be cut in two is omitted, so the next query returns it in full. */
   #newest(count: number): Draft[] {
     const events = this.#events
     if (events.length <= count) return events
     this.#isCutOff = true
     const split = events[events.length - count - 1]?.offset
     const whole = events.filter(({ offset }, i) => i >= events.length - count && offset !== split)
-    // A single entry with more events is returned whole, or the next query could not make progress.
+    // If a single entry has more than `count` events, return all of them, because the next query could not make
+    // progress.
     return whole.length > 0 ? whole : events.filter(({ offset }) => offset === split)
   }
 
-  /** Replaces counts by epochs. */
+  /** Converts the relative epoch counts of an event to real epochs. */
   #withEpochs(draft: Draft): PartitionEvent {
     const { tracked, ...event } = draft
     if (event.kind !== 'changed' || tracked === undefined || tracked.counted.isAbsolute) return event
@@ -334,7 +336,7 @@ function applyChange(before: PartitionState, change: PartitionChangeRecord): Par
   }
 }
 
-/** The order matters only for replicas, as the first one is preferred. */
+/** Compares two states. Only the order of `replicas` matters, because the first replica is the preferred leader. */
 function isSame(a: PartitionState, b: PartitionState): boolean {
   return (
     a.leader === b.leader &&

@@ -46,13 +46,13 @@ const uuid: Type<Uuid> = text
 /** A listener of a broker. */
 export const endpoint = message({ listener: [1, text], host: [2, text], port: [3, uint32] })
 
-/** See `endpoint`. */
+/** The name, host and port of a broker's listener. */
 export type Endpoint = ValueOf<typeof endpoint>
 
 /** A voter of the metadata quorum, with its data directory and the address (host:port) of its peer listener. */
 export const voter = message({ id: [1, nodeId], directoryId: [2, directoryId], address: [3, text] })
 
-/** See `voter`. */
+/** A voter of the metadata quorum, as stored in the metadata log. */
 export type MetadataVoter = ValueOf<typeof voter>
 
 const resourceTypes = { topic: 1, broker: 2, group: 3 } as const
@@ -61,13 +61,13 @@ const resourceTypes = { topic: 1, broker: 2, group: 3 } as const
 export type ConfigResourceType = keyof typeof resourceTypes
 
 const fencingReasons = {
-  /** No heartbeat in time: it hangs, or cannot reach the controller. */
+  /** The broker sent no heartbeat in time, because it hangs or cannot reach the controller. */
   sessionTimeout: 1,
-  /** Its connection has closed and it did not reconnect: probably it is dead. */
+  /** The broker's connection closed and it did not reconnect, so it has probably crashed. */
   connectionLost: 2,
   /** Controlled shutdown. */
   shutDown: 3,
-  /** At its own request. */
+  /** The broker requested to be fenced. */
   asked: 4,
 } as const
 
@@ -76,14 +76,14 @@ export type FencingReason = keyof typeof fencingReasons
 
 const changeReasons = {
   brokerFenced: 1,
-  /** Restarted with all its data. */
+  /** The broker restarted with all its data. */
   brokerRegistered: 2,
-  /** Restarted without all its data: a new directory, or a crash of its machine. */
+  /** The broker restarted without some of its data, because it has a new directory or its machine crashed. */
   brokerLostLog: 3,
   brokerUnregistered: 4,
   brokerShuttingDown: 5,
   brokerDiskFull: 6,
-  /** Unfenced. */
+  /** The broker was unfenced. */
   brokerReturned: 7,
   /** AlterPartition: the leader has changed the ISR. */
   leaderAsked: 8,
@@ -91,23 +91,23 @@ const changeReasons = {
   /** Automatic election of the preferred replica. */
   balancing: 10,
   uncleanElection: 11,
-  /** Started or changed. */
+  /** A reassignment was started or changed. */
   reassignment: 12,
-  /** Completed. */
+  /** A reassignment was completed. */
   reassignmentStep: 13,
   reassignmentCancelled: 14,
   configChanged: 15,
-  /** Restarted from a directory that is not the one of its last run: an older copy, or an empty one. */
+  /** The broker restarted from an older copy of its data directory, or from an empty one. */
   brokerOutdatedDisk: 20,
   /** Broker `because` holds committed records that the leader was missing. */
   leaderLackedRecords: 21,
-  /** The log of broker `because` continues that of a leader that had just restarted. */
+  /** The leader had just restarted, and broker `because` had the leader's whole log plus further records. */
   longerLog: 22,
   /** No replica was known to be complete, so the controller compared their logs. */
   logsCompared: 23,
 } as const
 
-/** Why a partition changed. Only shown to operators. */
+/** The reason for a partition change. It is only shown to operators. */
 export type PartitionChangeReason = keyof typeof changeReasons
 
 const electionKinds = { inSync: 1, eligible: 2, lastKnown: 3, unclean: 4 } as const
@@ -118,7 +118,7 @@ const electionKinds = { inSync: 1, eligible: 2, lastKnown: 3, unclean: 4 } as co
  */
 export type ElectionKind = keyof typeof electionKinds
 
-/** The records by their numbers in an entry. */
+/** The record types, with their field numbers in an entry. */
 const recordTypes = {
   /** A broker has registered. */
   registerBroker: [
@@ -130,9 +130,11 @@ const recordTypes = {
       endpoints: [4, list(endpoint)],
       rack: [5, optional(text)],
       fenced: [6, bool],
-      /** Undefined: the offset of the record's entry. Set in snapshots, whose records have no offsets. */
+      /**
+       * The broker epoch. It is set only in snapshots. In the log it is undefined, and equals the offset of the entry.
+       */
       brokerEpoch: [7, optional(brokerEpoch)],
-      /** Set in snapshots only, like the next one: a broker that has just registered is neither. */
+      /** This field and the next are set only in snapshots. Both are false for a broker that has just registered. */
       isDiskFull: [8, bool],
       isShuttingDown: [9, bool],
     }),
@@ -162,12 +164,12 @@ const recordTypes = {
       partition: [2, uint32],
       replicas: [3, nodeIds],
       isr: [4, nodeIds],
-      /** -1: none. */
+      /** The leader, or -1 if there is none. */
       leader: [5, nodeId],
       leaderEpoch: [6, leaderEpoch],
-      /** 0 for a new one. */
+      /** The partition epoch, which is 0 for a new partition. */
       partitionEpoch: [7, partitionEpoch],
-      /** Eligible leader replicas (KIP-966): not in sync, but with all acknowledged records. None is in the ISR. */
+      /** The eligible leader replicas (KIP-966), which are not in the ISR but have all acknowledged records. */
       elr: [8, nodeIds],
       /** Former members of the ELR that may have lost records, the last leader first. */
       lastKnownElr: [9, nodeIds],
@@ -177,8 +179,9 @@ const recordTypes = {
     }),
   ],
   /**
-   * A partition has changed; undefined fields stay the same. Each record increments the partition epoch, and also the
-   * leader epoch if it names a leader (even the same one). An entry has at most one for each partition.
+   * A partition has changed. Undefined fields keep their value. Each record increments the partition epoch. It also
+   * increments the leader epoch if `leader` is set, even to the same broker. An entry has at most one such record per
+   * partition.
    */
   partitionChange: [
     7,
@@ -193,7 +196,7 @@ const recordTypes = {
       addingReplicas: [8, changedNodeIds],
       removingReplicas: [9, changedNodeIds],
       reason: [10, optional(codeOf(changeReasons))],
-      /** The broker that `reason` is about. */
+      /** The broker that `reason` refers to. */
       because: [11, optional(nodeId)],
       /** Where the new leader came from. Undefined if the leader is the same. */
       election: [12, optional(codeOf(electionKinds))],
@@ -207,37 +210,40 @@ const recordTypes = {
       /** Topic name, group id or broker id; '' for all brokers. */
       resourceName: [2, text],
       name: [3, text],
-      /** Undefined: reset to its default. */
+      /** The new value, or undefined to reset the config to its default. */
       value: [4, optional(text)],
     }),
   ],
-  /** A broker got a block of producer ids; those below `nextProducerId` are taken. */
+  /** A broker was allocated a block of producer ids. All ids below `nextProducerId` are now allocated. */
   producerIds: [9, message({ brokerId: [1, brokerId], nextProducerId: [2, producerId] })],
   /** The finalized level of a feature. */
   featureLevel: [10, message({ name: [1, text], level: [2, sint32] })],
   /** Changes nothing. A new leader writes it to commit an entry of its epoch. */
   noOp: [11, message({})],
   /**
-   * The voter set from this entry on, in force as soon as it is in a replica's log (KIP-853). Always alone in its
-   * entry.
+   * The voter set from this entry onward. It takes effect on a replica as soon as it is in that replica's log
+   * (KIP-853). It is always the only record in its entry.
    */
   voters: [
     12,
     message({
       voters: [1, list(voter)],
-      /** Undefined: the offset of the record's entry. Set in snapshots, whose records have no offsets. */
+      /**
+       * The offset of the voter set. It is set only in snapshots. In the log it is undefined, and equals the offset of
+       * the entry.
+       */
       offset: [2, optional(offset)],
     }),
   ],
-  /** A live broker must not lead or join an ISR, or may do so again. */
+  /** A live broker has entered or left a state in which it must not be elected or join an ISR. */
   brokerState: [
     13,
     message({
       brokerId: [1, brokerId],
       brokerEpoch: [2, brokerEpoch],
-      /** Its disk is full. */
+      /** True if the broker's disk is full. */
       isDiskFull: [3, bool],
-      /** It is in controlled shutdown. */
+      /** True if the broker is in controlled shutdown. */
       isShuttingDown: [4, bool],
     }),
   ],
@@ -268,7 +274,7 @@ export type PartitionRecord = RecordOf<'partition'>
 /** A partition has changed. */
 export type PartitionChangeRecord = RecordOf<'partitionChange'>
 
-/** The fields of a partition that can change, each known or undefined. */
+/** The mutable fields of a partition, each of which is undefined if unknown. */
 export type PartitionState = {
   readonly [K in 'leader' | 'replicas' | 'isr' | 'elr' | 'lastKnownElr' | 'addingReplicas' | 'removingReplicas']:
     PartitionRecord[K] | undefined

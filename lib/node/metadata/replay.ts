@@ -1,6 +1,6 @@
 /**
- * Replays records of the metadata log onto an image. All nodes change their state in this way only, the active
- * controller included.
+ * Replays records of the metadata log onto an image. This is the only way in which any node, including the active
+ * controller, changes its metadata.
  */
 import { assert, unreachable } from '../../common/assert.ts'
 import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId } from '../../common/ids.ts'
@@ -31,7 +31,8 @@ export interface RecordGroup {
 }
 
 /**
- * Replays the entries from `image.endOffset` on. Throws AssertionError for a record that does not fit, which is a bug.
+ * Replays the entries that start at `image.endOffset`. Throws AssertionError if a record is inconsistent with the
+ * image, which indicates a bug.
  */
 export function replay(image: MetadataImage, groups: Iterable<RecordGroup>): ReplayResult {
   const draft = new Draft(image)
@@ -208,8 +209,8 @@ class Draft {
   }
 
   #addTopic(topicId: TopicId, name: string): void {
-    assert(!this.#topicsById.has(topicId), `topic id ${topicId} is taken`)
-    assert(!this.#topicsByName.has(name), `topic ${name} is there already`)
+    assert(!this.#topicsById.has(topicId), `topic id ${topicId} is already in use`)
+    assert(!this.#topicsByName.has(name), `topic ${name} already exists`)
     this.#setTopic({ topicId, name, partitions: [] })
   }
 
@@ -230,8 +231,8 @@ class Draft {
   }
 
   #partitionsDraft(topicId: TopicId): PartitionImage[] {
-    const known = this.#partitions.get(topicId)
-    if (known !== undefined) return known
+    const draft = this.#partitions.get(topicId)
+    if (draft !== undefined) return draft
     const copy = [...this.#topic(topicId).partitions]
     this.#partitions.set(topicId, copy)
     return copy
@@ -241,7 +242,7 @@ class Draft {
     const partitions = this.#partitionsDraft(topicId)
     assert(
       partition.partition === partitions.length,
-      `partition ${partition.partition} of topic ${topicId} comes out of turn`,
+      `partition ${partition.partition} of topic ${topicId} is out of order`,
     )
     partitions.push(partition)
   }

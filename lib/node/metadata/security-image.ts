@@ -1,4 +1,4 @@
-/** The part of the image that says who may do what, and how much. */
+/** The part of the metadata image that holds ACLs, credentials and quotas. */
 import { type Acl, aclKey } from '../../common/acls.ts'
 import { assert, unreachable } from '../../common/assert.ts'
 import { MapDraft } from './layered-map.ts'
@@ -11,24 +11,24 @@ import type {
   SecurityRecord,
 } from './security-records.ts'
 
-/** The quotas of one entity; there is at least one. */
+/** The quotas of one entity. An entity without quotas is removed from the image. */
 export interface ClientQuotas {
   readonly entity: QuotaEntity
-  /** By Kafka's names. */
+  /** The quota values, keyed by Kafka's quota name. */
   readonly values: ReadonlyMap<string, number>
 }
 
 /** ACLs, credentials and quotas. */
 export interface SecurityImage {
-  /** By `aclKey`. */
+  /** The ACLs, keyed by `aclKey`. */
   readonly acls: ReadonlyMap<string, Acl>
-  /** By `credentialKey`. */
+  /** The SCRAM credentials, keyed by `credentialKey`. */
   readonly credentials: ReadonlyMap<string, ScramCredential>
-  /** By `quotaKey`. */
+  /** The quotas, keyed by `quotaKey`. */
   readonly quotas: ReadonlyMap<string, ClientQuotas>
 }
 
-/** No ACLs, credentials or quotas. */
+/** An image without any ACLs, credentials or quotas. */
 export const emptySecurity: SecurityImage = { acls: new Map(), credentials: new Map(), quotas: new Map() }
 
 /** Key in `SecurityImage.credentials`. */
@@ -43,7 +43,7 @@ export function quotaKey(entity: QuotaEntity): string {
   return JSON.stringify(entityTypes.map((type) => (entity[type] === undefined ? [] : [entity[type]])))
 }
 
-/** The records that recreate `image`. */
+/** Yields the records that recreate a security image. */
 export function* securityRecords({ acls, credentials, quotas }: SecurityImage): Generator<SecurityRecord> {
   for (const acl of acls.values()) yield { type: 'acl', ...acl }
   for (const credential of credentials.values()) yield { type: 'scramCredential', ...credential }
@@ -51,7 +51,7 @@ export function* securityRecords({ acls, credentials, quotas }: SecurityImage): 
     for (const [key, value] of values) yield { type: 'clientQuota', entity, key, value }
 }
 
-/** The next image, under construction. */
+/** Applies security records and builds the next security image. */
 export class SecurityDraft {
   readonly #acls: MapDraft<string, Acl>
   readonly #credentials: MapDraft<string, ScramCredential>
@@ -95,11 +95,11 @@ export class SecurityDraft {
   }
 
   #setQuota({ entity, key, value }: ClientQuota): void {
-    const at = quotaKey(entity)
-    const values = new Map(this.#quotas.get(at)?.values)
+    const entityKey = quotaKey(entity)
+    const values = new Map(this.#quotas.get(entityKey)?.values)
     if (value === undefined) values.delete(key)
     else values.set(key, value)
-    if (values.size === 0) this.#quotas.delete(at)
-    else this.#quotas.set(at, { entity, values })
+    if (values.size === 0) this.#quotas.delete(entityKey)
+    else this.#quotas.set(entityKey, { entity, values })
   }
 }

@@ -1,4 +1,4 @@
-/** Records about who may do what, and how much: ACLs, credentials of users, and quotas. */
+/** The metadata records for ACLs, user credentials and quotas. */
 import { type Acl, operationCodes, patternTypeCodes, permissionCodes, resourceTypeCodes } from '../../common/acls.ts'
 import {
   codeOf,
@@ -28,7 +28,7 @@ const acl: Type<Acl> = message({
 /** A user with one of Kafka's SCRAM mechanisms. */
 export const scramUser = { user: [1, text], mechanism: [2, wordOf('SCRAM-SHA-256', 'SCRAM-SHA-512')] } as const
 
-/** What the server stores of a user's password (RFC 5802); bytes are in base64. Must not be logged. */
+/** The SCRAM credential that the server stores instead of a password (RFC 5802), with bytes in base64. Never log it. */
 export const scramCredential = message({
   ...scramUser,
   salt: [3, text],
@@ -37,22 +37,22 @@ export const scramCredential = message({
   iterations: [6, uint32],
 })
 
-/** See `scramCredential`. */
+/** A user's stored SCRAM credential. */
 export type ScramCredential = ValueOf<typeof scramCredential>
 
 /** Kafka's SCRAM mechanisms. */
 export type ScramMechanism = ScramCredential['mechanism']
 
-/** What a quota can be for. */
+/** The types of entity that a quota can apply to. */
 export type QuotaEntityType = 'user' | 'clientId' | 'ip'
 
 /**
- * Whom a quota is for: a user, a client id, both together, or an IP address. `null` is the default of all that have no
- * quota of their own.
+ * The entity that a quota applies to: a user, a client id, a user and client id together, or an IP address. A name of
+ * `null` denotes the default for all entities of that type that have no specific quota.
  */
 export type QuotaEntity = { readonly [K in QuotaEntityType]?: string | null }
 
-/** Undefined: the quota does not depend on it. */
+/** One component of an entity. It is undefined if the quota does not depend on that component. */
 const entityPart = optional(
   mapped(
     message({ name: [1, nullable(text)] }),
@@ -61,12 +61,12 @@ const entityPart = optional(
   ),
 )
 
-/** The parts of an entity are fields of the messages about it. */
+/** The components of an entity, which are embedded as fields in the messages that refer to it. */
 export const entityFields = { user: [1, entityPart], clientId: [2, entityPart], ip: [3, entityPart] } as const
 
 type EntityParts = { readonly [K in QuotaEntityType]: string | null | undefined }
 
-/** The entity with these parts. */
+/** Builds an entity from its components. */
 export function entityOf({ user, clientId, ip }: EntityParts): QuotaEntity {
   return {
     ...(user === undefined ? {} : { user }),
@@ -80,7 +80,7 @@ export interface ClientQuota {
   readonly entity: QuotaEntity
   /** Kafka's name, such as `producer_byte_rate`. */
   readonly key: string
-  /** Undefined: removed. */
+  /** The new value, or undefined if the quota was removed. */
   readonly value: number | undefined
 }
 
@@ -90,18 +90,18 @@ const clientQuota: Type<ClientQuota> = mapped(
   ({ key, value, ...parts }) => ({ entity: entityOf(parts), key, value }),
 )
 
-/** The records, with their numbers in the metadata log. */
+/** The security record types, with their field numbers in the metadata log. */
 export const securityRecordTypes = {
   /** An ACL was created. */
   acl: [14, acl],
   /** An ACL was deleted. */
   removeAcl: [15, acl],
-  /** A user got a password. There is one for each mechanism. */
+  /** A user's credential was created or updated. A user has one credential per mechanism. */
   scramCredential: [16, scramCredential],
-  /** A password was deleted. */
+  /** A user's credential was deleted. */
   removeScramCredential: [17, message(scramUser)],
   clientQuota: [18, clientQuota],
 } as const
 
-/** Any of these records. */
+/** Any record about ACLs, credentials or quotas. */
 export type SecurityRecord = OneOfValue<'type', typeof securityRecordTypes>

@@ -4,7 +4,7 @@ import { emptyImage, type MetadataImage, type PartitionImage } from './image.ts'
 import type { ConfigResourceType, MetadataRecord } from './records.ts'
 import { securityRecords } from './security-image.ts'
 
-/** The records that recreate `image`, except for its end offset and epoch. */
+/** Yields the records that recreate `image`, except for its end offset and epoch. */
 export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord> {
   const { offset, voters } = image.voters
   if (offset !== emptyImage.voters.offset) yield { type: 'voters', voters, offset }
@@ -25,7 +25,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
   yield* securityRecords(image.security)
 }
 
-/** The errors in an image; empty if it is valid. */
+/** Validates an image and returns its inconsistencies. The result is empty if the image is valid. */
 export function imageProblems(image: MetadataImage): string[] {
   const problems: string[] = []
   if (image.topicsById.size !== image.topicsByName.size)
@@ -35,20 +35,20 @@ export function imageProblems(image: MetadataImage): string[] {
       problems.push(`topic ${topic.name} is not the same by id and by name`)
     if (topic.partitions.length === 0) problems.push(`topic ${topic.name} has no partition`)
     for (const [index, partition] of topic.partitions.entries()) {
-      if (partition.partition !== index) problems.push(`${topic.name}-${index} calls itself ${partition.partition}`)
+      if (partition.partition !== index) problems.push(`${topic.name}-${index} has partition index ${partition.partition}`)
       problems.push(...partitionProblems(partition).map((problem) => `${topic.name}-${index} ${problem}`))
     }
   }
   for (const [brokerId, broker] of image.brokers) {
-    if (broker.brokerId !== brokerId) problems.push(`broker ${brokerId} calls itself ${broker.brokerId}`)
+    if (broker.brokerId !== brokerId) problems.push(`the entry for broker ${brokerId} has broker id ${broker.brokerId}`)
     if (broker.brokerEpoch >= image.endOffset)
       problems.push(`broker ${brokerId} has epoch ${broker.brokerEpoch} in a log that ends at ${image.endOffset}`)
   }
   const { offset, voters } = image.voters
   if (offset >= image.endOffset && offset !== emptyImage.voters.offset)
-    problems.push(`voters are of offset ${offset} in a log that ends at ${image.endOffset}`)
+    problems.push(`the voter set has offset ${offset} in a log that ends at ${image.endOffset}`)
   if (new Set(voters.map(({ id }) => id)).size !== voters.length)
-    problems.push(`voters [${voters.map(({ id }) => id).join()}] have an id twice`)
+    problems.push(`voters [${voters.map(({ id }) => id).join()}] include a duplicate id`)
   for (const [key, values] of image.configs) if (values.size === 0) problems.push(`${key} has an empty map of configs`)
   return problems
 }
@@ -70,7 +70,7 @@ function partitionProblems(partition: PartitionImage): string[] {
     if (hasTwice(ids) || ids.some((id) => !replicas.includes(id)))
       problems.push(`has ${name} [${ids.join()}] of [${all}]`)
   }
-  if (elr.some((id) => isr.includes(id))) problems.push(`has ISR [${isr.join()}] and in it of ELR [${elr.join()}]`)
+  if (elr.some((id) => isr.includes(id))) problems.push(`has ISR [${isr.join()}] that overlaps ELR [${elr.join()}]`)
   if (leader !== -1 && !isr.includes(leader)) problems.push(`is led by ${leader}, which is not in [${isr.join()}]`)
   if (leaderEpoch < 0 || partitionEpoch < 0)
     problems.push(`has leader epoch ${leaderEpoch}, partition epoch ${partitionEpoch}`)

@@ -1,6 +1,7 @@
 /**
- * The controller of a node. It is active while the node leads the metadata quorum: it then decides requests one after
- * another, appends the resulting entries, and responds once they are committed. Otherwise it rejects all requests.
+ * The controller of a node. It is active while the node leads the metadata quorum. An active controller decides
+ * requests sequentially, appends the resulting entries, and responds once they are committed. An inactive controller
+ * rejects all requests.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
@@ -28,7 +29,7 @@ export interface ControllerOptions {
   readonly config: BrokerConfig
 }
 
-/** What the controller works with. */
+/** Dependencies of the controller. */
 export interface ControllerPorts {
   readonly replica: MetadataReplica
   readonly clock: Clock
@@ -55,7 +56,7 @@ export class ActiveController {
   readonly #unsubscribe: () => void
   /** The state of the epoch that this node leads; undefined while the controller is not active. */
   #state: UncommittedState | undefined
-  /** Pending while the log is replayed to its end. */
+  /** The activation in progress, which is pending until the log has been replayed to its end. */
   #activation: Promise<UncommittedState | undefined> | undefined
   #balancingTimer: Timer | undefined
   #closed = false
@@ -96,23 +97,23 @@ export class ActiveController {
     const outcome = isQuorumRequest(request)
       ? await this.#requestFromQuorum(request, timeoutMs)
       : await this.#decide(request)
-    // The type checker cannot tie the kinds of request and outcome together.
+    // TypeScript cannot correlate the kind of the request with the type of the outcome.
     return outcome as RequestOutcome<R['kind']>
   }
 
-  /** The node has connected. */
+  /** Called when a node has connected. */
   connected(peer: PeerIdentity): void {
     this.#versions.connected(peer)
     this.#sessions.connected(peer.nodeId, peer.incarnationId)
   }
 
-  /** The last connection to the node has closed, or none could be opened. */
+  /** Called when the last connection to a node has closed, or connecting to it failed. */
   disconnected(nodeId: NodeId): void {
     this.#versions.disconnected(nodeId)
     this.#sessions.disconnected(nodeId)
   }
 
-  /** Accepts no more requests. */
+  /** Deactivates the controller permanently. */
   close(): void {
     this.#closed = true
     this.#unsubscribe()
@@ -136,7 +137,7 @@ export class ActiveController {
     const { outcome, records } = this.#decideNow(state, request)
     if (outcome.kind === 'notActive' || outcome.kind === 'unknown') return outcome
     const hasAppended = state.endOffset > since
-    // A heartbeat that changes nothing depends on no entry.
+    // A heartbeat that changes nothing does not need to wait for any entry to be committed.
     if (request.kind === 'brokerHeartbeat' && !hasAppended) return { ...outcome, endOffset: 0 }
     if (!(await this.#committed(outcome.endOffset, state.epoch))) return hasAppended ? unknown : notActive
     this.#logBrokers(records)
@@ -173,8 +174,8 @@ export class ActiveController {
       this.#comparisons.schedule()
     }
     this.#touchSession(request, response)
-    const answer = response as ControllerResponse<ControllerRequest>
-    return { outcome: { kind: 'answered', response: answer, endOffset: state.endOffset }, records }
+    const typedResponse = response as ControllerResponse<ControllerRequest>
+    return { outcome: { kind: 'answered', response: typedResponse, endOffset: state.endOffset }, records }
   }
 
   /** Logs committed changes of brokers. */
@@ -211,7 +212,9 @@ export class ActiveController {
     }
   }
 
-  /** The state, if it has the whole log. A change of voters appends an entry that the state does not have. */
+  /**
+   * Returns the state if it reflects the whole log. It does not after a voter change, which appends an entry directly.
+   */
   #currentState(): UncommittedState | undefined {
     if (this.#state === undefined || this.#closed) return undefined
     const { isActive, epoch, logEndOffset } = this.#ports.replica.status()
@@ -237,7 +240,7 @@ export class ActiveController {
     }
   }
 
-  /** Creates the state. In a new epoch, records that the log lacks are added first. */
+  /** Creates the state from `image`. At the start of a new epoch, this also appends the activation records. */
   #startEpoch(image: MetadataImage, epoch: Epoch): UncommittedState | undefined {
     const { clock, logger, replica } = this.#ports
     const isNew = this.#state?.epoch !== epoch

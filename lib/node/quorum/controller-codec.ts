@@ -12,14 +12,14 @@ type Kind = ControllerRequest['kind']
 /** The outcome of a request at the node that received it. */
 export type RequestOutcome<K extends Kind = Kind> =
   | { readonly kind: 'answered'; readonly response: ControllerResponses[K]; readonly endOffset: Offset }
-  /** The whole request is rejected, because of the metadata below `endOffset`. */
+  /** The whole request was rejected, based on the metadata below `endOffset`. */
   | { readonly kind: 'refused'; readonly error: ApiError; readonly endOffset: Offset }
   /** The node is not the active controller, and has ignored the request. */
   | { readonly kind: 'notActive' }
   /** The node has lost leadership: the change may or may not be committed. */
   | { readonly kind: 'unknown' }
 
-/** Rejects a whole request, whatever the metadata. */
+/** Creates the outcome for a request that is rejected regardless of the metadata. */
 export function refused(error: ErrorName, why: string): Extract<RequestOutcome, { kind: 'refused' }> {
   return { kind: 'refused', error: new ApiError(error, why), endOffset: 0 }
 }
@@ -35,9 +35,11 @@ const requestCodec = messageCodec(
   message({
     /** How long the sender waits. A request that is not decided by then may be dropped. */
     timeoutMs: [1, uint32],
-    /** The same for all copies of a request, and for no other one of the process. Omitted by earlier releases. */
+    /**
+     * Identifies the request within the sending process, and is the same in all its retries. Earlier releases omit it.
+     */
     number: [2, optional(uint64)],
-    /** Undefined: a kind of a later release. */
+    /** The request, or undefined if its kind was added by a later release. */
     request: optional(oneOf('kind', bodies) as Type<ControllerRequest>),
   }),
 )
@@ -58,7 +60,7 @@ export function decodeRequest(bytes: Uint8Array): {
 
 const nothing = message({})
 
-/** An outcome without a response. One field is set. */
+/** The fields of an outcome that has no response. Exactly one of the optional fields is set. */
 const otherOutcome = {
   /** The sender replays the metadata log up to here before it responds to its own client. */
   endOffset: [1, uint64],
@@ -69,7 +71,7 @@ const otherOutcome = {
 const otherOutcomeCodec = messageCodec(message(otherOutcome))
 const none = { endOffset: 0, refused: undefined, notActive: undefined, unknown: undefined }
 
-/** An outcome that may have a response. */
+/** Creates the codec for the outcomes of one kind of request, including its response. */
 function makeOutcomeCodec(kind: Kind) {
   const { number, response } = controllerApis[kind]
   return messageCodec(message({ ...otherOutcome, response: [number, optional<object>(response)] }))
@@ -98,10 +100,13 @@ export function encodeOutcome(kind: Kind | undefined, outcome: RequestOutcome): 
   }
 }
 
-/** Decodes the outcome of a request of `kind`. Throws MalformedMessageError, also for a response of another kind. */
+/**
+ * Decodes the outcome of a request of `kind`. Throws MalformedMessageError if the bytes are invalid or contain the
+ * response to another kind of request.
+ */
 export function decodeOutcome<K extends Kind>(kind: K, bytes: Uint8Array): RequestOutcome<K> {
   const { endOffset, refused: why, notActive, unknown, response } = outcomeCodec(kind).decode(bytes)
-  // The type checker cannot tie a kind to its codec.
+  // TypeScript cannot correlate a request kind with the type that its codec decodes.
   if (response !== undefined) return { kind: 'answered', response: response as ControllerResponses[K], endOffset }
   if (why !== undefined) return { kind: 'refused', error: new ApiError(why.error, why.message), endOffset }
   if (notActive !== undefined) return { kind: 'notActive' }

@@ -1,6 +1,6 @@
 /**
- * Caches the newest entries of the metadata log by offset and epoch: those that are not durable yet, and recent ones
- * that followers are about to fetch.
+ * Caches the newest entries of the metadata log by offset and epoch. It holds all entries that are not durable yet, and
+ * recent entries that followers are about to fetch.
  */
 import type { Epoch, Offset } from '../../common/ids.ts'
 import type { ReplayResult } from '../metadata/replay.ts'
@@ -9,13 +9,13 @@ import type { ReplayResult } from '../metadata/replay.ts'
 export interface CachedEntry {
   readonly epoch: Epoch
   readonly bytes: Uint8Array
-  /** The result of replaying it, if this replica has proposed it and not applied it yet. */
+  /** The result of replaying the entry, if this replica proposed it and has not applied it yet. */
   replayed: ReplayResult | undefined
 }
 
-/** The extent of the log, which the cache must keep as far as it is not durable. */
+/** The current extent of the log. The cache must keep all entries of the log that are not durable yet. */
 export interface LogExtent {
-  /** Entries below are durable. */
+  /** All entries below this offset are durable. */
   readonly durableEndOffset: Offset
   readonly endOffset: Offset
   epochAt(offset: Offset): Epoch
@@ -24,7 +24,7 @@ export interface LogExtent {
 /** The cache of one replica. */
 export class EntryCache {
   readonly #maxBytes: number
-  /** Oldest first. An offset has several entries only while leaders change. */
+  /** The entries by offset, oldest first. An offset has entries of several epochs only during a leader change. */
   readonly #entries = new Map<Offset, CachedEntry[]>()
   #bytes = 0
 
@@ -37,9 +37,9 @@ export class EntryCache {
   }
 
   get(offset: Offset, epoch: Epoch): CachedEntry | undefined {
-    const found = this.#entries.get(offset)
-    if (found === undefined) return undefined
-    for (const entry of found) if (entry.epoch === epoch) return entry
+    const candidates = this.#entries.get(offset)
+    if (candidates === undefined) return undefined
+    for (const entry of candidates) if (entry.epoch === epoch) return entry
     return undefined
   }
 
@@ -52,7 +52,7 @@ export class EntryCache {
     this.#bytes += entry.bytes.length
   }
 
-  /** Evicts the oldest entries above the size limit, except those that are not durable. */
+  /** Evicts the oldest entries until the cache is within its size limit, but keeps entries that are not durable yet. */
   trim(log: LogExtent): void {
     if (this.#bytes <= this.#maxBytes) return
     for (const [offset, entries] of this.#entries) {

@@ -1,7 +1,7 @@
 /**
- * Reads committed entries of the metadata log again, for the history of partitions. Pages are small, so that a long log
- * does not block the event loop. If a snapshot deletes entries in the meantime, the reader continues at the new log
- * start.
+ * Rereads committed entries of the metadata log to build the history of partitions. It reads small pages, so that a
+ * long log does not block the event loop. If a snapshot deletes entries in the meantime, reading continues at the new
+ * log start.
  */
 import type { Epoch, Offset } from '../../common/ids.ts'
 import type { MetadataEntry, MetadataStore } from '../../../storage/types.ts'
@@ -13,7 +13,7 @@ import type { HistoryEntry } from './types.ts'
 /** Bytes of entries that are decoded before yielding to the event loop. */
 const pageBytes = 64 << 10
 
-/** What the reader works with. */
+/** Dependencies of the history reader. */
 export interface HistoryPorts {
   readonly store: MetadataStore
   readonly cache: EntryCache
@@ -27,22 +27,23 @@ export interface HistoryPorts {
 export async function* readHistory(ports: HistoryPorts, from: Offset): AsyncGenerator<HistoryEntry> {
   const { store, pause } = ports
   const { endOffset } = ports.extent()
-  let at = from
+  let offset = from
   for (;;) {
-    at = Math.max(at, ports.extent().startOffset)
-    if (at >= endOffset) return
-    const stored = await store.read(at, pageBytes)
+    offset = Math.max(offset, ports.extent().startOffset)
+    if (offset >= endOffset) return
+    const stored = await store.read(offset, pageBytes)
     // A snapshot has moved the log start during the read.
-    if (at < ports.extent().startOffset) continue
-    const page = entriesAt(ports, at, Math.min(endOffset, at + Math.max(1, stored.length)), stored)
+    if (offset < ports.extent().startOffset) continue
+    const page = entriesAt(ports, offset, Math.min(endOffset, offset + Math.max(1, stored.length)), stored)
     if (page.length === 0) return
-    for (const entry of page) yield { offset: at++, epoch: entry.epoch, ...decodeEntry(entry.bytes) }
+    for (const entry of page) yield { offset: offset++, epoch: entry.epoch, ...decodeEntry(entry.bytes) }
     await pause()
   }
 }
 
 /**
- * Consecutive entries from the store or, if the store lacks them or has others that will be truncated, from the cache.
+ * Returns consecutive entries. An entry is taken from the cache if the store does not have it yet, or still has an
+ * entry of another epoch at that offset.
  */
 function entriesAt(
   { cache, epochAt }: HistoryPorts,
@@ -51,10 +52,10 @@ function entriesAt(
   stored: readonly MetadataEntry[],
 ): readonly MetadataEntry[] {
   const entries: MetadataEntry[] = []
-  for (let at = from; at < to; at++) {
-    const epoch = epochAt(at)
-    const onDisk = stored[at - from]
-    const entry = onDisk?.epoch === epoch ? onDisk : cache.get(at, epoch)
+  for (let offset = from; offset < to; offset++) {
+    const epoch = epochAt(offset)
+    const onDisk = stored[offset - from]
+    const entry = onDisk?.epoch === epoch ? onDisk : cache.get(offset, epoch)
     if (entry === undefined) break
     entries.push(entry)
   }

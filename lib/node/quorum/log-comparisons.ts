@@ -50,7 +50,7 @@ export class LogComparisons {
     }
   }
 
-  /** Checks soon whether a comparison is due. It must be called after every change of the metadata. */
+  /** Schedules a check for pending comparisons. Call this after every change of the metadata. */
   schedule(): void {
     this.#timer ??= this.#deps.clock.after(intervalMs, () => {
       this.#timer = undefined
@@ -63,7 +63,7 @@ export class LogComparisons {
     })
   }
 
-  /** The controller is no longer active. */
+  /** Discards all reports when the controller becomes inactive. */
   end(): void {
     this.#timer?.cancel()
     this.#timer = undefined

@@ -1,4 +1,4 @@
-/** Writes the metadata log to disk: the writes of the Raft core and snapshots, one after another. */
+/** Writes the metadata log to disk. The writes of the Raft core and snapshot writes run sequentially. */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Millis, Offset, Ticks } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
@@ -8,19 +8,19 @@ import type { EntryCache } from './entry-cache.ts'
 import { epochOfEntry } from './raft-sender.ts'
 import { tickMs } from './replica-options.ts'
 
-/** How long a write may take on a disk that is known to be full. */
+/** The time after which a write is considered stalled if the disk is known to be full. */
 const fullDiskStallMs: Millis = 2000
 
-/** What the writer works with. */
+/** Dependencies of the log writer. */
 export interface LogWriterPorts {
   readonly raft: Raft
   readonly store: MetadataStore
   readonly cache: EntryCache
   readonly logger: Logger
   readonly isDiskFull: () => boolean
-  /** A write that takes longer counts as stalled. */
+  /** The time after which a write is considered stalled. */
   readonly stallMs: Millis
-  /** The write of `ready` is durable. */
+  /** Called when the write of `ready` is durable. */
   readonly onPersisted: (ready: Ready) => void
   readonly onFailure: (error: unknown) => void
 }
@@ -30,7 +30,7 @@ export class LogWriter {
   readonly #ports: LogWriterPorts
   /** The state on disk once the queued writes are done. */
   #quorumState: QuorumState
-  /** A downloaded snapshot that the core has installed, but the disk has not. */
+  /** A downloaded snapshot that the core has installed, but that is not on disk yet. */
   #downloaded: MetadataSnapshot | undefined
   #queue: Promise<void> = Promise.resolve()
   /** Ticks since the core's current write started. */
@@ -41,12 +41,15 @@ export class LogWriter {
     this.#quorumState = quorumState
   }
 
-  /** Whether the log still lacks entries that this disk has lost. Once recovered, a running replica stays so. */
+  /**
+   * Whether the log is still missing entries that this disk has lost. This never becomes true again in the same
+   * process.
+   */
   get isRecovering(): boolean {
     return this.#quorumState.recovering && this.#ports.raft.status().isRecovering
   }
 
-  /** Why the current write is stalled, if it is. */
+  /** The reason why the current write is stalled, or undefined if it is not stalled. */
   get stall(): 'full' | 'slow' | undefined {
     if (this.#writeTicks === undefined) return undefined
     const isFull = this.#ports.isDiskFull()
@@ -55,7 +58,10 @@ export class LogWriter {
     return isFull ? 'full' : 'slow'
   }
 
-  /** Time is counted in ticks, so that a suspended process does not blame the disk. */
+  /**
+   * Advances the stall timer. It counts ticks, so that time during which the process was suspended is not blamed on the
+   * disk.
+   */
   tick(ticks: Ticks): void {
     if (this.#writeTicks !== undefined) this.#writeTicks += ticks
   }
@@ -69,7 +75,7 @@ export class LogWriter {
     raft.resign()
   }
 
-  /** The core has installed a downloaded snapshot: its next write needs the bytes. */
+  /** Keeps a downloaded snapshot that the core has installed, because the core's next write needs its bytes. */
   installed(snapshot: MetadataSnapshot): void {
     this.#downloaded = snapshot
   }
@@ -91,7 +97,7 @@ export class LogWriter {
     })
   }
 
-  /** Saves that the log has recovered, if it has. */
+  /** Clears the `recovering` flag on disk once the log has recovered. */
   saveRecovery(): void {
     if (!this.#quorumState.recovering || this.isRecovering) return
     const { raft, store, logger } = this.#ports
@@ -135,7 +141,10 @@ export class LogWriter {
     return { quorumState: isChanged ? this.#quorumState : undefined, truncateTo, append: entries }
   }
 
-  /** The process may have died between saving a snapshot and deleting the log before it: that is done again now. */
+  /**
+   * Reads the stored snapshot in order to install it again. This is needed if the previous process crashed between
+   * saving the snapshot and deleting the log before it.
+   */
   async #storedSnapshot(endOffset: Offset): Promise<MetadataSnapshot> {
     const snapshot = await this.#ports.store.latestSnapshot()
     assert(snapshot?.endOffset === endOffset, `the snapshot that ends at ${endOffset} is missing`)

@@ -1,7 +1,7 @@
 /**
- * Replays committed entries of the metadata log into the image, in order, and notifies listeners and waiters. The
- * results of entries that this replica proposed are known already. A backlog is replayed in slices, so that it does not
- * block the event loop.
+ * Replays committed entries of the metadata log into the image, in order, and notifies listeners and waiters. Entries
+ * that this replica proposed were already replayed when they were decided. A backlog is replayed in slices, so that it
+ * does not block the event loop.
  */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Offset } from '../../common/ids.ts'
@@ -21,7 +21,7 @@ const millisPerSlice = 15
 const runsPerSlice = 8
 const pageBytes = 1 << 20
 
-/** What the loader works with. */
+/** Dependencies of the metadata loader. */
 export interface MetadataLoaderPorts {
   readonly store: MetadataStore
   readonly cache: EntryCache
@@ -65,13 +65,13 @@ export class MetadataLoader {
     return () => this.#listeners.delete(subscription)
   }
 
-  /** Replays everything below `endOffset`, which is committed. */
+  /** Replays all entries below `endOffset`, which must be committed. */
   commitTo(endOffset: Offset): void {
     this.#target = Math.max(this.#target, endOffset)
     if (this.#state === 'idle') this.#run()
   }
 
-  /** Replaces the image by that of a downloaded snapshot, unless the replay is further. */
+  /** Replaces the image with the image of a downloaded snapshot, unless the replay is already past it. */
   install(image: MetadataImage): void {
     if (image.endOffset <= this.#image.endOffset) return
     this.#target = Math.max(this.#target, image.endOffset)
@@ -86,9 +86,9 @@ export class MetadataLoader {
     const done = new Promise<void>((resolve, reject) => {
       const waiter = { endOffset, resolve, reject }
       this.#waiters.push(waiter)
-      cancel = () => void (this.#waiters = this.#waiters.filter((one) => one !== waiter))
+      cancel = () => void (this.#waiters = this.#waiters.filter((other) => other !== waiter))
     })
-    // The caller may no longer await it when it rejects.
+    // Prevent an unhandled rejection if the caller has stopped waiting.
     done.catch(() => undefined)
     return { done, cancel }
   }
@@ -140,7 +140,7 @@ export class MetadataLoader {
       const { replayed } = entry
       assert(
         replayed.image.endOffset === endOffset + 1 && replayed.image.epoch === entry.epoch,
-        `entry ${endOffset} was made for another offset`,
+        `entry ${endOffset} was prepared for another offset`,
       )
       entry.replayed = undefined
       this.#advance(replayed)
@@ -150,19 +150,19 @@ export class MetadataLoader {
     return count > 0
   }
 
-  /** Replays other entries, as far as they are in memory. Returns whether there were any. */
+  /** Decodes and replays the next entries that are in memory. Returns true if there were any. */
   #applyRun(): boolean {
     const groups: RecordGroup[] = []
     let bytes = 0
     for (
-      let at = this.#image.endOffset;
-      at < this.#target && groups.length < entriesPerRun && bytes < bytesPerRun;
-      at++
+      let offset = this.#image.endOffset;
+      offset < this.#target && groups.length < entriesPerRun && bytes < bytesPerRun;
+      offset++
     ) {
-      const epoch = this.#ports.epochAt(at)
-      const cached = this.#ports.cache.get(at, epoch)
+      const epoch = this.#ports.epochAt(offset)
+      const cached = this.#ports.cache.get(offset, epoch)
       if (cached?.replayed !== undefined) break
-      const entry = cached ?? this.#stored(at, epoch)
+      const entry = cached ?? this.#stored(offset, epoch)
       if (entry === undefined) break
       groups.push({ epoch, records: decodeRecords(entry.bytes) })
       bytes += entry.bytes.length
@@ -173,7 +173,9 @@ export class MetadataLoader {
     return true
   }
 
-  /** Entries that were read ahead before they were committed may have been truncated since. */
+  /**
+   * Returns an entry from the read-ahead page. Its epoch is checked, because it may have been truncated after the read.
+   */
   #stored(offset: Offset, epoch: Epoch): MetadataEntry | undefined {
     const entry = this.#page.entries[offset - this.#page.from]
     return entry?.epoch === epoch ? entry : undefined

@@ -1,6 +1,6 @@
 /**
- * Which versions of metadata entries the nodes of the cluster read, as far as they are connected with this one. It also
- * tells their release apart where that matters.
+ * Tracks which version of metadata entries each connected node can read. The version also indicates which features the
+ * node's release supports.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -9,10 +9,10 @@ import { baseVersion, versionInUse } from '../metadata/entry-version.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 
-/** Releases that read entries of this version also know transactions. */
+/** Releases that read entries of this version also support transactions. */
 const firstWithTransactions = 3
 
-/** The connected nodes. */
+/** The metadata versions of the connected nodes. */
 export class NodeVersions {
   readonly #self: NodeId
   readonly #versions = new Map<NodeId, number>()
@@ -30,8 +30,8 @@ export class NodeVersions {
   }
 
   /**
-   * Throws ApiError UNSUPPORTED_VERSION if a new or fenced broker runs a release without transactions, but the cluster
-   * has them: its consumers would read open and aborted ones.
+   * Throws ApiError UNSUPPORTED_VERSION if the cluster uses transactions and a new or fenced broker runs a release that
+   * does not support them. Such a broker would serve the records of open and aborted transactions to consumers.
    */
   admit(brokerId: NodeId, { brokers, features, topicsByName }: MetadataImage): void {
     const transactions: ManagedTopic = '__transaction_state'
@@ -40,13 +40,14 @@ export class NodeVersions {
     if ((this.#versions.get(brokerId) ?? firstWithTransactions) < firstWithTransactions)
       throw new ApiError(
         'UNSUPPORTED_VERSION',
-        `The release of node ${brokerId} does not know transactions, which this cluster uses: upgrade it.`,
+        `Node ${brokerId} runs a release that does not support transactions, which this cluster uses: upgrade it.`,
       )
   }
 
   /**
-   * Throws ApiError UNSUPPORTED_VERSION unless all nodes read entries of `version`. The release of a registered node
-   * that is not connected is unknown. Once the log has an entry of that version, no other node can follow it anyway.
+   * Throws ApiError UNSUPPORTED_VERSION unless all nodes can read entries of `version`. A registered node that is not
+   * connected fails the check, because its release is unknown. The check is skipped once the metadata has records of
+   * that version, because older nodes cannot follow the log in any case.
    */
   require(version: number, image: MetadataImage): void {
     if (version <= versionInUse(image)) return
@@ -56,13 +57,13 @@ export class NodeVersions {
     if (old.length > 0)
       throw new ApiError(
         'UNSUPPORTED_VERSION',
-        `The release of ${named(old)} does not know ACLs, users and quotas: upgrade all nodes first.`,
+        `The release of ${named(old)} does not support ACLs, users and quotas: upgrade all nodes first.`,
       )
     const absent = nodes.filter((id) => !this.#versions.has(id))
     if (absent.length > 0)
       throw new ApiError(
         'UNSUPPORTED_VERSION',
-        `All nodes must know ACLs, users and quotas before the first is stored, and ${named(absent)} is not connected: start it, or unregister it.`,
+        `All nodes must support ACLs, users and quotas before the first one is stored, but ${named(absent)} is not connected: start it, or unregister it.`,
       )
   }
 }

@@ -1,4 +1,6 @@
-/** Assembles the metadata quorum of a node: its replica of the log, its controller, and the requests to other nodes. */
+/**
+ * Assembles the metadata quorum of a node from its log replica, its controller, and its client for controller requests.
+ */
 import type { Millis } from '../../common/ids.ts'
 import { parseVoters } from '../../config/quorum-addresses.ts'
 import { type BrokerConfig, explicit } from '../../config/resolve.ts'
@@ -10,7 +12,7 @@ import { VoterJoin } from './voter-join.ts'
 
 /** The identity and settings of the node. */
 export interface OpenOptions extends Pick<ReplicaOptions, 'self' | 'clusterId' | 'initialVoters' | 'bootstrap'> {
-  /** Whether it may vote: process.roles includes "controller". */
+  /** Whether the node may vote, which requires "controller" in process.roles. */
   readonly isController: boolean
   readonly config: BrokerConfig
 }
@@ -51,8 +53,9 @@ export async function openQuorum(options: OpenOptions, ports: ReplicaPorts): Pro
 }
 
 /**
- * Whether the controller joins the voters by itself: by its config, or because it is one of several listed voters, but
- * not one of the first. Those of the first that have no vote were removed by an operator.
+ * Whether the controller joins the voter set automatically. Unless the config decides this, it joins if it is one of
+ * several listed voters but was not an initial voter. An initial voter that is no longer in the set was removed by an
+ * operator.
  */
 function joinsVoters({ self, config, initialVoters }: OpenOptions): boolean {
   const key = 'controller.quorum.auto.join.enable'

@@ -1,4 +1,4 @@
-/** Waits by the clock. */
+/** A sleep function that uses the injected clock. */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
 

@@ -1,5 +1,6 @@
 /**
- * Callers that wait for their entries to be committed: the high watermark must pass them in the epoch of the proposal.
+ * Tracks callers that wait for their entries to be committed. An entry is committed when the high watermark passes it
+ * and it still has the epoch in which it was proposed.
  */
 import type { Epoch, Offset } from '../../common/ids.ts'
 import { LeadershipLostError } from './replica-types.ts'
@@ -31,7 +32,7 @@ export class PendingCommits {
     })
   }
 
-  /** Settles the waits that a change of the high watermark or leadership decides. */
+  /** Settles the waits that are decided by a change of the high watermark or of leadership. */
   update(log: LogView): void {
     if (this.#waits.length > 0) this.#waits = this.#waits.filter((wait) => !settled(wait, log))
   }

@@ -1,6 +1,6 @@
 /**
- * The requests that the leader of the quorum handles itself: its description, voter changes, leadership transfer, and
- * what clients have used of their quotas on changes.
+ * Handles the requests that need the quorum leader but not the metadata image: describing the quorum, voter changes,
+ * leadership transfer, and accounting for controller mutation quotas.
  */
 import { pause } from './pause.ts'
 import { unreachable } from '../../common/assert.ts'
@@ -14,19 +14,19 @@ import { type ReplicaKey, replicaName, sameReplica } from '../../../raft/replica
 import { refused, type RequestOutcome } from './controller-codec.ts'
 import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 
-/** How often a change is retried that must wait for a commit, or for a replica to catch up. */
+/** The retry interval for a change that must wait for a commit or for a replica to catch up. */
 const retryMs: Millis = 20
 
 /** A longer time between two checks means that this process was suspended. */
 const maxGapMs: Millis = 80
 
-/** Handles the requests. The active controller passes them on only while it is active. */
+/** The handler of quorum requests. The controller forwards requests to it only while the controller is active. */
 export class QuorumRequests {
   readonly #nodeId: NodeId
   readonly #replica: MetadataReplica
   readonly #clock: Clock
   readonly #changeQuotas: ChangeQuotas
-  /** When each replica, by `replicaName`, last had all committed entries. */
+  /** The time at which each replica last had all committed entries, keyed by `replicaName`. */
   readonly #caughtUp = new Map<string, Timestamp>()
 
   constructor(nodeId: NodeId, replica: MetadataReplica, clock: Clock, changeQuotas: ChangeQuotas) {
@@ -74,15 +74,15 @@ export class QuorumRequests {
           lastFetchTimestamp: now,
           lastCaughtUpTimestamp: now,
         }
-      const known = progress.get(replicaName(key))
+      const replicaProgress = progress.get(replicaName(key))
       // Nothing is known about a replica before its first fetch in this epoch.
-      if (known === undefined || known.fetchOffset <= 0)
+      if (replicaProgress === undefined || replicaProgress.fetchOffset <= 0)
         return { id, directoryId, logEndOffset: -1, lastFetchTimestamp: -1, lastCaughtUpTimestamp: -1 }
-      const lastFetchTimestamp = Math.round(now - known.silentTicks * this.#replica.tickMs)
-      // Caught up to the high watermark: during writes, no follower ever has the leader's last entry.
-      if (known.fetchOffset >= status.highWatermark) this.#caughtUp.set(replicaName(key), lastFetchTimestamp)
+      const lastFetchTimestamp = Math.round(now - replicaProgress.silentTicks * this.#replica.tickMs)
+      // Compare with the high watermark, because under continuous writes no follower ever has the leader's last entry.
+      if (replicaProgress.fetchOffset >= status.highWatermark) this.#caughtUp.set(replicaName(key), lastFetchTimestamp)
       const lastCaughtUpTimestamp = this.#caughtUp.get(replicaName(key)) ?? -1
-      return { id, directoryId, logEndOffset: known.fetchOffset, lastFetchTimestamp, lastCaughtUpTimestamp }
+      return { id, directoryId, logEndOffset: replicaProgress.fetchOffset, lastFetchTimestamp, lastCaughtUpTimestamp }
     }
     return {
       leaderId: this.#nodeId,
@@ -94,9 +94,9 @@ export class QuorumRequests {
   }
 
   /**
-   * Checks that the remaining voters have a live majority before a voter is removed: without one nothing could be
-   * committed, not even the removal. They must fetch after the request has arrived. Returns the rejection, or undefined
-   * if the removal may proceed (or fail for another reason).
+   * Before a voter is removed, checks that a majority of the remaining voters is alive. Otherwise nothing could be
+   * committed, not even the removal. A voter is considered alive if it fetches after the request has arrived. Returns
+   * the rejection, or undefined if the removal may be attempted.
    */
   async #checkRemainingMajority(leaving: ReplicaKey, deadline: Millis): Promise<RequestOutcome | undefined> {
     let since = this.#clock.monotonic()
@@ -110,10 +110,10 @@ export class QuorumRequests {
       if (now - checkedAt > maxGapMs) since = now
       checkedAt = now
       const silent = left.filter((voter) => {
-        const known = replicas.find(({ key }) => sameReplica(key, voter))
+        const replicaProgress = replicas.find(({ key }) => sameReplica(key, voter))
         return (
           voter.id !== this.#nodeId &&
-          (known === undefined || (known.silentTicks + 2) * this.#replica.tickMs > now - since)
+          (replicaProgress === undefined || (replicaProgress.silentTicks + 2) * this.#replica.tickMs > now - since)
         )
       })
       if (left.length - silent.length > left.length / 2) return undefined
@@ -175,7 +175,7 @@ function answered(
   return { kind: 'answered', response, endOffset: 0 }
 }
 
-/** Kafka's error for a rejected change. REQUEST_TIMED_OUT: the change may be accepted later. */
+/** Maps a rejected voter change to Kafka's error. REQUEST_TIMED_OUT means that a retry may succeed. */
 function rejectionOf(
   kind: Exclude<VoterChangeResult['kind'], 'appended' | 'notLeader'>,
   request: VoterRequest,
@@ -191,7 +191,7 @@ function rejectionOf(
     case 'notCaughtUp':
       return refused(
         'REQUEST_TIMED_OUT',
-        `node ${id} with directory ${directoryId} does not fetch the metadata log, or is behind; is it running?`,
+        `node ${id} with directory ${directoryId} is not fetching the metadata log, or has not caught up; check that it is running`,
       )
     case 'duplicateVoter':
       return refused(

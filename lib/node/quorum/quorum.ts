@@ -1,6 +1,6 @@
 /**
- * The metadata quorum as the rest of a node uses it: the replayed metadata, and requests to the active controller.
- * These are sent to the current leader, and retried when it changes.
+ * The metadata quorum as the rest of a node uses it. It provides the replayed metadata, and sends requests to the
+ * active controller, retrying them when the leader changes.
  */
 import { unreachable } from '../../common/assert.ts'
 import { backoffMs } from '../../common/backoff.ts'
@@ -34,7 +34,7 @@ export interface QuorumOptions {
   readonly requestTimeoutMs: Millis
 }
 
-/** What the quorum works with. */
+/** Dependencies of the quorum. */
 export interface QuorumPorts {
   readonly replica: MetadataReplica
   readonly controller: ActiveController
@@ -44,13 +44,13 @@ export interface QuorumPorts {
   readonly logger: Logger
 }
 
-/** The quorum with what only its own node needs. */
+/** The quorum interface, extended with the operations that only the node's startup and shutdown code needs. */
 export interface NodeQuorum extends Quorum {
   /** Handlers of messages from the node's peers. */
   readonly handlers: PeerHandlers
   /** The status of the local replica. */
   raftStatus(): RaftStatus
-  /** Whether a write of the metadata log is stuck, so that this node learns of no changes. */
+  /** Whether a write to the metadata log is stalled, which stops this node from receiving metadata changes. */
   readonly isStalled: boolean
   /** See `MetadataReplica.markUnverified`. */
   markUnverified(): void
@@ -60,17 +60,20 @@ export interface NodeQuorum extends Quorum {
   resign(timeoutMs: Millis): Promise<void>
 }
 
-/** Limit of requests that wait for the active controller. */
+/** The maximum number of requests that may wait for the active controller. */
 const maxPendingRequests = 1000
 /** Backoff between attempts to reach the active controller. */
 const minBackoffMs: Millis = 10
 const maxBackoffMs: Millis = 250
 /**
- * A node with a new directory may replace the voter of the same id only after that has been silent for this long. The
- * state of connections does not tell, as both nodes have the same id.
+ * A node with a new directory may replace the voter with the same id only after that voter has not fetched for this
+ * long. Connection state cannot be used for this check, because both nodes have the same id.
  */
 const deadVoterMs: Millis = 2000
-/** How long heartbeats, and all requests while the local disk is stalled, wait until their effect is replayed here. */
+/**
+ * The maximum wait for the effect of a request to be replayed locally. It applies to heartbeats, and to all requests
+ * while the local disk is stalled.
+ */
 const shortReplayMs: Millis = 200
 /** How long a node with a stalled disk waits for the other nodes to elect a leader before it rejects requests. */
 const stallWaitMs: Millis = 2000
@@ -86,15 +89,15 @@ type AttemptOutcome<R extends ControllerRequest> =
 /** A request that has no response yet. */
 interface PendingRequest<R extends ControllerRequest> {
   request: R
-  /** Earlier attempts whose outcome is unknown. */
+  /** The earlier attempts whose outcome is unknown. */
   readonly earlier: R[]
-  /** The same in all attempts. */
+  /** The request number, which is the same in all attempts. */
   readonly number: number
   readonly deadline: Millis
   readonly before: MetadataImage
-  /** An earlier attempt may have taken effect. */
+  /** True if an earlier attempt may have taken effect. */
   mayHaveApplied: boolean
-  /** Why the last attempt failed. */
+  /** The reason why the last attempt failed. */
   why: string | undefined
 }
 
@@ -103,9 +106,11 @@ export class ClusterQuorum implements NodeQuorum {
   readonly handlers: PeerHandlers
   readonly #options: QuorumOptions
   readonly #ports: QuorumPorts
-  /** Called when the quorum closes. */
+  /** Callbacks that end pending waits when the quorum closes. */
   readonly #waits = new Set<() => void>()
-  /** Voters whose connections have closed or could not be opened. Voters that were never needed are not among them. */
+  /**
+   * The voters whose connections have closed or could not be opened. A voter that was never contacted is not included.
+   */
   readonly #disconnected = new Set<NodeId>()
   #pendingRequests = 0
   #lastNumber = 0
@@ -192,7 +197,7 @@ export class ClusterQuorum implements NodeQuorum {
   ): Promise<ControllerResponse<R>> {
     if (this.#closed) throw new ApiError('NOT_CONTROLLER', `node ${this.#options.nodeId} is stopping`)
     if (this.#pendingRequests >= maxPendingRequests)
-      throw new ApiError('NOT_CONTROLLER', `${maxPendingRequests} requests wait for the active controller already`)
+      throw new ApiError('NOT_CONTROLLER', `${maxPendingRequests} requests are already waiting for the active controller`)
     this.#pendingRequests++
     try {
       const deadline = this.#ports.clock.monotonic() + timeoutMs
@@ -254,7 +259,8 @@ export class ClusterQuorum implements NodeQuorum {
       // Retry with the next leader, or with the same one after the backoff.
       const [pauseMs, leftMs] = [backoffMs(++attempts, minBackoffMs, maxBackoffMs), this.#remainingMs(pending)]
       const hasNewEpoch = await this.#waitForStatus(Math.min(pauseMs, leftMs), (status) => status.epoch !== epoch)
-      // An attempt without any time could only make the outcome unknown, and hide why the others failed.
+      // Do not retry when no time is left. That would only make the outcome unknown and hide why earlier attempts
+      // failed.
       if (!hasNewEpoch && pauseMs >= leftMs) throw this.#failure(pending)
     }
   }
@@ -286,11 +292,13 @@ export class ClusterQuorum implements NodeQuorum {
       ? outcomeOfRetry(pending.request, outcome, pending.before, this.image, pending.earlier)
       : outcome
     if (final.kind === 'refused') throw final.error
-    // The type checker cannot tie the kinds of request and response together.
+    // TypeScript cannot correlate the kind of the request with the type of the response.
     return final.kind === 'answered' ? { response: final.response as ControllerResponse<R> } : undefined
   }
 
-  /** The outcome is unknown if a majority is missing until the timeout. */
+  /**
+   * Sends the request to this node's controller. The outcome is unknown if no majority commits it before the timeout.
+   */
   async #requestLocally<R extends ControllerRequest>({
     request,
     deadline,
@@ -346,17 +354,17 @@ export class ClusterQuorum implements NodeQuorum {
     return Math.max(0, deadline - this.#ports.clock.monotonic())
   }
 
-  /** Resolves with whether the status has become as wanted within `limitMs`. */
+  /** Waits up to `limitMs` for a status that satisfies `isWanted`. Resolves with false on timeout. */
   #waitForStatus(limitMs: Millis, isWanted: (status: RaftStatus) => boolean): Promise<boolean> {
     const { replica, clock } = this.#ports
     if (isWanted(replica.status())) return Promise.resolve(true)
     if (this.#closed) return Promise.resolve(false)
     return new Promise((resolve) => {
-      const finish = (found: boolean): void => {
+      const finish = (isSatisfied: boolean): void => {
         timer.cancel()
         leave()
         this.#waits.delete(end)
-        resolve(found)
+        resolve(isSatisfied)
       }
       const end = (): void => finish(false)
       this.#waits.add(end)
@@ -368,13 +376,14 @@ export class ClusterQuorum implements NodeQuorum {
   }
 
   /**
-   * Waits until this node has replayed the effect of a request. The timeout is no failure, as the effect is committed.
+   * Waits until this node has replayed the effect of a request. A timeout is not an error, because the effect is
+   * committed.
    */
   async #waitForReplay(endOffset: number, limitMs: Millis): Promise<void> {
     const { replica } = this.#ports
     if (replica.image.endOffset >= endOffset) return
     const { done, cancel } = replica.replayed(endOffset)
-    // Rejects only if the replica closes.
+    // `done` rejects only if the replica closes.
     await this.#withTimeout(
       limitMs,
       done.catch(() => undefined),
@@ -398,7 +407,7 @@ export class ClusterQuorum implements NodeQuorum {
     return new ApiError(disk === undefined ? 'NOT_CONTROLLER' : 'KAFKA_STORAGE_ERROR', reason)
   }
 
-  /** Handles the request of another node, which takes this one for the active controller. */
+  /** Handles a request from another node, which believes that this node is the active controller. */
   async #handleRequest(from: PeerIdentity, { header }: Payload): Promise<Payload> {
     const { request, timeoutMs, number } = decodeRequest(header)
     const outcome: RequestOutcome =
@@ -409,12 +418,12 @@ export class ClusterQuorum implements NodeQuorum {
     return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
   }
 
-  /** The rejection, if the peer may not send this request. */
+  /** Returns a rejection if the peer is not allowed to send this request. */
   #rejection(from: PeerIdentity, request: ControllerRequest): RequestOutcome | undefined {
     if (!isAllowed(from, request)) return notOwnBroker
     if (request.kind !== 'removeVoter' || from.nodeId !== request.id || from.directoryId === request.directoryId)
       return undefined
-    // The node wants to replace the voter that it was before it lost its data. That must be silent by now.
+    // The node has lost its directory and wants to replace its previous voter. That voter must have stopped fetching.
     const { replica } = this.#ports
     const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
     return voter === undefined || voter.silentTicks * replica.tickMs >= deadVoterMs
@@ -449,7 +458,7 @@ const unknownKind = refused(
 
 const notOwnBroker = refused('INVALID_REQUEST', 'a node must not send requests for another broker')
 
-/** Whether a node may send this request. Those of a broker must come from its own node. */
+/** Whether a node may send this request. A request on behalf of a broker must come from that broker's own node. */
 function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolean {
   switch (request.kind) {
     case 'registerBroker':
@@ -469,7 +478,7 @@ function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolea
   }
 }
 
-/** A message that names the unreachable voters, if there is no majority without them. */
+/** Returns a message that lists the unreachable voters, or undefined if a majority is reachable. */
 export function noMajority(voters: LocalQuorumStatus['voters']): string | undefined {
   const missing = voters.filter(({ reachable }) => !reachable)
   if (voters.length - missing.length > voters.length / 2 || missing.length === 0) return undefined

@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes Raft messages. Decoding validates what the core relies on: numbers are in range, offsets and
- * epochs increase, and attachments have the length that the message says.
+ * Encodes and decodes Raft messages. Decoding validates everything that the core relies on: numbers are in range,
+ * offsets and epochs increase, and attachments have the declared length.
  */
 import { unreachable } from '../../common/assert.ts'
 import type { DirectoryId, Epoch, NodeId, Offset } from '../../common/ids.ts'
@@ -26,7 +26,7 @@ import type { EpochStart, Position } from '../../../raft/epochs.ts'
 import type { Destination, FetchResult, FetchSnapshotResult, Message, SnapshotId } from '../../../raft/messages.ts'
 import type { ReplicaKey, Voter, VoterSetEntry } from '../../../raft/replica.ts'
 
-/** The bytes that go with a message: entries, or a chunk of a snapshot of `totalBytes`. */
+/** The bytes attached to a message: entries, or one chunk of a snapshot whose full size is `totalBytes`. */
 export type Attachment =
   | { readonly kind: 'none' }
   | { readonly kind: 'entries'; readonly bytes: readonly Uint8Array[] }
@@ -39,7 +39,7 @@ export interface ReceivedMessage {
   readonly attached: Attachment
 }
 
-/** Most messages have no attachment. */
+/** The attachment of a message that carries no bytes. */
 export const noAttachment: Attachment = { kind: 'none' }
 
 const maxEpoch = 0x7fffffff
@@ -78,7 +78,7 @@ const snapshot: Type<SnapshotId> = checked(endOfEpoch, ({ endOffset }) =>
 )
 const epochStart: Type<EpochStart> = message({ epoch: [1, epoch], startOffset: [2, offset] })
 
-/** Entries from the position on; the attachment has their concatenated bytes. */
+/** The entries that start at the fetch position. The attachment contains their concatenated bytes. */
 const entries = message({
   lengths: [1, list(uint32)],
   epochs: [2, list(epochStart)],
@@ -87,10 +87,10 @@ const entries = message({
   logEndOffset: [5, offset],
 })
 
-/** The attachment has the bytes; `totalBytes` is the size of the whole snapshot. */
+/** A snapshot chunk. The attachment contains its bytes, and `totalBytes` is the size of the whole snapshot. */
 const chunk = message({ voterSet: [1, voterSet], totalBytes: [2, uint64] })
 
-/** raft/messages.ts has the same names. */
+/** The message types, which have the same names as in raft/messages.ts. */
 const body = oneOf('type', {
   voteRequest: [10, message({ preVote: [1, bool], position: [2, position] })],
   voteResponse: [
@@ -142,14 +142,14 @@ const raftMessage = message({
   body,
 })
 
-/** The message without attachments. */
+/** The codec of the message header, which excludes attachments. */
 export const raftCodec = messageCodec(raftMessage)
 
 type Body = ValueOf<typeof body>
 type FetchResultFields = Extract<Body, { type: 'fetchResponse' }>['result']
 type SnapshotResultFields = Extract<Body, { type: 'fetchSnapshotResponse' }>['result']
 
-/** Encodes a message. The many small entries are copied into one attachment. */
+/** Encodes a message. Entries are small and numerous, so they are copied into a single attachment. */
 export function encodeMessage(to: Destination, sent: Message, attached: Attachment): Payload {
   const header = raftCodec.encode({
     toId: to.id,
@@ -250,13 +250,16 @@ function entriesOf(
   return { kind: 'entries', entries: { from, to, epochs, voterSets }, highWatermark, logEndOffset }
 }
 
-/** Splits an attachment into entries. It is copied first, to free the larger buffer of the connection. */
+/**
+ * Splits an attachment into entries. The bytes are copied first, so that they do not keep the connection's larger
+ * buffer alive.
+ */
 function splitEntries(bytes: Uint8Array, lengths: readonly number[]): Uint8Array[] {
   const own = Uint8Array.from(bytes)
   const pieces: Uint8Array[] = []
-  let at = 0
-  for (const length of lengths) pieces.push(own.subarray(at, (at += length)))
-  check(at === own.length, `entries of ${at} bytes in an attachment of ${own.length}`)
+  let cursor = 0
+  for (const length of lengths) pieces.push(own.subarray(cursor, (cursor += length)))
+  check(cursor === own.length, `entries of ${cursor} bytes in an attachment of ${own.length}`)
   return pieces
 }
 

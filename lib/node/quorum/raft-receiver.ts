@@ -26,7 +26,7 @@ import { SnapshotDownload } from './snapshot-download.ts'
 
 /** Limit for the size of a snapshot. */
 const maxSnapshotBytes = 512 << 20
-/** Each reason to drop a message is logged once, up to this number. */
+/** Each distinct reason for dropping a message is logged once, up to this many reasons. */
 const maxLoggedReasons = 100
 
 /** A complete and valid snapshot. */
@@ -35,7 +35,7 @@ export interface DownloadedSnapshot {
   readonly image: MetadataImage
 }
 
-/** What the receiver works with. */
+/** Dependencies of the Raft receiver. */
 export interface RaftReceiverPorts {
   readonly raft: Raft
   readonly self: Voter
@@ -59,7 +59,10 @@ export class RaftReceiver {
     this.#ports = ports
   }
 
-  /** Drops what it cannot understand. Only the core's own errors, in `step`, leave the state in doubt. */
+  /**
+   * Handles a message from a peer. An invalid message is logged and dropped. Only an error inside the core, in `step`,
+   * leaves the state of the replica in doubt.
+   */
   receive(peer: PeerIdentity, payload: Payload): void {
     const from = { id: peer.nodeId, directoryId: peer.directoryId }
     try {
@@ -82,20 +85,23 @@ export class RaftReceiver {
     this.#ports.logger.warn({ nodeId: id, directoryId }, `dropped a raft message: ${reason}`)
   }
 
-  /** Why a message contradicts this replica's state: the core would fail an assertion. */
+  /**
+   * Returns how a message contradicts this replica's state, if it does. Such a message would fail an assertion in the
+   * core.
+   */
   #contradiction(message: Message): string | undefined {
     const { raft, self } = this.#ports
     const { role, log } = raft
     const named = 'leader' in message ? message.leader : undefined
     if (named !== undefined && named.id !== self.id && message.epoch === raft.epoch) {
-      const known =
+      const knownLeaderId =
         role.kind === 'follower'
           ? role.leader.id
           : role.kind === 'leader' || role.kind === 'resigned'
             ? self.id
             : undefined
-      if (known !== undefined && known !== named.id)
-        return `epoch ${message.epoch} has two leaders, ${known} and ${named.id}`
+      if (knownLeaderId !== undefined && knownLeaderId !== named.id)
+        return `epoch ${message.epoch} has two leaders, ${knownLeaderId} and ${named.id}`
     }
     if (message.type === 'fetchResponse' && message.result.kind === 'diverging') {
       const shared = log.truncationOffset({ epoch: message.result.epoch, offset: message.result.endOffset })
@@ -115,13 +121,13 @@ export class RaftReceiver {
     else this.#ports.step(from, message)
   }
 
-  /** Caches entries that extend this log. The core ignores others. */
+  /** Caches fetched entries that extend this log. The core ignores all other entries. */
   #cacheEntries(message: FetchResponse, entries: Entries, bytes: readonly Uint8Array[]): void {
     const { raft, cache } = this.#ports
     if (message.epoch < raft.epoch || entries.from !== raft.log.endOffset) return
-    bytes.forEach((one, i) => {
+    bytes.forEach((entryBytes, i) => {
       const offset = entries.from + i
-      cache.put(offset, { epoch: epochOfEntry(entries.epochs, offset), bytes: one, replayed: undefined })
+      cache.put(offset, { epoch: epochOfEntry(entries.epochs, offset), bytes: entryBytes, replayed: undefined })
     })
   }
 

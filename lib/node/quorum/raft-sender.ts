@@ -18,7 +18,7 @@ import { type Attachment, encodeMessage, noAttachment } from './raft-codec.ts'
 import { bootstrapIndex } from './replica-options.ts'
 import type { Snapshots } from './snapshots.ts'
 
-/** What the sender works with. */
+/** Dependencies of the Raft sender. */
 export interface RaftSenderPorts {
   readonly raft: Raft
   readonly peers: Peers
@@ -27,7 +27,7 @@ export interface RaftSenderPorts {
   readonly snapshots: Snapshots
   readonly bootstrap: readonly string[]
   readonly maxFetchBytes: number
-  /** Reading from the store has failed. */
+  /** Called when a read from the store has failed. */
   readonly onFailure: (error: unknown) => void
 }
 
@@ -57,7 +57,7 @@ export class RaftSender {
     this.#ports.peers.send({ nodeId: to.id, address: this.#address(to) }, 'raft', encodeMessage(to, message, attached))
   }
 
-  /** The address to connect to. Observers have none, as they connect to this node. */
+  /** Returns the address to connect to. An observer has none, because it connects to this node instead. */
   #address({ id }: Destination): string | undefined {
     const { raft, bootstrap } = this.#ports
     if (id < 0) return bootstrap[bootstrapIndex(id)]
@@ -73,24 +73,27 @@ export class RaftSender {
   }
 
   #cached(entries: Entries): Uint8Array[] {
-    const found: Uint8Array[] = []
+    const cached: Uint8Array[] = []
     let size = 0
-    for (let at = entries.from; at < entries.to; at++) {
-      const entry = this.#ports.cache.get(at, epochOfEntry(entries.epochs, at))
-      if (entry === undefined || (found.length > 0 && size + entry.bytes.length > this.#ports.maxFetchBytes)) break
-      found.push(entry.bytes)
+    for (let offset = entries.from; offset < entries.to; offset++) {
+      const entry = this.#ports.cache.get(offset, epochOfEntry(entries.epochs, offset))
+      if (entry === undefined || (cached.length > 0 && size + entry.bytes.length > this.#ports.maxFetchBytes)) break
+      cached.push(entry.bytes)
       size += entry.bytes.length
     }
-    return found
+    return cached
   }
 
-  /** Sends nothing if the entries were deleted or truncated in the meantime: the follower fetches again. */
+  /**
+   * Reads entries from the store and sends them. If they were deleted or truncated in the meantime, nothing is sent,
+   * and the follower retries its fetch.
+   */
   async #sendStored(to: Destination, message: FetchResponse, entries: Entries): Promise<void> {
     const stored = await this.#ports.store.read(entries.from, this.#ports.maxFetchBytes)
     const bytes: Uint8Array[] = []
     for (const [i, entry] of stored.entries()) {
-      const at = entries.from + i
-      if (at >= entries.to || entry.epoch !== epochOfEntry(entries.epochs, at)) break
+      const offset = entries.from + i
+      if (offset >= entries.to || entry.epoch !== epochOfEntry(entries.epochs, offset)) break
       bytes.push(entry.bytes)
     }
     if (bytes.length > 0) this.#postEntries(to, message, entries, bytes)

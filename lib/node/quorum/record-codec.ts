@@ -1,7 +1,7 @@
 /**
- * Encodes and decodes entries of the metadata log. Each is an atomic group of records; a snapshot is one entry too.
- * Unknown records and fields of later releases are errors: skipping them would make this node's image differ from the
- * others.
+ * Encodes and decodes entries of the metadata log. Each entry is an atomic group of records, and a snapshot uses the
+ * same encoding. Unknown records and fields from later releases are errors, because skipping them would make this
+ * node's image differ from the images of other nodes.
  */
 import type { NodeId, Timestamp } from '../../common/ids.ts'
 import { list, message, optional, uint32, uint64 } from '../../common/message.ts'
@@ -10,19 +10,19 @@ import { metadataRecord, type MetadataRecord, type MetadataVoter } from '../meta
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
 import { beginsWithVoters, metadataEntryVersion } from '../rpc/metadata-entry.ts'
 
-/** Bytes that are corrupt, or written by a later release. */
+/** Thrown for metadata that is corrupt or was written by a later release. */
 export class UnknownFormatError extends Error {
   override readonly name = 'UnknownFormatError'
 }
 
-/** Readers refuse versions that they do not know. */
+/** The version field of an entry. Readers reject versions that they do not support. */
 const version = [1, uint32] as const
 const versionCodec = messageCodec(message({ version }))
 const entryCodec = messageCodec(
   message({
     version,
     records: [2, list(metadataRecord)],
-    /** Wall-clock time of the active controller that wrote it. Not in snapshots. */
+    /** The wall-clock time of the active controller that wrote the entry. Snapshots do not have this field. */
     timestampMs: [3, optional(uint64)],
   }),
   'refuse',
@@ -59,14 +59,14 @@ export function decodeEntry(bytes: Uint8Array): DecodedEntry {
     return { timestamp: timestampMs ?? -1, records: records.map(withSharedLists) }
   } catch (error) {
     if (!(error instanceof MalformedMessageError)) throw error
-    const what = error.isUnknown
+    const problem = error.isUnknown
       ? 'the metadata has a record or field unknown to this release: start a later release'
       : 'invalid protobuf in the metadata log'
-    throw new UnknownFormatError(what, { cause: error })
+    throw new UnknownFormatError(problem, { cause: error })
   }
 }
 
-/** The voters of an entry that has them. Other entries are not decoded. */
+/** Returns the voter set of an entry, or undefined if it has none. Other entries are not decoded. */
 export function votersOf(bytes: Uint8Array): readonly MetadataVoter[] | undefined {
   const record = beginsWithVoters(bytes) ? decodeRecords(bytes)[0] : undefined
   return record?.type === 'voters' ? record.voters : undefined
@@ -75,7 +75,10 @@ export function votersOf(bytes: Uint8Array): readonly MetadataVoter[] | undefine
 const isSame = (a: readonly NodeId[], b: readonly NodeId[]): boolean =>
   a.length === b.length && a.every((id, i) => id === b[i])
 
-/** The image keeps these lists for every partition, and nearly always all replicas are in sync. */
+/**
+ * Shares one array between the ISR and the replica list if they are equal, as they nearly always are. This saves
+ * memory, because the image keeps both lists for every partition.
+ */
 function withSharedLists(record: MetadataRecord): MetadataRecord {
   return record.type === 'partition' && isSame(record.isr, record.replicas)
     ? { ...record, isr: record.replicas }

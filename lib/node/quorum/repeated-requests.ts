@@ -1,25 +1,25 @@
 /**
- * Recognizes copies of requests, which nodes repeat while there is no response. A copy that arrives late must not be
- * decided again: it would undo what others have changed since.
+ * Deduplicates requests, which nodes resend while they have no response. A duplicate that arrives late must not be
+ * decided again, because it would undo changes that were made in the meantime.
  */
 import type { NodeId } from '../../common/ids.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 
-/** The newest requests of one process, by their numbers. */
+/** The outcomes of the latest requests from one process, keyed by request number. */
 interface Sender {
   readonly incarnationId: string
   readonly outcomes: Map<number, Promise<RequestOutcome>>
 }
 
-/** Of each node. Its copies arrive before it has sent as many others. */
+/** The number of outcomes cached per node. A duplicate arrives before the node has sent this many other requests. */
 const mostRemembered = 1000
 
-/** For one controller. */
+/** The request deduplication cache of one controller. */
 export class RepeatedRequests {
   readonly #senders = new Map<NodeId, Sender>()
 
-  /** Decides a request, or returns the outcome of its first copy. `number` is undefined from earlier releases. */
+  /** Decides a request, or returns the cached outcome if it is a duplicate. Earlier releases send no `number`. */
   async once(
     { nodeId, incarnationId }: PeerIdentity,
     number: number | undefined,
@@ -30,8 +30,8 @@ export class RepeatedRequests {
     if (sender?.incarnationId !== incarnationId)
       this.#senders.set(nodeId, (sender = { incarnationId, outcomes: new Map() }))
     const { outcomes } = sender
-    const known = outcomes.get(number)
-    if (known !== undefined) return known
+    const cached = outcomes.get(number)
+    if (cached !== undefined) return cached
     const deciding = decide()
     outcomes.set(number, deciding)
     for (const oldest of outcomes.keys()) {
@@ -39,7 +39,7 @@ export class RepeatedRequests {
       outcomes.delete(oldest)
     }
     const outcome = await deciding
-    // It has changed nothing, or that is unknown: the sender asks again.
+    // Do not cache these outcomes, because the sender retries and the retry must be decided.
     if (outcome.kind === 'notActive' || outcome.kind === 'unknown') outcomes.delete(number)
     return outcome
   }

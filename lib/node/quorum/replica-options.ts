@@ -8,25 +8,25 @@ import type { MetadataStore } from '../../../storage/types.ts'
 
 /** Timeouts of the quorum. */
 export interface ReplicaTimes {
-  /** Election timeout: a random time between this and twice this. */
+  /** The minimum election timeout. The actual timeout is random, between this value and twice this value. */
   readonly electionMs: Millis
-  /** A follower without a response from its leader for this long gives it up. */
+  /** A follower considers its leader lost after this long without a response. */
   readonly fetchTimeoutMs: Millis
-  /** A leader that has not heard from a majority for this long resigns. */
+  /** A leader resigns after this long without a fetch from a majority. */
   readonly checkQuorumMs: Millis
-  /** How long a fetch waits at the leader for new entries, and so how often an idle follower fetches. */
+  /** How long a fetch waits at the leader for new entries. This is also the fetch interval of an idle follower. */
   readonly fetchWaitMs: Millis
   /** How long to wait for a response before retrying. */
   readonly retryMs: Millis
   /** How long a follower waits for its leader after the connection to it has closed. */
   readonly graceMs: Millis
-  /** A leader whose disk write takes longer resigns. */
+  /** A leader resigns if a disk write takes longer than this. */
   readonly stallMs: Millis
 }
 
 /**
- * For one machine or one rack: a killed leader is replaced in about 0.2 s, a hung one in 1 to 1.3 s, and an idle
- * follower fetches two or three times a second.
+ * The default timeouts, which suit one machine or one rack. A killed leader is replaced in about 0.2 s and a hung
+ * leader in 1 to 1.3 s. An idle follower fetches two or three times a second.
  */
 export const defaultReplicaTimes: ReplicaTimes = {
   electionMs: 500,
@@ -43,7 +43,10 @@ export interface ReplicaOptions {
   /** This replica; `address` is that of its peer listener, or empty. */
   readonly self: Voter
   readonly clusterId: Uuid
-  /** The voters that the directory was formatted with, in force until the log names others. Empty if the node joins. */
+  /**
+   * The voters that the directory was formatted with, which apply until the log has a voter set. Empty if the node
+   * joins an existing cluster.
+   */
   readonly initialVoters: readonly Voter[]
   /** Addresses (host:port) of peer listeners that may know the leader. */
   readonly bootstrap: readonly string[]
@@ -62,14 +65,14 @@ export interface ReplicaOptions {
   readonly checksInvariants?: boolean
 }
 
-/** What a replica works with. */
+/** Dependencies of a replica. */
 export interface ReplicaPorts {
   readonly store: MetadataStore
   readonly peers: Peers
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Whether the disk is full. Writes then count as stalled sooner. */
+  /** Whether the disk is full, in which case writes are considered stalled sooner. */
   readonly isDiskFull?: () => boolean
   /** Called once when the replica has failed and stopped. */
   readonly onFailure: (error: Error) => void
@@ -81,16 +84,19 @@ export const tickMs = 20
 /** Limits the header of a fetch response, which has the length of each entry. */
 const maxFetchEntries = 10_000
 
-/** Nodes whose id is unknown have the ids -2, -3, … : `bootstrap[bootstrapIndex(id)]` is the address. */
+/**
+ * Returns the index in `bootstrap` for a placeholder id. Bootstrap nodes whose real id is unknown have the ids -2, -3
+ * and so on.
+ */
 export function bootstrapIndex(id: number): number {
   return -2 - id
 }
 
-/** Converts `times` to ticks, adjusted so that `optionErrors` has no objections. */
+/** Converts `times` to ticks, and adjusts them to satisfy the constraints of `optionErrors`. */
 export function raftOptions(times: ReplicaTimes, bootstrapCount: number): RaftOptions {
   const ticks = (ms: Millis): number => Math.max(1, Math.round(ms / tickMs))
   const fetchTimeoutTicks = Math.max(3, ticks(times.fetchTimeoutMs))
-  // A follower must not time out while its fetch waits at the leader, or is lost once.
+  // A follower must not time out while its fetch is waiting at the leader, even if one fetch is lost.
   const fetchWaitTicks = Math.max(1, Math.min(ticks(times.fetchWaitMs), Math.floor(fetchTimeoutTicks * 0.5)))
   const retryTicks = Math.max(1, Math.min(ticks(times.retryMs), Math.floor(fetchTimeoutTicks * 0.35)))
   return {

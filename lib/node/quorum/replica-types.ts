@@ -21,16 +21,19 @@ export type ProposeResult =
 
 /** A replica of the metadata log. */
 export interface MetadataReplica {
-  /** The committed metadata, as far as it is replayed here. */
+  /** The committed metadata that this replica has replayed. */
   readonly image: MetadataImage
-  /** The status of the core; but `isActive` only once everything before the current epoch is replayed into `image`. */
+  /**
+   * Returns the status of the core. `isActive` is true only once all entries of earlier epochs are replayed into
+   * `image`.
+   */
   status(): RaftStatus
-  /** Why the current disk write is stalled, if it is. This replica then cannot vote or lead. */
+  /** The reason why the current disk write is stalled, or undefined. A stalled replica cannot vote or lead. */
   readonly stall: 'full' | 'slow' | undefined
   readonly isDiskFull: boolean
   /** The length of a tick, for `silentTicks`. */
   readonly tickMs: number
-  /** Calls `listener` after committed entries are replayed, in order. One call may stand for several entries. */
+  /** Calls `listener` after committed entries are replayed, in order. One call may cover several entries. */
   subscribe(listener: MetadataListener): () => void
   /** See `Quorum.history`. */
   history(from: Offset): AsyncIterable<HistoryEntry>
@@ -55,9 +58,9 @@ export interface MetadataReplica {
   message(from: PeerIdentity, payload: Payload): void
   /** Treats the disk as a possibly older copy until the replica has caught up with a leader. */
   markUnverified(): void
-  /** The node has connected. */
+  /** Called when a node has connected. */
   connected(nodeId: NodeId): void
-  /** The last connection to the node has closed, or none could be opened. */
+  /** Called when the last connection to a node has closed, or connecting to it failed. */
   disconnected(nodeId: NodeId): void
   /** Stops the replica. Resolves when the current disk write has ended. */
   close(): Promise<void>

@@ -1,6 +1,7 @@
 /**
- * A replica of the metadata log: the Raft core with a disk, a clock and peers. After every event the core is drained:
- * its messages are sent at once, its writes go to disk one at a time, and committed entries are replayed.
+ * A replica of the metadata log, which connects the Raft core to a disk, a clock and peers. The core is drained after
+ * every event: its messages are sent immediately, its writes go to disk one at a time, and committed entries are
+ * replayed.
  */
 import { pause } from './pause.ts'
 import { assert } from '../../common/assert.ts'
@@ -31,16 +32,19 @@ const defaultFetchBytes = 1 << 20
 const defaultSnapshotChunkBytes = 1 << 20
 const defaultSnapshotBytes = 20 << 20
 const defaultCacheBytes = 4 << 20
-/** No entries are accepted while this much waits in memory. */
+/** Proposals are rejected while more than this many bytes of entries are waiting in memory. */
 const maxPendingBytes = 64 << 20
-/** A suspended process counts at most this many ticks at once: it must read waiting messages before it times out. */
+/**
+ * The maximum number of ticks to catch up in one step. A process that was suspended must read its waiting messages
+ * before it times out.
+ */
 const maxTicksAtOnce = 5
-/** Time runs this much faster for a replica that has not known a leader since it started. */
+/** Timeouts run this many times faster until the replica has found its first leader, which speeds up startup. */
 const startupTickFactor = 5
 
 /**
- * Reads the stored log and starts the replica. Throws StorageError for damage that other voters cannot repair,
- * RestoreError for an inconsistent log, and UnknownFormatError for data of a later release.
+ * Reads the stored log and starts the replica. Throws StorageError for corruption that other voters cannot repair,
+ * RestoreError for an inconsistent log, and UnknownFormatError for data written by a later release.
  */
 export async function openReplica(options: ReplicaOptions, ports: ReplicaPorts): Promise<MetadataReplica> {
   const restored = await restoreReplica(ports.store, options.self, options.initialVoters)
@@ -64,7 +68,7 @@ class Replica implements MetadataReplica {
   #hasKnownLeader = false
   #state: 'open' | 'closed' | 'failed' = 'open'
   #drainState: 'idle' | 'scheduled' | 'running' | 'again' = 'idle'
-  /** The newest entries of the core itself that have their bytes: the epoch it leads, and the offset of a voter set. */
+  /** The last epoch and the last voter set offset for which `#encodeOwnEntries` has created the bytes. */
   #encoded = { epoch: -1, voterSet: -1 }
   #tickedMs: number
   #timer: Timer | undefined
@@ -107,7 +111,7 @@ class Replica implements MetadataReplica {
       this.#step(from, message, snapshot)
     this.#receiver = new RaftReceiver({ raft, self, clusterId, cache, logger, pause: this.#pause, step, onFailure })
     this.#tickedMs = clock.monotonic()
-    // A single voter elects itself at once.
+    // A single voter elects itself immediately.
     if (raft.log.voters.length === 1) this.#do(() => raft.tick())
     this.#scheduleTick()
   }
@@ -157,7 +161,7 @@ class Replica implements MetadataReplica {
   history(from: Offset): AsyncIterable<HistoryEntry> {
     const { store } = this.#ports
     const { log } = this.#raft
-    // The store deletes the entries that a snapshot replaces before the core hears of it.
+    // The store deletes the entries that a snapshot replaces before the core is notified, so check both log starts.
     const extent = (): { startOffset: Offset; endOffset: Offset } => ({
       startOffset: Math.max(log.startOffset, store.startOffset),
       endOffset: this.image.endOffset,
@@ -176,7 +180,7 @@ class Replica implements MetadataReplica {
     entries.forEach(({ replayed }, i) =>
       assert(
         replayed === undefined || replayed.image.endOffset === endOffset + i + 1,
-        `entry ${endOffset + i} was made for another offset`,
+        `entry ${endOffset + i} was prepared for another offset`,
       ),
     )
     return this.#change(() => {
@@ -285,7 +289,9 @@ class Replica implements MetadataReplica {
     })
   }
 
-  /** Changes the core on behalf of a request. If that throws, the core may be half changed. */
+  /**
+   * Changes the core on behalf of a request. An exception fails the replica, because the core may be partly changed.
+   */
   #change<T>(change: () => T): T {
     try {
       return change()
@@ -382,11 +388,14 @@ class Replica implements MetadataReplica {
 
   #onReplayed(entries: number, bytes: number): void {
     this.#snapshots.applied(entries, bytes)
-    // `isActive` depends on what is replayed.
+    // Drain again, because `isActive` depends on how far the log has been replayed.
     this.#scheduleDrain()
   }
 
-  /** Leads, and has replayed everything that was committed before its epoch: only then may it take decisions. */
+  /**
+   * Whether this replica leads and has replayed everything committed before its epoch. Only then may it decide
+   * requests.
+   */
   get #isActive(): boolean {
     const { role } = this.#raft
     return role.kind === 'leader' && this.#loader.image.endOffset > role.epochStartOffset
@@ -433,7 +442,9 @@ class Replica implements MetadataReplica {
     this.#scheduleTick()
   }
 
-  /** Since its start this replica has not had a leader whose timeout it would have to wait for. */
+  /**
+   * Whether this replica has not known a leader since it started, so there is no leader whose timeout it must wait for.
+   */
   get #isStarting(): boolean {
     const { kind } = this.#raft.role
     return !this.#hasKnownLeader && (kind === 'unattached' || kind === 'prospective')

@@ -12,7 +12,7 @@ import { decodeSnapshot } from './snapshot-codec.ts'
 
 const pageBytes = 1 << 20
 
-/** The event loop has nothing else to do while a node starts. */
+/** Decoding does not need to yield, because the event loop has nothing else to do while a node starts. */
 const noPause = (): Promise<void> => Promise.resolve()
 
 /** The state that a replica starts from. */
@@ -24,8 +24,8 @@ export interface RestoredReplica {
 }
 
 /**
- * Reads the whole log. Throws StorageError for damage that other voters cannot repair, and UnknownFormatError for data
- * of a later release.
+ * Reads the whole log. Throws StorageError for corruption that other voters cannot repair, and UnknownFormatError for
+ * data written by a later release.
  */
 export async function restoreReplica(
   store: MetadataStore,
@@ -46,7 +46,8 @@ export async function restoreReplica(
   }
   const votedFor = votedForOf(saved)
   const named = voterSets.length > 0 || image.voters.voters.length > 0
-  // The log of a single node from before voters were recorded: that node has voted for itself, an observer never has.
+  // Detect the log of a single-node cluster from a release that did not record voters. That node has voted for itself,
+  // whereas an observer never has.
   const wasAlone = initialVoters.length === 0 && !named && store.endOffset > 0 && sameReplica(votedFor, self)
   const bootstrapVoters = wasAlone ? [self] : initialVoters
   const voters = voterSets.at(-1)?.voters ?? (named ? image.voters.voters : bootstrapVoters)

@@ -1,6 +1,6 @@
 /**
- * The outcome of requests that are retried because the outcome of the first attempt is unknown. If that attempt took
- * effect, the retry may be rejected (a deleted topic is unknown, for example), which then means success.
+ * Retries requests whose outcome is unknown, and corrects the outcome of the retry. If the first attempt took effect,
+ * the retry may be rejected, for example because the topic to delete no longer exists. That rejection means success.
  */
 import { matchesFilter } from '../../common/acls.ts'
 import type { ErrorName } from '../../common/errors.ts'
@@ -16,16 +16,16 @@ import type { Payload, Peers, PeerTarget } from '../rpc/types.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 
 /**
- * A request without a response is repeated after a fifth of its timeout, within these limits, then at growing
- * intervals.
+ * A request without a response is first resent after a fifth of its timeout, clamped to these limits, and then with
+ * exponential backoff.
  */
 const minRetryMs: Millis = 100
 const maxFirstRetryMs: Millis = 1000
 const retryGrowth = 1.5
 
 /**
- * Sends a request, and repeats it while there is no response: messages may be lost on a live connection. Resolves with
- * the first response, and rejects when all attempts have failed.
+ * Sends a request, and resends it while there is no response, because messages may be lost on a live connection.
+ * Resolves with the first response, and rejects when all attempts have failed.
  */
 export function requestWithRetries(
   { peers, clock }: { readonly peers: Peers; readonly clock: Clock },
@@ -65,8 +65,9 @@ export function requestWithRetries(
 }
 
 /**
- * The request to send after an attempt whose outcome is unknown. New topics get other ids: the attempt may have created
- * a topic that was deleted since, and brokers would take the logs of that topic for those of a new one with its id.
+ * Returns the request to send after an attempt whose outcome is unknown. New topics get fresh ids. The earlier attempt
+ * may have created a topic that has since been deleted, and brokers would mistake its logs for the logs of a new topic
+ * with the same id.
  */
 export function requestForRetry<R extends ControllerRequest>(request: R, random: Random): R {
   if (request.kind !== 'createTopics') return request
@@ -74,8 +75,9 @@ export function requestForRetry<R extends ControllerRequest>(request: R, random:
 }
 
 /**
- * The outcome of a retried request. `before` is the image before the first attempt, `after` one that has everything
- * that the outcome depends on. `earlier` are the attempts that `requestForRetry` has replaced.
+ * Corrects the outcome of a retried request. `before` is the image before the first attempt, and `after` is an image
+ * that includes everything that the outcome depends on. `earlier` lists the attempts that `requestForRetry` has
+ * replaced.
  */
 export function outcomeOfRetry(
   request: ControllerRequest,
@@ -115,14 +117,14 @@ function isDone(request: ControllerRequest, error: string, after: MetadataImage)
   }
 }
 
-/** The response with the topics that earlier attempts have created, which are recognized by their ids. */
+/** Corrects the response for topics that an earlier attempt has created, which are recognized by their ids. */
 function topicsCreated(
   earlier: readonly ControllerRequest[],
   { topics }: ControllerResponses['createTopics'],
   after: MetadataImage,
 ): ControllerResponses['createTopics'] {
   const attempted = earlier.flatMap((request) => (request.kind === 'createTopics' ? request.topics : []))
-  const created = new Map(attempted.flatMap((topic) => createdBefore(after, topic) ?? []).map((one) => [one.name, one]))
+  const created = new Map(attempted.flatMap((topic) => createdBefore(after, topic) ?? []).map((result) => [result.name, result]))
   return {
     topics: topics.map((topic) =>
       topic.failed?.error === 'TOPIC_ALREADY_EXISTS' ? (created.get(topic.name) ?? topic) : topic,
@@ -130,7 +132,9 @@ function topicsCreated(
   }
 }
 
-/** The response with the items that the first attempt completed, or undefined if there is nothing to correct. */
+/**
+ * Corrects the response for items that the first attempt completed. Returns undefined if there is nothing to correct.
+ */
 function itemsDone(
   request: ControllerRequest,
   response: ControllerResponses[ControllerRequest['kind']],
@@ -144,24 +148,24 @@ function itemsDone(
     }
     case 'createPartitions': {
       const { topics } = response as ControllerResponses['createPartitions']
-      const wanted = new Map(request.topics.map(({ name, count }) => [name, count]))
+      const requestedCounts = new Map(request.topics.map(({ name, count }) => [name, count]))
       const countIn = (image: MetadataImage, name: string) => image.topicsByName.get(name)?.partitions.length ?? 0
       const hasGrown = ({ name }: { readonly name: string }): boolean =>
-        countIn(after, name) === wanted.get(name) && countIn(before, name) < countIn(after, name)
+        countIn(after, name) === requestedCounts.get(name) && countIn(before, name) < countIn(after, name)
       return { topics: corrected('INVALID_PARTITIONS', topics, hasGrown) }
     }
     case 'alterPartitionReassignments': {
       const { partitions } = response as ControllerResponses['alterPartitionReassignments']
-      const isCancelled = (wanted: NamedPartition): boolean => {
-        const [old, now] = [partitionOf(before, wanted), partitionOf(after, wanted)]
+      const isCancelled = (requested: NamedPartition): boolean => {
+        const [old, now] = [partitionOf(before, requested), partitionOf(after, requested)]
         return old !== undefined && isReassigning(old) && originalReplicas(old).join() === now?.replicas.join()
       }
       return { partitions: corrected('NO_REASSIGNMENT_IN_PROGRESS', partitions, isCancelled) }
     }
     case 'electLeaders': {
       const { partitions } = response as ControllerResponses['electLeaders']
-      const isElected = (wanted: NamedPartition): boolean =>
-        partitionOf(before, wanted)?.leader !== partitionOf(after, wanted)?.leader
+      const isElected = (requested: NamedPartition): boolean =>
+        partitionOf(before, requested)?.leader !== partitionOf(after, requested)?.leader
       return { partitions: corrected('ELECTION_NOT_NEEDED', partitions, isElected) }
     }
     case 'deleteAcls': {
@@ -191,7 +195,7 @@ function partitionOf(image: MetadataImage, { topic, partition }: NamedPartition)
   return image.topicsByName.get(topic)?.partitions[partition]
 }
 
-/** Items that fail with `error` have succeeded if the first attempt did them. */
+/** Clears `error` from the items that the first attempt completed. */
 function corrected<T extends { readonly failed?: ItemError | undefined }>(
   error: ErrorName,
   items: readonly T[],

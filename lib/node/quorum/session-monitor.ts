@@ -12,10 +12,10 @@ import {
 } from '../controller/broker-sessions.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 
-/** What the monitor works with. */
+/** Dependencies of the session monitor. */
 export interface SessionPorts {
   readonly clock: Clock
-  /** The brokers with all decisions applied. */
+  /** Returns the brokers, with all decisions applied. */
   readonly brokers: () => Iterable<BrokerImage>
   /** Called when a session has expired. */
   readonly fence: (session: ExpiredSession) => void
@@ -35,7 +35,7 @@ export class SessionMonitor {
     this.#ports = ports
   }
 
-  /** Starts a new session for each broker. Disconnected ones expire after the grace period. */
+  /** Starts a new session for each broker. The sessions of disconnected brokers expire after the grace period. */
   begin(): void {
     const now = this.#ports.clock.monotonic()
     this.#sessions = new BrokerSessions(this.#limits, this.#ports.brokers(), now)
@@ -43,18 +43,18 @@ export class SessionMonitor {
     this.#schedule()
   }
 
-  /** The controller is no longer active. */
+  /** Discards all sessions when the controller becomes inactive. */
   end(): void {
     this.#sessions = undefined
     this.#timer?.cancel()
   }
 
-  /** The broker has registered or sent a heartbeat. */
+  /** Renews a session after a registration or a heartbeat. */
   touch(brokerId: NodeId, brokerEpoch: BrokerEpoch): void {
     this.#sessions?.touch(brokerId, brokerEpoch, this.#ports.clock.monotonic())
   }
 
-  /** The broker is unregistered. */
+  /** Removes the session of an unregistered broker. */
   forget(brokerId: NodeId): void {
     this.#sessions?.remove(brokerId)
   }
@@ -64,13 +64,13 @@ export class SessionMonitor {
     return this.#sessions?.state(broker) ?? 'expired'
   }
 
-  /** The node has connected. */
+  /** Called when a node has connected. */
   connected(nodeId: NodeId, incarnationId: Uuid): void {
     this.#gone.delete(nodeId)
     this.#sessions?.connected(nodeId, incarnationId)
   }
 
-  /** The last connection to the node has closed, or none could be opened. */
+  /** Called when the last connection to a node has closed, or connecting to it failed. */
   disconnected(nodeId: NodeId): void {
     // Negative ids stand for bootstrap addresses whose node id is not known yet.
     if (nodeId < 0) return
@@ -79,7 +79,7 @@ export class SessionMonitor {
     this.#schedule()
   }
 
-  /** Checks again when the next session can expire at the earliest. */
+  /** Schedules the next check for the earliest time at which a session can expire. */
   #schedule(): void {
     this.#timer?.cancel()
     if (this.#sessions === undefined) return

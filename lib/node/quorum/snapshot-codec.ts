@@ -12,7 +12,7 @@ import { decodeRecords, encodeRecords, UnknownFormatError } from './record-codec
 /** Yields to the event loop. */
 export type Pause = () => Promise<void>
 
-/** Records in a slice, which takes a millisecond or two. */
+/** The number of records in one slice, which takes one or two milliseconds to encode. */
 const recordsPerSlice = 250
 
 /** Encodes `image`. */
@@ -63,25 +63,25 @@ function imageFrom(records: readonly MetadataRecord[], endOffset: Offset, epoch:
 function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   const versionTag = 0x08
   let from = 0
-  for (let at = 0; at < bytes.length;) {
-    const tag = bytes[at] as number
-    if (tag === versionTag && at > from) {
-      yield bytes.subarray(from, at)
-      from = at
+  for (let cursor = 0; cursor < bytes.length;) {
+    const tag = bytes[cursor] as number
+    if (tag === versionTag && cursor > from) {
+      yield bytes.subarray(from, cursor)
+      from = cursor
     }
-    const { value, end } = varint(bytes, at + 1)
-    at = tag === versionTag ? end : end + value
+    const { value, end } = varint(bytes, cursor + 1)
+    cursor = tag === versionTag ? end : end + value
   }
   yield bytes.subarray(from)
 }
 
 function varint(bytes: Uint8Array, from: number): { readonly value: number; readonly end: number } {
-  let [value, scale, at] = [0, 1, from]
-  while (at < bytes.length) {
-    const byte = bytes[at++] as number
+  let [value, scale, cursor] = [0, 1, from]
+  while (cursor < bytes.length) {
+    const byte = bytes[cursor++] as number
     value += (byte & 0x7f) * scale
     scale *= 128
     if (byte < 0x80) break
   }
-  return { value, end: at }
+  return { value, end: cursor }
 }

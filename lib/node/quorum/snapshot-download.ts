@@ -1,7 +1,7 @@
-/** A snapshot that is being downloaded: its chunks, in memory. */
+/** Collects the chunks of a snapshot in memory while it is downloaded. */
 import type { SnapshotId } from '../../../raft/messages.ts'
 
-/** One download. */
+/** The download of one snapshot. */
 export class SnapshotDownload {
   readonly id: SnapshotId
   readonly #maxBytes: number
@@ -13,12 +13,12 @@ export class SnapshotDownload {
     this.#maxBytes = maxBytes
   }
 
-  /** Whether this is the download of that snapshot. */
+  /** Whether this download is for the given snapshot. */
   isOf({ endOffset, epoch }: SnapshotId): boolean {
     return this.id.endOffset === endOffset && this.id.epoch === epoch
   }
 
-  /** Adds a copy of the chunk. Returns false if it is not the next one, or the snapshot is too large. */
+  /** Adds a copy of a chunk. Returns false if the chunk is out of order or the snapshot is too large. */
   add(bytePosition: number, chunk: Uint8Array, totalBytes: number): boolean {
     if (bytePosition !== this.#bytes || totalBytes > this.#maxBytes) return false
     this.#chunks.push(Uint8Array.from(chunk))
@@ -26,7 +26,7 @@ export class SnapshotDownload {
     return true
   }
 
-  /** The bytes so far. */
+  /** Returns the bytes received so far as one buffer. */
   whole(): Uint8Array {
     if (this.#chunks.length > 1) this.#chunks = [Buffer.concat(this.#chunks)]
     return this.#chunks[0] ?? new Uint8Array()

@@ -12,23 +12,25 @@ import { encodeSnapshot, type Pause } from './snapshot-codec.ts'
 /** How long a snapshot stays in memory after the last fetch. */
 const keptMs = 10_000
 
-/** When a snapshot is taken. */
+/** Options for taking and serving snapshots. */
 export interface SnapshotOptions {
-  /** After this many bytes of replayed entries. */
+  /** A snapshot is taken after this many bytes of entries have been replayed. */
   readonly afterBytes: number
-  /** After this time, if anything was replayed; 0: never. */
+  /** A snapshot is taken after this time if any entry was replayed. 0 disables this trigger. */
   readonly afterMs: number
   /** Maximum size of a chunk. */
   readonly chunkBytes: number
 }
 
-/** What snapshots work with. */
+/** Dependencies for taking and serving snapshots. */
 export interface SnapshotPorts {
   readonly store: MetadataStore
   readonly clock: Clock
   readonly logger: Logger
   readonly pause: Pause
-  /** The ends of the previous snapshot and the log start; undefined if no snapshot may end at `endOffset` (yet). */
+  /**
+   * Returns the end of the previous snapshot and the log start, or undefined if no snapshot may end at `endOffset` yet.
+   */
   readonly mayCompact: (endOffset: Offset) => { readonly previousEnd: Offset; readonly logStart: Offset } | undefined
   /** Runs `job` between two writes to the log. */
   readonly inTurn: (job: () => Promise<void>) => Promise<void>
@@ -87,7 +89,7 @@ export class Snapshots {
     })
   }
 
-  /** A chunk of the newest snapshot and its total size; undefined if `id` is not the newest. */
+  /** Returns a chunk of the newest snapshot and its total size, or undefined if `id` is not the newest snapshot. */
   async chunk(
     id: SnapshotId,
     position: number,

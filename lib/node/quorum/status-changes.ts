@@ -1,10 +1,10 @@
-/** Changes of role, epoch, leader and voters as this replica sees them: for listeners, and for the log. */
+/** Logs changes of this replica's role, epoch, leader and voters, and notifies listeners of them. */
 import type { Epoch } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
 import { sameReplica, type Voter, type VoterSet } from '../../../raft/replica.ts'
 
-/** What listeners hear about. */
+/** The fields whose changes are reported to listeners. */
 export interface ReplicaStatus {
   readonly role: RaftStatus['role']
   readonly epoch: Epoch
@@ -25,7 +25,7 @@ export class StatusChanges {
     this.#logger = logger
   }
 
-  /** Calls `listener` after each change. Returns how to unsubscribe. */
+  /** Calls `listener` after each change. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void {
     const subscription = { call: listener }
     this.#listeners.add(subscription)
@@ -39,7 +39,7 @@ export class StatusChanges {
     this.#status = status
     if (before?.role !== status.role || before.epoch !== status.epoch || before.leader?.id !== status.leader?.id)
       this.#logRole(before, status)
-    // A replica that did not know any voters has only learned them.
+    // Do not log the first voter set that a replica learns, because it is not a change of the quorum.
     if (before !== undefined && before.voters.length > 0) this.#logVoters(before.voters, status.voters)
     for (const { call } of this.#listeners) call()
   }
@@ -50,7 +50,7 @@ export class StatusChanges {
       else
         this.#logger.info(
           { epoch: before.epoch, newEpoch: epoch },
-          'no longer leader of the metadata quorum: epoch is over',
+          'no longer leader of the metadata quorum: a new epoch has started',
         )
     }
     if (before?.role === 'candidate' && role !== 'leader')
@@ -68,12 +68,12 @@ export class StatusChanges {
     const voters = idsOf(after)
     for (const voter of after) {
       const { id, directoryId, address } = voter
-      const known = before.find((other) => sameReplica(other, voter))
-      if (known === undefined)
+      const previous = before.find((other) => sameReplica(other, voter))
+      if (previous === undefined)
         this.#logger.info({ voterId: id, directoryId, address, voters }, 'voter added to the metadata quorum')
-      else if (known.address !== address)
+      else if (previous.address !== address)
         this.#logger.info(
-          { voterId: id, address, oldAddress: known.address },
+          { voterId: id, address, oldAddress: previous.address },
           'voter of the metadata quorum has a new address',
         )
     }

@@ -23,30 +23,31 @@ export interface LocalQuorumStatus {
   readonly isVoter: boolean
   readonly highWatermark: Offset
   readonly logEndOffset: Offset
-  /** The voters in force. Those that this node has not needed to connect to yet count as reachable. */
+  /** The current voters. A voter that this node has not tried to connect to yet is considered reachable. */
   readonly voters: readonly (MetadataVoter & { readonly reachable: boolean })[]
 }
 
 /** The metadata quorum. */
 export interface Quorum {
-  /** The committed metadata, as far as it is replayed here. */
+  /** The committed metadata that this node has replayed. */
   readonly image: MetadataImage
   /** The active controller, if this node knows it. */
   readonly leader: NodeId | undefined
   readonly epoch: Epoch
   /**
-   * Sends a request to the active controller, and retries it with the next one if that fails, until `timeoutMs`
-   * (default: `controller.quorum.request.timeout.ms`). Resolves when the change is committed and replayed on this node,
-   * so that the caller sees its effect. Throws ApiError: NOT_CONTROLLER (nothing was changed; the message names
-   * unreachable voters if they are the reason), REQUEST_TIMED_OUT (the change may or may not take effect), or the
-   * controller's rejection.
+   * Sends a request to the active controller, and retries it after a failover until `timeoutMs` has passed. The default
+   * timeout is `controller.quorum.request.timeout.ms`. Resolves when the change is committed and replayed on this node,
+   * so that the caller sees its effect. Throws an ApiError with one of these errors:
+   * - NOT_CONTROLLER: nothing was changed. The message lists the unreachable voters if they are the reason.
+   * - REQUEST_TIMED_OUT: the change may or may not take effect.
+   * - The error with which the controller rejected the request.
    */
   request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>>
-  /** Committed entries from `from`, or from the start of this node's log: older ones are only in its snapshot. */
+  /** Yields the committed entries starting at `from`, or at the start of this node's log if that is later. */
   history(from: Offset): AsyncIterable<HistoryEntry>
   /** The quorum as this node sees it. A `describeQuorum` request returns what the leader knows. */
   status(): LocalQuorumStatus
-  /** Calls listeners in the order of subscription. Returns how to unsubscribe. */
+  /** Adds a listener. Listeners are called in subscription order. Returns a function that unsubscribes the listener. */
   subscribe(listener: MetadataListener): () => void
   close(): Promise<void>
 }

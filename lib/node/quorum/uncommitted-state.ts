@@ -1,6 +1,6 @@
 /**
- * The state that the active controller decides against: the metadata image with all its earlier decisions applied,
- * committed or not.
+ * The state against which the active controller decides requests: the metadata image with all earlier decisions
+ * applied, including uncommitted ones.
  */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Offset, Timestamp } from '../../common/ids.ts'
@@ -22,7 +22,9 @@ export interface PreparedDecision<R extends DecidedRequest> {
   readonly image: MetadataImage
 }
 
-/** Size of an entry, if a decision may be split. Replaying that many records does not block the event loop for long. */
+/**
+ * The number of records per entry when a decision may be split. Replaying this many blocks the event loop only briefly.
+ */
 const recordsPerEntry = 1000
 
 /** The indexes at which records may be split into several entries. */
@@ -30,7 +32,7 @@ type Splits = readonly number[] | 'anywhere'
 
 function* groupsOf(records: readonly MetadataRecord[], splits: Splits): Generator<readonly MetadataRecord[]> {
   if (splits === 'anywhere') {
-    for (let at = 0; at < records.length; at += recordsPerEntry) yield records.slice(at, at + recordsPerEntry)
+    for (let start = 0; start < records.length; start += recordsPerEntry) yield records.slice(start, start + recordsPerEntry)
     return
   }
   let [from, end] = [0, 0]
@@ -57,7 +59,7 @@ export class UncommittedState {
     this.#now = now
   }
 
-  /** Log end offset with all decisions. */
+  /** The log end offset after all decisions. */
   get endOffset(): Offset {
     return this.#pending.endOffset
   }

@@ -1,7 +1,7 @@
 /**
- * Keeps a controller among the voters (KIP-853). A controller that is not a voter joins automatically if configured,
- * and first removes the voter that it was before it lost its data directory. A voter updates its address if that has
- * changed.
+ * Keeps a controller in the voter set (KIP-853). If auto-join is enabled, a controller that is not a voter adds itself.
+ * If it has lost its data directory, it first removes its previous voter. A voter also updates its address when it
+ * changes.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -13,21 +13,24 @@ import type { NodeQuorum } from './quorum.ts'
 /** The settings of one controller. */
 export interface JoinOptions {
   readonly self: Voter
-  /** Join if it is not a voter: controller.quorum.auto.join.enable. */
+  /** Whether to join the voter set automatically (controller.quorum.auto.join.enable). */
   readonly autoJoin: boolean
 }
 
 const retryMs: Millis = 500
 const requestTimeoutMs: Millis = 5000
 
-/** The voter of one node. */
+/** Sends the voter changes that this node needs to the leader. */
 export class VoterJoin {
   readonly #options: JoinOptions
   readonly #quorum: NodeQuorum
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #unsubscribe: () => void
-  /** This process has been a voter. If it is then removed, that was an operator, and it does not rejoin. */
+  /**
+   * True if this process has been a voter. A later removal must have come from an operator, so the node does not
+   * rejoin.
+   */
   #wasVoter = false
   #busy = false
   /** Message of the last rejection, so that it is logged only once. */
@@ -44,14 +47,14 @@ export class VoterJoin {
     this.#check()
   }
 
-  /** Stops. */
+  /** Stops watching the quorum and cancels any retry. */
   close(): void {
     this.#closed = true
     this.#unsubscribe()
     this.#retry?.cancel()
   }
 
-  /** The next request to the leader, if one is needed. */
+  /** Returns the next request to send to the leader, or undefined if no change is needed. */
   #nextRequest(): ControllerRequest | undefined {
     const { self, autoJoin } = this.#options
     const { voters, leader } = this.#quorum.raftStatus()
@@ -86,7 +89,7 @@ export class VoterJoin {
     try {
       await this.#quorum.request(request, requestTimeoutMs)
       this.#lastRejection = undefined
-      this.#logger.info({ change: request.kind, id, directoryId }, 'request to change the voters is done')
+      this.#logger.info({ change: request.kind, id, directoryId }, 'request to change the voters succeeded')
       return true
     } catch (error) {
       if (!(error instanceof ApiError))

@@ -13,7 +13,7 @@ import type { PeerLimits } from './ports.ts'
 export class DuplicateCheck {
   readonly #limits: PeerLimits
   readonly #clock: Clock
-  /** When each second process first connected, by the connection that it would replace. */
+  /** The time of each second process's first attempt, keyed by the connection that it would replace. */
   readonly #attempts = new WeakMap<PeerConnection, { readonly incarnationId: string; readonly firstAt: Millis }>()
 
   constructor(limits: PeerLimits, clock: Clock) {

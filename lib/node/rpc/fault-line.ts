@@ -9,7 +9,7 @@ export class FaultLine {
   readonly #clock: Clock
   readonly #delayed: { readonly deliverAt: Millis; readonly deliver: () => void }[] = []
 
-  /** Without `decide`, nothing is dropped or delayed. */
+  /** Without a `decide` function, no frame is dropped or delayed. */
   constructor(decide: ((nodeId: NodeId | undefined) => FaultDecision) | undefined, clock: Clock) {
     this.#decide = decide
     this.#clock = clock
@@ -23,7 +23,7 @@ export class FaultLine {
       deliver()
       return
     }
-    // A timer for only the first keeps the order, even if later frames have shorter delays.
+    // Only the first frame has a timer, which preserves the order even if later frames have shorter delays.
     this.#delayed.push({ deliverAt: this.#clock.monotonic() + (decision === 'pass' ? 0 : decision.delayMs), deliver })
     if (this.#delayed.length === 1) this.#wait()
   }

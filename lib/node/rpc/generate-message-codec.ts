@@ -1,18 +1,18 @@
-/** Generates the JavaScript source of the codecs of message-codec.ts from the tables of lib/common/message.ts. */
+/** Generates the JavaScript source of the codecs in message-codec.ts from the schemas of lib/common/message.ts. */
 import { assert } from '../../common/assert.ts'
 import type { Field, Fields, Members, Shape, Type } from '../../common/message.ts'
 
 const wireTypes = { varint: 0, fixed64: 1, lengthDelimited: 2 } as const
 
-/** A field, or one alternative of a `oneOf` among the fields. */
+/** The generated code for one field, or for one alternative of a `oneOf` field. */
 interface Numbered {
   readonly number: number
   readonly write: string
-  /** Cases of the switch over tags. */
+  /** The `case` clauses that read the field, for the switch statement over tags. */
   readonly read: string
 }
 
-/** The body of a function with `used` and helpers as parameters, which returns {write, read}. */
+/** Generates the body of a function that takes `used` and the helpers as parameters and returns {write, read}. */
 export function generateSource(
   type: Type,
   unknown: 'ignore' | 'refuse',
@@ -34,14 +34,17 @@ class Generator {
     this.#unknown = unknown
   }
 
-  /** Adds wN(writer, value) and rN(reader, end) of a message, and returns N. `more`: constants of what is read. */
+  /**
+   * Generates the functions wN(writer, value) and rN(reader, end) for a message, and returns N. `more` is the source of
+   * constant properties to add to each decoded value.
+   */
   struct(shape: Shape, more = ''): number {
-    const made = this.#structs.get(more) ?? new Map<Shape, number>()
-    this.#structs.set(more, made)
-    const known = made.get(shape)
-    if (known !== undefined) return known
+    const ids = this.#structs.get(more) ?? new Map<Shape, number>()
+    this.#structs.set(more, ids)
+    const existingId = ids.get(shape)
+    if (existingId !== undefined) return existingId
     const id = this.#count++
-    made.set(shape, id)
+    ids.set(shape, id)
     switch (shape.kind) {
       case 'message': {
         const values = Object.keys(shape.fields).map((name) => `${name}: f_${name}`)
@@ -49,7 +52,7 @@ class Generator {
         break
       }
       case 'oneOf':
-        // A message whose only fields are the alternatives: its value is that of the one that is there.
+        // Treat it as a message whose only fields are the alternatives. Its value is the alternative that is present.
         this.#addMessage(id, { one: { shape, isOptional: false } }, () => 'v', 'f_one')
         break
       case 'mapped': {
@@ -70,7 +73,7 @@ class Generator {
         break
       }
       default:
-        throw new TypeError(`${shape.kind} is no message`)
+        throw new TypeError(`${shape.kind} is not a message type`)
     }
     return id
   }
@@ -80,11 +83,14 @@ class Generator {
   }
 
   #use(value: unknown): string {
-    const at = this.used.indexOf(value)
-    return `u[${at >= 0 ? at : this.used.push(value) - 1}]`
+    const index = this.used.indexOf(value)
+    return `u[${index >= 0 ? index : this.used.push(value) - 1}]`
   }
 
-  /** `valueOf`: the expression of a field that is written. `result`: that of the message that was read. */
+  /**
+   * Generates the functions of a message. `valueOf` returns the expression for a field to write, and `result` is the
+   * expression for the decoded message.
+   */
   #addMessage(id: number, fields: Fields, valueOf: (name: string) => string, result: string): void {
     const numbered = Object.entries(fields).flatMap(([name, field]) => this.#numbered(name, field, valueOf(name)))
     numbered.sort((a, b) => a.number - b.number)
@@ -94,7 +100,7 @@ class Generator {
       .map(([name]) => `if (f_${name} === undefined) throw h.missing(${JSON.stringify(name)})`)
     for (const [name, field] of Object.entries(fields)) {
       const { shape, isOptional } = typeOf(field)
-      // Those of messages are checked where they are read.
+      // Message fields are validated by their own read function.
       if (shape.kind === 'checked' && !isMessage(shape)) {
         const check = this.#check(shape.problem, `f_${name}`)
         checks.push(isOptional ? `if (f_${name} != null) ${check}` : check)
@@ -153,29 +159,32 @@ return ${result}
     }
   }
 
-  /** Numbers are packed, but are also read one by one, as protobuf demands. */
+  /**
+   * Generates a repeated field. Numbers are written packed, but the reader also accepts them unpacked, as protobuf
+   * requires.
+   */
   #repeated(name: string, number: number, of: Type, value: string): Numbered {
     const { shape } = of
     const wire = wireTypeOf(shape)
     const items = `const a = f_${name} === h.none ? [] : f_${name}`
     const add = `a.push(${this.#read(shape)})`
-    const one = `case ${tagOf(number, wire)}: { ${items}; ${add}; f_${name} = a; break }`
+    const readUnpacked = `case ${tagOf(number, wire)}: { ${items}; ${add}; f_${name} = a; break }`
     if (wire === 'lengthDelimited')
       return {
         number,
         write: `for (const x of ${value}) { ${this.#write(shape, 'x', tagOf(number, wire))} }`,
-        read: one,
+        read: readUnpacked,
       }
     const packed = tagOf(number, 'lengthDelimited')
     return {
       number,
       write: `if (${value}.length > 0) { w.uint32(${packed}).fork(); for (const x of ${value}) { ${this.#write(shape, 'x')} } w.ldelim() }`,
-      // Slices have no spare capacity: the image of a large cluster holds millions of these lists.
-      read: `case ${packed}: { const e = r.size() + r.pos; if (e > end) throw h.overrun(); ${items}; while (r.pos < e) ${add}; if (r.pos !== e) throw h.overrun(); f_${name} = a.slice(); break }\n${one}`,
+      // slice() drops the array's spare capacity, because the image of a large cluster holds millions of these lists.
+      read: `case ${packed}: { const e = r.size() + r.pos; if (e > end) throw h.overrun(); ${items}; while (r.pos < e) ${add}; if (r.pos !== e) throw h.overrun(); f_${name} = a.slice(); break }\n${readUnpacked}`,
     }
   }
 
-  /** Statements that write the variable, after its tag if there is one. */
+  /** Returns the statements that write a variable, preceded by `tag` if one is given. */
   #write(shape: Shape, variable: string, tag?: number): string {
     const writer = tag === undefined ? 'w' : `w.uint32(${tag})`
     if (isMessage(shape)) return `${writer}.fork(); w${this.struct(shape)}(w, ${variable}); w.ldelim()`
@@ -238,7 +247,7 @@ function wireTypeOf(shape: Shape): keyof typeof wireTypes {
   return ['bool', 'uint32', 'sint32', 'uint64', 'sint64', 'codes'].includes(kind) ? 'varint' : 'lengthDelimited'
 }
 
-/** Protobuf's default, which is not written; undefined for types without one. */
+/** Returns protobuf's default value, which is omitted on the wire, or undefined for a type without a default. */
 function defaultOf(shape: Shape): string | undefined {
   switch (shape.kind) {
     case 'string':

@@ -1,6 +1,6 @@
 /**
- * The handshake between nodes. The connecting node sends a hello with its identity, cluster and protocol versions; the
- * other one checks it and replies with its own hello, which is checked too, or with a rejection.
+ * The handshake between nodes. The connecting node sends a hello with its identity, cluster and protocol versions. The
+ * accepting node validates it and replies with a rejection or with its own hello, which is validated in turn.
  */
 import type { NodeId } from '../../common/ids.ts'
 import { codeOf, message, optional, sint32, text, uint32, type ValueOf } from '../../common/message.ts'
@@ -15,12 +15,12 @@ interface VersionRange {
   readonly newest: number
 }
 
-/** Protocol versions of this release, both inclusive. */
+/** The inclusive range of protocol versions that this release supports. */
 const protocolVersions: VersionRange = { oldest: 1, newest: 1 }
 
 /**
- * The first frame from each side of a connection. Every release must understand this message and the two below,
- * whichever versions of the protocol it supports: fields are only added.
+ * The first frame from each side of a connection. Every release must understand this message and the next two,
+ * regardless of its protocol versions, so fields may only be added.
  */
 const hello = message({
   oldestVersion: [1, uint32],
@@ -29,13 +29,13 @@ const hello = message({
   nodeId: [4, sint32],
   directoryId: [5, text],
   incarnationId: [6, text],
-  /** For log messages only. */
+  /** The sender's Samsa version, used only in log messages. */
   release: [7, text],
   /** The node that the connecting side expects, if it knows. */
   wantedNodeId: [8, optional(sint32)],
-  /** The newest version of metadata entries that the node reads; 0 in releases that read only up to 2. */
+  /** The newest metadata entry version that the node can read. Releases that read only up to version 2 send 0. */
   metadataVersion: [9, uint32],
-  /** Omitted by earlier releases. */
+  /** The history of the sender's data directory. Earlier releases omit it. */
   history: [10, optional(peerHistory)],
 })
 const helloCodec = messageCodec(hello)
@@ -48,7 +48,7 @@ const rejectionCodec = messageCodec(
   }),
 )
 
-/** Sent instead of a response. */
+/** The error that is sent instead of a response to a request. */
 const refusalCodec = messageCodec(message({ kind: [1, optional(codeOf({ busy: 1 }))], reason: [2, text] }))
 
 /** A well-formed hello. */
@@ -78,7 +78,7 @@ export interface Rejected {
 /** The protocol version to use, or the rejection. */
 export type HelloResult = { readonly version: number } | Rejected
 
-/** Longer texts from peers are truncated. */
+/** The length to which strings from peers are truncated. */
 const maxText = 500
 
 /** Makes text from a peer safe to log: short and without control characters. */
@@ -86,7 +86,7 @@ export function sanitize(text: string): string {
   return text.slice(0, maxText).replace(/[\u0000-\u001f\u007f-\u009f]/g, ' ')
 }
 
-/** Encodes this node's hello. Tests of later releases pass other `versions`. */
+/** Encodes this node's hello. Tests pass other `versions` to simulate later releases. */
 export function encodeHello(
   local: LocalPeer,
   wantedNodeId: NodeId | undefined,
@@ -139,8 +139,8 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   }
 }
 
-/** Checks the hello of another node. `wanted`: the node that this one connected to, if known. */
-export function checkHello(local: LocalPeer, hello: Hello, wanted: NodeId | undefined): HelloResult {
+/** Validates the hello of another node. `expectedNodeId` is the node that this node dialled, if its id is known. */
+export function checkHello(local: LocalPeer, hello: Hello, expectedNodeId: NodeId | undefined): HelloResult {
   const { peer } = hello
   if (peer.incarnationId === local.incarnationId)
     return { kind: 'self', reason: `node ${local.nodeId} has connected to itself` }
@@ -152,18 +152,18 @@ export function checkHello(local: LocalPeer, hello: Hello, wanted: NodeId | unde
   }
   const version = Math.min(protocolVersions.newest, hello.newestVersion)
   if (version < Math.max(protocolVersions.oldest, hello.oldestVersion)) {
-    const ours = `${protocolVersions.oldest} to ${protocolVersions.newest} (release ${local.release})`
-    const theirs = `${hello.oldestVersion} to ${hello.newestVersion} (release ${hello.release})`
+    const localRange = `${protocolVersions.oldest} to ${protocolVersions.newest} (release ${local.release})`
+    const peerRange = `${hello.oldestVersion} to ${hello.newestVersion} (release ${hello.release})`
     return {
       kind: 'version',
-      reason: `node ${local.nodeId} supports peer protocol ${ours}, node ${peer.nodeId} ${theirs}`,
+      reason: `node ${local.nodeId} supports peer protocol ${localRange}, node ${peer.nodeId} ${peerRange}`,
     }
   }
   if (hello.wantedNodeId !== undefined && hello.wantedNodeId !== local.nodeId) {
-    return { kind: 'node', reason: `at this address is node ${local.nodeId}, not node ${hello.wantedNodeId}` }
+    return { kind: 'node', reason: `this address belongs to node ${local.nodeId}, not node ${hello.wantedNodeId}` }
   }
-  if (wanted !== undefined && wanted !== peer.nodeId)
-    return { kind: 'node', reason: `at this address is node ${peer.nodeId}, not node ${wanted}` }
+  if (expectedNodeId !== undefined && expectedNodeId !== peer.nodeId)
+    return { kind: 'node', reason: `this address belongs to node ${peer.nodeId}, not node ${expectedNodeId}` }
   if (peer.nodeId === local.nodeId) {
     return {
       kind: 'node',

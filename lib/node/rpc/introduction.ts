@@ -1,6 +1,7 @@
 /**
- * Introductions: a node whose data directory is not formatted asks others for their cluster. This needs no handshake,
- * and uses a connection of its own: one frame each way.
+ * Cluster discovery for a node whose data directory is not formatted yet. The node asks other nodes for an
+ * introduction, which describes their cluster. The exchange needs no handshake: it uses a separate connection and one
+ * frame in each direction.
  */
 import type { Socket } from 'node:net'
 import { parseAddress } from '../../common/address.ts'
@@ -14,22 +15,25 @@ import { decodeFrame, emptyPayload, encodeFrame, frameKinds, helloMagic, type Pe
 import { plainTransport, readyEvent } from './transport.ts'
 import type { Payload } from './types.ts'
 
-/** One of the first voters of a cluster. */
+/** One of the initial voters of a cluster. */
 export interface FirstVoter {
   readonly id: NodeId
   readonly directoryId: DirectoryId
-  /** host:port */
+  /** The address of the voter's peer listener, as host:port. */
   readonly address: string
 }
 
-/** What a node tells of itself. */
+/** A node's description of itself and its cluster. */
 export interface Introduction {
   readonly nodeId: NodeId
   readonly directoryId: DirectoryId
-  /** The data directory's cluster id or, before that is formatted, the config's; undefined if it is not set. */
+  /**
+   * The cluster id of the data directory. Before the directory is formatted, this is the configured id, if there is
+   * one.
+   */
   readonly clusterId: string | undefined
   readonly isFormatted: boolean
-  /** The first voters. Before the directory is formatted: those that the node would found the cluster with. */
+  /** The initial voters. Before the directory is formatted, these are the voters that the node would bootstrap with. */
   readonly voters: readonly FirstVoter[]
 }
 
@@ -41,7 +45,7 @@ const introduction: Type<Introduction> = mapped(
   message({
     nodeId: [1, sint32],
     directoryId: [2, text],
-    /** May be empty. */
+    /** An empty string means that the cluster id is not set. */
     clusterId: [3, text],
     isFormatted: [4, bool],
     voters: [5, list(firstVoter)],
@@ -50,14 +54,14 @@ const introduction: Type<Introduction> = mapped(
   (received) => ({ ...received, clusterId: received.clusterId === '' ? undefined : received.clusterId }),
 )
 
-/** Every release must understand it: fields are only added. */
+/** The codec of an introduction. Every release must understand this message, so fields may only be added. */
 const introductionCodec = messageCodec(introduction)
 
 const write = (socket: Socket, payload: Payload): void => {
   for (const piece of encodeFrame(frameKinds.introduction, undefined, helloMagic, payload)) socket.write(piece)
 }
 
-/** Asks the node at `address`; undefined without an answer. */
+/** Requests an introduction from the node at `address`. Resolves with undefined if there is no valid response. */
 export function askIntroduction(
   address: string,
   timeoutMs: Millis,
@@ -69,20 +73,20 @@ export function askIntroduction(
   return new Promise((resolve) => {
     const socket = transport.connect({ ...target, noDelay: true })
     const splitter = new FrameSplitter(maxBytes)
-    let answer: Introduction | undefined
+    let response: Introduction | undefined
     const timer = clock.after(timeoutMs, () => socket.destroy())
     socket.on('error', () => undefined)
     socket.on('close', () => {
       timer.cancel()
-      if (answer === undefined) transport.failed(target)
-      resolve(answer)
+      if (response === undefined) transport.failed(target)
+      resolve(response)
     })
     socket.once(readyEvent(socket), () => write(socket, emptyPayload))
     socket.on('data', (chunk) => {
       try {
         splitter.split(chunk, (bytes) => {
           const { kind, payload } = decodeFrame(bytes)
-          if (kind === frameKinds.introduction) answer = introductionCodec.decode(payload.header)
+          if (kind === frameKinds.introduction) response = introductionCodec.decode(payload.header)
           socket.destroy()
         })
       } catch {
@@ -92,7 +96,7 @@ export function askIntroduction(
   })
 }
 
-/** Answers, and ends the connection. */
+/** Sends this node's introduction and closes the connection. */
 export function answerIntroduction(socket: Socket, own: Introduction): void {
   write(socket, { header: introductionCodec.encode(own), attachments: [] })
   socket.end(() => socket.destroy())
@@ -101,11 +105,11 @@ export function answerIntroduction(socket: Socket, own: Introduction): void {
 /** Listeners for the first frame of a connection. */
 export interface FirstFrameListeners {
   introductionRequested(): void
-  /** A member of a cluster is calling. Its hello stays unread, for the handshake that follows later. */
+  /** Called when a cluster member has connected. Its hello is left unread for the handshake that follows later. */
   helloReceived(hello: Hello): void
 }
 
-/** Looks at the first bytes of a connection that was accepted before the node knows its cluster. */
+/** Peeks at the first frame of a connection that was accepted before the node knows its cluster. */
 export function watchFirstFrame(socket: Socket, listeners: FirstFrameListeners): void {
   socket.once('readable', () => {
     const chunk = socket.read() as Buffer | null

@@ -1,15 +1,15 @@
 /**
- * Encodes and decodes the messages of lib/common/message.ts. The code for each is generated at its first use, from our
- * own tables only; docs/adr/0001-codecs.md explains why.
+ * Encodes and decodes the messages of lib/common/message.ts. The code for a message is generated on first use, and only
+ * from Samsa's own schemas. docs/adr/0001-codecs.md explains why.
  */
 import protobuf from 'protobufjs/minimal.js'
 import type { Type } from '../../common/message.ts'
 import { generateSource } from './generate-message-codec.ts'
 
-/** Invalid bytes: a bug in another node, or a client that is not a node. */
+/** Thrown for invalid bytes, which indicate a bug in another node or a client that is not a node. */
 export class MalformedMessageError extends Error {
   override readonly name = 'MalformedMessageError'
-  /** A field, word or code that a later release may know. */
+  /** True if the message has a field or an enum value that a later release may have added. */
   readonly isUnknown: boolean
 
   constructor(
@@ -33,7 +33,9 @@ interface Generated {
   readonly read: (reader: protobuf.Reader, end: number) => unknown
 }
 
-/** `unknown`: what to do with fields of later releases. */
+/**
+ * Creates the codec of a message type. `unknown` selects whether fields from later releases are ignored or rejected.
+ */
 export function messageCodec<T>(type: Type<T>, unknown: 'ignore' | 'refuse' = 'ignore'): MessageCodec<T> {
   let generated: Generated | undefined
   const code = (): Generated => (generated ??= generate(type, unknown))
@@ -62,7 +64,7 @@ function generate(type: Type, unknown: 'ignore' | 'refuse'): Generated {
   return make(used, helpers)
 }
 
-/** What generated code calls. */
+/** The helper functions that generated code calls. */
 const helpers = {
   none: Object.freeze([]),
   /** protobufjs returns objects for 64-bit integers if the package `long` is installed, in spite of its types. */
@@ -78,7 +80,7 @@ const helpers = {
       isUnknown: true,
     })
   },
-  /** Undefined for the code of a later release. */
+  /** Returns the name of an enum code, or undefined for a code from a later release. */
   nameOf(codes: Readonly<Record<string, number>>, code: number): string | undefined {
     for (const name in codes) if (codes[name] === code) return name
     return undefined

@@ -1,10 +1,12 @@
 /**
- * What other nodes and unread logs tell of entries of the metadata log. lib/node/quorum/record-codec.ts decodes them.
+ * The facts about metadata log entries that are needed without decoding them. The full decoder is in
+ * lib/node/quorum/record-codec.ts.
  */
 import protobuf from 'protobufjs/minimal.js'
 
 /**
- * The newest format that this release reads. 2 added timestamps and reasons of changes, 3 ACLs, credentials and quotas.
+ * The newest entry version that this release can read. Version 2 added timestamps and the reasons for changes. Version
+ * 3 added ACLs, credentials and quotas.
  */
 export const metadataEntryVersion = 3
 
@@ -12,7 +14,8 @@ const recordsField = 2
 const votersField = 12
 
 /**
- * Whether the first record of an entry has voters, without decoding it. True for invalid bytes, so that decoding fails.
+ * Checks whether the first record of an entry is a voter set, without decoding it. Returns true for invalid bytes, so
+ * that the caller decodes them and gets an error.
  */
 export function beginsWithVoters(bytes: Uint8Array): boolean {
   try {

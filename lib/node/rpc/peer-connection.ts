@@ -39,19 +39,19 @@ import type { LocalPeer, PeerLimits, PeerPorts } from './ports.ts'
 import { readyEvent } from './transport.ts'
 import { PeerError, type Payload, type PeerHandlers, type PeerIdentity, type PeerService } from './types.ts'
 
-/** Largest frame before the end of the handshake. */
+/** The maximum size of a frame until the handshake has completed. */
 const maxHelloBytes = 4096
 
-/** The side that made the connection. */
+/** Whether this node dialled the connection or accepted it. */
 export type Side = { readonly kind: 'dialled'; readonly wanted: NodeId | undefined } | { readonly kind: 'accepted' }
 
 /**
- * Opens the socket of a connection, or takes an accepted one. `receive` gets what arrives, for dialled connections in a
- * buffer that is used again afterwards.
+ * Opens the socket of a connection, or adopts an accepted socket. `receive` is called with incoming bytes. For a
+ * dialled connection, their buffer is reused after the call.
  */
 export type OpenSocket = (receive: (chunk: Buffer) => void) => Socket
 
-/** Why a connection closed. `rejected`: the handshake failed. */
+/** The reason why a connection closed. `rejected` is set if the handshake failed. */
 export interface Ending {
   readonly reason: string
   readonly rejected: Rejected | undefined
@@ -63,13 +63,15 @@ export interface ConnectionOwner {
   readonly limits: PeerLimits
   readonly ports: PeerPorts
   readonly handlers: PeerHandlers
-  /** Returns why a valid hello is rejected because of the existing connections, if it is. Must not throw. */
+  /**
+   * Checks a valid hello against the existing connections, and returns the rejection if there is one. Must not throw.
+   */
   rejection(peer: PeerIdentity, connection: PeerConnection): Rejected | undefined
-  /** The handshake succeeded. */
+  /** Called when the handshake has succeeded. */
   ready(connection: PeerConnection): void
-  /** For nodes that do not know their cluster yet. */
+  /** Returns this node's introduction, for nodes that do not know their cluster yet. */
   introduction(): Introduction | undefined
-  /** Called once, synchronously. */
+  /** Called synchronously, and only once, when the connection has closed. */
   ended(connection: PeerConnection, ending: Ending): void
 }
 
@@ -89,7 +91,7 @@ export class PeerConnection {
   readonly #in: FaultLine
   readonly #out: FaultLine
   readonly #pending = new Map<number, PendingRequest>()
-  /** Set when the hello is received; with injected delays, before it is handled. */
+  /** The peer's hello. It is set on receipt, which is before the hello is handled if a delay is injected. */
   #hello: Hello | undefined
   #peer: PeerIdentity | undefined
   #release = ''
@@ -119,7 +121,7 @@ export class PeerConnection {
     if (side.kind === 'dialled') socket.once(readyEvent(socket), () => this.#contain(() => this.#sendHello()))
   }
 
-  /** Undefined before the end of the handshake. */
+  /** The identity of the peer, or undefined until the handshake has completed. */
   get peer(): PeerIdentity | undefined {
     return this.#peer
   }
@@ -149,7 +151,7 @@ export class PeerConnection {
     if (!this.#isFull() && this.#fits(payload)) this.#write(frameKinds.message, service, 0, payload)
   }
 
-  /** Sends a request and resolves with the response. Raises PeerError. */
+  /** Sends a request and resolves with the response. Rejects with a PeerError. */
   request(service: PeerService, payload: Payload, timeoutMs: Millis): Promise<Payload> {
     if (this.#ended) return Promise.reject(new PeerError('unreachable', `connection with node ${this.#name()} closed`))
     if (!this.#fits(payload))
@@ -168,7 +170,7 @@ export class PeerConnection {
     })
   }
 
-  /** Pings a silent peer; closes the connection after a longer silence. */
+  /** Pings the peer if the connection is idle, and closes the connection if it stays idle for too long. */
   check(): void {
     const { clock } = this.#owner.ports
     const { pingAfterMs, closeAfterMs } = this.#owner.limits
@@ -188,7 +190,7 @@ export class PeerConnection {
     this.#write(frameKinds.ping, undefined, 0, emptyPayload)
   }
 
-  /** Restarts the measurement of silence, after this process itself was suspended. */
+  /** Resets the idle timer after this process was suspended. */
   resetSilence(): void {
     this.#noteReceived()
   }
@@ -201,7 +203,7 @@ export class PeerConnection {
     this.#end({ reason: rejected.reason, rejected })
   }
 
-  /** Sends the unsent bytes, then closes, at the latest after `graceMs`. */
+  /** Closes the connection gracefully, waiting up to `graceMs` for unsent bytes to be flushed. */
   async finish(graceMs: Millis): Promise<void> {
     if (this.#socket.destroyed) return
     await new Promise<void>((resolve) => {
@@ -216,7 +218,7 @@ export class PeerConnection {
     this.#socket.destroy()
   }
 
-  /** Closes at once. */
+  /** Closes the connection immediately. */
   close(reason: string): void {
     this.#end({ reason, rejected: undefined })
     this.#socket.destroy()
@@ -226,7 +228,7 @@ export class PeerConnection {
     this.#contain(() => this.#end({ reason, rejected: undefined }))
   }
 
-  /** Whatever fails while the peer is served ends this connection, not the node. */
+  /** Runs `call`. An exception closes this connection instead of crashing the node. */
   #contain(call: () => void): void {
     try {
       call()
@@ -241,7 +243,8 @@ export class PeerConnection {
 
   #received(chunk: Buffer): void {
     if (this.#ended) return
-    // With injected faults, dropped frames do not count.
+    // With injected faults, activity is recorded per frame instead, so that dropped frames do not keep the connection
+    // alive.
     if (this.#owner.ports.faults === undefined) this.#noteReceived()
     try {
       this.#splitter.split(chunk, this.#takeFrame)
@@ -259,13 +262,16 @@ export class PeerConnection {
     else if (this.#peer !== undefined) this.#handle(this.#peer, frame)
   }
 
-  /** Returns whether there was an answer. The connection still closes unless a hello follows. */
+  /**
+   * Responds to a frame from a client that is not a node, and returns whether a response was sent. The handshake
+   * timeout still closes the connection unless a hello follows.
+   */
   #answerStranger(bytes: Buffer): boolean {
-    // The first byte of a node's frame is its kind.
+    // A node's frame starts with its kind, which is never 0.
     if (this.side.kind === 'dialled' || bytes[0] !== 0) return false
-    const answer = this.#owner.ports.answerStranger?.(bytes)
-    for (const piece of answer ?? []) this.#socket.write(piece)
-    return answer !== undefined
+    const response = this.#owner.ports.answerStranger?.(bytes)
+    for (const piece of response ?? []) this.#socket.write(piece)
+    return response !== undefined
   }
 
   #pass(from: PeerIdentity, frame: PeerFrame): void {
@@ -333,9 +339,9 @@ export class PeerConnection {
   }
 
   #sendHello(): void {
-    const wanted = this.side.kind === 'dialled' ? this.side.wanted : undefined
+    const expectedNodeId = this.side.kind === 'dialled' ? this.side.wanted : undefined
     this.#write(frameKinds.hello, undefined, helloMagic, {
-      header: encodeHello(this.#owner.local, wanted),
+      header: encodeHello(this.#owner.local, expectedNodeId),
       attachments: [],
     })
   }
@@ -344,8 +350,8 @@ export class PeerConnection {
     const { kind, service, correlationId, payload } = frame
     switch (kind) {
       case frameKinds.message: {
-        const known = serviceOf(service)
-        if (known !== undefined) this.#owner.handlers.message(peer, known, payload)
+        const serviceName = serviceOf(service)
+        if (serviceName !== undefined) this.#owner.handlers.message(peer, serviceName, payload)
         return
       }
       case frameKinds.request:
@@ -369,7 +375,7 @@ export class PeerConnection {
     }
   }
 
-  /** Undefined if the request timed out before. */
+  /** Removes and returns a pending request. Returns undefined if the request has already timed out. */
   #takePending(id: number): PendingRequest | undefined {
     const request = this.#pending.get(id)
     request?.timer.cancel()
@@ -379,8 +385,8 @@ export class PeerConnection {
 
   #serve(peer: PeerIdentity, { service, correlationId, payload, bytes }: PeerFrame): void {
     const { limits, handlers } = this.#owner
-    const known = serviceOf(service)
-    if (known === undefined) {
+    const serviceName = serviceOf(service)
+    if (serviceName === undefined) {
       this.#respondError(correlationId, {
         kind: 'failed',
         reason: `release ${this.#owner.local.release} has no service ${service}`,
@@ -404,11 +410,11 @@ export class PeerConnection {
       this.#handlingBytes -= bytes
       this.#contain(respond)
     }
-    const handled = async (): Promise<Payload> => handlers.request(peer, known, payload)
+    const handled = async (): Promise<Payload> => handlers.request(peer, serviceName, payload)
     void handled().then(
       (response) => done(() => this.#respond(correlationId, response)),
       (error: unknown) => {
-        this.#owner.ports.logger.debug({ peer: peer.nodeId, service: known, err: error }, 'request of a node failed')
+        this.#owner.ports.logger.debug({ peer: peer.nodeId, service: serviceName, err: error }, 'request from a peer failed')
         done(() => this.#respondError(correlationId, { kind: 'failed', reason: messageOf(error) }))
       },
     )
@@ -419,8 +425,8 @@ export class PeerConnection {
     else this.#respondError(id, { kind: 'failed', reason: `response of ${frameSize(response)} bytes is too large` })
   }
 
-  #respondError(id: number, refused: Refused): void {
-    this.#write(frameKinds.error, undefined, id, { header: encodeRefusal(refused), attachments: [] })
+  #respondError(id: number, failure: Refused): void {
+    this.#write(frameKinds.error, undefined, id, { header: encodeRefusal(failure), attachments: [] })
     // A peer that sends requests without reading would fill the memory with errors.
     if (this.#socket.writableLength > 2 * this.#owner.limits.maxUnsentBytes)
       this.close('the peer does not read responses')
@@ -447,11 +453,11 @@ export class PeerConnection {
       this.#writePieces(pieces)
       return
     }
-    const wanted = this.side.kind === 'dialled' ? this.side.wanted : undefined
-    this.#out.pass(this.#peer?.nodeId ?? wanted, () => this.#writePieces(pieces))
+    const expectedNodeId = this.side.kind === 'dialled' ? this.side.wanted : undefined
+    this.#out.pass(this.#peer?.nodeId ?? expectedNodeId, () => this.#writePieces(pieces))
   }
 
-  /** Frames of one turn of the event loop are sent by one system call. */
+  /** Corks the socket, so that all frames written in one turn of the event loop are sent by one system call. */
   #writePieces(pieces: readonly Uint8Array[]): void {
     if (this.#ended) return
     if (!this.#corked) {

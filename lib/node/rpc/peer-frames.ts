@@ -22,7 +22,7 @@ export const frameKinds = {
   introduction: 9,
 } as const
 
-/** Correlation id of the first frame of a connection, "SMSA", by which nodes are told from other clients. */
+/** The correlation id of a connection's first frame, "SMSA" in ASCII, which distinguishes nodes from other clients. */
 export const helloMagic = 0x534d5341
 
 const serviceNumbers: Readonly<Record<PeerService, number>> = {
@@ -35,18 +35,20 @@ const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),
 )
 
-/** The service with this number; undefined for one of a later release. */
+/** Returns the service with this number, or undefined if it was added by a later release. */
 export function serviceOf(number: number): PeerService | undefined {
   return servicesByNumber.get(number)
 }
 
-/** The frame's length and the fields up to the number of attachments. */
+/** The size of the fixed fields, from the frame length through the number of attachments. */
 const fixedBytes = 20
 
-/** Smaller attachments are copied, which is cheaper than separate pieces in a write. */
+/** Attachments below this size are copied, which is cheaper than writing them as separate buffers. */
 const copiedBytes = 1024
 
-/** Limits the memory of a decoded frame: small attachments take far more than their size. */
+/**
+ * The maximum number of attachments, which limits memory use. A small attachment takes far more memory than its size.
+ */
 export const maxAttachments = 65_536
 
 /** A received frame. */
@@ -55,21 +57,23 @@ export interface PeerFrame {
   readonly service: number
   readonly correlationId: number
   readonly payload: Payload
-  /** Size of the frame, with its length. */
+  /** The size of the frame, including its length prefix. */
   readonly bytes: number
 }
 
 /** The payload of a ping. */
 export const emptyPayload: Payload = { header: new Uint8Array(0), attachments: [] }
 
-/** Size of a frame, with its length. */
+/** Returns the size of a frame, including its length prefix. */
 export function frameSize({ header, attachments }: Payload): number {
   let bytes = fixedBytes + 4 * attachments.length + header.length
   for (const attachment of attachments) bytes += attachment.length
   return bytes
 }
 
-/** Encodes a frame in pieces. Large attachments are referenced, and must not change until they are sent. */
+/**
+ * Encodes a frame as a list of buffers. Large attachments are not copied, so they must not change until they are sent.
+ */
 export function encodeFrame(
   kind: number,
   service: PeerService | undefined,
@@ -87,28 +91,28 @@ export function encodeFrame(
   own.writeUInt32BE(correlationId, 8)
   own.writeUInt32BE(header.length, 12)
   own.writeUInt32BE(attachments.length, 16)
-  let at = fixedBytes
-  for (const { length } of attachments) at = own.writeUInt32BE(length, at)
-  own.set(header, at)
-  at += header.length
+  let cursor = fixedBytes
+  for (const { length } of attachments) cursor = own.writeUInt32BE(length, cursor)
+  own.set(header, cursor)
+  cursor += header.length
   // Consecutive small attachments form one piece with the header or each other.
   const pieces: Uint8Array[] = []
   let begin = 0
   for (const attachment of attachments) {
     if (attachment.length < copiedBytes) {
-      own.set(attachment, at)
-      at += attachment.length
+      own.set(attachment, cursor)
+      cursor += attachment.length
     } else {
-      if (at > begin) pieces.push(own.subarray(begin, at))
+      if (cursor > begin) pieces.push(own.subarray(begin, cursor))
       pieces.push(attachment)
-      begin = at
+      begin = cursor
     }
   }
-  if (at > begin) pieces.push(own.subarray(begin, at))
+  if (cursor > begin) pieces.push(own.subarray(begin, cursor))
   return pieces
 }
 
-/** Decodes a frame without its length. Raises BadFrameError for inconsistent lengths. */
+/** Decodes a frame without its length prefix. Throws BadFrameError if its lengths are inconsistent. */
 export function decodeFrame(frame: Buffer): PeerFrame {
   if (frame.length < fixedBytes - 4) throw new BadFrameError(`truncated frame of ${frame.length} bytes`)
   const count = frame.readUInt32BE(12)
@@ -121,14 +125,14 @@ export function decodeFrame(frame: Buffer): PeerFrame {
       `frame of ${frame.length} bytes has ${count} attachments and a header of ${headerLength} bytes`,
     )
   const attachments: Buffer[] = []
-  let at = headerAt + headerLength
+  let cursor = headerAt + headerLength
   for (let i = 0; i < count; i++) {
-    const end = at + frame.readUInt32BE(fixedBytes - 4 + 4 * i)
+    const end = cursor + frame.readUInt32BE(fixedBytes - 4 + 4 * i)
     if (end > frame.length) throw new BadFrameError(`attachment ends ${end - frame.length} bytes after its frame`)
-    attachments.push(frame.subarray(at, end))
-    at = end
+    attachments.push(frame.subarray(cursor, end))
+    cursor = end
   }
-  if (at !== frame.length) throw new BadFrameError(`${frame.length - at} bytes after the last attachment`)
+  if (cursor !== frame.length) throw new BadFrameError(`${frame.length - cursor} bytes after the last attachment`)
   return {
     kind: frame.readUInt8(0),
     service: frame.readUInt8(1),

@@ -5,7 +5,7 @@
 import { list, message, optional, sint32, text, uint64, type ValueOf } from '../../common/message.ts'
 import type { PeerIdentity } from './types.ts'
 
-/** The history of a node's data directory, as far as other nodes need it. */
+/** The part of a data directory's history that other nodes need. */
 export const peerHistory = message({
   /** Counts the starts of the directory. It is 0 on nodes that are not controllers. */
   runNumber: [1, uint64],
@@ -18,13 +18,16 @@ export const peerHistory = message({
   ],
 })
 
-/** See `peerHistory`. */
+/** The directory history that a node sends in its hello. */
 export type PeerHistory = ValueOf<typeof peerHistory>
 
 /** Compares the histories of peers with the history of this node. The methods must not throw. */
 export interface HistoryCheck {
   own(): PeerHistory
-  /** Returns why the nodes must not connect, if that is so. It is called before any message of the peer is handled. */
+  /**
+   * Returns the reason why the two nodes must not connect, if any. It is called before any message from the peer is
+   * handled.
+   */
   conflict(peer: PeerIdentity, history: PeerHistory): string | undefined
   /** Called after a successful handshake, when the hello of this node has been sent. */
   connected(peer: PeerIdentity, history: PeerHistory): void

@@ -1,7 +1,7 @@
 /**
- * The connections with one node: one, or two once both sides send requests, which prefer a connection of their own.
- * Messages use the newest. If there is none, the next message or request makes one, with backoff after failures, and is
- * queued meanwhile.
+ * The connections to one node. There is one connection, or two once both sides send requests, because each side prefers
+ * to send requests on a connection that it dialled. One-way messages use the newest connection. If there is no
+ * connection, the next message or request is queued and triggers a dial, with backoff after failures.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
@@ -15,9 +15,9 @@ import { PeerError, type Payload, type PeerService } from './types.ts'
 export interface LinkOwner {
   readonly limits: PeerLimits
   readonly ports: PeerPorts
-  /** Starts connecting; the result comes by `dialled` or `established`. */
+  /** Starts connecting. The result is reported through the link's `dialled` or `established` method. */
   dial(link: PeerLink, address: string): Dial
-  /** The last connection closed, or connecting failed. */
+  /** Called when the last connection has closed, or connecting has failed. */
   lost(link: PeerLink, ending: Ending): void
 }
 
@@ -58,7 +58,7 @@ export class PeerLink {
     this.#owner = owner
   }
 
-  /** Ascending by age: the newest is last. */
+  /** The open connections, oldest first. */
   get connections(): readonly PeerConnection[] {
     return this.#connections
   }
@@ -84,7 +84,7 @@ export class PeerLink {
       this.#messageBytes -= this.#messages.shift()?.bytes ?? 0
   }
 
-  /** Sends a request and resolves with the response. Raises PeerError. */
+  /** Sends a request and resolves with the response. Rejects with a PeerError. */
   async request(
     address: string | undefined,
     service: PeerService,
@@ -98,8 +98,8 @@ export class PeerLink {
   }
 
   /**
-   * Requests use a connection made by this node if possible: those read large responses, such as fetched records, at
-   * less cost than accepted ones.
+   * Chooses the connection for a request. It prefers a connection that this node dialled, which reads large responses,
+   * such as fetched records, more cheaply than an accepted connection does.
    */
   #forRequest(address: string | undefined): PeerConnection | undefined {
     const own = this.#ownConnection()
@@ -112,7 +112,7 @@ export class PeerLink {
     return this.#connections.findLast(({ side }) => side.kind === 'dialled')
   }
 
-  /** Adds a connection, and sends what is queued. */
+  /** Adds a connection, and sends the queued messages and requests over it. */
   attach(connection: PeerConnection): void {
     this.#connections.push(connection)
     this.#backoffTimer?.cancel()
@@ -120,30 +120,32 @@ export class PeerLink {
     this.established(connection)
   }
 
-  /** Sends what is queued over `connection`. */
+  /** Sends the queued messages and requests over `connection`. */
   established(connection: PeerConnection): void {
     this.#messageBytes = 0
     for (const { service, payload } of this.#messages.splice(0)) connection.send(service, payload)
     for (const request of this.#takeRequests()) request.ready(connection)
   }
 
-  /** The pending connection is ready, or failed with `ending`. */
+  /** Called when the pending connection is ready, or has failed with `ending`. */
   dialled(ending: Ending | undefined): void {
     this.#dial = undefined
     this.#dialTimer?.cancel()
     if (ending !== undefined) this.#failed(ending)
   }
 
-  /** Short-lived connections count as failures to connect, so that backoff applies. */
+  /**
+   * Records that a connection has closed. A short-lived connection is treated as a failed attempt, so backoff applies.
+   */
   noteClosed(ageMs: Millis): void {
     this.#backOff(ageMs < this.#owner.limits.maxBackoffMs ? this.#failures + 1 : 0)
   }
 
   /** Removes a closed connection. */
   detach(connection: PeerConnection, ending: Ending): void {
-    const at = this.#connections.indexOf(connection)
-    if (at < 0) return
-    this.#connections.splice(at, 1)
+    const index = this.#connections.indexOf(connection)
+    if (index < 0) return
+    this.#connections.splice(index, 1)
     this.noteClosed(connection.ageMs)
     if (this.#connections.length === 0) this.#owner.lost(this, ending)
   }
@@ -191,7 +193,7 @@ export class PeerLink {
     })
   }
 
-  /** Connects now or after the backoff. False if there is no address. */
+  /** Connects now or after the backoff. Returns false if the address is unknown. */
   #dialSoon(address: string | undefined): boolean {
     if (address !== undefined) this.#address = address
     if (this.#address === undefined) return this.#dial !== undefined

@@ -1,4 +1,4 @@
-/** Keeps the connections with all other nodes: accepts and makes them, and finds the one for each node. */
+/** Manages the connections to all other nodes: accepts them, dials them, and routes messages to the right one. */
 import { createServer, type AddressInfo, type OnReadOpts, type Server, type Socket } from 'node:net'
 import { parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
@@ -27,11 +27,11 @@ export interface PeerNode extends Peers {
    * Binds the port (0 for any) and resolves with it; early connections wait for `serve`. Rejects with EADDRINUSE etc.
    */
   listen(host: string, port: number): Promise<number>
-  /** Answers nodes that do not know their cluster yet, before `serve` too. */
+  /** Sets the introduction for nodes that do not know their cluster yet. It is served even before `serve` is called. */
   introduce(own: () => Introduction): void
-  /** Asks the node at `address` for its cluster; undefined without an answer. */
+  /** Requests an introduction from the node at `address`. Resolves with undefined if there is no valid response. */
   askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
-  /** The clusters of the nodes that have called for this node's id since `introduce` was called, and before `serve`. */
+  /** Returns the cluster ids of the nodes that tried to connect to this node's id between `introduce` and `serve`. */
   callingClusters(): readonly Uuid[]
   /** Starts handshakes with this identity. Before that, messages are dropped and requests fail. */
   serve(local: LocalPeer, handlers: PeerHandlers): void
@@ -43,16 +43,18 @@ export interface PeerNode extends Peers {
   cut(): void
 }
 
-/** With more connections to one node, the oldest is closed. */
+/** The maximum number of connections to one node. Beyond it, the oldest connection is closed. */
 const maxConnectionsPerNode = 4
 
 /** Size of the read buffer of a dialled connection. */
 const readBufferBytes = 256 * 1024
 
-/** Failures that are remembered so as to log each once. */
+/** The maximum number of distinct failures that are tracked so that each is logged only once. */
 const maxLoggedFailures = 1000
 
-/** More than one calling cluster is an error already, so only a few are kept for its message. */
+/**
+ * The maximum number of cluster ids to collect. More than one is already an error, and a few suffice for its message.
+ */
 const maxCallingClusters = 4
 
 /** Creates the peers of a node. */
@@ -67,11 +69,11 @@ class PeerConnections implements PeerNode, LinkOwner {
   readonly #server: Server
   readonly #duplicates: DuplicateCheck
   readonly #links = new Map<NodeId, PeerLink>()
-  /** The ids of connected nodes by the negative id of their address. */
+  /** Maps the negative placeholder id of a bootstrap address to the real id of the node that is connected there. */
   readonly #realIds = new Map<NodeId, NodeId>()
-  /** Accepted before `serve`, with the timers that close them. */
+  /** The sockets accepted before `serve`, with the timers that close them. */
   readonly #early = new Map<Socket, Timer>()
-  /** Connections before the end of their handshake, and what to do then. */
+  /** The connections whose handshake is in progress, with the callback for its completion. */
   readonly #handshaking = new Map<PeerConnection, { done(ending: Ending | undefined): void }>()
   readonly #connected = new Set<PeerConnection>()
   readonly #loggedFailures = new Map<string, NodeId | undefined>()
@@ -131,7 +133,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     }
     for (const [socket, timer] of this.#early) {
       timer.cancel()
-      // The bytes that the listeners of watchFirstFrame put back would be received twice.
+      // Remove the listener of watchFirstFrame, because the bytes that it puts back would otherwise be received twice.
       socket.removeAllListeners('readable')
       this.#accept(socket)
     }
@@ -147,7 +149,7 @@ class PeerConnections implements PeerNode, LinkOwner {
       return Promise.reject(
         new PeerError(
           'unreachable',
-          this.#stopped ? 'this node is stopping' : 'no connection to itself, or before serve()',
+          this.#stopped ? 'this node is stopping' : 'a node cannot connect to itself, or to any node before serve() is called',
         ),
       )
     return this.#link(to.nodeId).request(to.address, service, payload, timeoutMs)
@@ -168,7 +170,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     for (const connection of [...this.#connected]) connection.close('this node is stopping')
   }
 
-  /** For links: starts connecting. */
+  /** Starts connecting on behalf of a link. */
   dial(link: PeerLink, address: string): Dial {
     const owner = this.#owner
     assert(owner !== undefined, 'connections need an identity')
@@ -179,7 +181,8 @@ class PeerConnections implements PeerNode, LinkOwner {
       )
       return { abandon: () => timer.cancel() }
     }
-    // Two addresses of a host name get half of the time each. The 250 ms of Node.js are too short for a busy machine.
+    // If a host name has two addresses, each gets half of the timeout. The Node.js default of 250 ms is too short on a
+    // busy machine.
     const autoSelectFamilyAttemptTimeout = Math.ceil(this.limits.connectTimeoutMs / 2)
     const connection = new PeerConnection(
       (receive) =>
@@ -208,7 +211,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     return { abandon: (reason) => connection.close(reason) }
   }
 
-  /** For links: the last connection closed, or connecting failed. */
+  /** Called by a link when its last connection has closed, or connecting has failed. */
   lost(link: PeerLink, { reason }: Ending): void {
     const aliases = [...this.#realIds].filter(([, real]) => real === link.nodeId).map(([alias]) => alias)
     for (const alias of aliases) this.#realIds.delete(alias)
@@ -224,8 +227,8 @@ class PeerConnections implements PeerNode, LinkOwner {
 
   #link(nodeId: NodeId): PeerLink {
     const id = this.#realIds.get(nodeId) ?? nodeId
-    const known = this.#links.get(id)
-    if (known !== undefined) return known
+    const existing = this.#links.get(id)
+    if (existing !== undefined) return existing
     const link = new PeerLink(id, this)
     this.#links.set(id, link)
     return link
@@ -245,7 +248,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     const { clock } = this.ports
     const { handshakeTimeoutMs } = this.limits
     if (this.#owner === undefined) {
-      // The other side has given up by then. That goes unnoticed as long as its hello is not read.
+      // The other side will have timed out by then, but its close is not noticed while its hello is unread.
       const timer = clock.after(handshakeTimeoutMs, () => socket.destroy())
       socket.on('error', () => undefined)
       socket.on('close', () => {
@@ -275,7 +278,7 @@ class PeerConnections implements PeerNode, LinkOwner {
         answerIntroduction(socket, own())
       },
       helloReceived: ({ clusterId, wantedNodeId }) => {
-        // A new broker with a configured cluster id calls too, but it knows only the address, not the node.
+        // A new broker with a configured cluster id also connects, but it knows only the address and not the node id.
         if (wantedNodeId === own().nodeId && this.#callingClusters.size < maxCallingClusters)
           this.#callingClusters.add(clusterId)
       },
@@ -286,7 +289,8 @@ class PeerConnections implements PeerNode, LinkOwner {
     const existing = this.#links.get(nodeId)?.connections ?? []
     const ofOtherProcess = existing.filter(({ peer }) => peer?.incarnationId !== incarnationId)
     const duplicate = this.#duplicates.rejection(incarnationId, ofOtherProcess)
-    // On a connection that this node made, `duplicate` means that this node is the second process.
+    // On a dialled connection, report `node` instead, because `duplicate` would mean that this node is the second
+    // process.
     if (side.kind === 'dialled') return duplicate && { ...duplicate, kind: 'node' }
     if (duplicate !== undefined || existing.length > 0 || this.#connected.size < this.limits.maxConnections)
       return duplicate
@@ -299,7 +303,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     for (const older of [...(this.#links.get(peer.nodeId)?.connections ?? [])]) {
       if (older.peer?.incarnationId !== peer.incarnationId) older.close('the node has restarted')
     }
-    // Not before: closing the last connection removes a link without an address.
+    // Look up the link only now, because closing its last connection removes a link that has no address.
     const link = this.#link(peer.nodeId)
     if (link.connections.length >= maxConnectionsPerNode)
       link.connections[0]?.close('there are newer connections with this node')
@@ -332,7 +336,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     this.#links.get(nodeId)?.detach(connection, ending)
   }
 
-  /** One timer for the keep-alive of all connections. */
+  /** Schedules the keep-alive check. All connections share one timer. */
   #scheduleSweep(): void {
     if (this.#sweep !== undefined || this.#connected.size === 0 || this.#stopped) return
     const { clock } = this.ports
@@ -376,7 +380,10 @@ class PeerConnections implements PeerNode, LinkOwner {
   }
 }
 
-/** Reads into one buffer: Node.js would allocate another one for every 64 KB. Not shared, since Windows reads ahead. */
+/**
+ * Reads into one reusable buffer, because Node.js would otherwise allocate a new buffer for every 64 KB. Connections
+ * cannot share the buffer, because Windows reads ahead.
+ */
 function readInto(receive: (chunk: Buffer) => void): OnReadOpts {
   const buffer = Buffer.allocUnsafeSlow(readBufferBytes)
   return {
@@ -388,7 +395,10 @@ function readInto(receive: (chunk: Buffer) => void): OnReadOpts {
   }
 }
 
-/** Unreachable nodes are reported to the callers, and the list of bootstrap servers may contain this node. */
+/**
+ * Whether a failed handshake is logged as a warning. Unreachable nodes are already reported to callers, and connecting
+ * to itself is normal for a node that is in the bootstrap list.
+ */
 function deservesWarning(kind: RejectionKind | undefined): boolean {
   return kind !== undefined && kind !== 'self'
 }

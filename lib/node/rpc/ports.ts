@@ -17,32 +17,36 @@ export interface PeerFaults {
   incoming(from: NodeId | undefined): FaultDecision
 }
 
-/** What peer connections depend on, besides sockets. */
+/** Dependencies of peer connections, other than sockets. */
 export interface PeerPorts {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
   readonly faults?: PeerFaults
-  /** Answers the first frames of clients that are no nodes; undefined closes the connection. May throw. */
+  /**
+   * Returns the response to a frame from a client that is not a node, or undefined to close the connection. May throw.
+   */
   readonly answerStranger?: (frame: Buffer) => readonly Buffer[] | undefined
-  /** By default, plain TCP. */
+  /** The transport. The default is plain TCP. */
   readonly transport?: PeerTransport | undefined
 }
 
-/** Timeouts and limits of memory. */
+/** The timeouts and memory limits of peer connections. */
 export interface PeerLimits {
-  /** Largest frame. */
+  /** The maximum size of a frame. */
   readonly maxFrameBytes: number
   /** With this many unsent bytes, a connection drops messages and rejects requests. */
   readonly maxUnsentBytes: number
-  /** Requests in flight on one connection, in each direction. */
+  /** The maximum number of requests in flight on one connection, in each direction. */
   readonly maxRequests: number
-  /** Bytes of received requests in flight on one connection. A single larger request is accepted. */
+  /**
+   * The maximum size of the received requests in flight on one connection. A single larger request is still accepted.
+   */
   readonly maxRequestBytes: number
-  /** One-way messages, and their bytes, queued for a connection. The oldest are dropped first. */
+  /** The maximum number and size of the one-way messages that wait for a connection. The oldest are dropped first. */
   readonly maxQueuedMessages: number
   readonly maxQueuedBytes: number
-  /** Requests queued for a connection with one node. */
+  /** The maximum number of requests that wait for a connection to one node. */
   readonly maxQueuedRequests: number
   /** Timeout for connecting, including the handshake. */
   readonly connectTimeoutMs: Millis
@@ -51,17 +55,17 @@ export interface PeerLimits {
   /** Backoff after the first failure to connect. Doubles with each failure, up to `maxBackoffMs`. */
   readonly minBackoffMs: Millis
   readonly maxBackoffMs: Millis
-  /** A node silent for this long is pinged. */
+  /** A peer is pinged after this long without any received data. */
   readonly pingAfterMs: Millis
-  /** The connection with a node silent for this long is closed. */
+  /** A connection is closed after this long without any received data. */
   readonly closeAfterMs: Millis
-  /** Accepted connections without a handshake. */
+  /** The maximum number of accepted connections that have not completed their handshake. */
   readonly maxPendingHandshakes: number
-  /** Accepted connections. */
+  /** The number of connections beyond which further nodes are rejected. */
   readonly maxConnections: number
 }
 
-/** For nodes with short network latencies. */
+/** The default limits, which assume a low-latency network. */
 export const defaultPeerLimits: PeerLimits = {
   maxFrameBytes: 128 * 1024 * 1024,
   maxUnsentBytes: 64 * 1024 * 1024,

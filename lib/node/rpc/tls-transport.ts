@@ -1,6 +1,6 @@
 /**
- * Mutual TLS between nodes. Both sides must show a certificate of the trusted authority that belongs to a node: users
- * may have certificates of the same one.
+ * Mutual TLS between nodes. Each side must present a certificate that is signed by the trusted CA and that identifies a
+ * node. The signature alone is not enough, because clients may have certificates from the same CA.
  */
 import type { X509Certificate } from 'node:crypto'
 import { connect as connectPlain, type Socket, type TcpNetConnectOpts } from 'node:net'
@@ -12,13 +12,16 @@ import { writeInSteps } from '../tls/write-in-steps.ts'
 import { TlsAcceptor, type TlsOptions } from '../tls/acceptor.ts'
 import type { PeerTransport } from './transport.ts'
 
-/** What TLS between nodes needs. */
+/** Options for TLS between nodes. */
 export interface PeerTlsOptions extends TlsOptions {
-  /** Principals of nodes whose certificate has another subject than this node's own. */
+  /** The principals of nodes whose certificate subject differs from this node's subject. */
   readonly nodes: readonly string[]
-  /** Whether a certificate must name the host that this node connects to. */
+  /** Whether to verify that a peer's certificate matches the host name that this node connects to. */
   readonly checksHost: boolean
-  /** While a cluster moves to TLS: nodes without it are accepted, and connected to if they do not answer with TLS. */
+  /**
+   * Whether plaintext connections are accepted, and used as a fallback if TLS fails. This allows a rolling migration to
+   * TLS.
+   */
   readonly allowsPlaintext: boolean
 }
 
@@ -27,16 +30,16 @@ interface TransportPorts {
   readonly logger: Logger
 }
 
-/** Time for the TLS handshake of an accepted connection. */
+/** The timeout for the TLS handshake of an accepted connection. */
 const handshakeMs: Millis = 5000
-/** With more handshakes at the same time, the oldest ends. */
+/** The maximum number of concurrent handshakes. Beyond it, the oldest handshake is aborted. */
 const maxHandshakes = 64
-/** The purpose "server" in a certificate (RFC 5280). Those of users are often for clients only. */
+/** The OID of the serverAuth extended key usage (RFC 5280). Client certificates often have only clientAuth. */
 const forServers = '1.3.6.1.5.5.7.3.1'
-/** The first byte of a TLS connection. Lengths of plain frames begin with less. */
+/** The first byte of a TLS connection. The length prefix of a plaintext frame always starts with a lower byte. */
 const tlsHandshakeRecord = 22
 
-/** One for each peer listener. */
+/** The TLS transport of one peer listener. */
 export class TlsTransport implements PeerTransport {
   readonly #options: PeerTlsOptions
   readonly #ports: TransportPorts
@@ -105,18 +108,21 @@ export class TlsTransport implements PeerTransport {
     for (const socket of this.#handshakes) socket.destroy()
   }
 
-  /** Returns whether the other side is a node of this cluster. */
+  /** Closes the socket unless its certificate identifies a node of this cluster. Returns true if it does. */
   #closeUnlessNode(socket: TLSSocket): boolean {
     const own = socket.getX509Certificate()
     const other = socket.getPeerX509Certificate()
     if (other !== undefined && socket.authorized && (other.subject === own?.subject || this.#isNamed(other)))
       return true
-    this.#refuse(socket.remoteAddress ?? '?', `certificate of ${other?.subject ?? 'nobody'} is not that of a node`)
+    this.#refuse(socket.remoteAddress ?? '?', `the certificate (${other?.subject ?? 'none'}) does not belong to a node`)
     socket.destroy()
     return false
   }
 
-  /** A node accepts connections too, so its certificate is for servers; without purposes, it is for all. */
+  /**
+   * Whether a certificate belongs to a listed node. Nodes also accept connections, so the certificate must allow server
+   * authentication, which it does implicitly if it has no extended key usage.
+   */
   #isNamed({ subject, keyUsage: purposes }: X509Certificate): boolean {
     const isForServers = (purposes as readonly string[] | undefined)?.includes(forServers) !== false
     return isForServers && this.#options.nodes.includes(this.#options.principalOf(subject) ?? '')

@@ -1,20 +1,20 @@
-/** How the bytes of peer connections travel: plain TCP here, TLS in tls-transport.ts. */
+/** The transport of peer connections. This file implements plain TCP, and tls-transport.ts implements TLS. */
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
 import { TLSSocket } from 'node:tls'
 
-/** Opens sockets, and takes accepted ones. */
+/** Opens outgoing sockets and prepares accepted sockets. */
 export interface PeerTransport {
-  /** A socket that is connecting; `readyEvent` says when it can be used. */
+  /** Starts connecting. The socket can be used after the event that `readyEvent` returns. */
   connect(options: TcpNetConnectOpts): Socket
   /** Calls `ready` with the socket to use, or closes it. */
   accept(socket: Socket, ready: (socket: Socket) => void): void
-  /** No node answered there. */
+  /** Called when connecting to a node at this address has failed. */
   failed(address: Pick<TcpNetConnectOpts, 'host' | 'port'>): void
   /** Closes connections that are not ready. */
   stop(): void
 }
 
-/** For networks that one trusts. */
+/** The plain TCP transport, for trusted networks. */
 export const plainTransport: PeerTransport = {
   connect: (options) => connect(options),
   accept: (socket, ready) => ready(socket),

@@ -17,9 +17,9 @@ export interface Payload {
 export interface PeerIdentity {
   readonly nodeId: NodeId
   readonly directoryId: DirectoryId
-  /** Changes with each start of the process. */
+  /** Identifies the process. It changes at every start. */
   readonly incarnationId: Uuid
-  /** The newest version of entries in the metadata log that it reads; undefined in early releases. */
+  /** The newest metadata entry version that the peer can read, or undefined for early releases. */
   readonly metadataVersion?: number | undefined
 }
 
@@ -51,27 +51,28 @@ export class PeerError extends Error {
 }
 
 /**
- * Receives messages, requests and changes of connections. Attachments are views of larger buffers: copy those to keep.
+ * Handlers for messages, requests and connection changes. Attachments are views of larger buffers, so copy any
+ * attachment that you keep.
  */
 export interface PeerHandlers {
   /** Handles a one-way message. Must not throw. */
   message(from: PeerIdentity, service: PeerService, payload: Payload): void
   /** Handles a request. If the promise rejects, the peer gets the error's message. */
   request(from: PeerIdentity, service: PeerService, payload: Payload): Promise<Payload>
-  /** The node is connected, for the first time or again. */
+  /** Called when a node has connected or reconnected. */
   connected(peer: PeerIdentity): void
-  /** The last connection with the node closed, or connecting failed: it is most likely dead. */
+  /** Called when the last connection to a node has closed, or connecting has failed. The node is most likely down. */
   disconnected(nodeId: NodeId, reason: string): void
 }
 
 /**
- * Sends messages and requests to other nodes. Payloads must not change afterwards. They arrive in order unless
- * connections change meanwhile. Connections are made on first use, kept alive, and made again with backoff.
+ * Sends messages and requests to other nodes. A payload must not be modified after it is sent. Payloads arrive in order
+ * unless the connection changes in between. Connections are opened on first use, kept alive, and reopened with backoff.
  */
 export interface Peers {
   /** Sends a message, or drops it silently. Without a connection, a limited number is queued. */
   send(to: PeerTarget, service: PeerService, payload: Payload): void
-  /** Sends a request and resolves with the response. Raises PeerError. */
+  /** Sends a request and resolves with the response. Rejects with a PeerError. */
   request(to: PeerTarget, service: PeerService, payload: Payload, timeoutMs: Millis): Promise<Payload>
   /** Whether the node is connected. Negative ids work too, once the node behind the address is known. */
   isConnected(nodeId: NodeId): boolean
