@@ -140,6 +140,6 @@ function hasWon(state: State, { granted, unverified }: Prospective | Candidate):
   return verified >= majority(voters) || granted.size >= voters
 }
 
-function cannotWin(state: State, refused: ReadonlySet<number>): boolean {
-  return state.log.voters.length - refused.size < majority(state.log.voters.length)
+function cannotWin(state: State, rejected: ReadonlySet<number>): boolean {
+  return state.log.voters.length - rejected.size < majority(state.log.voters.length)
 }

@@ -1,4 +1,7 @@
-/** Serving fetches of entries and snapshots. Only the leader has them; other replicas name the leader they know. */
+/**
+ * Serves fetches of entries and snapshots. Only the leader serves them. Other replicas respond with the leader they
+ * know.
+ */
 import { unreachable } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
 import { hasCommittedInEpoch, progressOf } from './leader.ts'
@@ -21,7 +24,8 @@ function serveFetch(state: State, role: Leader, from: ReplicaKey, request: Fetch
   const divergence = state.log.divergence(request.position)
   switch (divergence.kind) {
     case 'none':
-      // The replica durably holds this log up to there. The offset may decrease when the replica has lost its disk.
+      // The replica has durably stored the log up to this offset. The offset may decrease if the replica has lost its
+      // disk.
       progress.fetchOffset = request.position.offset
       progress.pendingFetch = {
         position: request.position,

@@ -128,7 +128,7 @@ export function handleFetchSnapshotResponse(state: State, from: ReplicaKey, resp
       state.log.install(snapshot, result.voterSet)
       return
     case 'notFound':
-      // The leader has a newer snapshot, and names it in response to the next fetch.
+      // The leader has a newer snapshot, whose id comes with the response to the next fetch.
       role.download = undefined
       return
     case 'notLeader':
@@ -140,8 +140,8 @@ export function handleFetchSnapshotResponse(state: State, from: ReplicaKey, resp
 }
 
 /**
- * The leader of this epoch has stepped down for good. A response that names a leader only says that the fetch was of an
- * older epoch.
+ * Handles a `notLeader` result. Without a leader in the response, the leader of this epoch has resigned permanently.
+ * With a leader, it only means that the fetch was sent in an older epoch.
  */
 function handleNotLeader(state: State, leader: Voter | undefined): void {
   if (leader === undefined) becomeUnattached(state, state.epoch)
@@ -157,7 +157,7 @@ export function handleBeginEpochRequest(state: State, from: ReplicaKey, request:
     send(state, from, { type: 'beginEpochResponse', epoch: state.epoch, leader: knownLeader(state) })
 }
 
-/** The leader has resigned. Its first successor stands for election at once; the others wait for it. */
+/** Handles a leader's resignation. Its first successor stands for election immediately, and the others wait for it. */
 export function handleEndEpochRequest(state: State, from: ReplicaKey, request: EndEpochRequest): void {
   if (request.epoch < state.epoch) return
   adoptEpoch(state, from, request.epoch, undefined)

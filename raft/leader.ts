@@ -6,8 +6,8 @@ import type { Leader, Progress } from './roles.ts'
 import { endRecovery, enterRole, randomElectionTicks, send, type State } from './state.ts'
 
 /**
- * Starts an epoch with an entry of its own: committing it commits everything before it. The entry of the very first
- * leader names the voters that the cluster was formatted with, so that every log and snapshot has them.
+ * Starts an epoch by appending an entry, whose commit also commits everything before it. The entry of the very first
+ * leader lists the voters that the cluster was formatted with, so that every log and snapshot has them.
  */
 export function becomeLeader(state: State): void {
   assert(state.role.kind === 'candidate' && sameReplica(state.votedFor, state.self), 'only a candidate becomes leader')
@@ -28,7 +28,7 @@ export function becomeLeader(state: State): void {
   for (const { key } of role.voters.values()) sendBeginEpoch(state, key)
 }
 
-/** Tracks the progress of the voters in force. Removed voters are still served, as observers. */
+/** Tracks the progress of the current voters. Removed voters are still served, as observers. */
 export function trackVoters(state: State, role: Leader): void {
   const voters = state.log.voters
   for (const [id, progress] of role.voters) {
@@ -44,7 +44,7 @@ export function trackVoters(state: State, role: Leader): void {
   }
 }
 
-/** The progress of a replica. One that is not known yet becomes an observer. */
+/** Returns the progress of a replica. An unknown replica is added as an observer. */
 export function progressOf(role: Leader, key: ReplicaKey): Progress {
   const voter = role.voters.get(key.id)
   if (voter !== undefined && sameReplica(voter.key, key)) return voter
@@ -100,7 +100,8 @@ export function tickLeader(state: State, role: Leader): void {
   for (const progress of role.voters.values()) {
     tickProgress(progress)
     if (progress.silentTicks < checkQuorumTicks) reachable++
-    // A voter that has not fetched in this epoch may not know the leader. One that has is silent while its fetch waits.
+    // A voter that has not fetched in this epoch may not know the leader. Any other voter is allowed the time that its
+    // fetch waits at the leader.
     const overdueTicks = progress.silentTicks - (progress.fetchOffset === 0 ? 0 : fetchWaitTicks)
     if (overdueTicks > 0 && overdueTicks % retryTicks === 0) sendBeginEpoch(state, progress.key)
   }
@@ -120,7 +121,7 @@ function tickProgress(progress: Progress): void {
   if (progress.pendingFetch !== undefined) progress.pendingFetch.ticks--
 }
 
-/** Resigns in favor of the chosen successor once that holds the whole log. */
+/** Resigns in favor of the chosen successor once the successor has the whole log. */
 export function finishTransfer(state: State, role: Leader): void {
   if (role.transfer === undefined) return
   const successor = role.voters.get(role.transfer.to.id)

@@ -16,9 +16,9 @@ export interface RestoredLog {
   readonly epochs: readonly EpochStart[]
   /** The voter sets among the entries. */
   readonly voterSets: readonly VoterSetEntry[]
-  /** The newest complete snapshot, and the voters in force at its end. */
+  /** The newest complete snapshot, and the voter set at its end. */
   readonly snapshot: { readonly id: SnapshotId; readonly voterSet: VoterSetEntry } | undefined
-  /** The voters that the replica was formatted with, in force until the log or a snapshot names others. */
+  /** The voters that the replica was formatted with, which apply until the log or a snapshot has a voter set. */
   readonly bootstrapVoters: VoterSet
 }
 
@@ -48,7 +48,7 @@ export class Log {
   #endOffset: Offset
   #highWatermark: Offset
   #durableEndOffset: Offset
-  /** Entries below are durable or in the current write. */
+  /** The entries below this offset are durable or part of the write in progress. */
   #submittedEndOffset: Offset
   /**
    * The durable end offset once the current write completes. Truncation lowers it, so that a write that completes late
@@ -90,12 +90,12 @@ export class Log {
     return this.#endOffset
   }
 
-  /** Entries below are committed. Never decreases. */
+  /** The offset below which all entries are committed. It never decreases. */
   get highWatermark(): Offset {
     return this.#highWatermark
   }
 
-  /** Entries below are flushed to this replica's disk. */
+  /** The offset below which all entries are flushed to this replica's disk. */
   get durableEndOffset(): Offset {
     return this.#durableEndOffset
   }
@@ -115,19 +115,19 @@ export class Log {
     return { offset: this.#endOffset, epoch: this.#epochs.last }
   }
 
-  /** The voters in force: those of the newest voter set in the log, committed or not. */
+  /** The current voters, which are the newest voter set in the log, even if it is not committed. */
   get voters(): VoterSet {
     return this.voterSet.voters
   }
 
-  /** The voters in force, with the offset of their entry. */
+  /** The current voters, with the offset of their entry. */
   get voterSet(): VoterSetEntry {
     const newest = this.#voterSets.at(-1)
     assert(newest !== undefined, 'a log always has a voter set')
     return newest
   }
 
-  /** The voter set in force and the earlier ones that truncation or a snapshot may still need, oldest first. */
+  /** The current voter set and the earlier sets that a truncation or a snapshot may still need, oldest first. */
   get voterSets(): readonly VoterSetEntry[] {
     return this.#voterSets
   }
@@ -201,7 +201,7 @@ export class Log {
     this.#voterSets = [voterSet]
   }
 
-  /** A snapshot up to `endOffset` is durable, and the entries below `startOffset` are deleted. */
+  /** Records that a snapshot up to `endOffset` is durable, and that the entries below `startOffset` are deleted. */
   compact(endOffset: Offset, startOffset: Offset): void {
     assert(endOffset <= this.#highWatermark, `snapshot ${endOffset} above the high watermark ${this.#highWatermark}`)
     assert(endOffset <= this.#durableEndOffset, `snapshot ${endOffset} above the durable end ${this.#durableEndOffset}`)
@@ -236,7 +236,8 @@ export class Log {
   }
 
   /**
-   * Where to truncate, given an epoch of the leader and its end offset: the last offset up to which the logs may agree.
+   * Returns where to truncate, given an epoch of the leader and its end offset: the last offset up to which the logs
+   * may agree.
    */
   truncationOffset(end: Position): Offset {
     const own = this.#epochs.endOf(end.epoch, this.#endOffset) ?? { offset: this.#startOffset, epoch: 0 }
@@ -250,11 +251,11 @@ export class Log {
     return { from, to, epochs: this.#epochs.slice(from, to), voterSets }
   }
 
-  /** The voter set in force at `endOffset`, for a snapshot. */
+  /** Returns the voter set that applies at `endOffset`, for a snapshot. */
   voterSetAt(endOffset: Offset): VoterSetEntry {
-    const found = this.#voterSets.findLast((set) => set.offset < endOffset)
-    assert(found !== undefined, `no voter set below ${endOffset}`)
-    return found
+    const voterSet = this.#voterSets.findLast((set) => set.offset < endOffset)
+    assert(voterSet !== undefined, `no voter set below ${endOffset}`)
+    return voterSet
   }
 
   /** Returns the next write. `written` must be called before the one after it is taken. */

@@ -8,10 +8,10 @@ import { isVoter, replicaName, sameReplica, type ReplicaKey, type Voter, type Vo
 import type { Leader } from './roles.ts'
 import { knownLeader, type State } from './state.ts'
 
-/** The result of a proposal: its place in the log, or why it was rejected. */
+/** The result of a proposal: its offset in the log, or the reason why it was rejected. */
 export type ProposalResult =
   | { readonly kind: 'appended'; readonly baseOffset: Offset; readonly epoch: number }
-  /** Ask `leader`, if it is known. */
+  /** This replica does not lead. Retry at `leader`, if it is known. */
   | { readonly kind: 'notLeader'; readonly leader: Voter | undefined }
   /** Leadership is being transferred: retry soon. */
   | { readonly kind: 'transferring' }
@@ -24,14 +24,14 @@ export type VoterChangeResult =
    * soon.
    */
   | { readonly kind: 'changePending' }
-  /** A voter with this id exists, and must be removed first. */
+  /** A voter with this id already exists, and must be removed first. */
   | { readonly kind: 'duplicateVoter' }
   | { readonly kind: 'voterNotFound' }
   | { readonly kind: 'lastVoter' }
   /** The replica does not fetch, or is behind the high watermark: as a voter it would delay commits. */
   | { readonly kind: 'notCaughtUp' }
 
-/** Makes an observer a voter. */
+/** Promotes an observer to a voter. */
 export function addVoter(state: State, voter: Voter): VoterChangeResult {
   const role = leaderOrRejection(state)
   if (role.kind !== 'leader') return role
@@ -43,7 +43,7 @@ export function addVoter(state: State, voter: Voter): VoterChangeResult {
   return appendVoterSet(state, role, [...state.log.voters, voter])
 }
 
-/** Makes a voter an observer. A leader that removes itself resigns when the change is committed. */
+/** Demotes a voter to an observer. A leader that removes itself resigns when the change is committed. */
 export function removeVoter(state: State, key: ReplicaKey): VoterChangeResult {
   const role = leaderOrRejection(state)
   if (role.kind !== 'leader') return role

@@ -46,7 +46,7 @@ export interface VoteResponse {
   readonly grantedUnverified?: boolean | undefined
 }
 
-/** The sender is the leader of `epoch`. */
+/** Announces that the sender is the leader of `epoch`. */
 export interface BeginEpochRequest {
   readonly type: 'beginEpochRequest'
   readonly epoch: Epoch
@@ -61,7 +61,8 @@ export interface BeginEpochResponse {
 }
 
 /**
- * The leader of `epoch` resigns. The first successor stands for election at once, so leadership is transferred to it.
+ * Announces that the leader of `epoch` resigns. The first successor stands for election immediately, which transfers
+ * leadership to it.
  */
 export interface EndEpochRequest {
   readonly type: 'endEpochRequest'
@@ -82,7 +83,7 @@ export type FetchResult =
   | {
       readonly kind: 'entries'
       readonly entries: Entries
-      /** Undefined until an entry of the leader's epoch is committed. */
+      /** The leader's high watermark. It is undefined until an entry of the leader's epoch is committed. */
       readonly highWatermark: Offset | undefined
       readonly logEndOffset: Offset
     }
@@ -92,7 +93,7 @@ export type FetchResult =
   | { readonly kind: 'diverging'; readonly epoch: Epoch; readonly endOffset: Offset }
   /** The leader's log starts later: the follower must download this snapshot. */
   | { readonly kind: 'snapshot'; readonly snapshot: SnapshotId }
-  /** Not the leader, or not of that epoch: see `epoch` and `leader` of the response. */
+  /** The receiver is not the leader of the request's epoch. See `epoch` and `leader` in the response. */
   | { readonly kind: 'notLeader' }
 
 /**
@@ -141,7 +142,7 @@ export interface FetchSnapshotResponse {
   readonly result: FetchSnapshotResult
 }
 
-/** Any message. */
+/** Any message between replicas. */
 export type Message =
   | VoteRequest
   | VoteResponse

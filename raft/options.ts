@@ -12,7 +12,8 @@ export interface RaftOptions {
   /** Election timeout: a random time between this and twice this. */
   readonly electionTicks: Ticks
   /**
-   * A follower without a response from its leader for this long, plus a random quarter of `electionTicks`, gives it up.
+   * A follower considers its leader lost after this long without a response, plus a random time of up to a quarter of
+   * `electionTicks`.
    */
   readonly fetchTimeoutTicks: Ticks
   /** A leader that has not heard from a majority for this long resigns. */
@@ -29,7 +30,7 @@ export interface RaftOptions {
   readonly bootstrap: readonly NodeId[]
 }
 
-/** Errors in `options`, one message each. */
+/** Validates `options`, and returns one message for each error. */
 export function optionErrors(options: RaftOptions): readonly string[] {
   const errors: string[] = []
   for (const name of [
@@ -43,7 +44,7 @@ export function optionErrors(options: RaftOptions): readonly string[] {
     if (!Number.isSafeInteger(options[name]) || options[name] < 1)
       errors.push(`${name} must be a positive integer, not ${options[name]}`)
   }
-  // A fetch may wait at the leader, and be lost once. Neither side may give up on the other before the retry.
+  // A fetch may wait at the leader and be lost once. Neither side may time out before the retry.
   const minTimeout = options.fetchWaitTicks + options.retryTicks
   if (options.fetchTimeoutTicks < minTimeout)
     errors.push(`fetchTimeoutTicks must be at least fetchWaitTicks + retryTicks (${minTimeout})`)

@@ -61,8 +61,8 @@ export interface Restored {
 }
 
 /**
- * A write to perform in this order: hard state, snapshot, truncation, append. A replica can start from the state that a
- * crash between two of these steps leaves behind.
+ * A write to perform in this order: hard state, snapshot, truncation, append. A replica can restart after a crash
+ * between any two of these steps.
  */
 export interface Write extends LogWrite {
   readonly hardState: HardState | undefined
@@ -73,11 +73,11 @@ export interface Write extends LogWrite {
   readonly epochStartOffset: Offset | undefined
 }
 
-/** What the driver must do. */
+/** The work that the driver must perform. */
 export interface Ready {
   readonly messages: readonly Envelope[]
   readonly write: Write | undefined
-  /** Entries below may be applied, even if this node's own disk is still writing them. */
+  /** Entries below this offset may be applied, even if this node's own disk is still writing them. */
   readonly highWatermark: Offset
 }
 
@@ -86,10 +86,13 @@ export interface RaftStatus {
   readonly role: Role['kind']
   readonly epoch: Epoch
   readonly leader: Voter | undefined
-  /** Leads and has committed an entry of its epoch, so it knows every committed entry and may take decisions. */
+  /**
+   * True if this replica leads and has committed an entry of its epoch. It then knows every committed entry and may
+   * decide requests.
+   */
   readonly isActive: boolean
   readonly isVoter: boolean
-  /** The log has lost entries, and has not caught up yet. */
+  /** True if the log has lost entries and has not caught up yet. */
   readonly isRecovering: boolean
   /** See State.isUnverified. */
   readonly isUnverified: boolean
@@ -106,10 +109,10 @@ export interface RaftStatus {
   }[]
 }
 
-/** One replica. */
+/** The Raft state machine of one replica. */
 export class Raft {
   readonly #state: State
-  /** What `ready` returned with the write in progress. */
+  /** The result of `ready` whose write is in progress. */
   #writing: Ready | undefined
   #reportedHighWatermark: Offset = -1
 
@@ -133,7 +136,8 @@ export class Raft {
       isUnverified: false,
       contacts: new Set(),
     }
-    // A single voter elects itself at once. A restarted leader must be elected again: it has lost unflushed entries.
+    // A single voter elects itself immediately. A restarted leader must be reelected, because it has lost its unflushed
+    // entries.
     const alone = this.#state.log.voters.length === 1 && isVoter(this.#state.log.voters, self)
     becomeUnattached(this.#state, this.#state.epoch, alone ? 1 : randomElectionTicks(this.#state))
   }
@@ -188,8 +192,8 @@ export class Raft {
   }
 
   /**
-   * The disk of this replica may be an older copy, so it may have forgotten votes and acknowledged entries. A leader
-   * ignores this call: the other voters have accepted its log already.
+   * Reports that the disk of this replica may be an older copy, so it may have lost votes and acknowledged entries. A
+   * leader ignores this call, because the other voters have already accepted its log.
    */
   markUnverified(): void {
     const state = this.#state
@@ -199,12 +203,15 @@ export class Raft {
     if (state.role.kind === 'prospective' || state.role.kind === 'candidate') state.role.unverified.add(state.self.id)
   }
 
-  /** A node has connected. A replica that knows no voters yet asks it for the leader. */
+  /** Reports that a node has connected. A replica that knows no voters yet asks that node for the leader. */
   connected(peer: NodeId): void {
     if (this.#state.log.voters.length === 0) this.#state.contacts.add(peer)
   }
 
-  /** The connection to a node has closed, so it has probably died. Its followers wait only a short grace period. */
+  /**
+   * Reports that the connection to a node has closed, so the node has probably crashed. If it was the leader, its
+   * followers wait only for a short grace period.
+   */
   disconnected(peer: NodeId): void {
     this.#state.contacts.delete(peer)
     const { role, options } = this.#state
@@ -230,12 +237,12 @@ export class Raft {
     }
   }
 
-  /** Makes an observer a voter, if it has caught up. */
+  /** Promotes an observer to a voter, if it has caught up. */
   addVoter(voter: Voter): VoterChangeResult {
     return addVoter(this.#state, voter)
   }
 
-  /** Makes a voter an observer. */
+  /** Demotes a voter to an observer. */
   removeVoter(key: ReplicaKey): VoterChangeResult {
     return removeVoter(this.#state, key)
   }
@@ -261,12 +268,15 @@ export class Raft {
     if (this.#state.role.kind === 'leader') resign(this.#state, this.#state.role)
   }
 
-  /** The driver has saved a snapshot of everything below `endOffset`, and deleted the entries below `startOffset`. */
+  /**
+   * Reports that the driver has saved a snapshot of everything below `endOffset`, and deleted the entries below
+   * `startOffset`.
+   */
   compacted(endOffset: Offset, startOffset: Offset): void {
     this.#state.log.compact(endOffset, startOffset)
   }
 
-  /** What the driver must do next, or undefined if there is nothing. */
+  /** Returns the work that the driver must perform next, or undefined if there is none. */
   ready(): Ready | undefined {
     const state = this.#state
     if (state.role.kind === 'leader') advanceHighWatermark(state, state.role)
@@ -295,7 +305,7 @@ export class Raft {
     return { hardState, ...logWrite, epochStartOffset: started ? role.epochStartOffset : undefined }
   }
 
-  /** The write of `ready` is durable. */
+  /** Reports that the write of `ready` is durable. */
   persisted(ready: Ready): void {
     assert(ready === this.#writing, 'each write must be persisted once, and in order')
     this.#writing = undefined
@@ -340,12 +350,12 @@ export class Raft {
     return this.#state.isUnverified
   }
 
-  /** The live role. Callers must not change it. */
+  /** The current role, which is not a copy. Callers must not modify it. */
   get role(): Readonly<Role> {
     return this.#state.role
   }
 
-  /** The live log. Callers must not change it. */
+  /** The current log, which is not a copy. Callers must not modify it. */
   get log(): Log {
     return this.#state.log
   }

@@ -15,12 +15,12 @@ export interface Voter extends ReplicaKey {
   readonly address: string
 }
 
-/** The voters. Invariant: no id twice. Empty in a replica that does not know any voters yet. */
+/** A set of voters with distinct ids. It is empty in a replica that does not know any voters yet. */
 export type VoterSet = readonly Voter[]
 
 /**
- * A voter set and the offset of its entry. It is in force as soon as it is in the log, committed or not. Offset -1: the
- * voters that the log was formatted with.
+ * A voter set and the offset of its entry. It takes effect as soon as it is in the log, even before it is committed.
+ * Offset -1 denotes the voters that the log was formatted with.
  */
 export interface VoterSetEntry {
   readonly offset: Offset
@@ -43,7 +43,7 @@ export function isVoter(voters: VoterSet, key: ReplicaKey): boolean {
   return false
 }
 
-/** A replica as text, for map keys and messages. */
+/** Formats a replica as a string, for map keys and messages. */
 export function replicaName(key: ReplicaKey): string {
   return `${key.id}@${key.directoryId}`
 }

@@ -1,13 +1,13 @@
 /**
- * The roles of a replica as data, and the transitions between them. Observers are unattached or followers, as voters
- * are; only the voter set in the log tells them apart.
+ * The roles of a replica as data, and the transitions between them. Observers use the same unattached and follower
+ * roles as voters. Only the voter set in the log distinguishes them.
  */
 import type { NodeId, Offset, Ticks } from '../lib/common/ids.ts'
 import type { Position } from './epochs.ts'
 import type { SnapshotId } from './messages.ts'
 import type { ReplicaKey, Voter } from './replica.ts'
 
-/** Does not know the leader of its epoch. */
+/** The role of a replica that does not know the leader of its epoch. */
 export interface Unattached {
   readonly kind: 'unattached'
   /** Remaining time until a voter stands for election. */
@@ -22,7 +22,7 @@ export interface Download {
   bytePosition: number
 }
 
-/** Follows a leader. */
+/** The role of a replica that fetches from a leader. */
 export interface Follower {
   readonly kind: 'follower'
   readonly leader: Voter
@@ -33,10 +33,12 @@ export interface Follower {
   download: Download | undefined
 }
 
-/** Asks whether it would win an election, without raising its epoch (pre-vote, KIP-996). */
+/** The role of a voter that asks whether it would win an election, without raising its epoch (pre-vote, KIP-996). */
 export interface Prospective {
   readonly kind: 'prospective'
-  /** The leader of the epoch that timed out. It is asked too: if it is alive, its response says so. */
+  /**
+   * The leader that timed out in this epoch. It gets the pre-vote request too, so that it can respond if it is alive.
+   */
   readonly lostLeader: Voter | undefined
   readonly granted: Set<NodeId>
   readonly refused: Set<NodeId>
@@ -47,7 +49,9 @@ export interface Prospective {
   retryTicks: Ticks
 }
 
-/** Stands for election in its epoch. `granted` includes the candidate itself once its own vote is durable. */
+/**
+ * The role of a voter that stands for election. `granted` includes the candidate itself once its own vote is durable.
+ */
 export interface Candidate {
   readonly kind: 'candidate'
   readonly granted: Set<NodeId>
@@ -58,12 +62,12 @@ export interface Candidate {
   retryTicks: Ticks
 }
 
-/** What the leader knows about another replica. */
+/** The leader's view of another replica. */
 export interface Progress {
   readonly key: ReplicaKey
   /**
-   * The replica durably holds everything below; 0 until its first fetch in this epoch. Decreases when the replica has
-   * lost its disk.
+   * The offset below which the replica has durably stored the log, or 0 until its first fetch in this epoch. It
+   * decreases if the replica has lost its disk.
    */
   fetchOffset: Offset
   /** Ticks since the last fetch. */
@@ -72,26 +76,26 @@ export interface Progress {
   pendingFetch: { readonly position: Position; readonly highWatermark: Offset; ticks: Ticks } | undefined
 }
 
-/** Leads its epoch. */
+/** The role of the replica that leads its epoch. */
 export interface Leader {
   readonly kind: 'leader'
   /** Offset of the epoch's first entry. The high watermark does not move before that is committed (Raft §5.4.2). */
   readonly epochStartOffset: Offset
-  /** The other voters in force. */
+  /** The progress of the other current voters. */
   readonly voters: Map<NodeId, Progress>
-  /** Other replicas that fetch, by `replicaName`. */
+  /** The progress of the other replicas that fetch, keyed by `replicaName`. */
   readonly observers: Map<string, Progress>
   /** Leadership is being transferred to this voter. No entries are accepted meanwhile. */
   transfer: { readonly to: ReplicaKey; ticks: Ticks } | undefined
 }
 
-/** Has led its epoch and stepped down. It must not vote for or follow another replica in that epoch. */
+/** The role of a leader that has stepped down. It must not vote for or follow another replica in the same epoch. */
 export interface Resigned {
   readonly kind: 'resigned'
   electionTicks: Ticks
 }
 
-/** Any role. */
+/** The role of a replica. */
 export type Role = Unattached | Follower | Prospective | Candidate | Leader | Resigned
 
 /** The allowed transitions. */

@@ -7,19 +7,19 @@ import type { RaftOptions, RaftRandom } from './options.ts'
 import { isVoter, sameReplica, type ReplicaKey, type Voter } from './replica.ts'
 import { transitions, type Progress, type Role } from './roles.ts'
 
-/** Saved to disk before any message that depends on it is sent. */
+/** The epoch and vote, which must be on disk before any message that depends on them is sent. */
 export interface HardState {
   readonly epoch: Epoch
   readonly votedFor: ReplicaKey | undefined
 }
 
-/** One replica. */
+/** The complete state of one replica. */
 export interface State {
   readonly self: Voter
   readonly options: RaftOptions
   readonly random: RaftRandom
   readonly log: Log
-  /** Invariant: never decreases. */
+  /** The current epoch. Invariant: it never decreases. */
   epoch: Epoch
   /** The replica this one voted for in `epoch`. */
   votedFor: ReplicaKey | undefined
@@ -45,7 +45,7 @@ export interface State {
   isUnverified: boolean
 }
 
-/** Limit of messages that wait for the hard state: far more than a working disk ever lets collect. */
+/** The maximum number of messages that wait for the hard state. It is never reached while the disk is working. */
 const maxWaitingMessages = 1000
 
 /**
@@ -73,9 +73,9 @@ export function knownLeader(state: State): Voter | undefined {
 }
 
 /**
- * Whether this replica may stand for election. A voter whose removal is in its log, but not known to be committed,
- * still may: if no other voter has that entry, no other may be able to win (Raft thesis §4.2.2). It then counts only
- * the votes of the others.
+ * Whether this replica may stand for election. A voter may still stand if its removal is in its log but is not known to
+ * be committed, because if no other voter has that entry, no other voter may be able to win (Raft thesis §4.2.2). It
+ * then counts only the votes of the others.
  */
 export function isElectable(state: State): boolean {
   const { log, self } = state
@@ -166,8 +166,8 @@ export function becomeFollower(state: State, epoch: Epoch, leader: Voter): void 
 }
 
 /**
- * Takes over the epoch and leader that a message from `from` names, unless they are older than what this replica knows.
- * A leader with this replica's own id is ignored: it is this node before it lost its disk.
+ * Adopts the epoch and leader from a message, unless they are older than what this replica knows. A leader with this
+ * replica's own id is ignored, because it is this node before it lost its disk.
  */
 export function adoptEpoch(state: State, from: ReplicaKey, epoch: Epoch, leader: Voter | undefined): void {
   if (epoch < state.epoch) return

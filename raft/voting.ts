@@ -22,9 +22,9 @@ export function handleVoteRequest(state: State, from: ReplicaKey, request: VoteR
 }
 
 /**
- * Whether `from` may raise this replica's epoch. A voter may, even with a pre-vote: a voter whose epoch is higher than
- * the leader's could otherwise never rejoin. Others may only while there is no leader. A removed voter must not depose
- * one, but `from` may also be a new voter whose addition is not in this log yet.
+ * Whether `from` may raise this replica's epoch. A voter always may, even with a pre-vote, because a voter whose epoch
+ * is higher than the leader's could otherwise never rejoin. A non-voter may only while there is no leader. A removed
+ * voter must not depose a leader, but `from` may also be a new voter whose addition is not in this log yet.
  */
 function acceptsEpochFrom(state: State, from: ReplicaKey): boolean {
   return knownLeader(state) === undefined || isVoter(state.log.voters, from)
@@ -40,7 +40,8 @@ function canGrantVote(state: State, from: ReplicaKey, request: VoteRequest): boo
     case 'candidate':
       return request.preVote || state.votedFor === undefined || sameReplica(state.votedFor, from)
     case 'resigned':
-      // It has voted for itself in this epoch. A pre-vote needs no vote, and its leadership is certainly over.
+      // This replica has already voted for itself in this epoch, but it can grant a pre-vote, because its leadership is
+      // over.
       return request.preVote
     case 'follower':
     case 'leader':

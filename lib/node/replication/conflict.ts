@@ -1,13 +1,13 @@
 /**
- * Decides whether a follower may truncate its log on the word of its leader. It may not if the leader is missing
- * records that it should have, which happens when a leader has started from an older copy of its disk.
+ * Decides whether a follower may truncate its log when its leader tells it to. It must not truncate if the leader is
+ * missing records that it should have, which happens when a leader has started from an older copy of its disk.
  */
 import type { LeaderEpoch, Offset, PartitionEpoch } from '../../common/ids.ts'
 import { truncationFor } from './divergence.ts'
 import type { FetchResult, LeaderLog } from './fetch-messages.ts'
 import type { EpochEnd, EpochHistory, ReplicaLog } from './replica-log.ts'
 
-/** A log whose epochs also tell where the gaps left by compaction end. */
+/** A log whose epoch cache also knows where the gaps left by compaction end. */
 export interface GuardedLog extends ReplicaLog {
   readonly epochs: EpochHistory & {
     readonly entries: readonly { readonly startOffset: Offset }[]
@@ -22,7 +22,7 @@ export type TruncatingResult = Extract<FetchResult, { readonly kind: 'diverging'
 export interface Conflict {
   /** The offset from which the leader asks the follower to remove its records. */
   readonly from: Offset
-  /** Whether some of them are below the follower's high watermark. Otherwise they may or may not be committed. */
+  /** Whether some of the records are below the follower's high watermark. If not, they may or may not be committed. */
   readonly isCommitted: boolean
   /** The leader's partition epoch, if the leader has committed nothing that the follower is missing. */
   readonly replaceableIn: PartitionEpoch | undefined
@@ -46,7 +46,7 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
   const { leader } = result
   // The leader has all these records, or has compacted them.
   if (result.kind === 'outOfRange' && result.missedTombstones === true) return undefined
-  // A leader of an earlier release does not report its gaps, so a conflict cannot be told from compaction.
+  // A leader of an earlier release does not report its gaps, so a conflict cannot be distinguished from compaction.
   if (leader === undefined && isCompacted) return undefined
   const to = result.kind === 'diverging' ? truncationFor(log, result).to : result.logStartOffset
   const from = Math.max(to, log.logStartOffset)
@@ -58,7 +58,10 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
   return isSuspect ? { from, isCommitted, replaceableIn } : undefined
 }
 
-/** Skips the offsets that compaction has removed from either log: their absence contradicts nothing. */
+/**
+ * Returns the first offset that the leader is really missing, skipping offsets that compaction has removed from either
+ * log.
+ */
 function firstMissingOffset(log: GuardedLog, result: TruncatingResult, from: Offset): Offset {
   const gapEnd = result.leader?.nextEpochStart ?? from
   if (result.kind === 'outOfRange') return Math.max(from, gapEnd)
@@ -71,7 +74,7 @@ function firstMissingOffset(log: GuardedLog, result: TruncatingResult, from: Off
  * complete as the leader. This covers committed records above a high watermark that was not saved before a crash.
  */
 function continuesLeader(log: GuardedLog, result: TruncatingResult, leader: LeaderLog): boolean {
-  // A follower with a lower log start would bring deleted records back.
+  // A follower with a lower log start would resurrect deleted records.
   if (leader.unverifiedEnd < 0 || log.logStartOffset < leader.logStartOffset) return false
   if (result.kind === 'outOfRange') return leader.unverifiedEnd === leader.logStartOffset
   const own = log.epochs.recordsEndFor(result.epoch, log.logEndOffset)

@@ -1,7 +1,7 @@
 /**
- * Where two logs diverge, found by leader epochs and never by high watermarks (KIP-101, KIP-279, KIP-320). Where
- * compaction left a gap between two epochs, the earlier epoch ends at its last record: records that another log has in
- * the gap may never have been committed.
+ * Finds where two logs diverge, using leader epochs and never high watermarks (KIP-101, KIP-279, KIP-320). If
+ * compaction left a gap between two epochs, the earlier epoch ends at its last record, because records that another log
+ * has in the gap may never have been committed.
  */
 import type { LeaderEpoch, Offset } from '../../common/ids.ts'
 import type { EpochEnd, ReplicaLog } from './replica-log.ts'
@@ -14,7 +14,7 @@ export interface Truncation {
 
 /** How a follower's log compares with the leader's. */
 export type Comparison =
-  /** The log is a prefix of the leader's. */
+  /** The follower's log is a prefix of the leader's log. */
   | 'agrees'
   /** Everything left in the leader's log is newer than the follower's last record, so the logs cannot be compared. */
   | 'incomparable'
@@ -22,8 +22,8 @@ export type Comparison =
   | EpochEnd
 
 /**
- * On the leader: compares its log with that of a follower, which ends at `fetchOffset` (at or above the log start)
- * with a record of `lastFetchedEpoch` (-1: no record).
+ * Compares the leader's log with the log of a follower. The follower's log ends at `fetchOffset`, which is at or above
+ * the log start, with a record of `lastFetchedEpoch`, which is -1 if it has no records.
  */
 export function compare(log: ReplicaLog, fetchOffset: Offset, lastFetchedEpoch: LeaderEpoch): Comparison {
   if (lastFetchedEpoch < 0) return 'agrees'
@@ -33,8 +33,9 @@ export function compare(log: ReplicaLog, fetchOffset: Offset, lastFetchedEpoch: 
 }
 
 /**
- * On the follower: how to truncate, given the epoch end that the leader returned. The logs may diverge at a still lower
- * offset, in an epoch that one of them lacks; the next response says so. Each round removes records, so this ends.
+ * Returns how a follower must truncate, given the epoch end that the leader returned. The logs may diverge at an even
+ * lower offset, in an epoch that only one of them has, and the next response reveals that. Each round removes records,
+ * so the process terminates.
  */
 export function truncationFor(log: ReplicaLog, end: EpochEnd): Truncation {
   const own = log.epochs.recordsEndFor(end.epoch, log.logEndOffset)

@@ -1,19 +1,25 @@
-/** Fetch requests and responses between two brokers, without the records: those are read and written by lib/broker. */
+/**
+ * The fetch requests and responses between two brokers. They exclude the records, which lib/node/broker reads and
+ * writes.
+ */
 import type { BrokerEpoch, LeaderEpoch, Offset, PartitionEpoch } from '../../common/ids.ts'
 
-/** A follower's position in one partition, and what it knows of the leader. */
+/** A follower's position in one partition, and the leader's offsets as far as the follower knows them. */
 export interface FetchPosition {
-  /** The leader epoch that it follows. */
+  /** The leader epoch in which the follower is fetching. */
   readonly leaderEpoch: LeaderEpoch
-  /** The newest partition epoch it has seen. */
+  /** The newest partition epoch that the follower has seen. */
   readonly partitionEpoch: PartitionEpoch
-  /** End of its log, where the next records go. */
+  /** The follower's log end offset. */
   readonly fetchOffset: Offset
-  /** Epoch of the last record; -1 for none. With `fetchOffset` it tells the leader whether the logs agree (KIP-595). */
+  /**
+   * The epoch of the follower's last record, or -1. Together with `fetchOffset`, it lets the leader detect divergence
+   * (KIP-595).
+   */
   readonly lastFetchedEpoch: LeaderEpoch
   /**
-   * Exclusive end of the records that count for acknowledgements: stored, and flushed where the configs require it. At
-   * most `fetchOffset`.
+   * The end (exclusive) of the records that the follower acknowledges. They are stored, and also flushed if the configs
+   * require it. This is at most `fetchOffset`.
    */
   readonly heldEndOffset: Offset
   /** The log start that the follower has flushed. Followers of earlier versions do not report it. */
@@ -43,8 +49,8 @@ export type FetchResult =
       /** The follower's log is a prefix of the leader's. */
       readonly kind: 'records'
       /**
-       * Exclusive end of the records to send, or of those sent; `fetchOffset` in a response without records, which only
-       * updates the fields below.
+       * The end (exclusive) of the records in the response. It equals `fetchOffset` in a response without records,
+       * which only updates the fields below.
        */
       readonly endOffset: Offset
       readonly highWatermark: Offset
@@ -63,8 +69,8 @@ export type FetchResult =
       readonly kind: 'outOfRange'
       readonly logStartOffset: Offset
       /**
-       * The follower's log is a prefix of the leader's, so deleting it loses nothing, but compaction has removed
-       * tombstones or markers that the follower never received.
+       * `missedTombstones` is set if the follower's log is a prefix of the leader's, but compaction has removed
+       * tombstones or markers that the follower never received. Deleting the follower's log then loses nothing.
        */
       readonly leader?: LeaderLog
       readonly missedTombstones?: true
@@ -73,8 +79,8 @@ export type FetchResult =
   | { readonly kind: 'refused'; readonly error: 'FENCED_LEADER_EPOCH' | 'STALE_BROKER_EPOCH' }
 
 /**
- * A response names the position that it is for. The follower ignores it at any other position, which makes late and
- * repeated responses harmless.
+ * A response repeats the position that it applies to. The follower ignores it at any other position, which makes late
+ * and duplicate responses harmless.
  */
 export interface FetchResponse {
   readonly leaderEpoch: LeaderEpoch
@@ -83,13 +89,13 @@ export interface FetchResponse {
   readonly result: FetchResult
 }
 
-/** A fetch request of a session. `sequence` 0 opens the session and names all partitions. */
+/** A fetch request in a session. The request with `sequence` 0 opens the session and lists all partitions. */
 export interface SessionRequest<Key> {
-  /** The follower's broker epoch: responses to its previous process are ignored. */
+  /** The follower's broker epoch, with which it ignores responses that were meant for its previous process. */
   readonly brokerEpoch: BrokerEpoch
   readonly sessionId: number
   readonly sequence: number
-  /** Sequence of the newest request whose response has arrived; -1 before the first. */
+  /** The sequence number of the newest request whose response has arrived, or -1 before the first response. */
   readonly seen: number
   readonly changed: readonly { readonly key: Key; readonly position: FetchPosition }[]
   /** Partitions that leave the session. */
@@ -101,7 +107,10 @@ export interface SessionResponse<Key> {
   readonly brokerEpoch: BrokerEpoch
   readonly sessionId: number
   readonly sequence: number
-  /** The leader does not know the session, or missed one of its requests: the follower has to open a new one. */
+  /**
+   * True if the leader does not know the session or has missed one of its requests. The follower must open a new
+   * session.
+   */
   readonly unknown: boolean
   readonly partitions: readonly { readonly key: Key; readonly response: FetchResponse }[]
 }
@@ -118,7 +127,7 @@ export function samePosition(a: FetchPosition, b: FetchPosition): boolean {
   )
 }
 
-/** Whether the same records follow both. */
+/** Whether two positions have the same log end in the same epoch, so that the same records follow both. */
 export function sameLogEnd(a: Omit<FetchResponse, 'result'>, b: Omit<FetchResponse, 'result'>): boolean {
   return a.leaderEpoch === b.leaderEpoch && a.fetchOffset === b.fetchOffset && a.lastFetchedEpoch === b.lastFetchedEpoch
 }

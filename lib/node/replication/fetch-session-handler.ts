@@ -1,19 +1,19 @@
 /**
- * The follower's side of a fetch session (after KIP-227): one session per leader node carries all partitions fetched
- * from it. A request names only partitions whose position changed, so idle partitions cost nothing. Two requests may be
- * in flight: while one waits at the leader for records, the other can report progress.
+ * The follower's side of a fetch session, modeled on KIP-227. One session per leader node carries all partitions that
+ * are fetched from it. A request lists only the partitions whose position has changed, so idle partitions cost nothing.
+ * Two requests may be in flight: while one waits at the leader for records, the other can report progress.
  */
 import type { BrokerEpoch } from '../../common/ids.ts'
 import { samePosition, type FetchPosition, type SessionResponse, type SessionRequest } from './fetch-messages.ts'
 
 const maxInFlight = 2
 
-/** Keys are compared as those of a Map. */
+/** A fetch session with one leader. Partition keys are compared by identity, as in a Map. */
 export class FetchSessionHandler<Key> {
   readonly #brokerEpoch: BrokerEpoch
   #sessionId = 0
   #sequence = 0
-  /** Newest sequence with a response. */
+  /** The sequence number of the newest request that has received a response. */
   #seen = -1
   readonly #positions = new Map<Key, FetchPosition>()
   /** The positions that the leader knows. */
@@ -36,7 +36,7 @@ export class FetchSessionHandler<Key> {
     else this.#changed.add(key)
   }
 
-  /** The next request, if there is one to send now. */
+  /** Returns the next request, or undefined if there is nothing to send now. */
   nextRequest(): SessionRequest<Key> | undefined {
     const inFlight = this.#inFlight.size
     if (inFlight >= maxInFlight) return undefined
@@ -67,8 +67,8 @@ export class FetchSessionHandler<Key> {
   }
 
   /**
-   * Accepts a response and returns its partitions, for the replicas. Partitions whose position may change by it are
-   * named in the next request, with the position set by then.
+   * Accepts a response and returns its partitions, which the caller passes to the replicas. The next request lists each
+   * partition whose position this response may change, with the position that has been set by then.
    */
   receive(response: SessionResponse<Key>): SessionResponse<Key>['partitions'] {
     if (
@@ -93,14 +93,15 @@ export class FetchSessionHandler<Key> {
         this.#reported.set(key, { ...reported, highWatermark, logStartOffset })
         continue
       }
-      // The leader sends nothing more for the partition until a request names it, even if the replica ignores this.
+      // The leader sends nothing more for this partition until a request lists it, even if the replica ignores the
+      // result.
       this.#reported.delete(key)
       if (this.#positions.has(key)) this.#changed.add(key)
     }
     return response.partitions
   }
 
-  /** The request got no response, so what the leader knows is uncertain: a new session begins. */
+  /** Handles a request that got no response. The leader's session state is then uncertain, so a new session starts. */
   failed(request: { readonly sessionId: number; readonly sequence: number }): void {
     if (request.sessionId === this.#sessionId && this.#inFlight.has(request.sequence)) this.#restart()
   }

@@ -22,8 +22,8 @@ export class FlushedEnd {
   #startOffset: Offset = 0
   #truncations = 0
   /**
-   * Truncations whose offset is below that of all later ones, so offsets rise. A mark covers records below the lowest
-   * truncation after it.
+   * The truncations whose offset is lower than that of every later truncation, so their offsets increase. A flush
+   * covers only the records below the lowest truncation that happened after its mark.
    */
   #lowest: { readonly number: number; readonly offset: Offset }[] = []
 
@@ -35,7 +35,7 @@ export class FlushedEnd {
     return this.#endOffset
   }
 
-  /** The flushed log start: no crash brings back records below it. */
+  /** The flushed log start. No crash can resurrect records below it. */
   get startOffset(): Offset {
     return this.#startOffset
   }
@@ -45,14 +45,14 @@ export class FlushedEnd {
     return { startOffset, endOffset, truncations: this.#truncations }
   }
 
-  /** The flush that began at `mark` has finished. */
+  /** Records that the flush that started at `mark` has finished. */
   flushed(mark: FlushMark): void {
-    const lowest = this.#lowest.find((one) => one.number > mark.truncations)?.offset ?? Infinity
+    const lowest = this.#lowest.find((truncation) => truncation.number > mark.truncations)?.offset ?? Infinity
     this.#endOffset = Math.max(this.#endOffset, Math.min(mark.endOffset, lowest))
     this.#startOffset = Math.max(this.#startOffset, Math.min(mark.startOffset, lowest))
   }
 
-  /** The log was truncated to `offset`, or emptied and continues there. */
+  /** Records that the log was truncated to `offset`, or was emptied and now starts there. */
   truncatedTo(offset: Offset): void {
     while ((this.#lowest.at(-1)?.offset ?? -1) >= offset) this.#lowest.pop()
     this.#lowest.push({ number: ++this.#truncations, offset })

@@ -1,4 +1,4 @@
-/** What a leader knows of one follower: its offset, which broker epoch reported it, and when it was last caught up. */
+/** A leader's view of one follower: its offset, the broker epoch that reported it, and when it was last caught up. */
 import type { BrokerEpoch, Millis, NodeId, Offset, PartitionEpoch } from '../../common/ids.ts'
 import type { FetchPosition } from './fetch-messages.ts'
 
@@ -9,22 +9,31 @@ export interface FollowerProgress {
   brokerEpoch: BrokerEpoch
   /** The newest partition epoch that the follower has reported. */
   partitionEpoch: PartitionEpoch
-  /** Exclusive; -1 before the first fetch. Invariant: never decreases while broker and partition epoch stay. */
+  /**
+   * The end (exclusive) of the records that the follower has acknowledged, or -1 before its first fetch. Invariant: it
+   * never decreases while the broker epoch and the partition epoch stay the same.
+   */
   heldEndOffset: Offset
   /** The log start that the follower has flushed; -1 before the first fetch. */
   logStartOffset: Offset
-  /** Broker epoch of the process that fetched with an empty log, and so has all its records from this leader; or -1. */
+  /**
+   * The broker epoch of the process that fetched with an empty log, and therefore has all its records from this leader,
+   * or -1.
+   */
   emptyInEpoch: BrokerEpoch
-  /** When the follower last held everything the leader had at that time. */
+  /** The last time at which the follower had all records that the leader had. */
   caughtUpAt: Millis
   /**
-   * The leader's log ended at `endOffset` at the time `at`: a follower that reaches the offset was caught up at that
-   * time. Undefined while it holds everything.
+   * Records that the leader's log ended at `endOffset` at time `at`. A follower that reaches this offset was caught up
+   * as of that time. Undefined while the follower has all records.
    */
   mark: { readonly endOffset: Offset; readonly at: Millis } | undefined
 }
 
-/** A follower that has not fetched yet. An in-sync one gets the full lag time before it counts as late. */
+/**
+ * Returns the progress of a follower that has not fetched yet. An ISR member gets the full lag time before it is
+ * considered lagging.
+ */
 export function initialProgress(id: NodeId, inSync: boolean, endOffset: Offset, now: Millis): FollowerProgress {
   const mark = { endOffset, at: now }
   return {
@@ -54,8 +63,8 @@ export function recordFetch(
     brokerEpoch > progress.brokerEpoch ||
     (brokerEpoch === progress.brokerEpoch && partitionEpoch > progress.partitionEpoch)
   ) {
-    // A new process, maybe with another disk (KAFKA-12181), or a replica that was removed and added again: it may hold
-    // less.
+    // This is a new process, possibly with another disk (KAFKA-12181), or a replica that was removed and added again.
+    // In either case it may have fewer records than before.
     progress.brokerEpoch = brokerEpoch
     progress.partitionEpoch = partitionEpoch
     progress.heldEndOffset = held
@@ -69,7 +78,10 @@ export function recordFetch(
   updateCaughtUp(progress, endOffset, now)
 }
 
-/** Under constant load a follower never quite reaches the end, so marks measure how far it is behind in time. */
+/**
+ * Updates the time at which the follower was caught up. Under constant load a follower never quite reaches the log end,
+ * so marks are used to measure its lag in time.
+ */
 function updateCaughtUp(progress: FollowerProgress, endOffset: Offset, now: Millis): void {
   if (progress.heldEndOffset >= endOffset) {
     progress.caughtUpAt = now
@@ -81,8 +93,8 @@ function updateCaughtUp(progress: FollowerProgress, endOffset: Offset, now: Mill
 }
 
 /**
- * The leader's log grew. A follower that held everything was caught up until now, so an idle partition needs no
- * messages to stay in sync.
+ * Records that the leader's log has grown. A follower that had all records was caught up until now, so an idle
+ * partition needs no messages to stay in sync.
  */
 export function recordGrowth(progress: FollowerProgress, endOffset: Offset, now: Millis): void {
   if (progress.mark !== undefined || progress.heldEndOffset >= endOffset) return
@@ -90,7 +102,7 @@ export function recordGrowth(progress: FollowerProgress, endOffset: Offset, now:
   progress.mark = { endOffset, at: now }
 }
 
-/** Whether the follower holds everything, or did so at most `lagMs` (`replica.lag.time.max.ms`) ago. */
+/** Whether the follower has all records, or had them at most `lagMs` (`replica.lag.time.max.ms`) ago. */
 export function isCaughtUp(progress: FollowerProgress, endOffset: Offset, now: Millis, lagMs: Millis): boolean {
   return progress.heldEndOffset >= endOffset || now - progress.caughtUpAt <= lagMs
 }

@@ -1,11 +1,13 @@
-/** The follower's side: its fetch position, and what it does with a response. */
+/** The follower role: computes the fetch position and applies the leader's responses. */
 import { assert, unreachable } from '../../common/assert.ts'
 import type { Offset } from '../../common/ids.ts'
 import { truncationFor } from './divergence.ts'
 import { sameLogEnd, type FetchResponse, type FetchPosition } from './fetch-messages.ts'
 import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type Follower, type State } from './state.ts'
 
-/** Follows a leader. The log is not truncated before the leader has said where the logs diverge (KIP-101). */
+/**
+ * Starts following a leader. The log is not truncated until the leader has reported where the logs diverge (KIP-101).
+ */
 export function becomeFollower(state: State, { leader, leaderEpoch }: Assignment, effects: Effect[]): void {
   state.role = {
     kind: 'follower',
@@ -70,9 +72,10 @@ export function applyResponse(state: State, role: Follower, response: FetchRespo
 }
 
 /**
- * Below this offset, compaction may have removed records in favour of later ones below it. A log truncated there would
- * lack the last record of some keys that the leader still has, so it is reset instead. Everything there is committed:
- * only an unclean election, or a leader whose log has a gap there, truncates so far, and never an in-sync replica.
+ * Returns the offset below which compaction may have removed records that later records below it supersede. A log
+ * truncated there would lose the last record of some keys that the leader still has, so it is reset instead. All
+ * records there are committed. Only an unclean election, or a leader whose log has a gap there, causes such a
+ * truncation, and never on an in-sync replica.
  */
 function compactedEndOffset({ log, options, highWatermark }: State): Offset {
   return options.isCompacted ? Math.max(log.cleanedTo, highWatermark) : log.cleanedTo
@@ -85,17 +88,23 @@ function truncate(state: State, kind: 'truncate' | 'reset', to: Offset, effects:
   effects.push({ kind, to, belowHighWatermark: to < state.highWatermark })
 }
 
-/** Empties a log whose records the leader is known to have, or to have compacted: nothing committed is lost. */
+/**
+ * Empties a log so that it is copied again. The leader has all its records or has compacted them, so nothing committed
+ * is lost.
+ */
 function copyAgain(state: State, from: Offset, effects: Effect[]): void {
   state.truncating = 'reset'
   state.pendingResets++
   effects.push({ kind: 'reset', to: from, belowHighWatermark: false })
 }
 
-/** The log was truncated as the effect says, or a little further: batches are removed whole. */
+/**
+ * Updates the state after a truncation. The log may end slightly below the requested offset, because only whole batches
+ * are removed.
+ */
 export function logTruncated(state: State, effects: Effect[]): void {
   const { log, flushed } = state
-  // The new start of an emptied log must be flushed, too, before the log counts.
+  // After a reset, the new log start must also be flushed before the follower acknowledges anything.
   const wasReset = state.truncating === 'reset'
   state.truncating = undefined
   flushed.truncatedTo(wasReset ? 0 : log.logEndOffset)

@@ -6,7 +6,7 @@ import { AssertionError } from '../../common/assert.ts'
 import { maximalIsr } from './isr.ts'
 import { heldEndOffset, type Leader, type State } from './state.ts'
 
-/** Raises AssertionError for a broken invariant. */
+/** Throws AssertionError if an invariant is violated. */
 export function checkInvariants(state: State): void {
   const { log, highWatermark, role } = state
   if (state.truncating !== undefined) return
@@ -25,7 +25,7 @@ function checkLeader({ self, log, replicas, partitionEpoch }: State, role: Leade
   if (!isr.isr.includes(self)) fail('the leader is not in the ISR')
   if (isr.partitionEpoch > partitionEpoch) fail('the ISR is newer than the metadata')
   const maximal = maximalIsr(isr)
-  if (maximal.some((id, at) => maximal.indexOf(id) !== at)) fail('a replica is in the ISR twice')
+  if (maximal.some((id, i) => maximal.indexOf(id) !== i)) fail('a replica is in the ISR twice')
   if (isr.kind === 'pendingShrink' && isr.removed.includes(self)) fail('the leader removes itself from the ISR')
   for (const { id, heldEndOffset: held } of followers.values()) {
     if (id === self || !replicas.includes(id)) fail(`node ${id} is not a follower`)

@@ -1,12 +1,12 @@
 /**
- * The in-sync replicas as a leader knows them (KIP-497). The controller decides. While a request to it is pending, the
- * leader does not know which set is in force and waits for all replicas that may be in it: the maximal ISR. So any
- * leader elected from either set holds everything that was acknowledged.
+ * The in-sync replicas from the leader's point of view (KIP-497). The controller decides every change. While a request
+ * to the controller is pending, the leader does not know which set applies, so it waits for all replicas that may be in
+ * the ISR: the maximal ISR. Any leader elected from either set therefore has all acknowledged records.
  */
 import { unreachable } from '../../common/assert.ts'
 import type { BrokerEpoch, LeaderEpoch, NodeId, PartitionEpoch } from '../../common/ids.ts'
 
-/** A replica in a proposal, with the broker epoch that the leader means (KIP-903); -1 if unknown. */
+/** A replica in a proposal, with its broker epoch as the leader knows it (KIP-903), or -1 if unknown. */
 export interface IsrMember {
   readonly id: NodeId
   readonly brokerEpoch: BrokerEpoch
@@ -19,7 +19,7 @@ export interface CommittedIsr {
   readonly partitionEpoch: PartitionEpoch
 }
 
-/** An expansion was requested. The new members count at once. */
+/** An expansion was requested. The high watermark waits for the new members immediately. */
 export interface PendingExpand {
   readonly kind: 'pendingExpand'
   readonly isr: readonly NodeId[]
@@ -27,7 +27,7 @@ export interface PendingExpand {
   readonly added: readonly IsrMember[]
 }
 
-/** A shrink was requested. The removed members count until it is committed. */
+/** A shrink was requested. The high watermark still waits for the removed members until the change is committed. */
 export interface PendingShrink {
   readonly kind: 'pendingShrink'
   readonly isr: readonly NodeId[]
@@ -36,9 +36,9 @@ export interface PendingShrink {
 }
 
 /**
- * The expansion was refused, but a copy of the request may still be in flight and be accepted later. The leader
- * proposes the committed ISR unchanged: this raises the partition epoch, which voids older requests. Until then the new
- * members count.
+ * An expansion was rejected, but a duplicate of the request may still be in flight and be accepted later. The leader
+ * therefore proposes the committed ISR unchanged, which bumps the partition epoch and invalidates older requests. Until
+ * then, the high watermark still waits for the new members.
  */
 export interface Withdrawing {
   readonly kind: 'withdrawing'
@@ -47,7 +47,7 @@ export interface Withdrawing {
   readonly added: readonly IsrMember[]
 }
 
-/** `isr` is always the committed one. */
+/** The leader's ISR state. In every variant, `isr` is the committed ISR. */
 export type IsrState = CommittedIsr | PendingExpand | PendingShrink | Withdrawing
 
 /** The ISR that a leader requests, and the epochs it was decided in. */
@@ -57,7 +57,7 @@ export interface IsrProposal {
   readonly isr: readonly IsrMember[]
 }
 
-/** Every replica that may be in the ISR. */
+/** Returns every replica that may be in the ISR. */
 export function maximalIsr(state: IsrState): readonly NodeId[] {
   switch (state.kind) {
     case 'committed':
@@ -93,7 +93,7 @@ export function proposalOf(
   }
 }
 
-/** The state after the controller refused the request. */
+/** Returns the state after the controller has rejected the request. */
 export function refused(state: IsrState): IsrState {
   switch (state.kind) {
     case 'committed':
@@ -102,7 +102,8 @@ export function refused(state: IsrState): IsrState {
     case 'pendingExpand':
       return { ...state, kind: 'withdrawing' }
     case 'pendingShrink':
-      // If a copy of the request is accepted later, the leader waits for more replicas than it must: that is safe.
+      // If a duplicate of the request is accepted later, the leader waits for more replicas than necessary, which is
+      // safe.
       return { kind: 'committed', isr: state.isr, partitionEpoch: state.partitionEpoch }
     default:
       return unreachable(state)

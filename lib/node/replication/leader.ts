@@ -1,4 +1,4 @@
-/** The leader's side: the progress of followers, the ISR, and the high watermark. */
+/** The leader role: tracks the progress of followers, and maintains the ISR and the high watermark. */
 import { assert } from '../../common/assert.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import { compare } from './divergence.ts'
@@ -7,7 +7,10 @@ import { initialProgress, isCaughtUp, recordFetch, recordGrowth, type FollowerPr
 import { maximalIsr, proposalOf, refused, type IsrMember, type IsrProposal } from './isr.ts'
 import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type Leader, type State } from './state.ts'
 
-/** Leads from now on. The log holds everything acknowledged so far; followers' offsets are unknown until they fetch. */
+/**
+ * Becomes the leader. The log has all acknowledged records, but the offsets of the followers are unknown until they
+ * fetch.
+ */
 export function becomeLeader(state: State, assignment: Assignment, now: Millis, effects: Effect[]): void {
   const { isr, partitionEpoch, leaderEpoch } = assignment
   const role: Leader = {
@@ -25,7 +28,7 @@ export function becomeLeader(state: State, assignment: Assignment, now: Millis, 
   updateCommitted(state, role, now, effects)
 }
 
-/** The metadata changed within a leader epoch: its ISR is in force, and older requests are void. */
+/** Applies a metadata change within a leader epoch. Its ISR takes effect, and pending ISR requests become invalid. */
 export function updateAssignment(
   state: State,
   role: Leader,
@@ -35,7 +38,7 @@ export function updateAssignment(
 ): void {
   const { isr, partitionEpoch } = assignment
   if (partitionEpoch > role.isr.partitionEpoch) {
-    // Do not repeat a refused request at once.
+    // Back off before retrying a rejected request.
     role.isrChangedAt = role.isr.kind === 'withdrawing' ? now : -Infinity
     role.isr = { kind: 'committed', isr, partitionEpoch }
   }
@@ -53,14 +56,16 @@ function updateFollowers(state: State, role: Leader, { replicas, isr }: Assignme
   }
 }
 
-/** More records are stored or flushed here. */
+/** Called when more records have been stored or flushed on the leader. */
 export function logGrew(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   for (const progress of role.followers.values()) recordGrowth(progress, state.log.storedEndOffset, now)
   effects.push({ kind: 'serve' })
   updateCommitted(state, role, now, effects)
 }
 
-/** A write failed and the log was truncated: followers' records above its end belong to an abandoned branch. */
+/**
+ * Called when a write has failed and the log was truncated. Records that followers have above its end have diverged.
+ */
 export function logShrank(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   const { logEndOffset, storedEndOffset } = state.log
   for (const progress of role.followers.values()) {
@@ -72,13 +77,13 @@ export function logShrank(state: State, role: Leader, now: Millis, effects: Effe
   updateCommitted(state, role, now, effects)
 }
 
-/** Retention or a client raised the log start. */
+/** Called when retention or DeleteRecords has raised the log start. */
 export function logStartRose(state: State, role: Leader, effects: Effect[]): void {
   effects.push({ kind: 'serve' })
   maybeRaiseLowWatermark(state, role, effects)
 }
 
-/** Notices late followers, and repeats a request to the controller that got no response. */
+/** Detects lagging followers, and retries a request to the controller that got no response. */
 export function tickLeader(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   updateCommitted(state, role, now, effects)
   if (role.isr.kind === 'committed' || now - role.isrChangedAt < state.options.isrRetryMs) return
@@ -87,8 +92,8 @@ export function tickLeader(state: State, role: Leader, now: Millis, effects: Eff
 }
 
 /**
- * A follower fetches. Its position counts only in this leader epoch, from the current broker epoch, and if its log is a
- * prefix of the leader's.
+ * Handles a follower's fetch. Its position is accepted only if it is for this leader epoch, comes from the current
+ * broker epoch, and the follower's log is a prefix of the leader's.
  */
 export function updateFollower(
   state: State,
@@ -107,8 +112,8 @@ export function updateFollower(
 }
 
 /**
- * The response to a follower at `position`; undefined while there is nothing new. `endOffset` of records is the most
- * that may be sent.
+ * Returns the response for a follower at `position`, or undefined while there is nothing new. In a `records` result,
+ * `endOffset` is the upper limit of what may be sent.
  */
 export function responseFor(
   state: State,
@@ -121,7 +126,8 @@ export function responseFor(
   if (check === 'wait') return undefined
   if (check !== 'agrees') return check
   const { log, highWatermark } = state
-  // Records that are not stored here may still be lost, and their offsets reused in the same epoch: never send them.
+  // Never send records that are not stored here yet, because they may still be lost and their offsets reused in this
+  // epoch.
   const endOffset = Math.max(position.fetchOffset, log.storedEndOffset)
   const isUpToDate = position.highWatermark >= highWatermark && position.logStartOffset >= log.logStartOffset
   if (endOffset === position.fetchOffset && isUpToDate) return undefined
@@ -153,7 +159,7 @@ function checkPosition(
       ? 'agrees'
       : { kind: 'outOfRange', logStartOffset, missedTombstones: true }
   }
-  // The logs may have diverged before this one starts, so the follower starts again there, with an empty log.
+  // The logs may have diverged before the leader's log start, so the follower restarts there with an empty log.
   return comparison === 'incomparable' ? { kind: 'outOfRange', logStartOffset } : { kind: 'diverging', ...comparison }
 }
 
@@ -171,8 +177,8 @@ function updateCommitted(state: State, role: Leader, now: Millis, effects: Effec
 }
 
 /**
- * Completes a deletion of an earlier leader that reached an in-sync follower, but not this replica. That follower may
- * be elected at any time, so the records would otherwise disappear and return with every election.
+ * Completes a deletion by an earlier leader that reached an in-sync follower but not this replica. That follower may be
+ * elected at any time, so the records would otherwise disappear and reappear with every election.
  */
 function maybeAdoptLogStart({ log, highWatermark }: State, role: Leader, effects: Effect[]): void {
   let highest = 0
@@ -201,7 +207,7 @@ function maybeChangeIsr(state: State, role: Leader, now: Millis, effects: Effect
       if (canJoinIsr(state, role, progress)) added.push({ id: progress.id, brokerEpoch: progress.brokerEpoch })
     } else if (!isCaughtUp(progress, state.log.storedEndOffset, now, lagMs)) removed.push(progress.id)
   }
-  // One change at a time. Shrinks come first, as late members hold up acknowledgements.
+  // Only one change is pending at a time. A shrink comes first, because lagging members delay acknowledgements.
   if (removed.length > 0) role.isr = { kind: 'pendingShrink', isr, partitionEpoch, removed }
   else if (added.length > 0) role.isr = { kind: 'pendingExpand', isr, partitionEpoch, added }
   else return
@@ -239,10 +245,10 @@ function isEligible(state: State, { id, brokerEpoch, partitionEpoch }: FollowerP
 }
 
 /**
- * Raises the high watermark to what every replica holds that may be in the ISR. It stands still while the committed ISR
- * is smaller than `min.insync.replicas` (KIP-966); a requested expansion does not count, as it may be refused. A
- * replica that is about to join counts, too: else, under constant load, it would always be a little behind and never
- * join.
+ * Advances the high watermark to the lowest offset among all replicas that may be in the ISR. It does not advance while
+ * the committed ISR is smaller than `min.insync.replicas` (KIP-966). A pending expansion does not satisfy that minimum,
+ * because it may be rejected. The high watermark also waits for a replica that is about to join, which under constant
+ * load would otherwise always be slightly behind and never join.
  */
 function maybeAdvanceHighWatermark(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   if (isUnderMinIsr(state, role)) return
@@ -263,12 +269,14 @@ export function isUnderMinIsr({ options, establishedReplicas }: State, role: Lea
   return role.isr.isr.length < Math.min(options.minInSyncReplicas, establishedReplicas)
 }
 
-/** Whether the high watermark has reached everything that earlier leaders may have shown (KIP-207). */
+/** Whether the high watermark has reached every offset that earlier leaders may have exposed to clients (KIP-207). */
 export function isEndKnown(state: State, role: Leader): boolean {
   return state.highWatermark >= epochStart(state, role)
 }
 
-/** Whether ticks have no effect: no pending ISR change, no member that can become late, no replica about to join. */
+/**
+ * Whether ticks have no effect: no ISR change is pending, no member can start lagging, and no replica is about to join.
+ */
 export function isSettled(state: State, role: Leader): boolean {
   if (role.isr.kind !== 'committed') return false
   for (const progress of role.followers.values()) {
@@ -283,7 +291,7 @@ export function isrProposal(role: Leader): IsrProposal | undefined {
   return proposalOf(role.isr, role.leaderEpoch, (id) => role.followers.get(id)?.brokerEpoch ?? -1)
 }
 
-/** The controller refused a proposal. Refusals of outdated proposals are ignored. */
+/** Handles the controller's rejection of a proposal. Rejections of outdated proposals are ignored. */
 export function isrRefused(state: State, role: Leader, proposal: IsrProposal, now: Millis, effects: Effect[]): void {
   if (proposal.leaderEpoch !== role.leaderEpoch || proposal.partitionEpoch !== role.isr.partitionEpoch) return
   const before = role.isr.kind

@@ -1,7 +1,7 @@
 /**
- * The replication core: role, ISR and high watermark of one replica. It does no I/O and has no clock: its caller
- * reports events, carries out the returned effects in order, and only then calls again.
- * lib/node/broker/replication/replica-driver.ts does so in a broker.
+ * The replication core: the role, ISR and high watermark of one replica. It does no I/O and reads no clock. Its caller
+ * reports an event, performs the returned effects in order, and only then makes the next call. In a broker, that caller
+ * is lib/node/broker/replication/replica-driver.ts.
  */
 import { assert } from '../../common/assert.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
@@ -37,7 +37,7 @@ import {
   type State,
 } from './state.ts'
 
-/** Times are readings of one monotonic clock. */
+/** The state machine of one partition replica. All times passed to it must come from the same monotonic clock. */
 export class PartitionReplica {
   readonly #state: State
 
@@ -53,7 +53,7 @@ export class PartitionReplica {
     return this.#state.role
   }
 
-  /** Exclusive; all in-sync replicas hold everything below. */
+  /** The offset below which all in-sync replicas have every record. */
   get highWatermark(): Offset {
     return this.#state.highWatermark
   }
@@ -67,7 +67,7 @@ export class PartitionReplica {
     return role.kind === 'leader' && isEndKnown(this.#state, role)
   }
 
-  /** Whether a leader's ISR is smaller than `min.insync.replicas`: writes with acks=all are refused. */
+  /** Whether a leader's ISR is smaller than `min.insync.replicas`, in which case writes with acks=all are rejected. */
   get isUnderMinIsr(): boolean {
     const { role } = this.#state
     return role.kind === 'leader' && isUnderMinIsr(this.#state, role)
@@ -80,8 +80,9 @@ export class PartitionReplica {
   }
 
   /**
-   * Applies metadata. A process that is not in the metadata yet stays idle: it must not resume the leadership of its
-   * predecessor, which may have lost records of that epoch, as it would reuse their offsets (KAFKA-10527).
+   * Applies the partition's metadata. A process that is not registered in the metadata yet stays idle. It must not
+   * resume the leadership of its previous process, because it may have lost records of that epoch and would reuse their
+   * offsets (KAFKA-10527).
    */
   applyAssignment(assignment: Assignment, cluster: ClusterView, now: Millis): readonly Effect[] {
     const state = this.#enter()
@@ -115,12 +116,14 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** The log's stored end rose. */
+  /** Reports that the log's stored end offset has advanced. */
   stored(now: Millis): readonly Effect[] {
     return this.#heldEndRose(this.#enter(), now)
   }
 
-  /** A write failed, and the log was truncated to its stored end. Must be called before anything else is appended. */
+  /**
+   * Reports that a write failed and the log was truncated to its stored end. Call this before appending anything else.
+   */
   appendFailed(now: Millis): readonly Effect[] {
     const state = this.#enter()
     const effects: Effect[] = []
@@ -129,12 +132,15 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** Whether stored records have to be flushed before they count. */
+  /** Whether stored records must be flushed before they are acknowledged. */
   get needsFlush(): boolean {
     return needsFlush(this.#state)
   }
 
-  /** Whether the log start has risen since the last flush. The caller has to flush before the new start counts. */
+  /**
+   * Whether the log start has advanced since the last flush. The new start is acknowledged only after the caller
+   * flushes.
+   */
   get hasUnflushedStart(): boolean {
     return this.#state.flushed.startOffset < this.#state.log.logStartOffset
   }
@@ -145,14 +151,14 @@ export class PartitionReplica {
     return flushed.mark(pendingResets > 0 ? 0 : log.storedEndOffset, log.logStartOffset)
   }
 
-  /** The flush that began at `mark` has finished. */
+  /** Reports that the flush that started at `mark` has finished. */
   flushed(mark: FlushMark, now: Millis): readonly Effect[] {
     const state = this.#enter()
     state.flushed.flushed(mark)
     return this.#heldEndRose(state, now)
   }
 
-  /** A `reset` effect is stored. */
+  /** Reports that a `reset` effect has been stored. */
   resetStored(now: Millis): readonly Effect[] {
     const state = this.#enter()
     assert(state.pendingResets > 0, 'no reset is pending')
@@ -171,7 +177,7 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** The log start rose, by retention or DeleteRecords; never above the high watermark. */
+  /** Reports that retention or DeleteRecords has raised the log start, which must not exceed the high watermark. */
   logStartRaised(): readonly Effect[] {
     const state = this.#enter()
     const effects: Effect[] = []
@@ -179,7 +185,7 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** Leader: a follower fetches at `position`. `pendingResponse` returns the response. */
+  /** On a leader, records a follower's fetch at `position`. Call `pendingResponse` for the response. */
   updateFollower(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition, now: Millis): readonly Effect[] {
     const state = this.#enter()
     const effects: Effect[] = []
@@ -188,8 +194,8 @@ export class PartitionReplica {
   }
 
   /**
-   * Leader: the response to a follower at `position`; undefined while there is nothing new, or while this node lacks
-   * the metadata that the follower has.
+   * On a leader, returns the response for a follower at `position`. Returns undefined while there is nothing new, or
+   * while the follower has newer metadata than this node.
    */
   pendingResponse(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): FetchResult | undefined {
     const { role } = this.#state
@@ -197,13 +203,16 @@ export class PartitionReplica {
     return position.leaderEpoch < role.leaderEpoch ? { kind: 'refused', error: 'FENCED_LEADER_EPOCH' } : undefined
   }
 
-  /** Follower: the position for the next fetch; undefined in other roles, and while it must not fetch. */
+  /**
+   * On a follower, returns the position for the next fetch. Returns undefined in other roles and while fetching is
+   * paused.
+   */
   fetchPosition(): FetchPosition | undefined {
     const { role } = this.#state
     return role.kind === 'follower' ? fetchPosition(this.#state, role) : undefined
   }
 
-  /** Follower: applies the leader's response to a fetch. */
+  /** On a follower, applies the leader's response to a fetch. */
   applyResponse(response: FetchResponse): readonly Effect[] {
     const state = this.#enter()
     const effects: Effect[] = []
@@ -211,7 +220,7 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** A `truncate` or `reset` effect was carried out on the log. */
+  /** Reports that a `truncate` or `reset` effect has been applied to the log. */
   truncated(): readonly Effect[] {
     const state = this.#state
     assert(state.truncating !== undefined, 'no truncation is pending')
@@ -220,13 +229,18 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** Leader: the ISR change to request, if any. It stays the same until metadata or a refusal answers it. */
+  /**
+   * On a leader, returns the ISR change to request, if any. It stays the same until new metadata or a rejection
+   * arrives.
+   */
   isrProposal(): IsrProposal | undefined {
     const { role } = this.#state
     return role.kind === 'leader' ? isrProposal(role) : undefined
   }
 
-  /** Leader: the controller refused a proposal. An accepted one arrives as metadata. */
+  /**
+   * On a leader, reports that the controller has rejected a proposal. An accepted proposal arrives as metadata instead.
+   */
   isrRefused(proposal: IsrProposal, now: Millis): readonly Effect[] {
     const state = this.#enter()
     const effects: Effect[] = []
@@ -234,7 +248,7 @@ export class PartitionReplica {
     return this.#leave(effects)
   }
 
-  /** Raises AssertionError for a broken invariant. */
+  /** Throws AssertionError if an invariant is violated. */
   invariants(): void {
     checkInvariants(this.#state)
   }

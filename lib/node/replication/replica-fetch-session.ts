@@ -1,7 +1,7 @@
 /**
  * The leader's side of a fetch session: the partitions that one follower node fetches, its pending request, and the
- * partitions that may have something new for it. Only those are looked at, so a response costs what has changed,
- * however many partitions there are.
+ * partitions that may have something new for it. Only the latter are examined, so the cost of a response depends on
+ * what has changed and not on the number of partitions.
  */
 import type { BrokerEpoch } from '../../common/ids.ts'
 import {
@@ -19,17 +19,19 @@ interface SessionPartition {
   sentIn: number | undefined
 }
 
-/** How a request was received. */
+/** The result of receiving a request. */
 export interface Receipt<Key> {
-  /** To be sent at once: the response to a superseded request, or the demand for a new session. */
+  /** A response to send immediately, either to a superseded request or to demand a new session. */
   readonly response: SessionResponse<Key> | undefined
   /** Whether the request belongs to the session. */
   readonly accepted: boolean
-  /** Where the follower is now, for partitions that the request names or whose new log start it has adopted. */
+  /**
+   * The follower's current position in each partition that the request lists, or whose new log start it has adopted.
+   */
   readonly positions: readonly { readonly key: Key; readonly position: FetchPosition }[]
 }
 
-/** One for each follower node. */
+/** The fetch session of one follower node. */
 export class ReplicaFetchSession<Key> {
   #brokerEpoch: BrokerEpoch = -1
   #sessionId = -1
@@ -51,7 +53,7 @@ export class ReplicaFetchSession<Key> {
     return this.#pending !== undefined
   }
 
-  /** Takes a request. The caller passes the positions to the replicas, then calls `nextResponse`. */
+  /** Accepts a request. The caller passes the returned positions to the replicas, and then calls `nextResponse`. */
   receive(request: SessionRequest<Key>): Receipt<Key> {
     const { brokerEpoch, sessionId, sequence, seen, changed, forgotten } = request
     if (sequence === 0) this.#restart(brokerEpoch, sessionId)
@@ -77,7 +79,10 @@ export class ReplicaFetchSession<Key> {
     }
   }
 
-  /** Followers of earlier versions report no `heldStartOffset`: their log start counts once they have seen it. */
+  /**
+   * Returns the positions whose new log start the follower has received. Followers of earlier versions do not report
+   * `heldStartOffset`, so receiving the log start is taken as their acknowledgement.
+   */
   #adoptedStarts(seen: number): Receipt<Key>['positions'] {
     const adopted: { key: Key; position: FetchPosition }[] = []
     for (const [key, sentIn] of this.#raisedStarts) {
@@ -100,25 +105,26 @@ export class ReplicaFetchSession<Key> {
   }
 
   #setPosition(key: Key, position: FetchPosition, seen: number): void {
-    const known = this.#partitions.get(key)
-    // Sent before the follower had the last response, which changes its position: the same records must not go twice.
+    const tracked = this.#partitions.get(key)
+    // The follower may have sent this request before it received the last response, which changes its position. Do not
+    // send the same records twice.
     const sentIn =
-      known?.sentIn !== undefined && seen < known.sentIn && sameLogEnd(known.position, position)
-        ? known.sentIn
+      tracked?.sentIn !== undefined && seen < tracked.sentIn && sameLogEnd(tracked.position, position)
+        ? tracked.sentIn
         : undefined
     this.#partitions.set(key, { position, sentIn })
     if (sentIn === undefined) this.#ready.add(key)
   }
 
-  /** The partition changed: more records, a higher high watermark or log start, or another role. */
+  /** Marks a partition as changed: it has more records, a higher high watermark or log start, or a new role. */
   wake(key: Key): void {
     const partition = this.#partitions.get(key)
     if (partition !== undefined && partition.sentIn === undefined) this.#ready.add(key)
   }
 
   /**
-   * The response to the pending request, with up to `maxPartitions` for which `resultFor` returns something; undefined
-   * while there are none.
+   * Returns the response to the pending request, with up to `maxPartitions` partitions for which `resultFor` has a
+   * result. Returns undefined while there are none.
    */
   nextResponse(
     resultFor: (key: Key, position: FetchPosition) => FetchResult | undefined,
@@ -140,7 +146,10 @@ export class ReplicaFetchSession<Key> {
     return partitions.length === 0 ? undefined : this.#complete(this.#pending, partitions)
   }
 
-  /** The pending request timed out: an empty response shows the follower that this node is alive. */
+  /**
+   * Returns an empty response for a pending request that has timed out, which shows the follower that this node is
+   * alive.
+   */
   expire(): SessionResponse<Key> | undefined {
     return this.#pending === undefined ? undefined : this.#complete(this.#pending, [])
   }

@@ -23,16 +23,16 @@ export interface EpochHistory {
 export interface ReplicaLog {
   /** First readable offset. */
   readonly logStartOffset: Offset
-  /** Exclusive; includes records that are still being written. */
+  /** The log end offset (exclusive), including records that are still being written. */
   readonly logEndOffset: Offset
   /**
-   * Exclusive end of the written records: they survive the death of the process, and their offsets are never reused in
-   * this epoch.
+   * The end (exclusive) of the written records. They survive a crash of the process, and their offsets are never reused
+   * in this epoch.
    */
   readonly storedEndOffset: Offset
   /**
-   * First offset that compaction has not cleaned; at least the log start. Records below may have been removed in favour
-   * of later ones below it.
+   * The first offset that compaction has not cleaned, which is at least the log start. Records below it may have been
+   * removed because later records below it supersede them.
    */
   readonly cleanedTo: Offset
   /** Compaction may have removed tombstones and transaction markers below this offset, here or on an earlier leader. */

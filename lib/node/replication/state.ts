@@ -5,26 +5,26 @@ import type { FollowerProgress } from './follower-progress.ts'
 import type { IsrState } from './isr.ts'
 import type { ReplicaLog } from './replica-log.ts'
 
-/** Configs of the partition and its broker, by Kafka's names. */
+/** The replication settings, taken from the configs of the topic and the broker. */
 export interface ReplicationOptions {
   /** `min.insync.replicas`; capped by the number of replicas (KIP-966). */
   readonly minInSyncReplicas: number
   /** `replica.lag.time.max.ms` */
   readonly lagMs: Millis
   /**
-   * `flush.messages`, or 1 with `log.flush.before.ack`: once this many records are not flushed, further ones count only
-   * after a flush.
+   * `flush.messages`, or 1 with `log.flush.before.ack`. Once this many records are unflushed, further records are
+   * acknowledged only after a flush.
    */
   readonly flushMessages: number
   /** `cleanup.policy` includes compact: committed records may have been compacted, here or at the leader. */
   readonly isCompacted: boolean
-  /** Delay before an ISR change that was refused or got no response is requested again. */
+  /** The backoff before retrying an ISR change that was rejected or got no response. */
   readonly isrRetryMs: Millis
 }
 
 /** A partition in the metadata. */
 export interface Assignment {
-  /** -1: no leader. */
+  /** The leader, or -1 if there is none. */
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
@@ -41,13 +41,13 @@ export interface ClusterView {
   readonly brokers: ReadonlyMap<NodeId, { readonly brokerEpoch: BrokerEpoch; readonly fenced: boolean }>
 }
 
-/** The partition has no leader, or this process is not in the metadata yet. */
+/** The role of a replica whose partition has no leader, or whose process is not registered in the metadata yet. */
 export interface Idle {
   readonly kind: 'idle'
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** Fetches from the leader. */
+/** The role of a replica that fetches from the leader. */
 export interface Follower {
   readonly kind: 'follower'
   readonly leader: NodeId
@@ -55,11 +55,11 @@ export interface Follower {
   /** The leader's high watermark and start offset in its last response; -1 before the first one in this epoch. */
   leaderHighWatermark: Offset
   leaderLogStartOffset: Offset
-  /** The leader refused this replica's epoch: it fetches again after the next metadata change. */
+  /** True if the leader has rejected this replica's epoch. Fetching resumes after the next metadata change. */
   refused: boolean
 }
 
-/** Accepts writes and decides what is committed. */
+/** The role of the replica that accepts writes and decides what is committed. */
 export interface Leader {
   readonly kind: 'leader'
   readonly leaderEpoch: LeaderEpoch
@@ -67,48 +67,48 @@ export interface Leader {
   readonly epochStartOffset: Offset
   readonly followers: Map<NodeId, FollowerProgress>
   isr: IsrState
-  /** When an ISR change was last requested or refused. */
+  /** The time at which an ISR change was last requested or rejected. */
   isrChangedAt: Millis
-  /** The log start that all in-sync replicas have flushed: none of them brings deleted records back. */
+  /** The log start that all in-sync replicas have flushed, so none of them can resurrect the records below it. */
   lowWatermark: Offset
 }
 
-/** Any role. */
+/** The role of a replica. */
 export type Role = Idle | Follower | Leader
 
-/** One replica. */
+/** The complete state of one replica. */
 export interface State {
   readonly self: NodeId
   readonly log: ReplicaLog
   readonly flushed: FlushedEnd
   /**
-   * Last result of `heldEndOffset`. Records that counted before a flush became necessary, or under other options, still
-   * count.
+   * The last result of `heldEndOffset`. Acknowledged records stay acknowledged, even if a flush becomes necessary later
+   * or the options change.
    */
   lastHeldEndOffset: Offset
   options: ReplicationOptions
   role: Role
   /**
-   * Exclusive. Invariant: logStartOffset ≤ highWatermark ≤ max(held end, logStartOffset). Decreases only when the log
-   * is truncated below it.
+   * The high watermark (exclusive). Invariant: logStartOffset ≤ highWatermark ≤ max(held end, logStartOffset). It
+   * decreases only when the log is truncated below it.
    */
   highWatermark: Offset
   /** The newest partition epoch seen. */
   partitionEpoch: PartitionEpoch
   replicas: readonly NodeId[]
   /**
-   * Number of replicas without those that a reassignment adds: `min.insync.replicas` cannot demand more before the new
-   * ones have caught up.
+   * The number of replicas, excluding those that a reassignment is adding. It caps `min.insync.replicas` until the new
+   * replicas have caught up.
    */
   establishedReplicas: number
   cluster: ClusterView
-  /** An effect said to truncate the log, and the caller has not confirmed it. */
+  /** The truncation effect that the caller has not confirmed yet, if any. */
   truncating: 'truncate' | 'reset' | undefined
-  /** Resets that are not stored yet: until then a crash may bring the old log back. */
+  /** The number of resets that are not stored yet. Until they are, a crash may restore the old log. */
   pendingResets: number
 }
 
-/** Something to do, in order, before the core is called again. */
+/** An action that the caller must perform, in order, before it calls the core again. */
 export type Effect =
   /** Follower: append the response's records, which end here. */
   | { readonly kind: 'append'; readonly endOffset: Offset }
@@ -121,9 +121,9 @@ export type Effect =
   | { readonly kind: 'deleteTo'; readonly to: Offset }
   /** The high watermark rose: acknowledge writes, wake consumers. */
   | { readonly kind: 'highWatermark'; readonly highWatermark: Offset }
-  /** Leader: `lowWatermark` rose: confirm deletions. */
+  /** Leader: `lowWatermark` has advanced, so pending deletions can be acknowledged. */
   | { readonly kind: 'lowWatermark'; readonly lowWatermark: Offset }
-  /** The role or its epoch changed: requests that wait for the old one end. */
+  /** The role or its epoch has changed, so requests that are waiting on the old role must be completed. */
   | { readonly kind: 'role'; readonly role: Role['kind']; readonly leaderEpoch: LeaderEpoch }
   /** Follower: `fetchPosition` changed. */
   | { readonly kind: 'fetch' }
@@ -132,21 +132,23 @@ export type Effect =
   /** Leader: send `isrProposal` to the controller. */
   | { readonly kind: 'isr' }
 
-/** A replica whose log was just opened; `highWatermark` is the last saved one, if any. */
+/**
+ * Returns the state of a replica whose log was just opened. `highWatermark` is the last saved high watermark, if any.
+ */
 export function initialState(
   self: NodeId,
   log: ReplicaLog,
   options: ReplicationOptions,
   highWatermark: Offset | undefined,
 ): State {
-  // The previous process may have died with data in the page cache only, the log start included: nothing counts as
-  // flushed before the first flush.
+  // The previous process may have crashed with data, including the log start, only in the page cache. Nothing is
+  // considered flushed before the first flush.
   const flushed = new FlushedEnd(0)
   const state: State = {
     self,
     log,
     flushed,
-    // Records below the saved high watermark counted before the restart, so they do not wait for that flush.
+    // Records below the saved high watermark were acknowledged before the restart, so they do not wait for that flush.
     lastHeldEndOffset: highWatermark ?? 0,
     options,
     role: { kind: 'idle', leaderEpoch: -1 },
@@ -163,8 +165,8 @@ export function initialState(
 }
 
 /**
- * Exclusive end of the records that count for acknowledgements: stored, and flushed where `flush.messages` requires it.
- * Below the log start while a new log start is not stored.
+ * Returns the end (exclusive) of the records that this replica acknowledges. They are stored, and also flushed if
+ * `flush.messages` requires it. The result is below the log start while a new log start is not stored yet.
  */
 export function heldEndOffset(state: State): Offset {
   const { log, flushed, lastHeldEndOffset, pendingResets } = state
@@ -175,7 +177,7 @@ export function heldEndOffset(state: State): Offset {
   return state.lastHeldEndOffset
 }
 
-/** Whether further records count only after a flush. */
+/** Whether further records are acknowledged only after a flush. */
 export function needsFlush({ log, flushed, options }: State): boolean {
   return log.storedEndOffset - flushed.endOffset >= options.flushMessages
 }
