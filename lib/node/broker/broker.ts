@@ -1,4 +1,7 @@
-/** The broker of one node: follows the metadata, keeps this node's partitions, and serves the APIs of lib/server. */
+/**
+ * The broker of one node. It follows the metadata, hosts this node's partitions, and serves the APIs of
+ * lib/node/server.
+ */
 import type { BrokerEpoch, Millis, NodeId } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Timer } from '../../common/ports.ts'
 import { createShard } from '../coordinator/groups/shard.ts'
@@ -43,72 +46,74 @@ export interface BrokerOptions {
   readonly nodeId: NodeId
   /** Broker epoch of this process. */
   readonly brokerEpoch: BrokerEpoch
-  /** Largest answer to a Fetch: `fetch.max.bytes` or `samsa.fetch.response.bytes`, whichever is smaller. */
+  /** The maximum size of a Fetch response: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes`. */
   readonly fetchMaxBytes: number
   /** `replica.lag.time.max.ms` */
   readonly replicaLagMs: Millis
   /** `replica.high.watermark.checkpoint.interval.ms` */
   readonly highWatermarkSaveMs: Millis
-  /** `replica.selector.class` is the rack-aware one: consumers are sent to replicas in their rack. */
+  /**
+   * True if `replica.selector.class` is the rack-aware selector, which redirects consumers to a replica in their rack.
+   */
   readonly rackAware: boolean
   /** `producer.id.expiration.ms` and `producer.id.expiration.check.interval.ms` */
   readonly producerExpirationMs: Millis
   readonly producerExpirationCheckMs: Millis
-  /** `transaction.partition.verification.enable`; by default true. */
+  /** Returns `transaction.partition.verification.enable`. The default is true. */
   readonly verifiesTransactions?: () => boolean
   /** Returns the effective configs of a topic; called again whenever configs change. */
   readonly configOf: (topicName: string, image: MetadataImage) => LogConfig
   readonly groups: GroupCoordinatorOptions
   readonly transactions: TransactionCoordinatorOptions
-  /** Retention and compaction; if undefined, there is neither. */
+  /** The options for retention and compaction. If undefined, neither runs. */
   readonly cleanup?: CleanupOptions | undefined
   /**
-   * Limit for the decompressed records of a batch, unless the topic's `max.message.bytes` is higher; default 8 MiB,
-   * about 35 ms of the slowest codec.
+   * The maximum decompressed size of a batch's records, unless the topic's `max.message.bytes` is higher. The default
+   * is 8 MiB, which takes the slowest codec about 35 ms.
    */
   readonly maxSectionBytes?: number
 }
 
-/** What a broker works with. `loadCodecs()` must have resolved, and the quorum's image be up to date. */
+/** Dependencies of a broker. `loadCodecs()` must have resolved, and the quorum's image must be up to date. */
 export interface BrokerPorts {
   readonly quorum: MetadataQuorum
   readonly recovery: RecoveryQuorum
   readonly logs: LogStore
   readonly clock: Clock
-  /** For retention, compaction and idle producers. Default: `clock`. */
+  /** The clock for retention, compaction and producer expiration. The default is `clock`. */
   readonly agingClock?: AgingClock | undefined
   readonly logger: Logger
-  /** The state of a replica is in doubt: nothing may be acknowledged any more, and the node must end. */
+  /** Called when the state of a replica is in doubt. Nothing may be acknowledged afterwards, and the node must exit. */
   readonly onFailure: (error: Error) => void
   /** Sends requests about transactions to other brokers; undefined for a single broker. */
   readonly askNode?: AskNode | undefined
   /** Creates replication with other brokers; undefined for a single broker. */
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
   /**
-   * Whether the broker's session has expired by the clock. It is checked wherever that matters, as
-   * `controllerContactChanged` may come late. Default: never.
+   * Whether the broker's session has expired according to the clock. It is checked on demand, because
+   * `controllerContactChanged` may be called late. By default, the session never expires.
    */
   readonly isSessionExpired?: (() => boolean) | undefined
-  /** Default: the coordinators of this cluster. */
+  /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
   readonly participation?: Participation | undefined
 }
 
-/** Delay before an ISR change that was refused or got no answer is requested again. */
+/** The backoff before retrying an ISR change that was rejected or got no response. */
 const isrRetryMs: Millis = 200
-/** Checks for late followers per `replica.lag.time.max.ms`. */
+/** The number of checks for lagging followers per `replica.lag.time.max.ms`. */
 const ticksPerLag = 4
 const defaultMaxSectionBytes = 8 * 1024 * 1024
 
 const nothing = (): void => undefined
 const noReplicator: Replicator = { scheduleFetch: nothing, wakeFollowers: nothing, remove: nothing }
 
-/** A broker, with the events that its node reports. */
+/** A broker, extended with the methods that its node calls. */
 export interface NodeBroker extends Broker {
   /** See `ControllerContact`. */
   controllerContactChanged(isLost: boolean): void
-  /** Stops coordinating groups and transactions; waiting clients are sent to the new coordinator. */
+  /** Stops coordinating groups and transactions. Waiting clients are redirected to the new coordinator. */
   stopCoordinating(): void
-  /** Answers a request about transactions of another broker. Rejects invalid ones. */
+  /** Handles a transaction request from another broker. Rejects if the request is invalid. */
   answerNode(payload: Payload): Promise<Payload>
 }
 
@@ -214,7 +219,7 @@ class Contact implements ControllerContact {
   }
 }
 
-/** What the replicas of the broker share. */
+/** Creates the dependencies that all replicas of the broker share. */
 function replicaPorts(
   options: BrokerOptions,
   ports: BrokerPorts,
@@ -308,7 +313,7 @@ function transactionCoordinator(
   )
 }
 
-/** Forgets idle producers periodically. */
+/** Periodically expires the state of idle producers. */
 class ProducerExpiry {
   readonly #replicas: LocalReplicas
   readonly #clock: AgingClock

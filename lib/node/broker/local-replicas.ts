@@ -1,6 +1,6 @@
 /**
- * The partitions with a replica on this node, as the metadata has them: opens their logs, passes on changes of metadata
- * and configs, and deletes the logs of removed replicas, or quarantines them (recovery/quarantine.ts).
+ * Manages the partitions that the metadata assigns to this node. It opens their logs, forwards changes of metadata and
+ * configs to them, and deletes or quarantines the logs of removed replicas (see recovery/quarantine.ts).
  */
 import type { ErrorName } from '../../common/errors.ts'
 import {
@@ -25,7 +25,7 @@ import { type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LogConfig } from './log-config.ts'
 import { Partition, type PartitionPorts, type ReplicaChoice } from './partition.ts'
 
-/** What `LocalReplicas` is made of. */
+/** The options and dependencies of `LocalReplicas`. */
 export interface LocalReplicasOptions {
   readonly nodeId: NodeId
   /** Broker epoch of this process. */
@@ -35,13 +35,13 @@ export interface LocalReplicasOptions {
   /** Whether to send consumers to replicas in their rack. */
   readonly rackAware: boolean
   readonly logger: Logger
-  /** Returns those of the given logs whose removal the metadata log records. */
+  /** Returns the subset of the given logs whose removal is recorded in the metadata log. */
   readonly provenRemoved: (strays: readonly TopicPartition[]) => Promise<readonly TopicPartition[]>
   /** Returns the effective configs of a topic. */
   readonly configOf: (topicName: string, image: MetadataImage) => LogConfig
 }
 
-/** What happens to the log of a replica that is no longer in the metadata. */
+/** How to dispose of the log of a replica that is no longer in the metadata. */
 type Disposal = 'delete' | 'quarantine'
 
 /** All partitions of this node, by topic and index. */
@@ -53,7 +53,7 @@ export class LocalReplicas {
   readonly #background = new Set<Promise<void>>()
   /** Partitions whose log could not be opened because the disk was full. */
   readonly #unopened = new Set<Partition>()
-  /** Logs that are being deleted: a replica that comes back waits for that. */
+  /** The log deletions in progress. A replica that is assigned to this node again waits for its deletion to finish. */
   readonly #deletions = new Map<string, Promise<void>>()
   #image: MetadataImage
   #cluster: ClusterView
@@ -103,8 +103,8 @@ export class LocalReplicas {
   apply(delta: MetadataDelta, image: MetadataImage): void {
     this.#image = image
     if (delta.brokers.size > 0) this.#cluster = clusterView(image, this.#options.ownBrokerEpoch)
-    // One delta may contain several changes. An ISR must not be judged by a lower `min.insync.replicas` than the one it
-    // was decided under, so the config rises before the other changes and falls after them.
+    // One delta may contain several changes. An ISR must not be evaluated against a lower `min.insync.replicas` than
+    // the one it was decided under, so an increase is applied before the other changes and a decrease after them.
     if (delta.configs.size > 0)
       this.#applyConfigs(delta.configs, (before, after) => after.minInSyncReplicas > before.minInSyncReplicas)
     const disposal = delta.isSnapshot === true ? 'quarantine' : 'delete'
@@ -178,7 +178,7 @@ export class LocalReplicas {
 
   #dropTopic(topicId: TopicId, disposal: Disposal): void {
     const local = this.#byTopic.get(topicId) ?? []
-    // Clients that wait for a partition look for it again when it closes.
+    // Remove the topic first, because waiting clients look the partition up again when it closes.
     this.#byTopic.delete(topicId)
     for (const partition of local) if (partition !== undefined) this.#drop(partition, disposal)
   }
@@ -229,14 +229,14 @@ export class LocalReplicas {
     }
   }
 
-  /** The local partition, in any state. */
+  /** Returns the local partition, whatever its state. */
   get(topicPartition: TopicPartition): Partition | undefined {
     return this.#byTopic.get(topicPartition.topicId)?.[topicPartition.partition]
   }
 
   /**
-   * The partition if it can serve a client, else the error to answer with. `currentLeaderEpoch` is the one the client
-   * knows, or -1.
+   * Returns the partition if it can serve a client, or else the error to respond with. `currentLeaderEpoch` is the
+   * epoch that the client sent, or -1.
    */
   find(
     topicPartition: TopicPartition,
@@ -255,13 +255,16 @@ export class LocalReplicas {
     if (partition?.isOpening === true) await new Promise<void>((resolve) => partition.whenOpened(resolve))
   }
 
-  /** The replica that a consumer in `rack` should read from instead, if any (KIP-392). */
+  /** Returns the replica that a consumer in `rack` should read from instead of the leader, if any (KIP-392). */
   preferredReader({ image, role }: Partition, rack: string): NodeId | undefined {
     if (!this.#options.rackAware || image === undefined || role !== 'leader') return undefined
     return nearestReplica(image, this.#image.brokers, rack)
   }
 
-  /** Never UNKNOWN_TOPIC_ID: requests by topic name fail here too, and their clients may not know that code. */
+  /**
+   * Returns the error for a partition without a local replica. It is never UNKNOWN_TOPIC_ID, because requests by topic
+   * name also fail here, and their clients may not know that code.
+   */
   #missingError({ topicId, partition }: TopicPartition): ErrorName {
     const exists = this.#image.topicsById.get(topicId)?.partitions[partition] !== undefined
     return exists ? 'NOT_LEADER_OR_FOLLOWER' : 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -275,7 +278,7 @@ export class LocalReplicas {
     await this.settled()
   }
 
-  /** The disk accepts writes again. */
+  /** Resumes the replicas after the disk has started to accept writes again. */
   storeOpened(): void {
     for (const partition of this.all()) partition.storeOpened()
     const unopened = [...this.#unopened]
@@ -289,7 +292,9 @@ export class LocalReplicas {
   }
 }
 
-/** The brokers for replication, which treats those that are stopping or have a full disk as fenced. */
+/**
+ * Builds the view of the brokers for replication, in which a broker that is shutting down or has a full disk is fenced.
+ */
 function clusterView({ brokers }: MetadataImage, ownBrokerEpoch: BrokerEpoch): ClusterView {
   const views = new Map<NodeId, { readonly brokerEpoch: BrokerEpoch; readonly fenced: boolean }>()
   for (const { brokerId, brokerEpoch, fenced, isDiskFull, isShuttingDown } of brokers.values()) {
@@ -299,8 +304,8 @@ function clusterView({ brokers }: MetadataImage, ownBrokerEpoch: BrokerEpoch): C
 }
 
 /**
- * An unfenced in-sync follower in the consumer's rack, as Kafka's rack-aware selector chooses it; undefined if the
- * leader is in that rack, or no such follower exists.
+ * Returns an unfenced in-sync follower in the consumer's rack, like Kafka's rack-aware selector. Returns undefined if
+ * the leader is in that rack, or if there is no such follower.
  */
 function nearestReplica(
   partition: PartitionImage,

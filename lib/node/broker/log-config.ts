@@ -7,7 +7,7 @@ import type { SegmentLimits } from '../../../storage/types.ts'
 export interface LogConfig {
   /** `max.message.bytes`: the largest batch as it is stored. */
   readonly maxMessageBytes: number
-  /** `max.decompressed.message.bytes`: the largest record of a compressed batch; Infinity: no limit. */
+  /** `max.decompressed.message.bytes`: the largest record in a compressed batch, or Infinity for no limit. */
   readonly maxRecordBytes: number
   /** `message.timestamp.type`. */
   readonly timestamps: 'CreateTime' | 'LogAppendTime'
@@ -16,7 +16,7 @@ export interface LogConfig {
   readonly timestampAfterMaxMs: Millis
   /** `compression.type`: the codec of stored batches; undefined keeps the producer's. */
   readonly codec: CodecName | undefined
-  /** For gzip and zstd; undefined is the codec's default. */
+  /** The compression level for gzip and zstd, or undefined for the codec's default. */
   readonly codecLevel: number | undefined
   /** `cleanup.policy` includes compact: every record needs a key. */
   readonly compacted: boolean
@@ -24,13 +24,13 @@ export interface LogConfig {
   readonly deletes: boolean
   readonly minInSyncReplicas: number
   /**
-   * `flush.messages`: once this many records are not flushed, they are flushed before further ones are acknowledged. 1
-   * with `log.flush.before.ack`; Infinity: never.
+   * `flush.messages`: once this many records are unflushed, they are flushed before further records are acknowledged.
+   * It is 1 with `log.flush.before.ack`, and Infinity to never flush.
    */
   readonly flushMessages: number
-  /** `flush.ms`: the longest time before a record is flushed in the background; Infinity: no limit. */
+  /** `flush.ms`: the maximum time before a record is flushed in the background, or Infinity for no limit. */
   readonly flushMs: Millis
-  /** `retention.ms` and `retention.bytes` of a partition; -1: no limit. */
+  /** `retention.ms` and `retention.bytes`, which apply per partition. -1 means unlimited. */
   readonly retentionMs: Millis
   readonly retentionBytes: number
   /** `segment.bytes`, `segment.ms`. */
@@ -46,8 +46,8 @@ export interface LogConfig {
 }
 
 /**
- * The limits for new segments. Compaction leaves the active segment alone, so a compacted log starts a new one at least
- * every `max.compaction.lag.ms`, if records come.
+ * Returns the limits for new segments. Compaction never touches the active segment, so a compacted log that receives
+ * records rolls a new segment at least every `max.compaction.lag.ms`.
  */
 export function segmentLimitsOf({ segmentBytes, segmentMs, compacted, maxCompactionLagMs }: LogConfig): SegmentLimits {
   return { segmentBytes, segmentMs: compacted ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs }

@@ -1,4 +1,4 @@
-/** Lets people look into the logs of this node as they are stored, including records that are not committed yet. */
+/** Lets operators inspect the logs of this node as they are stored, including records that are not committed yet. */
 import type { ErrorName } from '../../common/errors.ts'
 import type { Offset, TopicPartition } from '../../common/ids.ts'
 import { type LogFault, type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
@@ -14,12 +14,12 @@ export interface LogView {
   readonly sizeBytes: number
   readonly isDamaged: boolean
   readonly segments: readonly LogSegment[]
-  /** Where the next read continues. */
+  /** The offset at which the next read continues. */
   readonly nextOffset: Offset
   readonly batches: readonly Buffer[]
 }
 
-/** An error; the message is that of the store, if it raised the error. */
+/** A failed inspection. `message` is set if the error came from the store. */
 export interface InspectionFailure {
   readonly error: ErrorName
   readonly message: string | null
@@ -43,11 +43,11 @@ export function inspectLogs(replicas: LocalReplicas, logs: LogStore): LogInspect
       if (typeof partition === 'string') return { error: partition, message: null }
       const { log, highWatermark } = partition
       const { logStartOffset, storedEndOffset, logEndOffset, sizeBytes, isDamaged, segments } = log
-      const at = Math.max(from, logStartOffset)
+      const offset = Math.max(from, logStartOffset)
       const shared = { logStartOffset, highWatermark, storedEndOffset, logEndOffset, sizeBytes, isDamaged, segments }
-      if (at >= storedEndOffset) return { ...shared, nextOffset: storedEndOffset, batches: [] }
+      if (offset >= storedEndOffset) return { ...shared, nextOffset: storedEndOffset, batches: [] }
       try {
-        const { batches, nextOffset } = await log.read(at, { maxBytes, endOffset: storedEndOffset, atLeastOne: true })
+        const { batches, nextOffset } = await log.read(offset, { maxBytes, endOffset: storedEndOffset, atLeastOne: true })
         return { ...shared, nextOffset: batches.length === 0 ? storedEndOffset : nextOffset, batches }
       } catch (error) {
         return failureOf(error)
@@ -55,7 +55,7 @@ export function inspectLogs(replicas: LocalReplicas, logs: LogStore): LogInspect
     },
     async verify(topicPartition) {
       const { topicId, partition } = topicPartition
-      if (!logs.partitions().some((each) => each.topicId === topicId && each.partition === partition))
+      if (!logs.partitions().some((stored) => stored.topicId === topicId && stored.partition === partition))
         return { error: 'NOT_LEADER_OR_FOLLOWER', message: null }
       let bytes = 0
       try {

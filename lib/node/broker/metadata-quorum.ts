@@ -9,13 +9,13 @@ export interface MetadataQuorum {
   readonly image: MetadataImage
   /** Calls back after every change, until the returned function is called. */
   subscribe(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
-  /** Allocates a block of producer ids. Raises ApiError. */
+  /** Allocates a block of producer ids. Throws ApiError. */
   request(request: {
     readonly kind: 'allocateProducerIds'
     readonly brokerId: NodeId
     readonly brokerEpoch: BrokerEpoch
   }): Promise<ProducerIdBlock>
-  /** Changes the ISR of partitions that this node leads. Raises ApiError. */
+  /** Changes the ISR of partitions that this node leads. Throws ApiError. */
   request(request: {
     readonly kind: 'alterPartition'
     readonly brokerId: NodeId
@@ -27,7 +27,7 @@ export interface MetadataQuorum {
 /** The ISR that the leader of a partition requests. */
 export interface IsrProposal extends TopicPartition, PartitionIsrProposal {}
 
-/** The controller's answer for one partition. */
+/** The controller's response for one partition. */
 export interface IsrResponse extends TopicPartition {
   readonly failed: { readonly error: ErrorName; readonly message: string } | undefined
 }

@@ -1,6 +1,6 @@
 /**
- * One partition with a replica on this node: whether it can serve clients, its config and metadata, and the producers
- * and consumers that wait for it. Replication is the replica's business (replication/replica-driver.ts).
+ * One partition with a replica on this node. It decides whether the replica can serve clients, holds its config and
+ * metadata, and tracks the producers and consumers that wait for it. Replication is in replication/replica-driver.ts.
  */
 import { AssertionError } from '../../common/assert.ts'
 import type { ErrorName } from '../../common/errors.ts'
@@ -23,7 +23,7 @@ import { ReplicaDriver } from './replication/replica-driver.ts'
 import { logIsr, logRole } from './replication/role-log.ts'
 import { lastStableOffset } from './transactions/last-stable-offset.ts'
 
-/** Shared by the partitions of a node. */
+/** The dependencies that all partitions of a node share. */
 export interface PartitionPorts extends ReplicaPorts {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
@@ -32,11 +32,11 @@ export interface PartitionPorts extends ReplicaPorts {
   readonly replication: Omit<ReplicationOptions, 'minInSyncReplicas' | 'flushMessages' | 'isCompacted'>
 }
 
-/** Whether this broker still learns of new leaders. */
+/** Whether this broker still receives leadership changes from the controller. */
 export interface ControllerContact {
   /**
-   * The active controller has not answered for the session timeout, or this node cannot replay metadata: partitions led
-   * here may have new leaders elsewhere.
+   * True if the active controller has not responded for the session timeout, or this node cannot replay metadata. The
+   * partitions that this node leads may then have new leaders elsewhere.
    */
   readonly isLost: boolean
 }
@@ -45,15 +45,18 @@ export interface ControllerContact {
 export type ReplicaChoice = 'leader' | 'anyReplica'
 
 /**
- * What a client wants: an answer from the state now, or to wait for new records or acknowledgements, or to write with
- * acks=all.
+ * The guarantee that a client needs: a response from the current state, the ability to wait for new records or
+ * acknowledgements, or a write with acks=all.
  */
 export type Need = 'now' | 'wait' | 'acksAll'
 
 const noCallbacks: readonly (() => void)[] = []
 const alreadyReplicated: Promise<ErrorName> = Promise.resolve('NONE')
 
-/** Opened by `online`; ended by `offline` (the log is unusable) or `close` (the replica is not here any more). */
+/**
+ * A local partition. It opens with `online`, and ends with `offline` if its log is unusable or with `close` if the
+ * replica is removed.
+ */
 export class Partition implements ReplicaOwner {
   readonly topicPartition: TopicPartition
   readonly topicName: string
@@ -64,16 +67,16 @@ export class Partition implements ReplicaOwner {
   #whenOpened = noCallbacks
   /** A damaged log that could not be emptied because the disk was full. */
   #unresetLog: PartitionLog | undefined
-  /** A read or a truncation has found corrupt data in the log. */
+  /** True if a read or a truncation has found corrupt data in the log. */
   #isCorrupt = false
   #image: PartitionImage | undefined
   #cluster: ClusterView | undefined
   /** Last stable offset that readers were notified of. */
   #notifiedLastStable: Offset = 0
-  /** Whether that was below the high watermark. */
+  /** Whether that last stable offset was below the high watermark. */
   #isHeldBack = false
   readonly #ackWaits: AckWaits
-  /** Clients that wait until all in-sync replicas have deleted records; undefined before the first. */
+  /** The clients that wait until all in-sync replicas have deleted records. It is created on demand. */
   #deletionWaits: AckWaits | undefined
   #writeWaits: WriteWaits | undefined
   readonly #readers = new Readers()
@@ -96,8 +99,8 @@ export class Partition implements ReplicaOwner {
   // State
 
   /**
-   * The one rule for whether this replica may serve a client: NONE, or the error to answer with. `currentLeaderEpoch`
-   * is the one the client knows, or -1.
+   * Returns NONE if this replica may serve a client, or else the error to respond with. All APIs use this one rule.
+   * `currentLeaderEpoch` is the epoch that the client sent, or -1.
    */
   servingError(choice: ReplicaChoice, need: Need, currentLeaderEpoch: LeaderEpoch = -1): ErrorName {
     if (this.#state === 'closed') return 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -115,7 +118,7 @@ export class Partition implements ReplicaOwner {
     const { role } = this
     if (role === 'leader') return true
     if (choice === 'anyReplica') return role === 'follower'
-    // A leader whose log never opened answers with a storage error.
+    // A leader whose log never opened is still chosen, so that it responds with a storage error.
     return role === undefined && this.#image?.leader === this.#ports.nodeId
   }
 
@@ -126,7 +129,7 @@ export class Partition implements ReplicaOwner {
     return [...isr, ...elr].some((replica) => replica !== this.#ports.nodeId)
   }
 
-  /** The contact with the active controller was lost. */
+  /** Redirects waiting clients after the contact with the active controller was lost, if there may be a new leader. */
   contactLost(): void {
     if (!this.#mayHaveNewLeader) return
     this.#writeWaits?.end('NOT_LEADER_OR_FOLLOWER')
@@ -166,7 +169,7 @@ export class Partition implements ReplicaOwner {
     return this.#image?.leaderEpoch ?? -1
   }
 
-  /** Exclusive; all in-sync replicas hold everything below. */
+  /** The offset below which all in-sync replicas have every record. */
   get highWatermark(): Offset {
     return this.#replica?.highWatermark ?? 0
   }
@@ -184,7 +187,9 @@ export class Partition implements ReplicaOwner {
     return this.#replica?.isEndKnown === true
   }
 
-  /** Whether all replicas are in sync, and so hold everything committed. False while the metadata may be old. */
+  /**
+   * Whether all replicas are in sync, and therefore have all committed records. False while the metadata may be stale.
+   */
   get isFullyReplicated(): boolean {
     const image = this.#image
     return !this.#ports.controllerContact.isLost && image !== undefined && image.isr.length === image.replicas.length
@@ -195,7 +200,7 @@ export class Partition implements ReplicaOwner {
     return this.#replica?.log.sizeBytes ?? 0
   }
 
-  /** Records that a follower is behind the high watermark its leader last sent. */
+  /** The number of records by which a follower is behind the high watermark that its leader last sent. */
   get offsetLag(): number {
     const replica = this.#replica
     return replica?.role.kind === 'follower'
@@ -224,7 +229,7 @@ export class Partition implements ReplicaOwner {
     else callback()
   }
 
-  /** The log is open. */
+  /** Brings the partition online once its log is open. */
   online(log: PartitionLog): void {
     if (this.#state === 'closed') return
     log.setSegmentLimits(segmentLimitsOf(this.#config))
@@ -239,7 +244,10 @@ export class Partition implements ReplicaOwner {
     this.#callWhenOpened()
   }
 
-  /** A log that the store could not open because the disk was full has no defect: it opens once there is space. */
+  /**
+   * The defect of the log, if any. A log that could not be opened on a full disk has none, because it opens once there
+   * is space.
+   */
   get defect(): LogDefect | undefined {
     if (this.#state === 'closed' || this.#state === 'opening') return undefined
     if (this.#replica?.log.isDamaged === true) return 'damaged'
@@ -251,7 +259,7 @@ export class Partition implements ReplicaOwner {
     return this.#image !== undefined && isDispensable(this.#image, this.#ports.nodeId)
   }
 
-  /** Empties a log that lacks stored records, so that the replica fetches all of it from the leader. */
+  /** Empties a damaged log, so that the replica fetches everything from the leader again. */
   #resetLog(log: PartitionLog): void {
     this.#ports.logger.warn(
       { partition: this.name, logStartOffset: log.logStartOffset, logEndOffset: log.logEndOffset },
@@ -268,7 +276,7 @@ export class Partition implements ReplicaOwner {
     )
   }
 
-  /** The log cannot be opened, or not be used any more. Other partitions are not affected. */
+  /** Takes the partition offline because its log cannot be opened or used. Other partitions are not affected. */
   offline(error: unknown): void {
     if (this.#state === 'closed' || this.#state === 'offline') return
     this.#ports.logger.error({ partition: this.name, err: error }, 'partition is offline: its log cannot be used')
@@ -277,7 +285,7 @@ export class Partition implements ReplicaOwner {
     this.#ports.resignations.add(this)
   }
 
-  /** This node has no replica of the partition any more, or stops. */
+  /** Closes the partition because its replica was removed or the node is stopping. */
   close(): void {
     if (this.#state !== 'closed') this.#end('closed')
   }
@@ -300,7 +308,7 @@ export class Partition implements ReplicaOwner {
     await this.#replica?.idle()
   }
 
-  /** The disk accepts writes again. */
+  /** Resumes the partition after the disk has started to accept writes again. */
   storeOpened(): void {
     const log = this.#unresetLog
     this.#unresetLog = undefined
@@ -308,7 +316,10 @@ export class Partition implements ReplicaOwner {
     this.#replica?.storeOpened()
   }
 
-  /** Logs an error, once for each `message`, as clients retry again and again. A corrupt log is handed over. */
+  /**
+   * Logs an error only once for each `message`, because clients keep retrying. If the log is corrupt, the replica
+   * resigns so that another replica can lead.
+   */
   report(error: Error, message: string): void {
     this.#isCorrupt ||= isCorruption(error)
     if (this.#isCorrupt) this.#ports.resignations.add(this)
@@ -371,7 +382,7 @@ export class Partition implements ReplicaOwner {
     return appendMarker(this.#opened, marker, transactionVersion, this.#ports.clock.now())
   }
 
-  /** Resolves when this replica holds an append, or with an error as soon as another replica may be the leader. */
+  /** Resolves when this replica has stored an append, or with an error as soon as another replica may be the leader. */
   stored({ stored }: Appended): Promise<ErrorName> {
     return (this.#writeWaits ??= new WriteWaits()).add(stored)
   }
@@ -390,7 +401,7 @@ export class Partition implements ReplicaOwner {
     return this.#opened.isUnderMinIsr ? Promise.resolve('NOT_ENOUGH_REPLICAS_AFTER_APPEND') : alreadyReplicated
   }
 
-  /** Forgets producers that wrote nothing since `timestamp`. */
+  /** Expires the producers that have written nothing since `timestamp`. */
   expireProducers(timestamp: Timestamp): void {
     this.replica?.log.producers.expire(timestamp)
   }
@@ -407,13 +418,14 @@ export class Partition implements ReplicaOwner {
   }
 
   /**
-   * The end (exclusive) of the largest epoch up to `epoch`, for consumers that look for truncated records (KIP-320).
+   * Returns the end (exclusive) of the largest epoch that is at most `epoch`, which consumers use to detect truncation
+   * (KIP-320).
    */
   endOfEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined {
     return this.#replica === undefined ? undefined : endOfEpoch(this.#replica, epoch, this.leaderEpoch)
   }
 
-  /** Retention or DeleteRecords raised the log start. */
+  /** Reports that retention or DeleteRecords has raised the log start. */
   logStartRaised(): void {
     this.#replica?.logStartRaised()
   }
@@ -453,7 +465,7 @@ export class Partition implements ReplicaOwner {
   logTruncated(): void {
     const { logEndOffset } = this.log
     this.#lowestTruncation = Math.min(this.#lowestTruncation, logEndOffset)
-    // After a failed write, other records reuse these offsets. Their replication must not acknowledge the lost ones.
+    // After a failed write, other records reuse these offsets. Replicating them must not acknowledge the lost records.
     this.#ackWaits.endAbove('KAFKA_STORAGE_ERROR', logEndOffset)
     this.#readers.truncatedTo(logEndOffset)
     this.#resetLastStable()
@@ -465,14 +477,14 @@ export class Partition implements ReplicaOwner {
     this.#readers.appended(endOffset, bytes)
   }
 
-  /** Sends waiting clients to the current leader. */
+  /** Fails all waiting requests, so that their clients look up the current leader. */
   #endWaits(): void {
     this.#ackWaits.end('NOT_LEADER_OR_FOLLOWER', Infinity)
     this.#deletionWaits?.end('NOT_LEADER_OR_FOLLOWER', Infinity)
     this.#readers.changed()
   }
 
-  /** The log was opened or truncated. */
+  /** Recomputes the last stable offset after the log was opened or truncated. */
   #resetLastStable(): void {
     this.log.transactions.replicated(this.highWatermark)
     this.#notifiedLastStable = this.lastStableOffset

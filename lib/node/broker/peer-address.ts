@@ -1,9 +1,9 @@
-/** Where other nodes connect to a node. */
+/** Looks up the address at which a node accepts connections from other nodes. */
 import { formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
-/** host:port of a node's peer listener: as its broker registered it, else as a voter has it. */
+/** Returns the host:port of a node's peer listener, from its broker registration or else from the voter set. */
 export function peerAddressOf(
   nodeId: NodeId,
   peerListener: string,

@@ -1,4 +1,4 @@
-/** Tells which batches of a log belong to aborted transactions. */
+/** Determines which batches of a log belong to aborted transactions. */
 import type { Offset, ProducerId } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import { addTo } from '../../../common/lists.ts'
@@ -6,9 +6,12 @@ import type { PartitionLog } from '../../../../storage/types.ts'
 
 type Aborted = ReturnType<PartitionLog['transactions']['abortedBetween']>[number]
 
-/** The aborted transactions at the start of a round of compaction, which removes some from the log's own index. */
+/**
+ * A snapshot of the aborted transactions at the start of a compaction round, which removes some of them from the log's
+ * own index.
+ */
 export class AbortedBatches {
-  /** In the order of their markers. */
+  /** The aborted transactions of each producer, ordered by marker offset. */
   readonly #byProducer = new Map<ProducerId, Aborted[]>()
 
   constructor({ transactions, logStartOffset }: PartitionLog, to: Offset) {
@@ -20,7 +23,7 @@ export class AbortedBatches {
     if (this.#byProducer.size === 0 || !recordBatch.isTransactional(batch)) return false
     const transactions = this.#byProducer.get(recordBatch.producerId(batch)) ?? []
     const offset = recordBatch.baseOffset(batch)
-    // The transaction that the next marker of the producer ends, if that aborts it.
+    // Find the producer's first aborted transaction that ends after this batch.
     let [low, high] = [0, transactions.length]
     while (low < high) {
       const middle = (low + high) >>> 1

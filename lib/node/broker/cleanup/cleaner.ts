@@ -1,6 +1,6 @@
 /**
- * Compacts logs with `cleanup.policy=compact`, one after the other, the dirtiest first. Each replica compacts its own
- * log, up to its high watermark.
+ * Compacts logs with `cleanup.policy=compact` one at a time, the dirtiest first. Each replica compacts its own log, up
+ * to its high watermark.
  */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../../common/ports.ts'
@@ -16,9 +16,9 @@ import { KeyHash } from './key-hash.ts'
 import { OffsetMap } from './offset-map.ts'
 import { Throttler } from './throttler.ts'
 
-/** Dynamic configs. */
+/** The dynamic configs of the cleaner. */
 export interface CleanerSettings {
-  /** `log.cleaner.backoff.ms`: the pause when there is nothing to compact. */
+  /** `log.cleaner.backoff.ms`: how long to sleep when there is nothing to compact. */
   readonly backoffMs: Millis
   /** `log.cleaner.io.max.bytes.per.second` */
   readonly bytesPerSecond: number
@@ -26,7 +26,7 @@ export interface CleanerSettings {
   readonly mapBytes: number
 }
 
-/** What the cleaner works with. */
+/** Dependencies of the cleaner. */
 export interface CleanerPorts {
   readonly partitions: { all(): Iterable<Partition> }
   readonly clock: Clock
@@ -39,7 +39,7 @@ interface DirtyLog extends CleaningPlan {
   readonly partition: Partition
 }
 
-/** One per broker. */
+/** The log cleaner of a broker, which runs in the background until it is closed. */
 export class Cleaner {
   readonly #ports: CleanerPorts
   readonly #hash: KeyHash
@@ -56,7 +56,7 @@ export class Cleaner {
     this.#running = this.#run()
   }
 
-  /** Resolves after the current step. */
+  /** Stops the cleaner. Resolves when the current step has finished. */
   async close(): Promise<void> {
     this.#closed = true
     this.#throttler.stop()
@@ -67,7 +67,7 @@ export class Cleaner {
     while (!this.#closed) {
       const dirtyLog = this.#dirtiest()
       const isDone = dirtyLog !== undefined && (await this.#clean(dirtyLog))
-      // An unfinished round would fail again at once.
+      // Back off after an unfinished round too, because an immediate retry would fail again.
       if (!isDone) await this.#throttler.wait(Math.max(1, this.#ports.settings().backoffMs))
     }
   }
@@ -90,7 +90,7 @@ export class Cleaner {
     return best
   }
 
-  /** Returns whether the round was completed. */
+  /** Runs one compaction round. Returns true if the round completed. */
   async #clean(dirtyLog: DirtyLog): Promise<boolean> {
     const { partition } = dirtyLog
     const { replica } = partition

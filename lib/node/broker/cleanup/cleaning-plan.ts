@@ -1,35 +1,35 @@
 /**
- * Plans the compaction of a log as Kafka's cleaner does: whole segments below the active one, if enough of them is
- * dirty (not compacted yet).
+ * Plans the compaction of a log like Kafka's cleaner. Only whole segments below the active segment are compacted, and
+ * only if a large enough share of them is dirty, which means not compacted yet.
  */
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { LogSegment } from '../../../../storage/types.ts'
 
 /** A log with `cleanup.policy=compact`. */
 export interface CompactedLog {
-  /** The last one is active. */
+  /** The segments, of which the last is the active segment. */
   readonly segments: readonly LogSegment[]
   /** First dirty offset; at least the log start. */
   readonly cleanedTo: Offset
-  /** The last stable offset: records from here on are not compacted. */
+  /** The last stable offset. Records at or above it are not compacted. */
   readonly lastStableOffset: Offset
   readonly minCompactionLagMs: Millis
   readonly maxCompactionLagMs: Millis
   readonly minCleanableDirtyRatio: number
 }
 
-/** What to compact. */
+/** The range of a log to compact, and how urgent that is. */
 export interface CleaningPlan {
   /** The dirty range is [from, to). Its keys are collected, then everything below `to` is cleaned. */
   readonly from: Offset
   readonly to: Offset
-  /** Dirty share of the bytes below `to`. */
+  /** The fraction of the bytes below `to` that is dirty. */
   readonly dirtyRatio: number
-  /** Whether the dirty ratio or `max.compaction.lag.ms` demands it now. */
+  /** Whether the dirty ratio or `max.compaction.lag.ms` requires a compaction now. */
   readonly isNeeded: boolean
 }
 
-/** Returns undefined if there is nothing to compact. */
+/** Plans the next compaction of a log. Returns undefined if there is nothing to compact. */
 export function planCleaning(log: CompactedLog, now: Timestamp): CleaningPlan | undefined {
   const { cleanedTo, segments } = log
   const isDirty = (segment: LogSegment): boolean => segment.endOffset > cleanedTo

@@ -23,7 +23,7 @@ export interface CleaningTarget {
   readonly config: LogConfig
   /** Whether the log is still open, and was not truncated since the round began. */
   readonly isUnchanged: () => boolean
-  /** Whether all replicas of the partition hold everything committed. */
+  /** Whether all replicas of the partition have all committed records. */
   readonly isFullyReplicated: () => boolean
 }
 
@@ -40,19 +40,19 @@ export interface CleaningResult {
   readonly bytesAfter: number
 }
 
-/** Sizes of steps. */
+/** The sizes of the steps of a round. */
 export interface CleaningSizes {
   readonly readBytes: number
-  /** Approximate. */
+  /** The approximate size of one replacement. */
   readonly replacementBytes: number
 }
 
-/** Small, as appends wait for reads and replacements. */
+/** The default step sizes. They are small, because appends wait for reads and replacements. */
 const defaultSizes: CleaningSizes = { readBytes: 256 << 10, replacementBytes: 512 << 10 }
-/** Records between checks whether to yield. */
+/** The number of records between two checks of whether to yield to the event loop. */
 const recordsPerStep = 256
 
-/** `run` raises StorageError, CodecError and DecodeError for unreadable records. */
+/** One compaction round. `run` throws StorageError, CodecError or DecodeError for unreadable records. */
 export class CleaningRound {
   readonly #target: CleaningTarget
   readonly #plan: CleaningPlan
@@ -128,7 +128,7 @@ export class CleaningRound {
     this.#lastProducerOffsets.set(id, recordBatch.lastOffset(batch))
   }
 
-  /** Returns the offset of the first key that did not fit, if any. */
+  /** Adds the keys of a batch to the map. Returns the offset of the first key that did not fit, if any. */
   async #mapKeysOf(batch: Buffer): Promise<Offset | undefined> {
     const section = recordsSection(batch, this.#maxSectionBytes)
     const cursor = new RecordCursor(batch, section)
@@ -146,8 +146,8 @@ export class CleaningRound {
   }
 
   /**
-   * Cleans everything below `mapEnd`; returns false if the log changed meanwhile. While one replacement is stored, the
-   * next is built.
+   * Cleans everything below `mapEnd`, building the next replacement while the previous one is being stored. Returns
+   * false if the log changed in the meantime.
    */
   async #cleanTo(mapEnd: Offset): Promise<boolean> {
     const { log } = this.#target
@@ -200,7 +200,7 @@ export class CleaningRound {
   #rules(mapEnd: Offset): CleaningRules {
     const { config, isFullyReplicated } = this.#target
     return {
-      lastOffset: (bytes, at, length) => this.#map.get(bytes, at, length),
+      lastOffset: (bytes, start, length) => this.#map.get(bytes, start, length),
       mapEnd,
       now: this.#now,
       deleteRetentionMs: config.deleteRetentionMs,
@@ -214,9 +214,9 @@ export class CleaningRound {
   }
 
   /**
-   * Whether the batch has the last sequence of an idempotent producer in the cleaned range, or the marker that is the
-   * only trace of its epoch. Later batches of the producer may not be committed yet. If they are truncated, its state
-   * is restored from this batch.
+   * Whether the batch has an idempotent producer's last sequence number in the cleaned range, or is the marker that is
+   * the only record of its epoch. The producer's later batches may not be committed yet. If they are truncated, its
+   * state is rebuilt from this batch.
    */
   #isLastOfProducer(batch: Buffer): boolean {
     const id = recordBatch.producerId(batch)
@@ -227,12 +227,12 @@ export class CleaningRound {
     const last =
       this.#lastProducerOffsets.get(id) ??
       state.batches.findLast(({ lastOffset }) => lastOffset < this.#plan.to)?.lastOffset
-    // All batches in the producer's state are later ones, so an earlier round kept this one for its sequence.
+    // If the producer's state has only later batches, an earlier round kept this batch for its sequence number.
     return last === undefined || last === recordBatch.lastOffset(batch)
   }
 
   /**
-   * Reads batches that begin in [from, to), one read ahead of their use. Yields undefined at the end if the log
+   * Yields the batches that start in [from, to), reading one slice ahead. Yields undefined and stops if the log has
    * changed.
    */
   async *#slices(from: Offset, to: Offset): AsyncGenerator<readonly Buffer[] | undefined> {
@@ -250,9 +250,9 @@ export class CleaningRound {
     }
   }
 
-  async #read(at: Offset): Promise<LogSlice> {
+  async #read(offset: Offset): Promise<LogSlice> {
     const { log } = this.#target
-    const slice = await log.read(Math.max(at, log.logStartOffset), {
+    const slice = await log.read(Math.max(offset, log.logStartOffset), {
       maxBytes: this.#sizes.readBytes,
       endOffset: this.#plan.to,
       atLeastOne: true,

@@ -15,14 +15,14 @@ export interface CleanupOptions {
   readonly random: Random
 }
 
-/** What retention and compaction work with. */
+/** Dependencies of retention and compaction. */
 export interface CleanupPorts {
   readonly partitions: { all(): Iterable<Partition> }
   readonly clock: AgingClock
   readonly logger: Logger
 }
 
-/** Runs until the result is closed. */
+/** Starts retention and compaction, which run until the returned handle is closed. */
 export function startCleanup(options: CleanupOptions, ports: CleanupPorts): { close(): Promise<void> } {
   const retention = new Retention(options.retentionCheckMs, ports)
   const cleaner = options.compacts

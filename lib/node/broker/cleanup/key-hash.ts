@@ -1,14 +1,14 @@
 /**
- * A keyed 128-bit hash of record keys: two independent HalfSipHash-2-4, whose 32-bit operations suit JavaScript
- * (Aumasson and Bernstein, "SipHash: a fast short-input PRF"). Compaction treats keys with the same hash as equal, and
- * clients choose the keys, so the seed is random and secret. Node's own hashes take microseconds per call, this one a
- * few tenths of one.
+ * A keyed 128-bit hash of record keys. It combines two independent instances of HalfSipHash-2-4, whose 32-bit
+ * operations suit JavaScript (Aumasson and Bernstein, "SipHash: a fast short-input PRF"). Compaction treats keys with
+ * the same hash as equal, and clients choose the keys, so the seed is random and secret. Node's own hashes take
+ * microseconds per call, whereas this hash takes a few tenths of a microsecond.
  */
 import type { Random } from '../../../common/ports.ts'
 
 const wordRange = 4294967296
 
-/** 64 bits, in `low` and `high` after `hash`. */
+/** A 64-bit HalfSipHash. `hash` leaves its result in `low` and `high`. */
 class HalfSipHash {
   readonly #key0: number
   readonly #key1: number
@@ -20,7 +20,7 @@ class HalfSipHash {
     this.#key1 = key1 | 0
   }
 
-  hash(bytes: Uint8Array, at: number, length: number): void {
+  hash(bytes: Uint8Array, start: number, length: number): void {
     let v0 = this.#key0
     let v1 = this.#key1 ^ 0xee
     let v2 = 0x6c796765 ^ this.#key0
@@ -31,7 +31,7 @@ class HalfSipHash {
     for (let step = 0; step < finalizing + 2; step++) {
       let word = 0
       if (step < words) {
-        const from = at + 4 * step
+        const from = start + 4 * step
         word =
           (bytes[from] as number) |
           ((bytes[from + 1] as number) << 8) |
@@ -39,7 +39,7 @@ class HalfSipHash {
           ((bytes[from + 3] as number) << 24)
       } else if (step === words) {
         word = (length & 0xff) << 24
-        for (let i = 4 * words; i < length; i++) word |= (bytes[at + i] as number) << (8 * (i & 3))
+        for (let i = 4 * words; i < length; i++) word |= (bytes[start + i] as number) << (8 * (i & 3))
       } else if (step === finalizing) {
         v2 ^= 0xee
       } else {
@@ -69,7 +69,7 @@ class HalfSipHash {
   }
 }
 
-/** `words` has the result until the next call, as signed 32-bit integers. */
+/** Hashes record keys. `words` holds the result, as four signed 32-bit integers, until the next call. */
 export class KeyHash {
   readonly #first: HalfSipHash
   readonly #second: HalfSipHash
@@ -80,9 +80,9 @@ export class KeyHash {
     this.#second = new HalfSipHash(random.below(wordRange), random.below(wordRange))
   }
 
-  hash(bytes: Uint8Array, at: number, length: number): void {
-    this.#first.hash(bytes, at, length)
-    this.#second.hash(bytes, at, length)
+  hash(bytes: Uint8Array, start: number, length: number): void {
+    this.#first.hash(bytes, start, length)
+    this.#second.hash(bytes, start, length)
     this.words[0] = this.#first.low
     this.words[1] = this.#first.high
     this.words[2] = this.#second.low

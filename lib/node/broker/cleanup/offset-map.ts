@@ -1,21 +1,21 @@
 /**
- * The last offset of each key, in limited memory: 24 bytes per slot, at most three quarters of them used. Keys are
- * identified by their hash. There are many small tables, which grow one by one, so that growing never blocks the event
- * loop.
+ * Maps each key to its last offset, in bounded memory. A slot takes 24 bytes, and at most three quarters of the slots
+ * are used. Keys are identified by their hash. The map consists of many small tables that grow independently, so that
+ * growing never blocks the event loop.
  */
 import type { Offset } from '../../../common/ids.ts'
 import type { KeyHash } from './key-hash.ts'
 
 const tableCount = 256
 const initialSlots = 16
-/** Four words of hash and an offset. */
+/** A slot holds four 32-bit words of hash and a 64-bit offset. */
 const bytesPerSlot = 24
 const maxLoad = 0.75
 
-/** Smaller maps are of no use. */
+/** The minimum size of a map. A smaller configured size is raised to this. */
 export const minMapBytes = 1 << 20
 
-/** Open addressing with linear probing, without removal. */
+/** A hash table with open addressing and linear probing. It does not support removal. */
 class Table {
   words: Int32Array
   offsets: Float64Array
@@ -30,14 +30,14 @@ class Table {
     return this.offsets.length
   }
 
-  /** The slot with this hash, or the free one for it. */
+  /** Returns the slot that holds this hash, or the free slot where it belongs. */
   find(a: number, b: number, c: number, d: number): number {
     const { words, offsets } = this
     const mask = offsets.length - 1
     let slot = (b >>> 0) & mask
     while ((offsets[slot] as number) >= 0) {
-      const at = 4 * slot
-      if (words[at] === a && words[at + 1] === b && words[at + 2] === c && words[at + 3] === d) return slot
+      const wordIndex = 4 * slot
+      if (words[wordIndex] === a && words[wordIndex + 1] === b && words[wordIndex + 2] === c && words[wordIndex + 3] === d) return slot
       slot = (slot + 1) & mask
     }
     return slot
@@ -69,7 +69,7 @@ class Table {
   }
 }
 
-/** One per round of compaction. */
+/** The offset map of one compaction round. */
 export class OffsetMap {
   readonly #maxBytes: number
   readonly #hash: KeyHash
@@ -87,14 +87,14 @@ export class OffsetMap {
     return this.#size
   }
 
-  /** Memory used. */
+  /** The memory that the map uses, in bytes. */
   get sizeBytes(): number {
     return this.#bytes
   }
 
-  /** Records the key at `offset`, which must rise from call to call. Returns false if the map is full. */
-  put(bytes: Uint8Array, at: number, length: number, offset: Offset): boolean {
-    this.#hash.hash(bytes, at, length)
+  /** Records a key at `offset`, which must increase from call to call. Returns false if the map is full. */
+  put(bytes: Uint8Array, start: number, length: number, offset: Offset): boolean {
+    this.#hash.hash(bytes, start, length)
     const { words } = this.#hash
     const [a, b, c, d] = [words[0] as number, words[1] as number, words[2] as number, words[3] as number]
     const number = (a >>> 0) % tableCount
@@ -128,9 +128,9 @@ export class OffsetMap {
     return table
   }
 
-  /** The last offset of the key, or -1. */
-  get(bytes: Uint8Array, at: number, length: number): Offset {
-    this.#hash.hash(bytes, at, length)
+  /** Returns the last offset of a key, or -1 if the key is not in the map. */
+  get(bytes: Uint8Array, start: number, length: number): Offset {
+    this.#hash.hash(bytes, start, length)
     const { words } = this.#hash
     const [a, b, c, d] = [words[0] as number, words[1] as number, words[2] as number, words[3] as number]
     const table = this.#tables[(a >>> 0) % tableCount]

@@ -2,7 +2,7 @@
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 
-/** Limit of batches in one replacement, as each has an entry in the log's index that is rewritten. */
+/** The maximum number of batches in one replacement, because the index entry of each batch has to be rewritten. */
 const maxBatches = 4096
 
 /** Replaces the batches in [from, to) with `batches`. */
@@ -14,7 +14,7 @@ export interface Replacement {
   readonly bytesAfter: number
 }
 
-/** Add batches until `isFull`. */
+/** Builds one replacement. The caller adds batches until `isFull` is true. */
 export class ReplacementBuilder {
   readonly #maxBytes: number
   readonly #batches: Buffer[] = []
@@ -25,12 +25,15 @@ export class ReplacementBuilder {
   /** The state after the last changed batch. */
   #end = { to: -1, batches: 0, bytesBefore: 0, bytesAfter: 0 }
 
-  /** `maxBytes`: approximate size of the replacement. Up to eight times as much may be read for it. */
+  /** `maxBytes` is the approximate size of the replacement. It may replace up to eight times as many bytes. */
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
   }
 
-  /** `cleaned` is the same buffer as `batch` if nothing changed, and undefined if the whole batch is removed. */
+  /**
+   * Adds a batch and its cleaned version, which is the same buffer if nothing changed and undefined if the batch is
+   * removed.
+   */
   add(batch: Buffer, cleaned: Buffer | undefined): void {
     if (this.#from < 0) {
       if (cleaned === batch) return
@@ -55,7 +58,9 @@ export class ReplacementBuilder {
     return this.#bytesAfter >= this.#maxBytes || this.#bytesBefore >= 8 * this.#maxBytes || this.#added >= maxBatches
   }
 
-  /** Returns undefined if nothing changed. Batches that fell below `logStartOffset` meanwhile are left out. */
+  /**
+   * Returns the replacement, or undefined if nothing changed. Batches that are now below `logStartOffset` are left out.
+   */
   build(logStartOffset: Offset): Replacement | undefined {
     const { to, batches, bytesBefore, bytesAfter } = this.#end
     if (to <= logStartOffset) return undefined

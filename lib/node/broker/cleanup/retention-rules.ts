@@ -1,19 +1,19 @@
 /**
- * The rules of retention, as in Kafka's `deleteOldSegments`. Whole segments below the high watermark are deleted, the
- * oldest first: by size while the rest of the log still reaches `retention.bytes`, by time if the newest record of the
- * segment is older than `retention.ms`.
+ * The retention rules, as in Kafka's `deleteOldSegments`. Whole segments below the high watermark are deleted, oldest
+ * first. A segment is deleted by size if the rest of the log still reaches `retention.bytes`, and by time if its newest
+ * record is older than `retention.ms`.
  */
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { LogSegment } from '../../../../storage/types.ts'
 
 /** Limits of one log. */
 export interface RetentionLimits {
-  /** -1: no limit. */
+  /** The time limit and the size limit. -1 means unlimited. */
   readonly retentionMs: Millis
   readonly retentionBytes: number
   readonly highWatermark: Offset
   readonly now: Timestamp
-  /** When a segment was last written to, if its records have no timestamps. */
+  /** Returns when a segment was last written to. It is used for segments whose records have no timestamps. */
   readonly lastWritten: (segment: LogSegment) => Timestamp
 }
 
@@ -21,14 +21,14 @@ export interface RetentionLimits {
 export interface Deletion {
   /** The new log start. */
   readonly to: Offset
-  /** Whether the active segment is deleted, too: a new one has to be started first. */
+  /** Whether the active segment is deleted too, in which case a new segment must be rolled first. */
   readonly includesActive: boolean
   /** Number of segments deleted by size, and of further ones deleted by time. */
   readonly bySize: number
   readonly byTime: number
 }
 
-/** Returns undefined if nothing is to be deleted. */
+/** Plans which segments to delete. Returns undefined if there are none. */
 export function planDeletion(segments: readonly LogSegment[], limits: RetentionLimits): Deletion | undefined {
   const bySize = countBySize(segments, limits)
   const byTime = countByTime(segments, bySize, limits)
@@ -61,7 +61,7 @@ function countByTime(segments: readonly LogSegment[], from: number, limits: Rete
   return count
 }
 
-/** An empty active segment is not deleted. */
+/** Whether a segment may be deleted. It must be below the high watermark, and must not be an empty active segment. */
 function canDelete(segments: readonly LogSegment[], index: number, { highWatermark }: RetentionLimits): boolean {
   const segment = segments[index]
   if (segment === undefined || segment.endOffset > highWatermark) return false

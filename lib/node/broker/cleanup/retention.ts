@@ -9,14 +9,14 @@ import { type LogSegment, type PartitionLog, StorageError } from '../../../../st
 import type { Partition } from '../partition.ts'
 import { planDeletion } from './retention-rules.ts'
 
-/** What retention works with. */
+/** Dependencies of retention. */
 export interface RetentionPorts {
   readonly partitions: { all(): Iterable<Partition> }
   readonly clock: AgingClock
   readonly logger: Logger
 }
 
-/** Latest time of the first check, as in Kafka. */
+/** The maximum delay before the first check, as in Kafka. */
 const maxFirstCheckMs: Millis = 30_000
 /** Partitions checked in one turn of the event loop. */
 const partitionsPerTurn = 100
@@ -28,17 +28,17 @@ interface Growth {
   readonly at: Timestamp
 }
 
-/** One per broker. */
+/** The periodic retention check of a broker. */
 export class Retention {
   readonly #ports: RetentionPorts
   readonly #checkMs: Millis
-  /** For segments without timestamps, whose age is otherwise unknown. Lost at a restart. */
+  /** The observed growth of segments without timestamps, whose age is otherwise unknown. It is lost at a restart. */
   readonly #growth = new WeakMap<PartitionLog, Map<Offset, Growth>>()
   #timer: Timer
   #running: Promise<void> = Promise.resolve()
   #closed = false
 
-  /** `checkMs`: `log.retention.check.interval.ms`. */
+  /** `checkMs` is `log.retention.check.interval.ms`. */
   constructor(checkMs: Millis, ports: RetentionPorts) {
     this.#ports = ports
     this.#checkMs = checkMs
@@ -53,7 +53,7 @@ export class Retention {
     })
   }
 
-  /** Resolves after the current deletion. */
+  /** Stops the checks. Resolves when the current deletion has finished. */
   async close(): Promise<void> {
     this.#closed = true
     this.#timer.cancel()
@@ -78,7 +78,7 @@ export class Retention {
     const { clock } = this.#ports
     const now = clock.past(0)
     const seen = this.#lastSeen(log, now)
-    // The log rolls by the timestamps of its records; without them the age of the segment counts.
+    // The log rolls segments by record timestamps. A segment without timestamps is rolled here, by its observed age.
     const activeSince = seen.get(log.segments.at(-1)?.baseOffset ?? -1)?.since ?? now
     if (now - activeSince > segmentMs) log.roll()
     const lastWritten = ({ baseOffset }: LogSegment): Timestamp => seen.get(baseOffset)?.at ?? now
@@ -111,8 +111,8 @@ export class Retention {
     const seen = new Map<Offset, Growth>()
     for (const { baseOffset, endOffset, maxTimestamp } of log.segments) {
       if (maxTimestamp >= 0) continue
-      const known = before?.get(baseOffset)
-      seen.set(baseOffset, known?.endOffset === endOffset ? known : { since: known?.since ?? now, endOffset, at: now })
+      const growth = before?.get(baseOffset)
+      seen.set(baseOffset, growth?.endOffset === endOffset ? growth : { since: growth?.since ?? now, endOffset, at: now })
     }
     if (seen.size > 0) this.#growth.set(log, seen)
     else if (before !== undefined) this.#growth.delete(log)

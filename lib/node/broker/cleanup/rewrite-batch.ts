@@ -1,7 +1,7 @@
 /**
- * Removes the obsolete and the aborted records of one batch, as Kafka's cleaner does (`MemoryRecords.filterTo`,
- * KIP-534). Base and last offset, producer, leader epoch, codec and timestamp type stay; a batch without such records
- * is not changed at all. Generators let the caller do other work in between.
+ * Removes the obsolete and aborted records from one batch, like Kafka's cleaner (`MemoryRecords.filterTo`, KIP-534).
+ * The base and last offset, producer, leader epoch, codec and timestamp type are preserved. A batch without such
+ * records is not changed at all. The functions are generators, so that the caller can yield to the event loop.
  */
 import { assert } from '../../../common/assert.ts'
 import type { Millis, Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
@@ -10,38 +10,42 @@ import { recordsSection } from '../../../protocol/records/batch-reader.ts'
 import { codecName, compress } from '../../../protocol/records/codecs.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 
-/** What decides which records are obsolete. */
+/** The inputs that determine which records are obsolete. */
 export interface CleaningRules {
   /** The last offset of a key in the mapped range, or -1. */
   lastOffset(bytes: Uint8Array, at: number, length: number): Offset
-  /** Exclusive end of the mapped range: records from here on stay. */
+  /** The end (exclusive) of the mapped range. Records at or above it are kept. */
   readonly mapEnd: Offset
   readonly now: Timestamp
   /** `delete.retention.ms`: how long tombstones stay after the first round that saw them. */
   readonly deleteRetentionMs: Millis
   /**
-   * Whether all replicas hold everything below `mapEnd`. One that missed a tombstone would keep the old value forever.
+   * Whether all replicas have everything below `mapEnd`. A replica that missed a tombstone would keep the old value
+   * forever.
    */
   readonly mayDropTombstones: boolean
   /**
-   * Whether a batch without records is kept: the last one of a producer has its sequence, and the last one of the
-   * cleaned range marks its end.
+   * Whether to keep a batch that has no records left. A producer's last batch preserves its sequence number, and the
+   * last batch of the cleaned range marks the end of that range.
    */
   keepsEmpty(batch: Buffer): boolean
   /** Whether a batch with data belongs to an aborted transaction. */
   isAborted(batch: Buffer): boolean
-  /** Producers with remaining batches of a transaction whose marker follows. */
+  /** The producers whose current transaction still has batches in the log, so that its marker must be kept. */
   readonly unfinished: Set<ProducerId>
   /** Limit for the decompressed records of a batch. */
   readonly maxSectionBytes: number
-  /** For gzip and zstd. */
+  /** The compression level for gzip and zstd. */
   readonly codecLevel: number | undefined
 }
 
-/** Records between yields. */
+/** The number of records between two yields. */
 const recordsPerStep = 256
 
-/** Attribute bit: the base timestamp is the time from which tombstones or the marker may be removed. */
+/**
+ * The attribute bit that marks the base timestamp as the delete horizon, from which tombstones or a marker may be
+ * removed.
+ */
 const horizonBit = 64
 
 /** The records to keep. */
@@ -55,14 +59,14 @@ interface Retained {
 }
 
 /**
- * Returns the same buffer if nothing changes, a new one, or undefined if the batch is removed. Raises CodecError and
- * DecodeError for unreadable records.
+ * Cleans a batch. Returns the same buffer if nothing changes, a new buffer if records were removed, or undefined if the
+ * whole batch is removed. Throws CodecError or DecodeError for unreadable records.
  */
 export function* cleanBatch(batch: Buffer, rules: CleaningRules): Generator<void, Buffer | undefined> {
   if (recordBatch.baseOffset(batch) >= rules.mapEnd) return batch
   if (recordBatch.isControl(batch)) return cleanMarker(batch, rules)
   const cleaned = yield* cleanData(batch, rules)
-  // Empty batches count, too: a follower that copies one considers the transaction open until the marker.
+  // This includes empty batches, because a follower that copies one considers the transaction open until the marker.
   if (cleaned !== undefined && recordBatch.isTransactional(batch)) rules.unfinished.add(recordBatch.producerId(batch))
   return cleaned
 }
@@ -94,7 +98,7 @@ function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): G
     if (++seen % recordsPerStep === 0) yield
     const { offset } = cursor
     if (offset < rules.mapEnd) {
-      // Records without a key are from before the topic was compacted.
+      // Records without a key were written before compaction was enabled for the topic.
       if (cursor.keyLength < 0 || rules.lastOffset(section, cursor.keyAt, cursor.keyLength) > offset) continue
       if (cursor.valueLength < 0 && dropsTombstones) continue
     }
@@ -110,8 +114,8 @@ function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): G
 }
 
 /**
- * A transaction marker stays until all records of the transaction are gone, and then as long as a tombstone: a consumer
- * that has read the records must see how the transaction ended.
+ * Cleans a transaction marker. The marker is kept until all records of its transaction are gone, and then for as long
+ * as a tombstone, because a consumer that has read the records must see how the transaction ended.
  */
 function cleanMarker(batch: Buffer, rules: CleaningRules): Buffer | undefined {
   if (recordBatch.recordCount(batch) === 0) return rules.keepsEmpty(batch) ? batch : undefined
@@ -139,15 +143,17 @@ export function isExpired(batch: Buffer, rules: CleaningRules): boolean {
   return rules.mayDropTombstones && rules.now >= (deleteHorizon(batch) ?? Infinity)
 }
 
-/** When the tombstones of a batch may be removed; undefined before the first compaction that saw them. */
+/** Returns the time from which a batch's tombstones may be removed, or undefined if no compaction has set it yet. */
 export function deleteHorizon(batch: Buffer): Timestamp | undefined {
   return (recordBatch.attributes(batch) & horizonBit) === 0 ? undefined : recordBatch.baseTimestamp(batch)
 }
 
-/** Whether timestamps can be encoded relative to another base. Absurd ones cannot, and their tombstones stay. */
+/**
+ * Whether the timestamps can be encoded relative to `horizon`. Extreme timestamps cannot, so their tombstones are kept.
+ */
 function canEncode({ minTimestamp, maxTimestamp }: Retained, horizon: Timestamp): boolean {
-  return [minTimestamp, maxTimestamp, minTimestamp - horizon, maxTimestamp - horizon].every((each) =>
-    Number.isSafeInteger(2 * each),
+  return [minTimestamp, maxTimestamp, minTimestamp - horizon, maxTimestamp - horizon].every((value) =>
+    Number.isSafeInteger(2 * value),
   )
 }
 
@@ -157,13 +163,13 @@ function join(section: Buffer, ranges: readonly number[]): Buffer {
   return pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)
 }
 
-/** The kept records, with timestamps relative to `base`. */
+/** Re-encodes the kept records with timestamps relative to `base`. */
 function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base: Timestamp): Generator<void, Buffer> {
   const shift = recordBatch.baseTimestamp(batch) - base
   // Length and timestamp delta may each grow, together by less than 14 bytes.
   const out = Buffer.allocUnsafe(section.length + 14 * recordBatch.recordCount(batch))
   const cursor = new RecordCursor(batch, section)
-  let [at, next, seen] = [0, 0, 0]
+  let [position, next, seen] = [0, 0, 0]
   while (cursor.next()) {
     if (++seen % recordsPerStep === 0) yield
     while (next < ranges.length && cursor.start >= (ranges[next + 1] as number)) next += 2
@@ -171,12 +177,12 @@ function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base
     if (cursor.start < (ranges[next] as number)) continue
     const delta = cursor.timestampDelta + shift
     const rest = cursor.end - cursor.offsetAt
-    at = writeVarint(out, at, 1 + varintBytes(delta) + rest)
-    out[at++] = section[cursor.timestampAt - 1] as number
-    at = writeVarint(out, at, delta)
-    at += section.copy(out, at, cursor.offsetAt, cursor.end)
+    position = writeVarint(out, position, 1 + varintBytes(delta) + rest)
+    out[position++] = section[cursor.timestampAt - 1] as number
+    position = writeVarint(out, position, delta)
+    position += section.copy(out, position, cursor.offsetAt, cursor.end)
   }
-  return out.subarray(0, at)
+  return out.subarray(0, position)
 }
 
 function rebuild(
@@ -214,13 +220,13 @@ function varintBytes(value: number): number {
 }
 
 function writeVarint(out: Buffer, from: number, value: number): number {
-  let at = from
+  let position = from
   let rest = zigzag(value)
   assert(Number.isSafeInteger(rest), 'a length or a delta has 53 bits at most')
   while (rest > 0x7f) {
-    out[at++] = (rest % 128) | 0x80
+    out[position++] = (rest % 128) | 0x80
     rest = Math.floor(rest / 128)
   }
-  out[at++] = rest
-  return at
+  out[position++] = rest
+  return position
 }

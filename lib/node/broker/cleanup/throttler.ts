@@ -1,27 +1,27 @@
-/** Slows down compaction: it yields to requests about every millisecond, and keeps to a rate of bytes per second. */
+/** Throttles compaction. It yields to requests about once per millisecond, and limits the I/O rate. */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import { ByteBucket } from '../replication/replica-throttle.ts'
 
-/** Requests that arrive meanwhile wait this long. */
+/** The maximum time between two yields, which is the latency that compaction adds to a request. */
 const maxStepMs: Millis = 1
 /**
- * If other work took longer than this while compaction yielded, compaction waits as long again, up to `maxExtraWaitMs`:
- * a busy node compacts more slowly.
+ * If other work took longer than this during a yield, compaction sleeps for the same time again, up to
+ * `maxExtraWaitMs`. A busy node therefore compacts more slowly.
  */
 const busyMs: Millis = 1
 const maxExtraWaitMs: Millis = 10
-/** The burst that the rate allows. */
+/** The window of the rate limit, which determines the allowed burst. */
 const windowMs: Millis = 1000
 
-/** One per cleaner. */
+/** The throttler of a cleaner. */
 export class Throttler {
   readonly #clock: Clock
   readonly #bytesPerSecond: () => number
   readonly #bucket = new ByteBucket()
   #stepBegan: Millis
-  /** Ends the pending waits. */
+  /** The callbacks that end the pending waits. */
   readonly #waits = new Set<() => void>()
   #stopped = false
 
@@ -60,7 +60,7 @@ export class Throttler {
     this.#bucket.configure(this.#bytesPerSecond(), windowMs, this.#clock.monotonic())
   }
 
-  /** Resolves after `ms`, or at `stop`. */
+  /** Resolves after `ms`, or as soon as `stop` is called. */
   wait(ms: Millis): Promise<void> {
     if (this.#stopped) return Promise.resolve()
     return new Promise((resolve) => {
@@ -74,7 +74,7 @@ export class Throttler {
     })
   }
 
-  /** Ends all waits, now and later. */
+  /** Ends all pending waits, and makes later waits return immediately. */
   stop(): void {
     this.#stopped = true
     for (const end of [...this.#waits]) end()

@@ -1,11 +1,11 @@
-/** Ends of leader epochs, for consumers that check for truncated records (KIP-320). */
+/** Finds the end offsets of leader epochs, which consumers use to detect truncation (KIP-320). */
 import type { LeaderEpoch } from '../../../common/ids.ts'
 import type { EpochEnd } from '../../replication/replica-log.ts'
 import type { ReplicaDriver } from '../replication/replica-driver.ts'
 
 /**
- * The largest epoch up to `epoch` and its end (exclusive); undefined for an invalid epoch. `leaderEpoch` is the newest
- * in the metadata, which may have no records yet.
+ * Returns the largest epoch that is at most `epoch`, with its end offset (exclusive), or undefined for an invalid
+ * epoch. `leaderEpoch` is the newest epoch in the metadata, which may have no records yet.
  */
 export function endOfEpoch(
   { log, role }: Pick<ReplicaDriver, 'log' | 'role'>,
@@ -21,6 +21,6 @@ export function endOfEpoch(
   // Epochs start at 1 here, at 0 in Kafka. A client that sends 0 got its offset from a source without epochs, so only
   // the log's end can be compared.
   if (epoch === 0) return { epoch, endOffset: newest }
-  // All epochs in the log are newer: records of the client's epoch can only lie below its start.
+  // All epochs in the log are newer, so any records of the client's epoch are below the log start.
   return { epoch, endOffset: log.epochs.entries[0]?.startOffset ?? newest }
 }

@@ -1,6 +1,7 @@
 /**
- * One pass over the partitions of a Fetch: reads them in the request's order, within its limits. Records in memory are
- * read within the call. Disk reads run in parallel as long as their limits together fit into the request's.
+ * One pass over the partitions of a Fetch, which reads them in request order and within the request's limits. Cached
+ * records are read synchronously. Disk reads run in parallel as long as the sum of their limits fits into the limit of
+ * the request.
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { NodeId, Offset } from '../../../common/ids.ts'
@@ -15,7 +16,7 @@ export interface Waitable {
   readonly partition: Partition
   /** Exclusive end of the readable records at the time of the pass. */
   readonly endOffset: Offset
-  /** Bytes that it may still add to the answer. */
+  /** The number of bytes that the partition may still add to the response. */
   readonly room: number
 }
 
@@ -25,14 +26,17 @@ const noRecords: readonly Buffer[] = []
 const nothing: Records = { batches: noRecords, nextOffset: -1 }
 const noTransactions: readonly never[] = []
 
-/** Call `read` for each partition in turn, then `finishReads`; then use the results. */
+/**
+ * Reads the partitions of one request. Call `read` for each partition in order, then `finishReads`, and then use the
+ * results.
+ */
 export class FetchPass {
-  /** In the order of the request. */
+  /** The results, in request order. */
   readonly results: FetchResult[] = []
   readonly waitable: Waitable[] = []
-  /** Bytes that count towards `minBytes`: those in the results, and those that exceed a partition's limit. */
+  /** The bytes that count toward `minBytes`. They include available records that a partition's limit has cut off. */
   countedBytes = 0
-  /** Whether to answer at once, because of an error, a divergence or a preferred replica. */
+  /** Whether to respond immediately, because of an error, a divergence or a preferred read replica. */
   isUrgent = false
   readonly #replicas: LocalReplicas
   readonly #committedOnly: boolean
@@ -41,7 +45,7 @@ export class FetchPass {
   #remainingBytes: number
   #isEmpty = true
   #diskReads: Promise<void>[] = []
-  /** Most bytes that the pending disk reads may return. */
+  /** The maximum number of bytes that the pending disk reads may return. */
   #reservedBytes = 0
 
   constructor(replicas: LocalReplicas, request: FetchRequest, maxBytes: number) {
@@ -117,7 +121,7 @@ export class FetchPass {
       slice = await partition.log.read(part.fetchOffset, limits)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
-      // If the replica was removed or has a new role, that is the cause.
+      // If the replica was removed or has changed its role, report that instead of a storage error.
       const cause = partition.servingError(this.#choice, 'now', part.currentLeaderEpoch)
       if (cause === 'NONE') partition.report(error, 'could not read a batch')
       this.#fail(slot, part, cause === 'NONE' ? 'KAFKA_STORAGE_ERROR' : cause)
@@ -129,8 +133,8 @@ export class FetchPass {
   #add(slot: number, part: FetchPartition, partition: Partition, endOffset: Offset, slice: LogSlice): void {
     const { sizeBytes } = slice
     const hasMore = slice.nextOffset < endOffset
-    // Records that exceed the partition's limit count up to that limit. If the request's limit cut them off, the answer
-    // is full, which satisfies any `minBytes`.
+    // Records beyond the partition's limit count up to that limit. If the request's limit cut them off instead, the
+    // response is full, which satisfies any `minBytes`.
     this.countedBytes += hasMore ? Math.max(part.maxBytes, sizeBytes) : sizeBytes
     this.#remainingBytes = Math.max(0, this.#remainingBytes - sizeBytes)
     this.waitable.push({ partition, endOffset, room: hasMore ? 0 : Math.max(0, part.maxBytes - sizeBytes) })

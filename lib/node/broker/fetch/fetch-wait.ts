@@ -4,17 +4,17 @@ import type { Clock, Timer } from '../../../common/ports.ts'
 import type { Waitable } from './fetch-pass.ts'
 import type { ReadListener } from './readers.ts'
 
-/** Why a wait ended. */
+/** The reason why a wait ended. */
 export type WaitEnd =
   /** The missing bytes arrived. */
   | 'filled'
-  /** A partition changed in another way: read again to see how much there is. */
+  /** A partition changed in some other way, so it must be read again to see how much is available. */
   | 'changed'
-  /** The time is up; some bytes arrived. */
+  /** The wait timed out after some bytes had arrived. */
   | 'expired'
-  /** The time is up; nothing arrived. */
+  /** The wait timed out and nothing had arrived. */
   | 'expiredUnchanged'
-  /** The client is gone. */
+  /** The client has disconnected. */
   | 'abandoned'
 
 /** Waits until the partitions have gained `missingBytes`, for `waitMs` at most. */
@@ -28,8 +28,8 @@ export function waitForBytes(
 ): Promise<WaitEnd> {
   return new Promise((resolve) => {
     if (abandoned.aborted) resolve('abandoned')
-    // Nothing was listening when the partition changed since the pass.
-    else if (partitions.some((each) => endOf(each, committedOnly) !== each.endOffset)) resolve('changed')
+    // A partition may have changed between the pass and now, when no listener was registered.
+    else if (partitions.some((waitable) => endOf(waitable, committedOnly) !== waitable.endOffset)) resolve('changed')
     else new FetchWait(partitions, committedOnly, missingBytes, abandoned, resolve).start(clock, waitMs)
   })
 }
@@ -58,11 +58,11 @@ class FetchWait {
     this.#missingBytes = missingBytes
     this.#abandoned = abandoned
     this.#resolve = resolve
-    this.#watched = partitions.map((each) => new PartitionWait(this, each, committedOnly))
+    this.#watched = partitions.map((waitable) => new PartitionWait(this, waitable, committedOnly))
   }
 
   start(clock: Clock, waitMs: Millis): void {
-    for (const each of this.#watched) each.start()
+    for (const partitionWait of this.#watched) partitionWait.start()
     this.#abandoned.addEventListener('abort', this.#onAbandoned)
     this.#timer = clock.after(waitMs, () => this.end(this.#gained ? 'expired' : 'expiredUnchanged'))
   }
@@ -78,12 +78,12 @@ class FetchWait {
     this.#ended = true
     this.#timer?.cancel()
     this.#abandoned.removeEventListener('abort', this.#onAbandoned)
-    for (const each of this.#watched) each.stop()
+    for (const partitionWait of this.#watched) partitionWait.stop()
     this.#resolve(end)
   }
 }
 
-/** Counts the bytes that one partition gains, up to its room in the answer. */
+/** Counts the bytes that one partition gains, up to its remaining room in the response. */
 class PartitionWait implements ReadListener {
   readonly committedOnly: boolean
   readonly #wait: FetchWait

@@ -1,6 +1,6 @@
 /**
- * Fetch for consumers: reads the partitions, and if there is too little, waits and reads them once more (long polling,
- * with the limits of KIP-74).
+ * Serves consumer fetches with long polling and the limits of KIP-74. It reads the partitions, and if there is too
+ * little data, it waits and then reads them again.
  */
 import type { Clock } from '../../../common/ports.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
@@ -8,11 +8,11 @@ import type { FetchRequest, FetchResult } from '../types.ts'
 import { FetchPass } from './fetch-pass.ts'
 import { waitForBytes } from './fetch-wait.ts'
 
-/** What Fetch works with. */
+/** Dependencies of Fetch. */
 export interface FetchPorts {
   readonly replicas: LocalReplicas
   readonly clock: Clock
-  /** Largest answer that this broker sends, except for a single larger batch. */
+  /** The maximum size of a response from this broker, unless a single batch is larger. */
   readonly maxBytes: number
 }
 

@@ -1,19 +1,22 @@
 /**
- * Reads of the gap at the end of a log. A log ends in a gap where an unclean election or a power loss truncated it
- * within a range whose records were compacted away. A reader in the gap gets an empty batch at the last offset, such as
- * compaction leaves at the end of a cleaned range. Without it, a follower would stay out of sync until the next append,
- * and a consumer would fetch in vain.
+ * Handles reads in a gap at the end of a log. A log ends in a gap if an unclean election or a power loss truncated it
+ * inside a range whose records were compacted away. A reader in the gap gets an empty batch at the last offset, like
+ * the batch that compaction leaves at the end of a cleaned range. Without it, a follower would stay out of sync until
+ * the next append, and a consumer would never reach the end.
  */
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import type { LogSlice, PartitionLog, ReadLimits } from '../../../../storage/types.ts'
 
-/** Records for consumers and followers; undefined if they are not in memory. Raises StorageError. */
+/** Reads records for a consumer or follower. Returns undefined if they are not in memory. Throws StorageError. */
 export function readCached(log: PartitionLog, from: Offset, limits: ReadLimits): LogSlice | undefined {
   return gapEnd(log, from, limits) ?? log.readCached(from, limits)
 }
 
-/** The end of the gap that contains `from`, if `limits` allow it; undefined where batches follow or may be missing. */
+/**
+ * Returns the empty batch that ends the final gap if `from` is in that gap, or undefined if real batches follow or may
+ * be missing.
+ */
 function gapEnd(log: PartitionLog, from: Offset, limits: ReadLimits): LogSlice | undefined {
   const {
     storedEndOffset: end,

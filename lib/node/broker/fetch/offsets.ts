@@ -20,10 +20,10 @@ export const specialTimestamps = {
   earliestPendingUpload: -6,
 } as const
 
-/** Bytes per read when batches are searched one by one. */
+/** The size of each read during a batch-by-batch search. */
 const searchBytes = 1024 * 1024
 
-/** Answers ListOffsets for one partition. */
+/** Handles ListOffsets for one partition. */
 export async function listOffset(
   replicas: LocalReplicas,
   topicPartition: TopicPartition,
@@ -43,18 +43,18 @@ export async function listOffset(
       ? partition.lastStableOffset
       : partition.highWatermark
   try {
-    const found =
+    const result =
       timestamp < 0
         ? await bySpecialTimestamp(partition, timestamp, endOffset)
         : await byTimestamp(partition.log, timestamp, endOffset)
     const dependsOnEnd =
       timestamp === specialTimestamps.latest ||
       timestamp === specialTimestamps.maxTimestamp ||
-      (timestamp >= 0 && found.offset === -1)
+      (timestamp >= 0 && result.offset === -1)
     // An earlier leader may have reported a higher end than this one knows to be committed (KIP-207).
-    return !isEndKnown && !fromFollower && dependsOnEnd && found.error === 'NONE'
+    return !isEndKnown && !fromFollower && dependsOnEnd && result.error === 'NONE'
       ? notFound('OFFSET_NOT_AVAILABLE')
-      : found
+      : result
   } catch (error) {
     if (error instanceof StorageError) return notFound(storageFailure(partition, currentLeaderEpoch, error))
     throw error
@@ -96,22 +96,22 @@ async function bySpecialTimestamp(
 async function byTimestamp(log: PartitionLog, timestamp: Timestamp, endOffset: Offset): Promise<OffsetResult> {
   const batch = await log.batchForTimestamp(timestamp, endOffset)
   if (batch === undefined) return notFound('NONE')
-  const found = firstRecord(batch, timestamp, log.logStartOffset)
-  if (found !== undefined) return found
+  const result = firstRecord(batch, timestamp, log.logStartOffset)
+  if (result !== undefined) return result
   // The matching records of that batch are below the log start: search the batches after it.
-  for (let at = nextOffset(batch); at < endOffset;) {
-    const slice = await log.read(at, { maxBytes: searchBytes, endOffset, atLeastOne: true })
+  for (let offset = nextOffset(batch); offset < endOffset;) {
+    const slice = await log.read(offset, { maxBytes: searchBytes, endOffset, atLeastOne: true })
     for (const next of slice.batches) {
       const later = maxTimestamp(next) >= timestamp ? firstRecord(next, timestamp, log.logStartOffset) : undefined
       if (later !== undefined) return later
     }
-    if (slice.nextOffset <= at) break
-    at = slice.nextOffset
+    if (slice.nextOffset <= offset) break
+    offset = slice.nextOffset
   }
   return notFound('NONE')
 }
 
-/** The first record at or above `startOffset` with at least that timestamp. */
+/** Returns the first record at or above `startOffset` whose timestamp is at least `timestamp`. */
 function firstRecord(batch: Buffer, timestamp: Timestamp, startOffset: Offset): OffsetResult | undefined {
   const cursor = new RecordCursor(batch, recordsSection(batch))
   while (cursor.next()) {
@@ -131,7 +131,7 @@ function notFound(error: ErrorName): OffsetResult {
   return { error, offset: -1, timestamp: -1, leaderEpoch: -1 }
 }
 
-/** Answers OffsetForLeaderEpoch for one partition. */
+/** Handles OffsetForLeaderEpoch for one partition. */
 export function endOffsetForEpoch(
   replicas: LocalReplicas,
   topicPartition: TopicPartition,
@@ -145,8 +145,8 @@ export function endOffsetForEpoch(
 }
 
 /**
- * Raises the log start to `offset`, or to the high watermark for -1. Waits until all in-sync replicas have flushed
- * the new start: one of them may lead next.
+ * Raises the log start to `offset`, or to the high watermark if `offset` is -1. Waits until all in-sync replicas have
+ * flushed the new start, because any of them may become the next leader.
  */
 export async function deleteRecords(
   replicas: LocalReplicas,
@@ -170,13 +170,16 @@ export async function deleteRecords(
       throw error
     }
   }
-  // This is also needed if an earlier request raised the start, but met a full disk before the start was flushed.
+  // This is also needed if an earlier request raised the start, but a full disk prevented the flush.
   partition.logStartRaised()
   const error = await partition.deleted(to, timeoutMs)
   return { error, logStartOffset: error === 'NONE' ? log.logStartOffset : -1 }
 }
 
-/** If the replica was removed or lost its leadership meanwhile, that is the cause of the error. */
+/**
+ * Returns the error for a failed storage operation. If the replica was removed or lost its leadership, that is reported
+ * instead.
+ */
 function storageFailure(partition: Partition, currentLeaderEpoch: LeaderEpoch, error: StorageError): ErrorName {
   const cause = partition.servingError('leader', 'now', currentLeaderEpoch)
   if (cause !== 'NONE') return cause

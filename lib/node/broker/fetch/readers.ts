@@ -1,26 +1,29 @@
 /** Consumers that wait for records of a partition, and the sizes of appends above its high watermark. */
 import type { Offset } from '../../../common/ids.ts'
 
-/** Called when what a consumer may read changes. */
+/** A listener for changes in the records that a consumer may read. */
 export interface ReadListener {
-  /** Whether it reads only committed transactions. */
+  /** Whether the consumer uses `read_committed` isolation. */
   readonly committedOnly: boolean
-  /** `bytes` more are readable. */
+  /** Called when another `bytes` bytes have become readable. */
   grown(bytes: number): void
-  /** Something else changed, such as the leader, the log start or an open transaction: look again. */
+  /**
+   * Called when something else has changed, such as the leader, the log start or an open transaction. The consumer must
+   * read again.
+   */
   changed(): void
 }
 
 /**
- * How the last stable offset moved with the high watermark: `along` with it, `otherwise` because of a transaction, or
- * not at all.
+ * How the last stable offset changed when the high watermark advanced: it followed the high watermark, it advanced to a
+ * different offset because of a transaction, or it stayed unchanged.
  */
 export type StableMove = 'along' | 'otherwise' | 'stayed'
 
-/** Appends whose sizes are kept apart; further ones are added to the last. */
+/** The maximum number of appends whose sizes are tracked separately. Further appends are merged into the last one. */
 const maxAppends = 1024
 
-/** One per partition; uses no memory while a partition is neither read nor written. */
+/** The waiting consumers of one partition. It allocates no memory while the partition is neither read nor written. */
 export class Readers {
   #listeners: Set<ReadListener> | undefined
   /** End offsets and sizes of appends above the high watermark, oldest first. */
@@ -37,7 +40,7 @@ export class Readers {
     this.#listeners?.delete(listener)
   }
 
-  /** `bytes` were appended that end at `endOffset`. */
+  /** Records an append of `bytes` that ends at `endOffset`. */
   appended(endOffset: Offset, bytes: number): void {
     const ends = (this.#ends ??= [])
     const sizes = (this.#sizes ??= [])
@@ -50,7 +53,7 @@ export class Readers {
     }
   }
 
-  /** The log ends at `endOffset` now. */
+  /** Records that the log was truncated to `endOffset`. */
   truncatedTo(endOffset: Offset): void {
     while ((this.#ends?.at(-1) ?? -1) > endOffset) {
       this.#ends?.pop()
@@ -58,7 +61,7 @@ export class Readers {
     }
   }
 
-  /** The high watermark rose to `to`. */
+  /** Notifies the listeners that the high watermark has advanced to `to`. */
   highWatermarkRaised(to: Offset, lastStable: StableMove): void {
     const bytes = this.#takeUpTo(to)
     if (this.#listeners === undefined || this.#listeners.size === 0) return
@@ -85,7 +88,7 @@ export class Readers {
     return bytes
   }
 
-  /** Something other than the high watermark changed. */
+  /** Notifies the listeners of a change other than the high watermark. */
   changed(): void {
     for (const listener of [...(this.#listeners ?? [])]) listener.changed()
   }

@@ -1,6 +1,7 @@
 /**
- * ConsumerProtocolSubscription and ConsumerProtocolAssignment, which classic consumers send inside JoinGroup and
- * SyncGroup. Versions 0 to 3; newer ones are read as version 3, of which they are an extension, as Kafka's clients do.
+ * Encodes and decodes ConsumerProtocolSubscription and ConsumerProtocolAssignment, which classic consumers embed in
+ * JoinGroup and SyncGroup. Versions 0 to 3 are supported. As in Kafka's clients, newer versions are read as version 3,
+ * which they extend.
  */
 import type { ConsumerProtocol, Subscription } from '../../coordinator/groups/shard-types.ts'
 import { codec } from '../../../protocol/codec.ts'
@@ -12,19 +13,22 @@ import {
 } from '../../../protocol/schemas/consumer-protocol.ts'
 import { Writer } from '../../../protocol/writer.ts'
 
-/** All lists of one subscription or assignment together; limits the memory that a client can make the broker use. */
+/**
+ * The maximum total length of all lists in one subscription or assignment. It bounds the memory that a client can make
+ * the broker use.
+ */
 const maxElements = 1_000_000
 
 const newestVersion = 3
 
-/** Values that are read do not refer to the input buffer. */
+/** The codec of the consumer protocol. Decoded values do not share memory with the input buffer. */
 export const consumerProtocol: ConsumerProtocol = {
   readSubscription(metadata) {
-    const found = read(consumerProtocolSubscription, metadata)
-    if (!found) return undefined
-    const { topics, userData, ownedPartitions, generationId, rackId } = found.value
+    const decoded = read(consumerProtocolSubscription, metadata)
+    if (!decoded) return undefined
+    const { topics, userData, ownedPartitions, generationId, rackId } = decoded.value
     return {
-      version: found.version,
+      version: decoded.version,
       topics,
       userData: userData && Buffer.from(userData),
       ownedPartitions,

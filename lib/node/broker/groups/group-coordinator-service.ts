@@ -1,4 +1,4 @@
-/** The group coordinator of a broker: gives the shards of groups their configs and topics. */
+/** The group coordinator of a broker. It runs the group shards, and provides them with configs and topic metadata. */
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/ports.ts'
@@ -29,14 +29,11 @@ import type { TransactionJoins } from '../transactions/joins.ts'
 
 /** Options fixed at start. */
 export interface GroupCoordinatorOptions {
-  /** The broker's configs, overridden by those of the group. Called often. */
+  /** Returns the broker's group configs with the group's overrides applied. It is called often, so it must be cheap. */
   readonly settingsOf: (groupId: string, image: MetadataImage) => GroupSettings
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: Millis
-  /**
-   * `group.coordinator.append.linger.ms`; -1 appends at the end of the event loop turn, or when the previous batch is
-   * replicated.
-   */
+  /** `group.coordinator.append.linger.ms`. See `CoordinatorOptions.appendLingerMs` for the special values. */
   readonly appendLingerMs: Millis
 }
 
@@ -47,7 +44,7 @@ export interface GroupCoordinatorPorts {
   readonly logger: Logger
   readonly makeShard: () => Shard
   readonly find: FindPartition
-  /** undefined while there are no transactions. */
+  /** Adds partitions to transactions, or undefined if transactions are not available. */
   readonly joins: TransactionJoins | undefined
 }
 
@@ -55,7 +52,7 @@ export interface GroupCoordinatorPorts {
 const firstVersionThatJoins = 5
 const firstVersionWithAbortable = 4
 
-/** The error of the transaction's coordinator as producers of all versions handle it. */
+/** Maps an error from the transaction coordinator to one that producers of all versions can handle. */
 function joinError(error: ErrorName, { apiVersion }: TxnOffsetCommitRequest): ErrorName {
   switch (error) {
     case 'PRODUCER_FENCED':
@@ -64,13 +61,13 @@ function joinError(error: ErrorName, { apiVersion }: TxnOffsetCommitRequest): Er
       return apiVersion >= firstVersionWithAbortable ? error : 'INVALID_TXN_STATE'
     case 'NETWORK_EXCEPTION':
     case 'REQUEST_TIMED_OUT':
-      return 'COORDINATOR_LOAD_IN_PROGRESS' // all repeat the request
+      return 'COORDINATOR_LOAD_IN_PROGRESS' // Producers of all versions retry on this error.
     default:
       return error
   }
 }
 
-/** From the start of the broker to `close`. */
+/** The group coordinator, which lives from the start of the broker until `close`. */
 export class GroupCoordinatorService implements LocalGroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #ports: GroupCoordinatorPorts
@@ -97,7 +94,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     )
   }
 
-  /** Local replicas exist for the current metadata. */
+  /** Starts coordinating. The local replicas for the current metadata must already exist. */
   start(): void {
     this.#service.start()
   }
@@ -107,7 +104,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     this.#service.close()
   }
 
-  /** Applies a metadata change, after the local replicas have. */
+  /** Applies a metadata change. Call this after the local replicas have applied it. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     this.#image = image
     const topicsChanged = this.#topics.apply(delta, image)
@@ -116,7 +113,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
       this.#service.metadataChanged(delta.deletedTopics.map(({ name }) => name))
   }
 
-  /** Contact with the controller, or free disk space, has changed. */
+  /** Rechecks leadership after the contact with the controller or the free disk space has changed. */
   leadershipMayHaveChanged(): void {
     this.#service.leadershipMayHaveChanged()
   }
@@ -148,7 +145,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     return await (request.kind === 'txnOffsetCommit' ? this.#inTransaction(request, handle) : handle())
   }
 
-  /** Offsets of a transaction are accepted only once it includes the group's partition. */
+  /** Runs a transactional offset commit once the transaction includes the group's partition of the offsets topic. */
   async #inTransaction<R>(request: TxnOffsetCommitRequest, handle: () => Promise<R>): Promise<R> {
     const { joins } = this.#ports
     if (request.groupId === '') throw new ApiError('INVALID_GROUP_ID')

@@ -1,4 +1,4 @@
-/** The interface of the group coordinator for lib/server. */
+/** The interface of the group coordinator for lib/node/server. */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type {
@@ -25,10 +25,12 @@ export interface LocalGroupCoordinator {
     caller: Caller,
     abandoned: AbortSignal,
   ): Promise<GroupResponse<K>>
-  /** All groups of this broker; with COORDINATOR_LOAD_IN_PROGRESS while some are not loaded yet. */
+  /** Lists all groups of this broker. The error is COORDINATOR_LOAD_IN_PROGRESS while some are still loading. */
   list(): Promise<{ readonly error: ErrorName; readonly groups: readonly ListedGroup[] }>
-  /** The group's partition of the offsets topic; undefined before the topic exists. */
+  /** Returns the group's partition of the offsets topic, or undefined if the topic does not exist yet. */
   partitionOf(groupId: string): number | undefined
-  /** The broker that coordinates a group; COORDINATOR_NOT_AVAILABLE without a topic or a leader. */
+  /**
+   * Returns the broker that coordinates a group, or COORDINATOR_NOT_AVAILABLE if the topic or the leader is missing.
+   */
   coordinatorOf(groupId: string): { readonly error: ErrorName; readonly nodeId: NodeId }
 }

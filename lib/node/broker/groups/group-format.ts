@@ -1,4 +1,4 @@
-/** The records and requests of groups, for the shell that coordinators share. */
+/** Describes the records and requests of groups to the common coordinator runtime. */
 import type { CoordinatorRecord } from '../../coordinator/groups/records.ts'
 import type { RequestKind } from '../../coordinator/groups/requests.ts'
 import type { GroupShardTypes } from '../../coordinator/groups/shard-types.ts'
@@ -22,7 +22,9 @@ export const groupFormat: CoordinatorFormat<GroupShardTypes> = {
   isRead: ({ kind }) => readRequests.has(kind),
 }
 
-/** A cheap upper bound for records of classic groups, the usual case; Infinity for others. */
+/**
+ * Returns a cheap upper bound for the size of classic group records, which are the usual case, and Infinity for others.
+ */
 function maxBytes(records: readonly CoordinatorRecord[]): number {
   let bytes = 0
   for (const { kind, groupId, value } of records) {

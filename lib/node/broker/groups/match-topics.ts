@@ -7,14 +7,14 @@ import { patternSize } from './pattern-size.ts'
 /** Longer patterns, and those that compile to a larger program, are rejected. */
 const maxPatternLength = 4096
 const maxProgramSize = 10_000
-/** Compiled patterns in the cache, of which the least recently used goes first. */
+/** The capacity of the LRU cache of compiled patterns. */
 const cachedPatterns = 200
 
 type CompiledPattern = { readonly expression: RE2JS } | { readonly error: string }
 
 /**
- * Time limit of one call. Most patterns take a microsecond for each name; the slowest that are accepted take about a
- * hundred, or some milliseconds for long names.
+ * The time limit of one call. Most patterns take a microsecond per name. The slowest accepted patterns take about a
+ * hundred microseconds, or a few milliseconds for long names.
  */
 const maxBlockingMs: Millis = 10
 
@@ -23,28 +23,28 @@ const maxBlockingMs: Millis = 10
  * calls are not limited in time.
  */
 export function createMatchTopics(nowMs: () => Millis = () => 0): MatchTopics {
-  const known = new Map<string, CompiledPattern>()
+  const cache = new Map<string, CompiledPattern>()
 
   const compileOnce = (pattern: string): CompiledPattern => {
-    const found = known.get(pattern) ?? compile(pattern)
-    known.delete(pattern)
-    known.set(pattern, found)
-    const [oldest] = known.keys()
-    if (known.size > cachedPatterns && oldest !== undefined) known.delete(oldest)
-    return found
+    const compiled = cache.get(pattern) ?? compile(pattern)
+    cache.delete(pattern)
+    cache.set(pattern, compiled)
+    const [oldest] = cache.keys()
+    if (cache.size > cachedPatterns && oldest !== undefined) cache.delete(oldest)
+    return compiled
   }
 
   return (pattern, names, from = 0) => {
     if (pattern.length > maxPatternLength) return { error: `longer than ${maxPatternLength} characters` }
-    const found = compileOnce(pattern)
-    if ('error' in found) return found
+    const compiled = compileOnce(pattern)
+    if ('error' in compiled) return compiled
     const topics: string[] = []
     const endMs = nowMs() + maxBlockingMs
-    let at = 0
+    let index = 0
     for (const name of names) {
-      if (at++ < from) continue
-      if (found.expression.testExact(name)) topics.push(name)
-      if (nowMs() >= endMs) return { topics, next: at }
+      if (index++ < from) continue
+      if (compiled.expression.testExact(name)) topics.push(name)
+      if (nowMs() >= endMs) return { topics, next: index }
     }
     return { topics }
   }

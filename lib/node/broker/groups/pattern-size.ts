@@ -1,10 +1,10 @@
 /**
- * Estimates the program size of a regular expression before it is compiled. re2js knows the size only afterwards, and
- * then it is too late: it copies repeated parts, so that a pattern of 4 KB can take many seconds and hundreds of
- * megabytes. It also folds the case of each character in a class. One pass over the pattern finds both.
+ * Estimates the program size of a regular expression before it is compiled. re2js reports the size only after
+ * compiling, which is too late: it copies repeated parts, so a 4 KB pattern can take many seconds and hundreds of
+ * megabytes. It also case-folds each character in a class. One pass over the pattern estimates both costs.
  */
 
-/** Costs in instructions, which all take the compiler about as long. Never much below the true size. */
+/** The estimated cost of compiling a pattern, measured in instructions. It is never much below the true size. */
 export interface PatternSize {
   /** Instructions of the program; repeated parts count for each repetition. */
   readonly instructions: number
@@ -14,18 +14,21 @@ export interface PatternSize {
 
 /** Unicode classes such as \pL have thousands of ranges. */
 const unicodeClass = 200
-/** Characters that are case-folded in the time of one instruction, and the last character with another case. */
+/**
+ * The number of characters that can be case-folded in the time of one instruction, and the last code point that has a
+ * case variant.
+ */
 const foldedPerInstruction = 64
 const lastFolded = 0x1e943
 
-/** Invalid patterns get some number too. */
+/** Estimates the size of a pattern. It does not validate the pattern, so an invalid pattern also gets an estimate. */
 export function patternSize(pattern: string): PatternSize {
   const estimator = new SizeEstimator(pattern)
   estimator.all()
   return estimator
 }
 
-/** A group of flags only: no instruction, and no target for a repetition. */
+/** Matches a group that only sets flags. It has no instruction and cannot be repeated. */
 const flags = /\(\?[a-zA-Z-]*\)/y
 /** A named group starts with `?P<` or `?<`; any other `?` makes it non-capturing. */
 const group = /\((?:(\?)(P?<[^>]*>|[a-zA-Z-]*:?))?/y
@@ -39,9 +42,9 @@ class SizeEstimator implements PatternSize {
   classes = 0
   readonly #text: string
   #at = 0
-  /** Size of what a following repetition repeats. */
+  /** The size of the last atom, which a following quantifier would repeat. */
   #last = 0
-  /** Open groups: the instructions before each, and those of its capture. */
+  /** The open groups, each with the instruction count before it and the instructions for its capture. */
   readonly #open: (readonly [before: number, own: number])[] = []
 
   constructor(text: string) {
@@ -101,13 +104,13 @@ class SizeEstimator implements PatternSize {
   }
 
   #repeated(): void {
-    const found = this.#take(repetition)
-    if (!found) {
+    const match = this.#take(repetition)
+    if (!match) {
       this.#atom(1)
       this.#at++
       return
     }
-    const [, least = '0', comma, most = ''] = found
+    const [, least = '0', comma, most = ''] = match
     const times = comma !== undefined && most === '' ? Number(least) + 1 : Math.max(Number(least), Number(most), 1)
     // Each optional repetition has an instruction that skips it.
     const repeated = this.#last * times + (comma === undefined ? 0 : times - Number(least) + 1)
@@ -166,8 +169,8 @@ class SizeEstimator implements PatternSize {
   /** Advances over a match at the current position. */
   #take(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.#at
-    const found = pattern.exec(this.#text)
-    if (found) this.#at += found[0].length
-    return found
+    const match = pattern.exec(this.#text)
+    if (match) this.#at += match[0].length
+    return match
   }
 }

@@ -49,7 +49,9 @@ const types = {
 
 const states = ['stable', 'unrevokedPartitions', 'unreleasedPartitions'] as const
 
-/** Throws AssertionError for strings above `maxTextBytes`; such requests are rejected earlier. */
+/**
+ * Encodes a record. Throws AssertionError for a string above `maxTextBytes`, but such requests are rejected earlier.
+ */
 export function encodeRecord(record: CoordinatorRecord): RecordBytes {
   return { key: encodeKey(record), value: encodeValue(record) }
 }
@@ -118,7 +120,7 @@ function memberValue(member: StoredClassicMember) {
   return { ...member, rebalanceTimeout: member.rebalanceTimeoutMs, sessionTimeout: member.sessionTimeoutMs }
 }
 
-/** The result does not refer to the input buffers. As in Kafka, bytes after the structure are ignored. */
+/** Decodes a record without sharing memory with the input buffers. As in Kafka, trailing bytes are ignored. */
 export function decodeRecord(key: Buffer | null, value: Buffer | null): ReadRecord<CoordinatorRecord> {
   if (key === null) return { kind: 'damaged', why: 'no key' }
   try {
@@ -239,7 +241,7 @@ function currentAssignment(value: Decoded<typeof currentAssignmentValue.fields>)
   }
 }
 
-/** Kafka also stores since which epoch the member has a partition; Samsa does not need it. */
+/** Drops the epoch at which each partition was assigned, which Kafka stores but Samsa does not need. */
 function withoutEpochs({ topicId, partitions }: TopicPartitions): TopicPartitions {
   return { topicId, partitions }
 }

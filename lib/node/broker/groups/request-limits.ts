@@ -6,7 +6,7 @@ import { unreachable } from '../../../common/assert.ts'
 import type { GroupRequest } from '../../coordinator/groups/requests.ts'
 import { maxTextBytes } from './record-codec.ts'
 
-/** An offset record without its strings. */
+/** The size of an offset record, excluding its strings. */
 const offsetBytes = 30
 const maxUtf8BytesPerCharacter = 3
 
@@ -15,7 +15,7 @@ export function minStoredBytes(request: GroupRequest): number {
   switch (request.kind) {
     case 'offsetCommit':
     case 'txnOffsetCommit':
-      // Metadata has a limit of its own, which rejects single partitions.
+      // Offset metadata is not counted, because it has a separate limit that rejects individual partitions.
       return sum(request.offsets, ({ topic }) => request.groupId.length + topic.length + offsetBytes)
     case 'joinGroup':
       return sum(request.protocols, ({ name, metadata }) => name.length + metadata.length)
@@ -46,7 +46,9 @@ function sum<T>(items: readonly T[], bytesOf: (item: T) => number): number {
   return total
 }
 
-/** Whether all strings fit into records, whose format limits them more than newer requests do. */
+/**
+ * Whether all strings of a request fit into records. The record format has a lower limit than newer request versions.
+ */
 export function hasStorableTexts(request: GroupRequest): boolean {
   const isCommit = request.kind === 'offsetCommit' || request.kind === 'txnOffsetCommit'
   return isStorable(isCommit ? request.groupId : request)

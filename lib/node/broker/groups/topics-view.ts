@@ -3,7 +3,7 @@ import type { TopicId } from '../../../common/ids.ts'
 import type { TopicsView } from '../../coordinator/groups/shard-types.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 
-/** `version` changes only if topics or their partition counts do. */
+/** A view of the topics in the latest image. `version` changes only when topics or their partition counts change. */
 export class ImageTopics implements TopicsView {
   #image: MetadataImage
   #version: number
@@ -13,7 +13,7 @@ export class ImageTopics implements TopicsView {
     this.#version = image.endOffset
   }
 
-  /** Returns whether topics or their partition counts have changed. */
+  /** Switches to a new image. Returns true if topics or their partition counts have changed. */
   apply(delta: MetadataDelta, image: MetadataImage): boolean {
     const before = this.#image
     this.#image = image

@@ -9,21 +9,26 @@ interface AckWait {
   readonly timer: Timer
 }
 
-/** Shared by all partitions without waiting producers. */
+/** A shared empty array for all partitions without waiting producers. */
 const noWaits: AckWait[] = []
 Object.freeze(noWaits)
 
-/** One per partition. */
+/** The pending acknowledgements of one partition. */
 export class AckWaits {
   readonly #clock: Clock
-  /** Sorted by end offset, which mostly is the order of the calls: only retried batches are added out of order. */
+  /**
+   * The waits, sorted by end offset. This is usually the call order, because only retried batches arrive out of order.
+   */
   #waits = noWaits
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** Resolves with the error given to `end` once that reaches `endOffset`, or with REQUEST_TIMED_OUT. */
+  /**
+   * Waits until `end` is called for an offset of at least `endOffset`, and resolves with the error passed to it.
+   * Resolves with REQUEST_TIMED_OUT after the timeout.
+   */
   add(endOffset: Offset, timeoutMs: Millis): Promise<ErrorName> {
     return new Promise((resolve) => {
       const timer = this.#clock.after(Math.max(timeoutMs, 0), () => {
@@ -32,9 +37,9 @@ export class AckWaits {
       })
       if (this.#waits === noWaits) this.#waits = []
       const waits = this.#waits
-      let at = waits.length
-      while (at > 0 && (waits[at - 1] as AckWait).endOffset > endOffset) at--
-      waits.splice(at, 0, { endOffset, resolve, timer })
+      let index = waits.length
+      while (index > 0 && (waits[index - 1] as AckWait).endOffset > endOffset) index--
+      waits.splice(index, 0, { endOffset, resolve, timer })
     })
   }
 

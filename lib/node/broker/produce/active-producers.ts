@@ -1,10 +1,10 @@
-/** DescribeProducers: the idempotent producers that a partition remembers (KIP-664). */
+/** DescribeProducers: lists the idempotent producers whose state a partition has (KIP-664). */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { ActiveProducer } from '../types.ts'
 
-/** Answers for one partition. Followers remember the same producers as the leader. */
+/** Describes the producers of one partition. Followers have the same producer states as the leader. */
 export function activeProducers(
   replicas: LocalReplicas,
   topicPartition: TopicPartition,

@@ -1,6 +1,6 @@
 /**
- * Starts appends in the order of the calls, but lets other work run between long ones: a small request may hold
- * hundreds of batches that are large when decompressed, and lz4 frees its memory only between turns of the event loop.
+ * Starts appends in call order, but lets other work run between slow appends. A small request may hold hundreds of
+ * batches that are large when decompressed, and lz4 frees its memory only between turns of the event loop.
  */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
@@ -8,7 +8,7 @@ import type { Clock } from '../../../common/ports.ts'
 /** Once the appends of a turn have taken this long, the next ones wait for another turn. */
 const maxTurnMs: Millis = 100
 
-/** One per broker. */
+/** Limits the time that a broker spends on appends in one turn of the event loop. */
 export class AppendPacer {
   readonly #clock: Clock
   /** Time spent on appends in this turn. */
@@ -19,7 +19,7 @@ export class AppendPacer {
     this.#clock = clock
   }
 
-  /** Calls `append` at once, or in a later turn. */
+  /** Calls `append` immediately, or in a later turn if this turn's time is used up. */
   start<T>(append: () => Promise<T>): Promise<T> {
     if (this.#spentMs < maxTurnMs && this.#waiting.length === 0) return this.#run(append)
     return new Promise((resolve) => {
@@ -39,8 +39,8 @@ export class AppendPacer {
   #nextTurn(): void {
     this.#spentMs = 0
     const waiting = this.#waiting
-    let at = 0
-    while (at < waiting.length && this.#spentMs < maxTurnMs) waiting[at++]?.()
-    if (at > 0) this.#waiting = waiting.slice(at)
+    let index = 0
+    while (index < waiting.length && this.#spentMs < maxTurnMs) waiting[index++]?.()
+    if (index > 0) this.#waiting = waiting.slice(index)
   }
 }

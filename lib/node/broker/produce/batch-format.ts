@@ -11,21 +11,21 @@ const minLength = 14
 /** Bytes up to and including the magic byte; fewer cannot be a batch. */
 const bytesToMagic = 17
 
-/** What the bytes at an offset look like. */
+/** The result of a structural check of the bytes at a position. */
 type Format = 'incomplete' | 'badLength' | 'badMagic' | 'complete'
 
-function formatAt(records: Buffer, at: number): Format {
-  const left = records.length - at
+function formatAt(records: Buffer, position: number): Format {
+  const left = records.length - position
   if (left < batchOverheadBytes) return 'incomplete'
-  const size = batchSizeBytes(records, at)
+  const size = batchSizeBytes(records, position)
   if (size < minLength + batchOverheadBytes) return 'badLength'
   if (left < bytesToMagic) return 'incomplete'
-  const version = magic(records, at)
+  const version = magic(records, position)
   if (version < 0 || version > currentMagic) return 'badMagic'
   return size <= left ? 'complete' : 'incomplete'
 }
 
-/** Returns the batch as a view of `records`, or a refusal. */
+/** Returns the batch as a view of `records`, or a rejection. */
 export function singleBatch(records: Buffer): Buffer | Refusal {
   switch (formatAt(records, 0)) {
     case 'incomplete':

@@ -1,10 +1,11 @@
 /**
- * Validates a producer's batch before a leader appends it. Checks are in Kafka's order, so that a batch with several
- * errors gets the same answer. The batch is changed only where the topic's timestamp type or codec requires it.
+ * Validates a producer's batch before the leader appends it. The checks run in Kafka's order, so that a batch with
+ * several errors gets the same response as from Kafka. The batch is modified only if the topic's timestamp type or
+ * codec requires it.
  *
- * Others check batches, too, each for what its source may get wrong: batch-format.ts whether a producer sent one batch
- * at all, replication/follower-append.ts what arrives from the leader, and storage/log/batch-check.ts what is read from
- * disk.
+ * Other modules check batches from other sources: batch-format.ts checks that a producer sent exactly one batch,
+ * replication/follower-append.ts checks batches from the leader, and storage/journal/batch-check.ts checks batches read
+ * from disk.
  */
 import type { Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
@@ -20,18 +21,19 @@ import { type Refusal, refuse, refuseAtLog } from './refusal.ts'
 /** A batch that may be appended. */
 export interface ValidBatch {
   readonly refused?: undefined
-  /** The producer's buffer, or another if the topic has a codec of its own. */
+  /** The producer's buffer, or a new buffer if the batch was recompressed with the topic's codec. */
   readonly batch: Buffer
-  /** -1 unless the topic uses LogAppendTime. */
+  /** The append time, or -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: Timestamp
 }
 
-/** Zstandard. */
+/** The highest valid codec id, which is Zstandard. */
 const lastCodec = 4
 
 /**
- * Validates a batch from `singleBatch`. Decompressed records may take `maxSectionBytes`, or `max.message.bytes` if that
- * is more; others are refused as MESSAGE_TOO_LARGE. Kafka only limits single records. `partitionName` is for messages.
+ * Validates a batch from `singleBatch`. The decompressed records may take `maxSectionBytes`, or `max.message.bytes` if
+ * that is larger. A larger batch is rejected with MESSAGE_TOO_LARGE, whereas Kafka limits only single records.
+ * `partitionName` is used in messages.
  */
 export function validateBatch(
   batch: Buffer,
@@ -46,14 +48,14 @@ export function validateBatch(
   if (!Buffer.isBuffer(section)) return section
   const structure = checkStructure(batch, section)
   if (structure.fault !== 'none') {
-    // Kafka does not handle the exception that such a length raises.
+    // Kafka does not catch the exception that an invalid length causes, so it responds with UNKNOWN_SERVER_ERROR.
     return refuseAtLog(structure.fault === 'length' ? 'UNKNOWN_SERVER_ERROR' : 'INVALID_RECORD')
   }
   if (config.maxRecordBytes !== Infinity && hasLargerRecord(batch, section, config.maxRecordBytes))
     return refuseAtLog('INVALID_RECORD', `a record takes more than ${config.maxRecordBytes} bytes when decompressed`)
   if (needsRecordValidation(batch, structure, config, now)) {
-    const refusal = validateRecords(batch, section, config, now, partitionName)
-    if (refusal !== undefined) return refusal
+    const rejection = validateRecords(batch, section, config, now, partitionName)
+    if (rejection !== undefined) return rejection
   }
   return applyTopicConfig(batch, section, structure, config, now)
 }
@@ -82,7 +84,10 @@ function sectionOf(batch: Buffer, maxSectionBytes: number): Buffer | Refusal {
   }
 }
 
-/** As Kafka counts: only in compressed batches, and without the length before the record. */
+/**
+ * Whether any record exceeds `maxBytes`. As in Kafka, only compressed batches are checked, and the length prefix is
+ * excluded.
+ */
 function hasLargerRecord(batch: Buffer, section: Buffer, maxBytes: number): boolean {
   if (recordBatch.codecOf(batch) === 0 || section.length <= maxBytes) return false
   const cursor = new RecordCursor(batch, section)

@@ -1,6 +1,6 @@
 /**
- * Appends to the log of a leader a producer's batch or a transaction marker: checks producer epoch and sequence, and
- * assigns offset and leader epoch.
+ * Appends a producer's batch or a transaction marker to the leader's log. It checks the producer epoch and sequence
+ * number, and assigns the offset and leader epoch.
  */
 import { assert } from '../../../common/assert.ts'
 import type { ErrorName } from '../../../common/errors.ts'
@@ -13,13 +13,13 @@ import type { ReplicaDriver } from '../replication/replica-driver.ts'
 export interface Appended {
   readonly error: ErrorName
   readonly baseOffset: Offset
-  /** Exclusive. */
+  /** The end offset of the batch (exclusive). */
   readonly endOffset: Offset
   /** The epoch of the append: a later leader may have other records at these offsets. */
   readonly leaderEpoch: LeaderEpoch
   /** Timestamp of the earlier batch if this one is a duplicate, else -1. */
   readonly duplicateTimestamp: Timestamp
-  /** Resolves when this replica holds the batch: NONE, or an error. */
+  /** Resolves with NONE when this replica has stored the batch, or with an error. */
   readonly stored: Promise<ErrorName>
 }
 

@@ -1,6 +1,4 @@
-/**
- * Produce: batches are validated and appended in the order of the calls, mostly within them; only the answers wait.
- */
+/** Serves Produce. Batches are validated and appended in call order, usually synchronously. Only the responses wait. */
 import type { NodeId } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import type { LogStore } from '../../../../storage/types.ts'
@@ -14,7 +12,7 @@ import { validateBatch } from './batch-validation.ts'
 import { type Refusal, refuse, refuseAtLog } from './refusal.ts'
 import { type Append, isTransactionalBatch, produceInTransaction } from './transactional-produce.ts'
 
-/** What Produce works with. */
+/** Dependencies of Produce. */
 export interface ProducePorts {
   readonly nodeId: NodeId
   readonly replicas: LocalReplicas
@@ -31,12 +29,12 @@ export async function produce(ports: ProducePorts, request: ProduceRequest): Pro
   const start: Append = (part, check) => ports.pacer.start(() => whenOpened(ports, request, part, check))
   if (!request.partitions.some((part) => isTransactionalBatch(part)))
     return await Promise.all(request.partitions.map((part) => start(part)))
-  const refuseOne = (part: ProducePartition, refusal: Refusal): ProduceResult => refused(part, refusal, undefined)
+  const refuseOne = (part: ProducePartition, rejection: Refusal): ProduceResult => refused(part, rejection, undefined)
   const results = produceInTransaction(request, ports.joins, start, refuseOne)
   return 'refused' in results ? request.partitions.map((part) => refuseOne(part, results)) : await results
 }
 
-/** The log of a topic that was just created opens soon. Requests that wait for it keep their order. */
+/** Appends once the log is open, which takes a moment for a newly created topic. Waiting requests keep their order. */
 function whenOpened(
   ports: ProducePorts,
   request: ProduceRequest,
@@ -51,8 +49,8 @@ function whenOpened(
 }
 
 /**
- * Appends within the call, then waits as `acks` demands. The checks are in Kafka's order, so that a request with
- * several errors gets the same answer: hence the result of `find` is looked at twice.
+ * Appends synchronously, and then waits as `acks` requires. The checks run in Kafka's order, so that a request with
+ * several errors gets the same response as from Kafka. That is why the result of `find` is examined twice.
  */
 async function append(
   ports: ProducePorts,
@@ -72,14 +70,14 @@ async function append(
     const message = logs.state === 'full' ? `the disk of node ${nodeId} is full` : null
     return refused(part, refuse('KAFKA_STORAGE_ERROR', message), partition)
   }
-  // A node with a stalled disk hands over its partitions, but cannot store the metadata that names the new leaders.
+  // A node with a stalled disk hands over its partitions, but cannot store the metadata about their new leaders.
   const ackError = partition.servingError('leader', acks === -1 ? 'acksAll' : logs.isStalled ? 'wait' : 'now')
   if (ackError === 'NOT_ENOUGH_REPLICAS') return refused(part, refuseAtLog(ackError), partition)
   if (ackError !== 'NONE') return refused(part, refuse(ackError), undefined)
   const valid = validateBatch(batch, partition.config, clock.now(), maxSectionBytes, partition.name)
   if (valid.refused !== undefined) return refused(part, valid, partition)
-  const refusal = check?.()
-  if (refusal !== undefined) return refused(part, refusal, partition)
+  const rejection = check?.()
+  if (rejection !== undefined) return refused(part, rejection, partition)
   const appended = partition.append(valid.batch)
   if (appended.error !== 'NONE') return refused(part, refuseAtLog(appended.error), partition)
   const result: ProduceResult = {
@@ -95,20 +93,20 @@ async function append(
   if (stored !== 'NONE') return refused(part, refuse(stored), undefined)
   if (acks !== -1) return result
   const error = await partition.replicated(appended.endOffset, appended.leaderEpoch, request.timeoutMs)
-  // The batch is in this log and may still be replicated, so the answer names its offset even on an error.
+  // The batch is in this log and may still be replicated, so the response includes its offset even with an error.
   return error === 'NONE' ? result : { ...result, error }
 }
 
 const noErrors: readonly never[] = []
 
-function refused(part: ProducePartition, refusal: Refusal, partition: Partition | undefined): ProduceResult {
+function refused(part: ProducePartition, rejection: Refusal, partition: Partition | undefined): ProduceResult {
   return {
     topicPartition: part.topicPartition,
-    error: refusal.refused,
-    message: refusal.message,
+    error: rejection.refused,
+    message: rejection.message,
     baseOffset: -1,
     logAppendTimeMs: -1,
-    logStartOffset: refusal.reachedLog && partition !== undefined ? partition.log.logStartOffset : -1,
-    recordErrors: refusal.recordErrors,
+    logStartOffset: rejection.reachedLog && partition !== undefined ? partition.log.logStartOffset : -1,
+    recordErrors: rejection.recordErrors,
   }
 }

@@ -6,7 +6,9 @@ import type { MetadataQuorum, ProducerIdBlock } from '../metadata-quorum.ts'
 /** Share of a block that is left when the next one is requested. */
 const refillAt = 0.1
 
-/** One per broker. No id is ever used twice; the rest of a block is lost at a restart. */
+/**
+ * Hands out the producer ids of a broker. No id is ever used twice, so the rest of a block is discarded at a restart.
+ */
 export class ProducerIds {
   readonly #quorum: MetadataQuorum
   readonly #nodeId: NodeId
@@ -21,7 +23,10 @@ export class ProducerIds {
     this.#nodeId = nodeId
   }
 
-  /** Raises ApiError COORDINATOR_LOAD_IN_PROGRESS, which clients retry, while the controller does not answer. */
+  /**
+   * Returns a new producer id. While the controller is unavailable, throws ApiError COORDINATOR_LOAD_IN_PROGRESS, which
+   * clients retry.
+   */
   async next(): Promise<ProducerId> {
     while (this.#next === this.#end) {
       if (this.#nextBlock === undefined) await this.#requestBlock()
@@ -29,7 +34,7 @@ export class ProducerIds {
     }
     const id = this.#next++
     if (this.#end - this.#next < this.#refillBelow && this.#nextBlock === undefined) {
-      // If this fails, the call that finds the block empty tries again.
+      // If this prefetch fails, the call that finds the block empty retries it.
       this.#requestBlock().catch(() => undefined)
     }
     return id

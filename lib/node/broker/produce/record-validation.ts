@@ -1,6 +1,6 @@
 /**
- * Validates the records of a batch one by one, if some have no key in a compacted topic, or an invalid timestamp. The
- * whole batch is refused, and the answer names the invalid records (KIP-467).
+ * Validates the records of a batch one by one, to find records with an invalid timestamp, or without a key in a
+ * compacted topic. The whole batch is rejected, and the response lists the invalid records (KIP-467).
  */
 import type { Timestamp } from '../../../common/ids.ts'
 import { isLogAppendTime } from '../../../common/record-batch.ts'
@@ -8,10 +8,10 @@ import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import type { LogConfig } from '../log-config.ts'
 import { type RecordError, type Refusal, refuseAtLog } from './refusal.ts'
 
-/** Limit of errors in one answer: a batch may have a million invalid records. */
+/** The maximum number of errors in one response, because a batch may have a million invalid records. */
 const maxRecordErrors = 1000
 
-/** Returns undefined if all records are valid. `section` has the records, decompressed. */
+/** Returns the rejection, or undefined if all records are valid. `section` contains the decompressed records. */
 export function validateRecords(
   batch: Buffer,
   section: Buffer,

@@ -1,4 +1,4 @@
-/** Refusals of batches, as the answer to Produce reports them. */
+/** Rejections of batches, in the form that the Produce response reports. */
 import type { ErrorName } from '../../../common/errors.ts'
 
 /** An invalid record, by its index in the batch (KIP-467). */
@@ -7,24 +7,26 @@ export interface RecordError {
   readonly message: string
 }
 
-/** A batch that is not appended. */
+/** The reason why a batch was not appended. */
 export interface Refusal {
   readonly refused: ErrorName
-  /** For people; null where Kafka has none. */
+  /** The human-readable message, or null where Kafka sends none. */
   readonly message: string | null
   readonly recordErrors: readonly RecordError[]
-  /** Whether the answer has the log start offset. In Kafka only errors that the log raises do. */
+  /**
+   * Whether the response includes the log start offset. Kafka includes it only for errors that its log layer throws.
+   */
   readonly reachedLog: boolean
 }
 
 const noRecordErrors: readonly RecordError[] = []
 
-/** Refuses a batch for a reason that Kafka finds before the log. */
+/** Rejects a batch for a reason that Kafka detects before the batch reaches its log layer. */
 export function refuse(error: ErrorName, message: string | null = null): Refusal {
   return { refused: error, message, recordErrors: noRecordErrors, reachedLog: false }
 }
 
-/** Refuses a batch for a reason that Kafka finds in the log. */
+/** Rejects a batch for a reason that Kafka detects in its log layer. */
 export function refuseAtLog(
   error: ErrorName,
   message: string | null = null,

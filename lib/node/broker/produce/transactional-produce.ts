@@ -5,7 +5,7 @@ import type { FirstBatch, TransactionalProducer, TransactionJoins } from '../tra
 import type { ProducePartition, ProduceRequest, ProduceResult } from '../types.ts'
 import { type Refusal, refuse } from './refusal.ts'
 
-/** Appends a batch, unless `check` refuses it right before that. */
+/** Appends a batch, unless `check` rejects it immediately before the append. */
 export type Append = (part: ProducePartition, check?: () => Refusal | undefined) => Promise<ProduceResult>
 
 /** Whether the producer marked the batch as part of a transaction. */
@@ -17,7 +17,7 @@ export function isTransactionalBatch({ records }: ProducePartition): boolean {
   )
 }
 
-/** Returns results in the order of the partitions, or the refusal of the whole request. */
+/** Returns the results in partition order, or the rejection of the whole request. */
 export function produceInTransaction(
   request: ProduceRequest,
   joins: TransactionJoins,
@@ -39,8 +39,8 @@ export function produceInTransaction(
     const check = (): Refusal | undefined => refusalOf(joins.enter(batch, producer), request)
     const outcome = outcomes[i]
     if (outcome === undefined) return append(part, check)
-    const refusal = refusalOf(await outcome, request)
-    return refusal === undefined ? append(part, check) : refused(part, refusal)
+    const rejection = refusalOf(await outcome, request)
+    return rejection === undefined ? append(part, check) : refused(part, rejection)
   })
   return Promise.all(results)
 }
@@ -49,7 +49,7 @@ function firstBatch({ topicPartition, records }: ProducePartition): FirstBatch {
   return { topicPartition, sequence: recordBatch.baseSequence(records) }
 }
 
-/** The producer of all batches; undefined if they are of several ones. */
+/** Returns the producer of all batches, or undefined if they have different producers. */
 function soleProducer(transactionalId: string, parts: readonly ProducePartition[]): TransactionalProducer | undefined {
   const [first] = parts
   if (first === undefined) return undefined
@@ -59,7 +59,7 @@ function soleProducer(transactionalId: string, parts: readonly ProducePartition[
   return parts.every(isSame) ? { transactionalId, producerId, producerEpoch } : undefined
 }
 
-/** Coordinators' errors as the producers of all versions handle them. */
+/** Maps an error from the transaction coordinator to a rejection that producers of all versions can handle. */
 function refusalOf(error: ErrorName, { joinMode = 'verify', knowsAbortable = false }: ProduceRequest) {
   switch (error) {
     case 'NONE':
@@ -79,7 +79,7 @@ function refusalOf(error: ErrorName, { joinMode = 'verify', knowsAbortable = fal
     case 'NOT_COORDINATOR':
     case 'NETWORK_EXCEPTION':
     case 'REQUEST_TIMED_OUT':
-      // All producers try again, without new metadata.
+      // Producers of all versions retry on this error, without refreshing their metadata.
       return refuse('NOT_ENOUGH_REPLICAS', `could not join the transaction: ${error}`)
     default:
       return refuse(error)

@@ -1,7 +1,7 @@
 /** Clients of one partition that wait for the local disk, and must be sent to another leader if that disk stalls. */
 import type { ErrorName } from '../../../common/errors.ts'
 
-/** The waits of one partition. */
+/** The pending disk waits of one partition. */
 export class WriteWaits {
   readonly #waits = new Set<(error: ErrorName) => void>()
 

@@ -1,7 +1,7 @@
 /**
  * Resolves conflicts between the logs of this node's followers and their leaders. Committed records are discarded only
  * after an election that the metadata log records as unclean. Otherwise the leader is replaced. If the leader has
- * committed other records at the same offsets, its log stays, and the follower's records are quarantined.
+ * already committed other records at the same offsets, it stays the leader, and the follower's records are quarantined.
  */
 import { ApiError } from '../../../common/errors.ts'
 import { type BrokerEpoch, type NodeId, partitionKey } from '../../../common/ids.ts'
@@ -21,7 +21,7 @@ export interface LogConflictDeps {
   readonly logger: Logger
 }
 
-/** The conflicts of one node. A replica has at most one at a time. */
+/** Resolves the conflicts of one node. A replica has at most one conflict at a time. */
 export class LogConflicts {
   readonly #deps: LogConflictDeps
   readonly #uncleanElections: UncleanElections

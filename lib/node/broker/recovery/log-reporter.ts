@@ -14,13 +14,13 @@ export interface LogReporterDeps {
   readonly partitions: () => Iterable<Partition>
 }
 
-/** Lets the changes of one failure arrive together. */
+/** The delay before a report, which lets all changes from one failure arrive first. */
 const delayMs: Millis = 50
-/** A new active controller has no reports, so they are repeated. */
+/** The interval at which reports are repeated, because a newly active controller does not have them. */
 const repeatMs: Millis = 1000
 const maxEpochs = 32
 
-/** The reporter of one broker. */
+/** Sends the log reports of one broker. */
 export class LogReporter {
   readonly #deps: LogReporterDeps
   #timer: Timer | undefined
@@ -32,7 +32,7 @@ export class LogReporter {
     this.#deps = deps
   }
 
-  /** Must be called when partitions have changed. */
+  /** Schedules a report. Call this whenever partitions have changed. */
   schedule(afterMs = delayMs): void {
     const { clock } = this.#deps
     const dueAt = clock.monotonic() + afterMs

@@ -10,7 +10,10 @@ const pageBytes = 1 << 20
 /** Separates a topic id from the description of the quarantined records. Topic ids do not contain it. */
 const separator = '~'
 
-/** Returns the topic whose conflicting records a log holds; undefined for the whole log of a partition. */
+/**
+ * Returns the topic whose conflicting records a quarantined log holds, or undefined if it is the whole log of a
+ * partition.
+ */
 export function conflictTopicOf(logId: TopicId): TopicId | undefined {
   return logId.includes(separator) ? logId.slice(0, logId.indexOf(separator)) : undefined
 }

@@ -30,7 +30,10 @@ export interface ResignationDeps {
   readonly logger: Logger
 }
 
-/** The controller ignores a resignation while no other replica can take over, so it is repeated. */
+/**
+ * The interval at which a resignation is repeated, because the controller ignores it while no other replica can take
+ * over.
+ */
 const repeatMs: Millis = 1000
 
 /** Whether another replica leads and this one cannot be elected, so that nothing depends on its log. */
@@ -38,11 +41,11 @@ export function isDispensable({ leader, isr, elr }: PartitionImage, nodeId: Node
   return leader >= 0 && leader !== nodeId && !isr.includes(nodeId) && !elr.includes(nodeId)
 }
 
-/** The resignations of one broker. */
+/** Sends the replica resignations of one broker. */
 export class Resignations {
   readonly #deps: ResignationDeps
   readonly #replicas = new Set<DefectiveReplica>()
-  /** Undefined only while no replica has a defect. */
+  /** The timer of the next attempt, which is undefined only while no replica has a defect. */
   #timer: Timer | undefined
 
   constructor(deps: ResignationDeps) {

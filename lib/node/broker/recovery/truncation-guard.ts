@@ -26,12 +26,12 @@ export type Resolution = 'truncate' | 'refetch'
 /** Resolves conflicts. The promise never rejects. */
 export type ResolveConflict = (replica: GuardedReplica, conflict: LeaderConflict) => Promise<Resolution>
 
-/** The guard of one replica. */
+/** The truncation guard of one replica. */
 export class TruncationGuard {
   /** Whether `cleanup.policy` includes compact. */
   isCompacted: boolean
   readonly #replica: GuardedReplica
-  /** This process has shared an ISR with another replica, which proves that its log was complete. */
+  /** True once this process has been in an ISR with another replica, which proves that its log was complete. */
   #isVerified = false
   #partitionEpoch: PartitionEpoch = -1
   #isResolving = false
@@ -42,12 +42,12 @@ export class TruncationGuard {
     this.#replica = replica
   }
 
-  /** Whether the replica must not fetch. */
+  /** Whether a conflict is being resolved, during which the replica must not fetch. */
   get isResolving(): boolean {
     return this.#isResolving
   }
 
-  /** Must be called after the replica has applied the assignment. */
+  /** Records a new assignment. Call this after the replica has applied it. */
   assigned(self: NodeId, { isr, partitionEpoch }: Assignment): void {
     this.#partitionEpoch = partitionEpoch
     this.#isVerified ||= this.#replica.role.kind !== 'idle' && isr.length > 1 && isr.includes(self)
@@ -79,7 +79,7 @@ export class TruncationGuard {
     return isAllowed ? undefined : { ...conflict, leader, leaderEpoch }
   }
 
-  /** Resolves when the replica may fetch again. */
+  /** Resolves a conflict. The promise resolves when the replica may fetch again. */
   async resolve(conflict: LeaderConflict, resolve: ResolveConflict): Promise<Resolution> {
     this.#isResolving = true
     const resolution = await resolve(this.#replica, conflict)

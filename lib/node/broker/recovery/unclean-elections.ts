@@ -1,9 +1,9 @@
-/** Finds the unclean leader elections that this node's metadata log still has. */
+/** Finds the unclean leader elections that are still recorded in this node's metadata log. */
 import { type LeaderEpoch, partitionKey } from '../../../common/ids.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
 
-/** The elections of one node. One scan of the log serves all partitions that ask about the same image. */
+/** Looks up unclean elections. One scan of the log serves all concurrent queries against the same image. */
 export class UncleanElections {
   readonly #quorum: RecoveryQuorum
   #scan: { readonly image: MetadataImage; readonly epochs: Promise<ReadonlyMap<string, LeaderEpoch>> } | undefined
@@ -24,7 +24,10 @@ export class UncleanElections {
     }
   }
 
-  /** Records do not name their leader epoch, so it is counted back from the epoch in the image. */
+  /**
+   * Returns the leader epoch of each partition's latest unclean election. Records do not contain their leader epoch, so
+   * it is counted back from the epoch in the image.
+   */
   async #latestEpochs(image: MetadataImage): Promise<ReadonlyMap<string, LeaderEpoch>> {
     const epochs = new Map<string, LeaderEpoch>()
     for await (const { offset, records } of this.#quorum.history(0)) {

@@ -8,28 +8,31 @@ import type { IsrChanges } from './isr-changes.ts'
 import type { Replicator } from './replica-ports.ts'
 import type { ReplicaTicks } from './replica-ticks.ts'
 
-/** The partition of the replica. Its methods are called while effects are carried out; calls back are deferred. */
+/**
+ * The partition that owns a replica. Its methods are called while effects are performed, so any calls that they make
+ * back into the replica are deferred.
+ */
 export interface ReplicaOwner {
   readonly topicPartition: TopicPartition
   readonly topicName: string
-  /** `flush.ms`: the longest time before a record is flushed; Infinity: no limit. */
+  /** `flush.ms`: the maximum time before a record is flushed, or Infinity for no limit. */
   readonly flushMs: Millis
   highWatermarkRaised(to: Offset): void
-  /** All in-sync replicas have flushed this log start. */
+  /** Called when all in-sync replicas have flushed this log start. */
   lowWatermarkRaised(to: Offset): void
-  /** The role or its leader epoch changed. */
+  /** Called when the role or its leader epoch has changed. */
   roleChanged(): void
-  /** The log's end or start moved so that records are gone. */
+  /** Called when records were removed from the end or the start of the log. */
   logTruncated(): void
-  /** `bytes` were appended that end at `endOffset`. */
+  /** Called after an append of `bytes` that ends at `endOffset`. */
   appended(endOffset: Offset, bytes: number): void
-  /** The log cannot be used any more. */
+  /** Called when the log can no longer be used. */
   offline(error: unknown): void
-  /** Logs an error, once for each `message`, and hands over a corrupt log. */
+  /** Logs an error once for each `message`, and makes the replica resign if its log is corrupt. */
   report(error: Error, message: string): void
 }
 
-/** Shared by the replicas of a node. */
+/** The dependencies that all replicas of a node share. */
 export interface ReplicaPorts {
   readonly nodeId: NodeId
   readonly logs: LogStore
@@ -39,6 +42,6 @@ export interface ReplicaPorts {
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
   readonly resolveConflict: ResolveConflict
-  /** The state of a replica or its log is in doubt: the node must end. */
+  /** Called when the state of a replica or its log is in doubt. The node must exit. */
   readonly onFailure: (error: Error) => void
 }

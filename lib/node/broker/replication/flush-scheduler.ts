@@ -1,7 +1,7 @@
 /**
- * Flushes that configs ask for, before acknowledgements (`flush.messages`, `log.flush.before.ack`) or after a time
- * (`flush.ms`). Replicas of a node share them: there is one flush at a time, for all replicas that asked for one before
- * it began.
+ * Schedules the flushes that configs require, either before an acknowledgement (`flush.messages`,
+ * `log.flush.before.ack`) or after a delay (`flush.ms`). The replicas of a node share flushes: one runs at a time, and
+ * it serves all replicas that requested a flush before it started.
  */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/ports.ts'
@@ -13,19 +13,19 @@ import { type LogStore, StorageError } from '../../../../storage/types.ts'
 export interface Flushable {
   /** Called before a flush begins. */
   flushMark(): FlushMark
-  /** The flush that began at `mark` has finished. */
+  /** Called when the flush that started at `mark` has finished. */
   flushed(mark: FlushMark): void
 }
 
-/** One per node. */
+/** The flush scheduler of a node. */
 export class FlushScheduler {
   readonly #logs: LogStore
   readonly #clock: Clock
   #waiting = new Set<Flushable>()
-  /** Settled by the next flush to begin. */
+  /** The promise that the next flush settles. */
   #next: Deferred | undefined
   #running = false
-  /** Begins a flush at `#flushAt`, the earliest time limit of a waiting replica. */
+  /** The timer that starts a flush at `#flushAt`, which is the earliest deadline of any waiting replica. */
   #timer: Timer | undefined
   #flushAt: Millis = Infinity
 
@@ -53,7 +53,7 @@ export class FlushScheduler {
     this.#timer = this.#clock.after(delayMs, () => void this.#begin())
   }
 
-  /** Repeats failed flushes, after the disk was full. */
+  /** Retries the flushes that failed while the disk was full. */
   resume(): void {
     for (const replica of this.#waiting) void this.flush(replica)
   }
@@ -66,7 +66,7 @@ export class FlushScheduler {
     this.#next ??= deferred()
     if (!this.#running) {
       this.#running = true
-      // One write may store records of many replicas, which ask one after another.
+      // Defer the flush, because one write may store records of many replicas, which then request a flush one by one.
       void Promise.resolve().then(() => this.#run())
     }
     return this.#next.promise

@@ -1,7 +1,7 @@
 /**
- * Checks of the batches that a follower gets from its leader: format, checksum, and that they continue its log. Bytes
- * may have changed on the way, and the leader may be faulty. The records themselves were validated by the leader
- * (produce/batch-validation.ts).
+ * Validates the batches that a follower receives from its leader: their format, their checksum, and that they continue
+ * its log. The bytes may have been corrupted in transit, and the leader may be faulty. The leader has already validated
+ * the records themselves (produce/batch-validation.ts).
  */
 import type { LeaderEpoch } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
@@ -19,7 +19,7 @@ export function appendFault(
 ): string | undefined {
   const { result, fetchOffset, leaderEpoch } = response
   const endOffset = result.kind === 'records' ? result.endOffset : fetchOffset
-  let [at, epoch] = [fetchOffset, lastEpoch]
+  let [nextOffset, epoch] = [fetchOffset, lastEpoch]
   for (const batch of batches) {
     const fault = batchFault(batch)
     if (fault !== undefined) return fault
@@ -27,15 +27,15 @@ export function appendFault(
     const end = recordBatch.nextOffset(batch)
     const batchEpoch = recordBatch.partitionLeaderEpoch(batch)
     // An empty log may start inside a batch, which is sent whole.
-    const startsInside = at === fetchOffset && at === logStartOffset && base < at && end > at
+    const startsInside = nextOffset === fetchOffset && nextOffset === logStartOffset && base < nextOffset && end > nextOffset
     // Compaction leaves gaps, so a batch may begin above the end of the last one.
-    if (base < at && !startsInside) return `batch begins at ${base}, expected at least ${at}`
+    if (base < nextOffset && !startsInside) return `batch begins at ${base}, expected at least ${nextOffset}`
     if (batchEpoch < epoch || batchEpoch < 0) return `batch of leader epoch ${batchEpoch} follows one of ${epoch}`
     if (batchEpoch > leaderEpoch) return `batch of leader epoch ${batchEpoch} received in epoch ${leaderEpoch}`
-    at = end
+    nextOffset = end
     epoch = batchEpoch
   }
-  return at === endOffset ? undefined : `batches end at ${at}, expected ${endOffset}`
+  return nextOffset === endOffset ? undefined : `batches end at ${nextOffset}, expected ${endOffset}`
 }
 
 function batchFault(batch: Buffer): string | undefined {

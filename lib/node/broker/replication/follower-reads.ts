@@ -1,6 +1,7 @@
 /**
- * Reads records for one follower: from memory at once, or from disk in the background, so that no response waits for
- * the disk and one lagging partition does not delay the others. The bytes read but not yet sent are limited.
+ * Reads records for one follower. Cached records are returned immediately, and disk reads run in the background, so no
+ * response waits for the disk and a lagging partition does not delay the others. The bytes that are read but not sent
+ * yet are bounded.
  */
 import type { LeaderEpoch, Offset } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/ports.ts'
@@ -12,9 +13,9 @@ import type { Replica } from './replica-ports.ts'
 interface DiskRead {
   readonly leaderEpoch: LeaderEpoch
   readonly from: Offset
-  /** Counts against the limit: the bytes asked for, then the bytes read. */
+  /** The bytes charged to the buffer limit: the requested size while the read is pending, and then the actual size. */
   bytes: number
-  /** undefined until the read has finished. */
+  /** The result, or undefined until the read has finished. */
   slice: LogSlice | undefined
 }
 
@@ -26,7 +27,7 @@ export interface DiskReadLimits {
   readonly bufferedBytes: number
 }
 
-/** Pause after a failed read. */
+/** The backoff after a failed read. */
 const backoffMs = 1000
 
 /** The reads of one follower session. */
@@ -36,7 +37,7 @@ export class FollowerReads<Key extends object> {
   /** Called when `read` may return records of the partition. */
   readonly #wake: (key: Key) => void
   readonly #reads = new Map<Key, DiskRead>()
-  /** Partitions that pause after a failed read. */
+  /** The partitions that are backing off after a failed read. */
   readonly #paused = new Set<Key>()
   /** Partitions whose failure was logged. */
   readonly #logged = new Set<Key>()
@@ -51,7 +52,7 @@ export class FollowerReads<Key extends object> {
     this.#wake = wake
   }
 
-  /** Records that can be sent now; undefined if there are none, or `wake` is called when there are. */
+  /** Returns the records that can be sent now. If it returns undefined, `wake` is called once records are available. */
   read(
     key: Key,
     replica: Replica,
@@ -73,14 +74,14 @@ export class FollowerReads<Key extends object> {
     return undefined
   }
 
-  /** Drops all reads and calls `wake` no more. */
+  /** Drops all reads and stops calling `wake`. */
   close(): void {
     this.#closed = true
     this.#reads.clear()
     this.#waiting.clear()
   }
 
-  /** The follower no longer fetches the partition. */
+  /** Drops the state of a partition that the follower no longer fetches. */
   forget(key: Key): void {
     const read = this.#reads.get(key)
     if (read !== undefined) this.#remove(key, read)
@@ -124,7 +125,7 @@ export class FollowerReads<Key extends object> {
     const waiting = this.#waiting
     if (waiting.size === 0) return
     this.#waiting = new Set()
-    for (const one of waiting) this.#wake(one)
+    for (const waitingKey of waiting) this.#wake(waitingKey)
   }
 
   #failed(key: Key, replica: Replica, error: unknown): void {

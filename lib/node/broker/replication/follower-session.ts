@@ -17,7 +17,7 @@ import {
 import type { FindReplica, Replica } from './replica-ports.ts'
 import type { ByteBucket } from './replica-throttle.ts'
 
-/** What a session works with. */
+/** Dependencies of a follower session. */
 export interface FollowerPorts {
   readonly clock: Clock
   readonly logger: Logger
@@ -28,17 +28,17 @@ export interface FollowerPorts {
   readonly scheduleResponse: (session: FollowerSession) => void
 }
 
-/** Longest wait for records, whatever the follower asks for. */
+/** The maximum wait for records, regardless of what the follower requests. */
 const maxWaitMs: Millis = 30_000
 /**
- * Delay of a response that only raises the high watermark or log start: mostly, records follow soon and carry them
- * along.
+ * The delay of a response that only advances the high watermark or log start. Records usually follow soon, and their
+ * response then carries the update.
  */
 const offsetUpdateDelayMs: Millis = 5
 /** Limits of one response. */
 const maxReturnedPartitions = 5000
 const maxBatches = 16_384
-/** Limit of one session. */
+/** The maximum number of partitions in one session. */
 const maxPartitions = 1_000_000
 const defaultLimits: SessionLimits = { maxWaitMs: 500, maxBytes: maxResponseBytes, maxPartitionBytes: maxResponseBytes }
 
@@ -58,7 +58,7 @@ interface PendingRequest {
   readonly expiresAt: Millis
 }
 
-/** One per follower node. */
+/** The leader's session with one follower node. */
 export class FollowerSession {
   readonly #nodeId: NodeId
   readonly #ports: FollowerPorts
@@ -88,7 +88,10 @@ export class FollowerSession {
     this.#reads = this.#newReads()
   }
 
-  /** Resolves with the response: at once if there is something new, at the latest after the follower's maximum wait. */
+  /**
+   * Handles a fetch. Resolves immediately if there is something new, and otherwise after the follower's maximum wait at
+   * the latest.
+   */
   fetch({ request, limits }: ReceivedRequest): Promise<Payload> {
     if (request.sequence === 0) this.#restart(limits ?? defaultLimits)
     const changed = request.changed.map(({ key, position }) => ({ key: this.#add(key), position }))
@@ -106,13 +109,13 @@ export class FollowerSession {
     })
   }
 
-  /** The partition may have something new for the follower. */
+  /** Signals that a partition may have something new for the follower. */
   wake(topicPartition: TopicPartition): void {
     const key = this.#find(topicPartition)
     if (key !== undefined) this.#wake(key)
   }
 
-  /** Answers the pending request, if there is something new. */
+  /** Responds to the pending request if there is something new. */
   respond(): void {
     if (!this.#session.hasPendingRequest) return
     this.#remainingBytes = this.#limits.maxBytes
@@ -160,8 +163,8 @@ export class FollowerSession {
   }
 
   #add(topicPartition: TopicPartition): SessionPartition {
-    const known = this.#find(topicPartition)
-    if (known !== undefined) return known
+    const existing = this.#find(topicPartition)
+    if (existing !== undefined) return existing
     if (this.#partitionCount >= maxPartitions)
       throw new MalformedMessageError(`a session has at most ${maxPartitions} partitions`)
     this.#partitionCount++
@@ -190,7 +193,7 @@ export class FollowerSession {
 
   // Building a response
 
-  /** The result for one partition, with as many records as fit into the response. */
+  /** Returns the result for one partition, with as many records as fit into the response. */
   readonly #resultFor = (key: SessionPartition, position: FetchPosition): FetchResult | undefined => {
     const replica = this.#ports.findReplica(key.topicPartition)
     // Updating the follower below may wake a partition that is already in this response.
@@ -249,11 +252,14 @@ export class FollowerSession {
       this.#throttleTimer = undefined
       const throttled = this.#throttled
       this.#throttled = new Set()
-      for (const one of throttled) this.#wake(one)
+      for (const waitingKey of throttled) this.#wake(waitingKey)
     })
   }
 
-  /** A result without records: at once for a follower that is new in this leader epoch, after a delay for others. */
+  /**
+   * Returns a result without records. It is sent immediately to a follower that is new in this leader epoch, and after
+   * a delay to any other follower.
+   */
   #offsetUpdate(
     key: SessionPartition,
     result: Extract<FetchResult, { kind: 'records' }>,
@@ -268,12 +274,12 @@ export class FollowerSession {
       this.#offsetUpdatesDue = true
       const updates = this.#offsetUpdates
       this.#offsetUpdates = new Set()
-      for (const one of updates) this.#wake(one)
+      for (const waitingKey of updates) this.#wake(waitingKey)
     })
     return undefined
   }
 
-  /** The update goes along with records, or the partition left the session. */
+  /** Cancels a delayed offset update, because it is sent with records or the partition has left the session. */
   #cancelOffsetUpdate(key: SessionPartition): void {
     if (!this.#offsetUpdates.delete(key) || this.#offsetUpdates.size > 0) return
     this.#offsetUpdateTimer?.cancel()
@@ -286,7 +292,10 @@ export class FollowerSession {
     pending?.resolve(encode(response))
   }
 
-  /** There is one timer, which is renewed for the request that is pending when it ends. */
+  /**
+   * Schedules the timeout of the pending request. One timer is reused: when it fires, it is rescheduled for the request
+   * that is pending then.
+   */
   #scheduleExpiry(): void {
     if (this.#expiry !== undefined || this.#pending === undefined) return
     const { clock } = this.#ports

@@ -1,25 +1,25 @@
 /**
- * Saves changed high watermarks now and then, in one write, so that consumers see the same records after a restart. An
- * outdated one is harmless.
+ * Periodically saves changed high watermarks in one write, so that consumers see the same records after a restart. An
+ * outdated high watermark is harmless.
  */
 import type { Millis, Offset, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/ports.ts'
 import { type LogStore, StorageError } from '../../../../storage/types.ts'
 
-/** What is saved of a partition. */
+/** A partition whose high watermark is saved. */
 export interface PartitionHighWatermark {
   readonly topicPartition: TopicPartition
   readonly highWatermark: Offset
 }
 
-/** What the checkpoint works with. */
+/** Dependencies of the high watermark checkpoint. */
 export interface HighWatermarkCheckpointPorts {
   readonly logs: LogStore
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** One per node. Idle partitions cost nothing. */
+/** The high watermark checkpoint of a node. It writes only the partitions that have changed. */
 export class HighWatermarkCheckpoint {
   readonly #ports: HighWatermarkCheckpointPorts
   readonly #intervalMs: Millis
@@ -28,7 +28,7 @@ export class HighWatermarkCheckpoint {
   #saving: Promise<void> = Promise.resolve()
   #closed = false
 
-  /** `intervalMs`: `replica.high.watermark.checkpoint.interval.ms` */
+  /** `intervalMs` is `replica.high.watermark.checkpoint.interval.ms`. */
   constructor(intervalMs: Millis, ports: HighWatermarkCheckpointPorts) {
     this.#intervalMs = intervalMs
     this.#ports = ports

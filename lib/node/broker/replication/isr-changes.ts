@@ -9,23 +9,23 @@ import type { IsrProposal, MetadataQuorum } from '../metadata-quorum.ts'
 
 /** A leader that may want to change its ISR. */
 export interface IsrSource {
-  /** The change it wants now, if any. */
+  /** Returns the ISR change that the leader currently wants, if any. */
   isrProposal(): IsrProposal | undefined
-  /** The controller refused the proposal. */
+  /** Called when the controller has rejected the proposal. */
   isrRefused(proposal: IsrProposal): void
 }
 
-/** What ISR changes work with. */
+/** Dependencies of `IsrChanges`. */
 export interface IsrChangesPorts {
   readonly quorum: MetadataQuorum
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** Pause after a failed request, as the controller may be moving. */
+/** The backoff after a failed request, which may be caused by a controller failover. */
 const retryMs: Millis = 50
 
-/** One per node. */
+/** Batches the ISR changes of a node into AlterPartition requests. */
 export class IsrChanges {
   readonly #nodeId: NodeId
   readonly #brokerEpoch: BrokerEpoch
@@ -66,7 +66,7 @@ export class IsrChanges {
     this.#running = false
   }
 
-  /** Returns whether the controller answered. */
+  /** Sends one request. Returns true if the controller responded. */
   async #send(sources: ReadonlySet<IsrSource>): Promise<boolean> {
     const sent = new Map<string, { readonly source: IsrSource; readonly proposal: IsrProposal }>()
     for (const source of sources) {
@@ -86,10 +86,10 @@ export class IsrChanges {
         if (failed === undefined) continue
         logger.debug(
           { topicId, partition, error: failed.error, reason: failed.message },
-          'controller refused an ISR change',
+          'controller rejected an ISR change',
         )
-        const refused = sent.get(partitionKey({ topicId, partition }))
-        refused?.source.isrRefused(refused.proposal)
+        const rejected = sent.get(partitionKey({ topicId, partition }))
+        rejected?.source.isrRefused(rejected.proposal)
       }
       return true
     } catch (error) {

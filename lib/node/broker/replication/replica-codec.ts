@@ -40,8 +40,8 @@ export interface SessionLimits {
 }
 
 /**
- * Largest response, except for a single larger batch. Other messages between two nodes, above all those of Raft, wait
- * behind a response.
+ * The maximum size of a response, unless a single batch is larger. It is small because other messages between the two
+ * nodes, especially Raft messages, queue behind a response.
  */
 export const maxResponseBytes = 2 << 20
 
@@ -62,11 +62,14 @@ export interface ReceivedResponse {
   readonly batches: readonly (readonly Buffer[])[]
 }
 
-/** Enough for about half a million partitions. Decoded, a header takes many times its size. */
+/**
+ * The maximum header size, which is enough for about half a million partitions. A decoded header takes many times its
+ * size.
+ */
 const maxHeaderBytes = 16 << 20
 const maxInt32 = 0x7fffffff
 const maxTopicIdLength = 64
-/** Numbers per row: a partition with its position, a partition alone, a partition with its response. */
+/** The number of integers in each kind of row: a fetch position, a forgotten partition, and a partition's response. */
 const rowLengths = { position: 8, forgotten: 1, response: 9 } as const
 const kinds = { records: 0, diverging: 1, outOfRange: 2, refused: 3 } as const
 const refusals = ['FENCED_LEADER_EPOCH', 'STALE_BROKER_EPOCH'] as const
@@ -82,17 +85,20 @@ const limitsType: Type<SessionLimits> = message({
 
 const requestCodec = messageCodec(
   message({
-    /** The follower's. */
+    /** The follower's broker epoch. */
     brokerEpoch: [1, uint64],
     sessionId: [2, uint32],
-    /** 0 opens a session. */
+    /** The request's sequence number in the session. 0 opens a new session. */
     sequence: [3, uint32],
     seen: [4, checked(sint32, (seen) => (seen >= -1 ? undefined : `seen: ${seen}`))],
     /** Limits of the session; only in its first request. */
     limits: [5, optional(limitsType)],
     changed: [6, list(rows)],
     forgotten: [7, list(rows)],
-    /** One for each row of `changed`, whose length is fixed. Earlier versions send none. */
+    /**
+     * One value for each row of `changed`. It is a separate field because the row length is fixed. Earlier versions
+     * omit it.
+     */
     heldStartOffsets: [8, list(sint64)],
   }),
 )
@@ -151,8 +157,8 @@ export function decodeRequest({ header, attachments }: Payload): ReceivedRequest
   const fields = requestCodec.decode(header)
   const changed: { key: TopicPartition; position: FetchPosition }[] = []
   const starts = fields.heldStartOffsets
-  eachRow(fields.changed, rowLengths.position, (key, numbers, at) => {
-    const position = positionAt(numbers, at + 1)
+  eachRow(fields.changed, rowLengths.position, (key, numbers, start) => {
+    const position = positionAt(numbers, start + 1)
     if (starts.length === 0) changed.push({ key, position })
     else changed.push({ key, position: { ...position, heldStartOffset: integer(starts[changed.length], 0) } })
   })
@@ -162,15 +168,15 @@ export function decodeRequest({ header, attachments }: Payload): ReceivedRequest
   return { request: { brokerEpoch, sessionId, sequence, seen, changed, forgotten }, limits }
 }
 
-function positionAt(numbers: readonly number[], at: number): FetchPosition {
+function positionAt(numbers: readonly number[], start: number): FetchPosition {
   return {
-    leaderEpoch: integer(numbers[at], 0, maxInt32),
-    partitionEpoch: integer(numbers[at + 1], -1, maxInt32),
-    fetchOffset: integer(numbers[at + 2], 0),
-    lastFetchedEpoch: integer(numbers[at + 3], -1, maxInt32),
-    heldEndOffset: integer(numbers[at + 4], 0),
-    highWatermark: integer(numbers[at + 5], -1),
-    logStartOffset: integer(numbers[at + 6], -1),
+    leaderEpoch: integer(numbers[start], 0, maxInt32),
+    partitionEpoch: integer(numbers[start + 1], -1, maxInt32),
+    fetchOffset: integer(numbers[start + 2], 0),
+    lastFetchedEpoch: integer(numbers[start + 3], -1, maxInt32),
+    heldEndOffset: integer(numbers[start + 4], 0),
+    highWatermark: integer(numbers[start + 5], -1),
+    logStartOffset: integer(numbers[start + 6], -1),
   }
 }
 
@@ -180,19 +186,19 @@ export function encodeResponse<Key extends OfPartition>(
   batchesOf: (key: Key) => readonly Buffer[],
 ): Payload {
   const { brokerEpoch, sessionId, sequence, unknown } = response
-  const found = new Rows()
+  const partitionRows = new Rows()
   const attachments: Buffer[] = []
   const leaderLogs: { row: number; leader: LeaderLog }[] = []
   let row = 0
-  for (const { key, response: one } of response.partitions) {
-    const { leaderEpoch, fetchOffset, lastFetchedEpoch, result } = one
+  for (const { key, response: fetchResponse } of response.partitions) {
+    const { leaderEpoch, fetchOffset, lastFetchedEpoch, result } = fetchResponse
     if ((result.kind === 'diverging' || result.kind === 'outOfRange') && result.leader !== undefined)
       leaderLogs.push({ row, leader: result.leader })
     row++
     const hasRecords = result.kind === 'records' && result.endOffset > fetchOffset
     const batches = hasRecords ? batchesOf(key) : []
     for (const batch of batches) attachments.push(batch)
-    const numbers = found.of(key)
+    const numbers = partitionRows.of(key)
     numbers.push(
       key.topicPartition.partition,
       leaderEpoch,
@@ -204,7 +210,7 @@ export function encodeResponse<Key extends OfPartition>(
     pushResult(numbers, result)
   }
   return {
-    header: responseCodec.encode({ brokerEpoch, sessionId, sequence, unknown, partitions: found.all, leaderLogs }),
+    header: responseCodec.encode({ brokerEpoch, sessionId, sequence, unknown, partitions: partitionRows.all, leaderLogs }),
     attachments,
   }
 }
@@ -235,9 +241,9 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
   const partitions: { key: TopicPartition; response: FetchResponse }[] = []
   const batches: (readonly Buffer[])[] = []
   let attached = 0
-  eachRow(fields.partitions, rowLengths.response, (key, numbers, at) => {
-    const response = responseAt(numbers, at + 1)
-    const count = integer(numbers[at + 5], 0, attachments.length - attached)
+  eachRow(fields.partitions, rowLengths.response, (key, numbers, start) => {
+    const response = responseAt(numbers, start + 1)
+    const count = integer(numbers[start + 5], 0, attachments.length - attached)
     check(
       count > 0 === (response.result.kind === 'records' && response.result.endOffset > response.fetchOffset),
       `${count} batches in a response of kind ${response.result.kind}`,
@@ -259,36 +265,36 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
   return { response: { brokerEpoch, sessionId, sequence, unknown, partitions }, batches }
 }
 
-function responseAt(numbers: readonly number[], at: number): FetchResponse {
+function responseAt(numbers: readonly number[], start: number): FetchResponse {
   return {
-    leaderEpoch: integer(numbers[at], 0, maxInt32),
-    fetchOffset: integer(numbers[at + 1], 0),
-    lastFetchedEpoch: integer(numbers[at + 2], -1, maxInt32),
-    result: resultAt(integer(numbers[at + 3], 0), numbers, at + 5),
+    leaderEpoch: integer(numbers[start], 0, maxInt32),
+    fetchOffset: integer(numbers[start + 1], 0),
+    lastFetchedEpoch: integer(numbers[start + 2], -1, maxInt32),
+    result: resultAt(integer(numbers[start + 3], 0), numbers, start + 5),
   }
 }
 
-function resultAt(kind: number, numbers: readonly number[], at: number): FetchResult {
+function resultAt(kind: number, numbers: readonly number[], start: number): FetchResult {
   switch (kind) {
     case kinds.records:
       return {
         kind: 'records',
-        endOffset: integer(numbers[at], 0),
-        highWatermark: integer(numbers[at + 1], 0),
-        logStartOffset: integer(numbers[at + 2], 0),
+        endOffset: integer(numbers[start], 0),
+        highWatermark: integer(numbers[start + 1], 0),
+        logStartOffset: integer(numbers[start + 2], 0),
       }
     case kinds.diverging:
-      return { kind: 'diverging', epoch: integer(numbers[at], -1, maxInt32), endOffset: integer(numbers[at + 1], 0) }
+      return { kind: 'diverging', epoch: integer(numbers[start], -1, maxInt32), endOffset: integer(numbers[start + 1], 0) }
     case kinds.outOfRange:
       return {
         kind: 'outOfRange',
-        logStartOffset: integer(numbers[at], 0),
-        ...(numbers[at + 1] === 1 ? { missedTombstones: true } : {}),
+        logStartOffset: integer(numbers[start], 0),
+        ...(numbers[start + 1] === 1 ? { missedTombstones: true } : {}),
       }
     case kinds.refused:
       return {
         kind: 'refused',
-        error: refusals[integer(numbers[at], 0, refusals.length - 1)] as (typeof refusals)[number],
+        error: refusals[integer(numbers[start], 0, refusals.length - 1)] as (typeof refusals)[number],
       }
     default:
       throw new MalformedMessageError(`unknown kind of response: ${kind}`)
@@ -316,8 +322,8 @@ function eachRow(topics: readonly ValueOf<typeof rows>[], length: number, take: 
       throw new MalformedMessageError(
         `invalid rows of topic ${topicId.slice(0, maxTopicIdLength)}: ${numbers.length} numbers`,
       )
-    for (let at = 0; at < numbers.length; at += length)
-      take({ topicId, partition: integer(numbers[at], 0, maxInt32) }, numbers, at)
+    for (let start = 0; start < numbers.length; start += length)
+      take({ topicId, partition: integer(numbers[start], 0, maxInt32) }, numbers, start)
   }
 }
 
@@ -329,7 +335,7 @@ function check(condition: boolean, message: string): asserts condition {
   if (!condition) throw new MalformedMessageError(message)
 }
 
-/** An integer in a range. */
+/** Returns `value` if it is in the range. Throws MalformedMessageError otherwise. */
 function integer(value: number | undefined, min: number, max: number = Number.MAX_SAFE_INTEGER): number {
   if (value !== undefined && value >= min && value <= max) return value
   throw new MalformedMessageError(`${value} is not an integer from ${min} to ${max}`)

@@ -1,6 +1,6 @@
 /**
- * An open replica: reports events to the replication core (lib/node/replication) and carries out its effects on the
- * log, in order. Events that arrive meanwhile are deferred, also while a full disk prevents a truncation.
+ * Drives an open replica: reports events to the replication core (lib/node/replication) and performs its effects on the
+ * log, in order. Events are deferred while effects are being performed, and while a full disk blocks a truncation.
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
@@ -33,7 +33,7 @@ interface PendingWrite {
 
 type Truncation = Extract<Effect, { readonly kind: 'truncate' | 'reset' }>
 
-/** Pause of a follower after an invalid response or a failed append. */
+/** The backoff of a follower after an invalid response or a failed append. */
 const pauseMs: Millis = 1000
 
 const alreadyStored: Promise<ErrorName> = Promise.resolve('NONE')
@@ -44,7 +44,7 @@ Object.freeze(noWrites)
 const noCalls: (() => void)[] = []
 Object.freeze(noCalls)
 
-/** Lives from the opening of the log until `close`. */
+/** The driver of one replica, which lives from the opening of its log until `close`. */
 export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   readonly topicPartition: TopicPartition
   readonly topicName: string
@@ -53,7 +53,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   readonly #guard: TruncationGuard
   readonly #owner: ReplicaOwner
   readonly #ports: ReplicaPorts
-  /** Effects are being carried out, or a truncation waits for disk space. */
+  /** True while effects are being performed, or a truncation is waiting for disk space. */
   #busy = false
   #closed = false
   #deferred = noCalls
@@ -177,16 +177,18 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     this.#owner.logTruncated()
   }
 
-  /** Appends a batch at the end of the log. Resolves when it counts for acknowledgements: NONE, or an error. */
+  /**
+   * Appends a batch at the end of the log. Resolves with NONE when this replica may acknowledge it, or with an error.
+   */
   append(batch: Buffer, endOffset: Offset): Promise<ErrorName> {
     return this.#change(() => this.#write([batch], endOffset, batch.length))
   }
 
   /** Resolves like `append`, for records that were appended earlier. */
   storedUpTo(endOffset: Offset): Promise<ErrorName> {
-    const write = this.#writes.find((one) => one.endOffset >= endOffset)
+    const write = this.#writes.find((pending) => pending.endOffset >= endOffset)
     if (write !== undefined) return write.stored
-    // An earlier flush may have failed, or an earlier process may have died before it.
+    // The records may still be unflushed, because an earlier flush failed or an earlier process crashed before it.
     if (!this.#core.needsFlush) return alreadyStored
     return this.#ports.flushes.flush(this).then(
       () => 'NONE',
@@ -319,7 +321,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     this.#flushLogStart()
   }
 
-  /** A new log start counts only once it is flushed, whatever the configs say: deleted records must not return. */
+  /** Flushes a new log start regardless of the flush configs, because deleted records must never reappear. */
   #flushLogStart(): void {
     if (this.#core.hasUnflushedStart) void this.#ports.flushes.flush(this)
   }
@@ -336,7 +338,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     if (flushMs !== Infinity) this.#ports.flushes.flushWithin(this, flushMs)
   }
 
-  /** The disk accepts writes again. */
+  /** Resumes the replica after the disk has started to accept writes again. */
   storeOpened(): void {
     if (this.#closed) return
     const truncation = this.#blockedTruncation
@@ -345,7 +347,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#busy = false
       this.#perform(() => [truncation])
     }
-    // Writes are in order: once this truncation is stored, the resets before it are.
+    // Writes are stored in order, so once this empty truncation is stored, the earlier resets are stored too.
     for (; this.#unstoredResets > 0; this.#unstoredResets--)
       this.#awaitReset(this.log.truncateTo(this.log.logEndOffset))
     // The store may have rejected a new log start, which the leader does not send again.
@@ -357,7 +359,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     return this.#ports.clock.monotonic()
   }
 
-  /** All changes of the core and the log. One that throws may be half done. */
+  /** Wraps every change of the core and the log. An exception is fatal, because the change may be half done. */
   #change<T>(change: () => T): T {
     try {
       return change()
@@ -415,7 +417,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
         this.#owner.lowWatermarkRaised(effect.lowWatermark)
         break
       case 'role':
-        // A new leader is fetched from at once.
+        // Cancel any backoff, so that fetching from a new leader starts immediately.
         this.#backoff?.cancel()
         this.#backoff = undefined
         this.#owner.roleChanged()
@@ -443,7 +445,8 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#fail(error)
       return
     }
-    // The store writes a truncation that found the disk full once there is space; other failures end the process.
+    // If the disk is full, the store writes the truncation once there is space. Any other failure is fatal for the
+    // process.
     stored.catch((error: unknown) => this.#checkStorageError(error))
     const isTruncated = log.logEndOffset <= to && (kind === 'truncate' || log.logStartOffset === to)
     if (!isTruncated) {
@@ -488,7 +491,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     this.#owner.offline(error)
   }
 
-  /** The store reports its own errors. */
+  /** Treats any error other than a StorageError as fatal. The store reports its own errors. */
   #checkStorageError(error: unknown): void {
     if (!(error instanceof StorageError)) this.#doubt(error)
   }

@@ -1,6 +1,6 @@
 /**
- * Fetches from one leader node: a fetch session, the requests in flight, and retries. The backoff after failures ends
- * at once when the connection is back, or when another partition is to be fetched.
+ * Fetches from one leader node. It manages the fetch session, the requests in flight, and retries. The backoff after a
+ * failure ends early when the connection is restored or another partition is added.
  */
 import { backoffMs } from '../../../common/backoff.ts'
 import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
@@ -19,15 +19,15 @@ import {
 import type { Replica } from './replica-ports.ts'
 import { UnstoredBytes } from './unstored-bytes.ts'
 
-/** Configs of fetching. */
+/** The configs of replica fetching. */
 export interface FetchSettings extends SessionLimits {
-  /** `replica.fetch.backoff.ms`: the longest pause after failures. */
+  /** `replica.fetch.backoff.ms`: the maximum backoff after failures. */
   readonly maxBackoffMs: Millis
   /** `replica.socket.timeout.ms`: the longest wait for a response. */
   readonly maxTimeoutMs: Millis
 }
 
-/** What a fetcher works with. */
+/** Dependencies of a fetcher. */
 export interface FetcherPorts {
   readonly peers: Peers
   readonly clock: Clock
@@ -36,7 +36,7 @@ export interface FetcherPorts {
   readonly addressOf: (nodeId: NodeId) => string | undefined
   /** The local replica that fetches from `leader`, if there is one. */
   readonly findFollower: (topicPartition: TopicPartition, leader: NodeId) => Replica | undefined
-  /** A response brought `bytes` for the replica. */
+  /** Called when a response has delivered `bytes` for a replica. */
   readonly received: (replica: Replica, bytes: number) => void
   /** Calls `send` before the next turn of the event loop, when all positions are known. */
   readonly scheduleSend: (fetcher: ReplicaFetcher) => void
@@ -44,25 +44,26 @@ export interface FetcherPorts {
 
 const firstBackoffMs: Millis = 20
 /**
- * The time for a response beyond the requested wait: this, or a multiple of the slowest recent responses, doubled after
- * failures, so that requests to a slow or distant leader succeed in the end. Only this timeout detects a lost message.
+ * The minimum time allowed for a response beyond the requested wait. The actual allowance grows to a multiple of the
+ * slowest recent responses, and doubles after failures, so that requests to a slow or distant leader eventually
+ * succeed. This timeout is the only way to detect a lost message.
  */
 const responseSlackMs: Millis = 600
 const slackPerDelay = 3
 const delayDecay = 0.95
 /**
- * The next request waits this long until the last records are stored, so that it reports them, too; mostly that is
- * enough. Fetching does not wait for flushes, nor while the leader has more than fits into a response.
+ * How long the next request waits for the last records to be stored, so that it can acknowledge them too. This is
+ * usually enough. Fetching does not wait for flushes, nor while the leader has more records than fit into a response.
  */
 const storeWaitMs: Millis = 2
-/** A response of this share of the maximum is one of many. */
+/** A response of at least this fraction of the maximum size suggests that the leader has more records waiting. */
 const fullShare = 0.25
 /** Fetching pauses while this many bytes are not stored. */
 const maxUnstoredBytes = 8 << 20
-/** Fewer failures in a row are common while nodes start or stop, and not logged. */
+/** The number of consecutive failures at which a warning is logged. Fewer are common while nodes start or stop. */
 const loggedFailures = 6
 
-/** One per leader node. */
+/** The fetcher for one leader node. */
 export class ReplicaFetcher {
   readonly leader: NodeId
   readonly #ports: FetcherPorts
@@ -70,13 +71,13 @@ export class ReplicaFetcher {
   readonly #positions = new Map<Replica, FetchPosition>()
   readonly #unstored = new UnstoredBytes<Replica>()
   #failures = 0
-  /** How much longer than the requested wait recent responses took, at most. */
+  /** A decaying maximum of how much longer than the requested wait recent responses took. */
   #delayMs: Millis = 0
   #backoff: Timer | undefined
   #storeWait: Timer | undefined
   #closed = false
 
-  /** `brokerEpoch` is that of this node. */
+  /** `brokerEpoch` is the broker epoch of this node. */
   constructor(leader: NodeId, brokerEpoch: BrokerEpoch, ports: FetcherPorts) {
     this.leader = leader
     this.#ports = ports
@@ -109,7 +110,7 @@ export class ReplicaFetcher {
     for (; request !== undefined; request = this.#session.nextRequest()) this.#send(request)
   }
 
-  /** The node is connected again. */
+  /** Ends any backoff, because the leader has reconnected. */
   connected(): void {
     this.#endBackoff()
     this.#ports.scheduleSend(this)
@@ -150,7 +151,7 @@ export class ReplicaFetcher {
     }
     if (received.response.unknown) {
       this.#session.receive({ ...received.response, partitions: [] })
-      // An unknown session is normal once, after a reconnect. Back off from a leader that never knows it.
+      // One unknown session is normal after a reconnect. Back off only if the leader keeps rejecting the session.
       if (this.#failures++ > 0) this.#backOff()
     } else {
       this.#succeeded()
@@ -162,23 +163,23 @@ export class ReplicaFetcher {
   #apply({ response, batches }: ReceivedResponse): void {
     const partitions: { key: Replica; response: FetchResponse }[] = []
     const batchesOf: (readonly Buffer[])[] = []
-    response.partitions.forEach(({ key, response: one }, i) => {
+    response.partitions.forEach(({ key, response: fetchResponse }, i) => {
       const replica = this.#ports.findFollower(key, this.leader)
       if (replica === undefined) return
-      partitions.push({ key: replica, response: one })
+      partitions.push({ key: replica, response: fetchResponse })
       batchesOf.push(batches[i] ?? [])
     })
     let total = 0
     // The session returns all partitions, or none if the response belongs to an earlier session.
-    this.#session.receive({ ...response, partitions }).forEach(({ key: replica, response: one }, i) => {
+    this.#session.receive({ ...response, partitions }).forEach(({ key: replica, response: fetchResponse }, i) => {
       const records = batchesOf[i] ?? []
       const bytes = records.reduce((sum, { length }) => sum + length, 0)
-      if (bytes > 0 && one.result.kind === 'records') {
+      if (bytes > 0 && fetchResponse.result.kind === 'records') {
         this.#ports.received(replica, bytes)
-        this.#unstored.add(replica, one.result.endOffset, bytes)
+        this.#unstored.add(replica, fetchResponse.result.endOffset, bytes)
       }
       total += bytes
-      replica.applyResponse(one, records)
+      replica.applyResponse(fetchResponse, records)
     })
     if (total > 0 && total < Math.min(this.#ports.settings().maxBytes, maxResponseBytes) * fullShare) this.#awaitStore()
   }
@@ -214,7 +215,7 @@ export class ReplicaFetcher {
     this.#failures = 0
   }
 
-  /** Both requests in flight may fail at once; that causes one pause. */
+  /** Starts a backoff unless one is running, because both requests in flight may fail together. */
   #backOff(): void {
     if (this.#backoff !== undefined) return
     const { clock, settings } = this.#ports
@@ -231,7 +232,7 @@ export class ReplicaFetcher {
   }
 }
 
-/** Whether the replica only appended records since, which are not stored yet. */
+/** Whether the only change between two positions is an append that is not stored yet. */
 function isUnstoredAppend(before: FetchPosition, now: FetchPosition): boolean {
   return (
     before.leaderEpoch === now.leaderEpoch &&

@@ -23,11 +23,11 @@ export interface Replica {
   /** Leader: a follower fetches at `position`. */
   updateFollower(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): void
   /**
-   * Leader: the response to a follower at `position`; undefined while there is nothing new. `endOffset` of records is
-   * the most that may be sent.
+   * Leader: returns the response for a follower at `position`, or undefined while there is nothing new. In a `records`
+   * result, `endOffset` is the upper limit of what may be sent.
    */
   pendingResponse(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): FetchResult | undefined
-  /** Leader: records for a follower; undefined if they are not in memory. Raises StorageError. */
+  /** Leader: reads records for a follower. Returns undefined if they are not in memory. Throws StorageError. */
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined
   read(from: Offset, limits: ReadLimits): Promise<LogSlice>
 }
@@ -35,12 +35,14 @@ export interface Replica {
 /** Returns the open local replica of a partition, if there is one. */
 export type FindReplica = (topicPartition: TopicPartition) => Replica | undefined
 
-/** What replicas call. All methods are cheap, and may be called many times in one turn of the event loop. */
+/**
+ * The replication service as replicas see it. All methods are cheap, and may be called many times per event loop turn.
+ */
 export interface Replicator {
-  /** `nextFetch` changed. */
+  /** Signals that the replica's `nextFetch` has changed. */
   scheduleFetch(replica: Replica): void
-  /** `pendingResponse` may have changed for any follower. */
+  /** Signals that `pendingResponse` may have changed for any follower. */
   wakeFollowers(replica: Replica): void
-  /** The replica was closed. */
+  /** Signals that the replica was closed. */
   remove(replica: Replica): void
 }

@@ -1,11 +1,11 @@
 /**
- * Throttling of replication (KIP-73), for replicas that catch up. In-sync replicas are not throttled, as
- * acknowledgements wait for them. Unlike in Kafka, their traffic does not count against the rate either: if writes came
- * faster than the rate, nothing would be left for the others.
+ * Throttles the replication of replicas that are catching up (KIP-73). In-sync replicas are not throttled, because
+ * acknowledgements wait for them. Unlike in Kafka, their traffic does not count against the rate either, because writes
+ * that exceed the rate would otherwise leave no bandwidth for the other replicas.
  */
 import type { Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
 
-/** A shorter wait would let too little through to be worth a response. */
+/** The minimum wait. A shorter wait would allow too few bytes to be worth a response. */
 const minWaitMs: Millis = 20
 
 /** A token bucket of bytes. It holds at most what the rate gives in one window, and may be overdrawn. */
@@ -15,7 +15,7 @@ export class ByteBucket {
   #level = Infinity
   #filledAt: Millis = 0
 
-  /** Changes the rate; a debt stays. */
+  /** Changes the rate. An overdrawn bucket stays overdrawn. */
   configure(bytesPerSecond: number, windowMs: Millis, now: Millis): void {
     if (bytesPerSecond === this.#bytesPerSecond && windowMs === this.#windowMs) return
     this.#fill(now)
@@ -30,13 +30,13 @@ export class ByteBucket {
     return Math.max(0, Math.floor(this.#level))
   }
 
-  /** Takes bytes that were sent; may be more than available, as batches are sent whole. */
+  /** Deducts bytes that were sent. This may overdraw the bucket, because batches are sent whole. */
   take(bytes: number, now: Millis): void {
     this.#fill(now)
     this.#level -= bytes
   }
 
-  /** Time until bytes are available again; at most one window, also for a rate of 0. */
+  /** Returns the time until bytes are available again. It is at most one window, even if the rate is 0. */
   waitMs(now: Millis): Millis {
     this.#fill(now)
     if (this.#level >= 1) return 0
@@ -76,7 +76,7 @@ export function parseThrottledReplicas(text: string): ThrottledReplicas {
 export class ReplicaThrottle {
   readonly bucket = new ByteBucket()
   readonly #nodeId: NodeId
-  /** By topic name; only topics with a list. */
+  /** The throttled replicas, keyed by topic name. Topics without the config are absent. */
   #lists: ReadonlyMap<string, ThrottledReplicas> = new Map()
 
   constructor(nodeId: NodeId) {

@@ -1,14 +1,14 @@
-/** Ticks for leaders with followers that may join the ISR or become late. Other partitions cost nothing. */
+/** Ticks the leaders that have followers which may join the ISR or start lagging. Other partitions cost nothing. */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/ports.ts'
 
-/** A replica that needs to notice the passing of time. */
+/** A replica that needs periodic ticks. */
 export interface Ticking {
   /** Returns whether further ticks are needed. */
   tick(): boolean
 }
 
-/** One per node. */
+/** The shared tick timer of a node. */
 export class ReplicaTicks {
   readonly #clock: Clock
   readonly #intervalMs: Millis

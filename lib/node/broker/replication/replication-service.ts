@@ -24,7 +24,7 @@ export interface ReplicationSettings extends FetchSettings {
   readonly throttleWindowMs: number
 }
 
-/** Fixed while the node runs. */
+/** The options that are fixed while the node runs. */
 export interface ReplicationServiceOptions {
   readonly nodeId: NodeId
   readonly brokerEpoch: BrokerEpoch
@@ -33,7 +33,7 @@ export interface ReplicationServiceOptions {
   readonly settingsOf: (image: MetadataImage) => ReplicationSettings
 }
 
-/** What replication works with. */
+/** Dependencies of the replication service. */
 export interface ReplicationServicePorts {
   readonly peers: Peers
   readonly clock: Clock
@@ -48,7 +48,7 @@ export interface ReplicationServicePorts {
 const leaderThrottledReplicas = 'leader.replication.throttled.replicas'
 const followerThrottledReplicas = 'follower.replication.throttled.replicas'
 
-/** One per node, from the registration of its broker until `close`. */
+/** The replication service of a node, which lives from the registration of its broker until `close`. */
 export class ReplicationService implements Replicator {
   readonly #options: ReplicationServiceOptions
   readonly #ports: ReplicationServicePorts
@@ -125,7 +125,7 @@ export class ReplicationService implements Replicator {
     this.wakeFollowers(replica)
   }
 
-  /** Answers a follower's fetch. Rejects an invalid one. */
+  /** Handles a follower's fetch. Rejects if the request is invalid. */
   request(from: PeerIdentity, payload: Payload): Promise<Payload> {
     if (this.#closed) return Promise.reject(new Error('this node is stopping'))
     let session = this.#sessions.get(from.nodeId)
@@ -145,12 +145,12 @@ export class ReplicationService implements Replicator {
     }
   }
 
-  /** A connection to the node was opened. */
+  /** Called when a connection to a node has opened. */
   connected(nodeId: NodeId): void {
     this.#fetchers.get(nodeId)?.connected()
   }
 
-  /** The connection to the node was closed, which ends its fetch session. */
+  /** Called when the connection to a node has closed, which ends its fetch session. */
   disconnected(nodeId: NodeId): void {
     const session = this.#sessions.get(nodeId)
     if (session === undefined) return
@@ -198,7 +198,7 @@ export class ReplicationService implements Replicator {
     const next = replica.nextFetch()
     const current = this.#fetcherOf.get(replica)
     if (next === undefined || this.#mustWait(replica)) {
-      // The replica stays with its fetcher: it mostly continues soon, with the same leader.
+      // Keep the replica attached to its fetcher, because it usually resumes soon with the same leader.
       current?.setPosition(replica, undefined)
       if (current !== undefined) this.#sending.add(current)
       return
@@ -231,7 +231,7 @@ export class ReplicationService implements Replicator {
     this.scheduleFetch(replica)
   }
 
-  /** Whether the throttle allows no fetch now; another one is scheduled for when it does. */
+  /** Whether the throttle blocks a fetch now. If so, the fetch is rescheduled for when the throttle allows it. */
   #mustWait(replica: Replica): boolean {
     if (!this.#isFollowerThrottled(replica)) return false
     const { clock } = this.#ports
@@ -274,7 +274,7 @@ export class ReplicationService implements Replicator {
   }
 }
 
-/** The values of a config that is set on topics, by topic name. */
+/** Returns the values of one topic config, keyed by topic name, for all topics that set it. */
 function topicConfigs({ configs }: MetadataImage, name: string): ReadonlyMap<string, string> {
   const values = new Map<string, string>()
   for (const [key, config] of configs) {

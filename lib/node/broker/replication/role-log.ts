@@ -17,12 +17,12 @@ export function logRole(
   const { partitionEpoch, isr } = image ?? {}
   const fields = { partition, ...leader, leaderEpoch, partitionEpoch, isr, ...offsetsOf(replica) }
   const message = role.kind === 'leader' ? 'became leader' : 'became follower'
-  // The first group creates 50 partitions, which would push everything else out of sight.
+  // The first consumer group creates 50 partitions, whose messages would flood the log at info level.
   if (partitionEpoch === 0 && partition.startsWith('__consumer_offsets-')) logger.debug(fields, message)
   else logger.info(fields, message)
 }
 
-/** Logs an ISR change; nothing if the members are the same. */
+/** Logs an ISR change, unless the members are the same. */
 export function logIsr(
   logger: Logger,
   partition: string,

@@ -1,4 +1,7 @@
-/** Bytes that were fetched but are not stored yet: a follower with a slow disk must not buffer without limit. */
+/**
+ * Tracks the bytes that were fetched but are not stored yet, so that a follower with a slow disk does not buffer
+ * without limit.
+ */
 import type { Offset } from '../../../common/ids.ts'
 import { addTo } from '../../../common/lists.ts'
 import type { FetchPosition } from '../../replication/fetch-messages.ts'
@@ -17,22 +20,25 @@ export class UnstoredBytes<Key> {
     return this.#total
   }
 
-  /** A response brought `bytes` that end at `endOffset`. */
+  /** Records that a response has delivered `bytes` that end at `endOffset`. */
   add(key: Key, endOffset: Offset, bytes: number): void {
     addTo(this.#fetched, key, { endOffset, bytes })
     this.#total += bytes
   }
 
-  /** The replica is at `position` now; undefined if it stopped fetching. */
+  /**
+   * Releases the bytes that are no longer pending at `position`, which is undefined if the replica has stopped
+   * fetching.
+   */
   update(key: Key, position: FetchPosition | undefined): void {
     const fetched = this.#fetched.get(key)
     if (fetched === undefined) return
     const unstored: Fetched[] = []
-    for (const one of fetched) {
+    for (const chunk of fetched) {
       // Records that end above the log's end were not appended, or truncated again.
-      if (position !== undefined && one.endOffset > position.heldEndOffset && one.endOffset <= position.fetchOffset)
-        unstored.push(one)
-      else this.#total -= one.bytes
+      if (position !== undefined && chunk.endOffset > position.heldEndOffset && chunk.endOffset <= position.fetchOffset)
+        unstored.push(chunk)
+      else this.#total -= chunk.bytes
     }
     if (unstored.length > 0) this.#fetched.set(key, unstored)
     else this.#fetched.delete(key)

@@ -1,6 +1,7 @@
 /**
- * A local replica of one partition of a coordinator's topic. While it leads, this broker coordinates the groups or
- * transactions of the partition: it loads their shard, and reloads it whenever the shard and the log might differ.
+ * A local replica of one partition of a coordinator's internal topic. While the replica leads, this broker coordinates
+ * the groups or transactions that are stored in the partition. It loads them into a shard, and reloads the shard
+ * whenever the shard and the log might differ.
  */
 import { backoffMs } from '../../../common/backoff.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
@@ -13,12 +14,12 @@ import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
 import { type ServingPorts, ServingShard, type ShardOwner } from './serving-shard.ts'
 
-/** Shared by all partitions of a broker. */
+/** The dependencies that all partitions of a coordinator share. */
 export interface CoordinatorPartitionPorts<T extends ShardTypes> extends ServingPorts<T> {
   readonly makeShard: () => CoordinatorShard<T>
-  /** Asks for a call of `flush`. */
+  /** Schedules a call to `flush`. */
   readonly scheduleFlush: (partition: CoordinatorPartition<T>) => void
-  /** Asks for a call of `checkLeadership`, later than the current one. */
+  /** Schedules a later call to `checkLeadership`. */
   readonly scheduleLeadershipCheck: (partition: CoordinatorPartition<T>) => void
 }
 
@@ -34,7 +35,7 @@ const idle = { kind: 'idle' } as const
 const firstBackoffMs: Millis = 500
 const maxBackoffMs: Millis = 30_000
 
-/** From the replica's creation to `close`. */
+/** Manages the shard of one partition, from the creation of the local replica until `close`. */
 export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T> {
   readonly partition: Partition
   readonly #ports: CoordinatorPartitionPorts<T>
@@ -75,7 +76,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     return this.#serving?.hasUncommitted === true
   }
 
-  /** When to call `tick`. */
+  /** The time at which `tick` must be called next. */
   get nextDeadlineMs(): Millis | undefined {
     return this.#serving?.nextDeadlineMs
   }
@@ -90,7 +91,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     const state = this.#state
     const leads = partition.servingError('leader', 'wait') === 'NONE'
     if (!leads) {
-      // By the time this replica leads again, a topic may have been created anew.
+      // Discard pending changes, because a deleted topic may have been recreated by the time this replica leads again.
       this.#hasNewMetadata = false
       this.#deletedTopics = []
       return this.#unload('NOT_COORDINATOR')
@@ -99,13 +100,13 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     if (this.#serving?.isUpToDate === false) this.reload('the log has records of another writer')
   }
 
-  /** Rejects with ApiError, as `CoordinatorService.handle` says. */
+  /** Handles a request. Rejects with the same errors as `CoordinatorService.handle`. */
   handle(request: T['request'], caller: T['caller'], signal?: AbortSignal): Promise<T['answer']> {
     this.checkLeadership()
     return this.#serving?.handle(request, caller, signal) ?? Promise.reject(new ApiError(this.#unavailableError()))
   }
 
-  /** As `ServingShard.endTransaction`; NOT_LEADER_OR_FOLLOWER also while the shard is loading. */
+  /** See `ServingShard.endTransaction`. Returns NOT_LEADER_OR_FOLLOWER while the shard is not loaded. */
   endTransaction(marker: TransactionMarker, transactionVersion: number): Promise<ErrorName> {
     this.checkLeadership()
     return this.#serving?.endTransaction(marker, transactionVersion) ?? Promise.resolve('NOT_LEADER_OR_FOLLOWER')
@@ -214,7 +215,10 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     }
   }
 
-  /** The topic has many partitions, of which most may be empty: only others are worth a line at info. */
+  /**
+   * Logs a load or unload. The topic has many partitions and most may be empty, so empty shards are logged at debug
+   * level.
+   */
   #log(verb: string, leaderEpoch: LeaderEpoch, serving: ServingShard<T>, more: object): void {
     const { contents } = this.#ports.format
     const count = serving.list().length

@@ -1,6 +1,7 @@
 /**
- * A coordinator of groups or transactions. Passes each request to the partition of its key, and does once for all
- * partitions what they share: the timer, appends at the end of an event loop turn, and metadata changes.
+ * The common runtime of the group and transaction coordinators. It routes each request to the partition that stores its
+ * key. It also manages what all partitions share: the timer, the appends at the end of an event loop turn, and metadata
+ * changes.
  */
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
@@ -18,13 +19,13 @@ export interface CoordinatorOptions {
   /** The topic that stores the shards. */
   readonly topic: string
   /**
-   * -1 appends at the end of the event loop turn, or when the previous batch is replicated; 0 always at the end of the
-   * turn.
+   * How long records are collected before they are appended. 0 appends at the end of the event loop turn. -1 does the
+   * same, but waits briefly while the previous batch is still being replicated.
    */
   readonly appendLingerMs: Millis
 }
 
-/** The local replica, if there is one. */
+/** Returns the local replica of a partition, if there is one. */
 export type FindPartition = (topicPartition: TopicPartition) => Partition | undefined
 
 /** Dependencies of the service. */
@@ -38,24 +39,26 @@ export interface CoordinatorPorts<T extends ShardTypes> extends Omit<
 
 /** Longest wait for the replication of the previous batch. */
 const maxLingerMs: Millis = 10
-/** After such a delay of the timer, the process was suspended and received no heartbeats: all sessions start anew. */
+/**
+ * If the timer is this late, the process was suspended and could not receive heartbeats, so all sessions are restarted.
+ */
 const suspendedMs: Millis = 3000
 /**
- * After a shorter delay, heartbeats may still be in the sockets: they are read for `readFirstMs` before sessions
- * expire.
+ * If the timer is this late, heartbeats may still be waiting in the sockets. Expiring sessions is then postponed by
+ * `readFirstMs`.
  */
 const lateMs: Millis = 250
 const readFirstMs: Millis = 25
-/** Sessions of many partitions may expire at once: the tick then continues in another event loop turn. */
+/** The time after which a tick continues in another event loop turn, because many sessions may expire together. */
 const maxBlockingMs: Millis = 8
 
-/** From the start of the broker to `close`. */
+/** A coordinator, which lives from the start of the broker until `close`. */
 export class CoordinatorService<T extends ShardTypes> {
   readonly #options: CoordinatorOptions
   readonly #ports: CoordinatorPorts<T>
   readonly #shared: CoordinatorPartitionPorts<T>
   #image: MetadataImage
-  /** By index in the topic. */
+  /** The local partitions, indexed by partition number. */
   #partitions: (CoordinatorPartition<T> | undefined)[] = []
   #lastToken = 0
   #closed = false
@@ -86,7 +89,7 @@ export class CoordinatorService<T extends ShardTypes> {
     }
   }
 
-  /** Local replicas exist for the current metadata. */
+  /** Starts coordinating. The local replicas for the current metadata must already exist. */
   start(): void {
     this.#findPartitions()
   }
@@ -102,7 +105,7 @@ export class CoordinatorService<T extends ShardTypes> {
     this.#lingering?.cancel()
   }
 
-  /** Applies a metadata change, after the local replicas have. */
+  /** Applies a metadata change. Call this after the local replicas have applied it. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     if (this.#closed) return
     this.#image = image
@@ -118,7 +121,7 @@ export class CoordinatorService<T extends ShardTypes> {
     this.#endOfTurn.schedule()
   }
 
-  /** Contact with the controller, or free disk space, has changed. */
+  /** Rechecks leadership after the contact with the controller or the free disk space has changed. */
   leadershipMayHaveChanged(): void {
     for (const partition of this.#partitions) if (partition !== undefined) this.#toCheck.add(partition)
     this.#endOfTurn.schedule()
@@ -126,22 +129,22 @@ export class CoordinatorService<T extends ShardTypes> {
 
   #findPartitions(): void {
     const topic = this.#image.topicsByName.get(this.#options.topic)
-    const found = (topic?.partitions ?? []).map(({ partition }, index) => {
+    const partitions = (topic?.partitions ?? []).map(({ partition }, index) => {
       const local = topic === undefined ? undefined : this.#ports.find({ topicId: topic.topicId, partition })
-      const known = this.#partitions[index]
-      if (local === known?.partition) return known
-      known?.close()
+      const existing = this.#partitions[index]
+      if (local === existing?.partition) return existing
+      existing?.close()
       return local === undefined ? undefined : new CoordinatorPartition<T>(local, this.#shared)
     })
-    for (const partition of this.#partitions.slice(found.length)) partition?.close()
-    this.#partitions = found
+    for (const partition of this.#partitions.slice(partitions.length)) partition?.close()
+    this.#partitions = partitions
     this.leadershipMayHaveChanged()
   }
 
   /**
-   * Sends a request to the shard of `key`. Rejects with ApiError NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
-   * COORDINATOR_NOT_AVAILABLE (no leader, too few in-sync replicas, a full disk), or UNKNOWN_SERVER_ERROR if it is too
-   * large to be stored.
+   * Sends a request to the shard that stores `key`. Rejects with ApiError NOT_COORDINATOR,
+   * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE (no leader, too few in-sync replicas, or a full disk), or
+   * UNKNOWN_SERVER_ERROR if the request is too large to store.
    */
   async handle(key: string, request: T['request'], caller: T['caller'], signal?: AbortSignal): Promise<T['answer']> {
     if (this.#closed) throw new ApiError('NOT_COORDINATOR')
@@ -149,9 +152,9 @@ export class CoordinatorService<T extends ShardTypes> {
     if (index === undefined) throw new ApiError('COORDINATOR_NOT_AVAILABLE')
     const partition = this.#partitions[index]
     if (partition === undefined) throw new ApiError('NOT_COORDINATOR')
-    const answer = partition.handle(request, caller, signal)
+    const response = partition.handle(request, caller, signal)
     this.#schedule(partition)
-    return await answer
+    return await response
   }
 
   /** Writes a transaction marker to a partition of the topic. Returns NONE once it is replicated. */
@@ -161,7 +164,7 @@ export class CoordinatorService<T extends ShardTypes> {
     )
   }
 
-  /** What all shards of this broker hold; with COORDINATOR_LOAD_IN_PROGRESS while some are not loaded yet. */
+  /** Lists the contents of all local shards. The error is COORDINATOR_LOAD_IN_PROGRESS while any shard is loading. */
   list(): { readonly error: ErrorName; readonly listed: readonly T['listed'][] } {
     const listed: T['listed'][] = []
     let error: ErrorName = 'NONE'
@@ -169,18 +172,18 @@ export class CoordinatorService<T extends ShardTypes> {
       if (partition === undefined) continue
       partition.checkLeadership()
       if (partition.isLoading) error = 'COORDINATOR_LOAD_IN_PROGRESS'
-      for (const each of partition.list()) listed.push(each)
+      for (const item of partition.list()) listed.push(item)
     }
     return { error, listed }
   }
 
-  /** The partition that stores `key`; undefined before the topic exists. */
+  /** Returns the partition that stores `key`, or undefined if the topic does not exist yet. */
   partitionOf(key: string): number | undefined {
     const count = this.#image.topicsByName.get(this.#options.topic)?.partitions.length
     return count === undefined ? undefined : partitionOfKey(key, count)
   }
 
-  /** The broker that coordinates `key`; COORDINATOR_NOT_AVAILABLE without a topic or a leader. */
+  /** Returns the broker that coordinates `key`, or COORDINATOR_NOT_AVAILABLE if the topic or the leader is missing. */
   coordinatorOf(key: string): { readonly error: ErrorName; readonly nodeId: NodeId } {
     const index = this.partitionOf(key)
     const leader =
@@ -212,7 +215,9 @@ export class CoordinatorService<T extends ShardTypes> {
     }
   }
 
-  /** Collects records while the previous batch is being replicated, but not for long. */
+  /**
+   * Flushes the partitions that have no batch being replicated. The others keep collecting records for a short time.
+   */
   #flushByLoad(): void {
     this.#flush((partition) => !partition.hasUncommitted)
     if (this.#toFlush.size > 0) this.#linger(maxLingerMs)
@@ -234,17 +239,19 @@ export class CoordinatorService<T extends ShardTypes> {
     for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
   }
 
-  /** Moves the timer forward if the partition needs it. An interrupted tick has set it already. */
+  /**
+   * Moves the timer to the partition's next deadline if that is earlier. An interrupted tick has already set the timer.
+   */
   #schedule(partition: CoordinatorPartition<T>): void {
     if (this.#tickFrom > 0) return
-    const at = partition.nextDeadlineMs
-    if (at !== undefined && at < (this.#timer?.at ?? Infinity)) this.#setTimer(at)
+    const deadline = partition.nextDeadlineMs
+    if (deadline !== undefined && deadline < (this.#timer?.at ?? Infinity)) this.#setTimer(deadline)
   }
 
-  #setTimer(at: Millis): void {
+  #setTimer(deadline: Millis): void {
     const { clock } = this.#ports
     this.#timer?.timer.cancel()
-    this.#timer = { at, timer: clock.after(Math.max(0, at - clock.monotonic()), () => this.#tick(at)) }
+    this.#timer = { at: deadline, timer: clock.after(Math.max(0, deadline - clock.monotonic()), () => this.#tick(deadline)) }
   }
 
   #tick(plannedMs: Millis): void {
@@ -264,13 +271,13 @@ export class CoordinatorService<T extends ShardTypes> {
     for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
   }
 
-  /** Continues after the last partition of an interrupted tick. */
+  /** Ticks the partitions, resuming where an interrupted tick left off. */
   #tickPartitions(now: Millis): void {
     const { clock } = this.#ports
-    for (let at = this.#tickFrom; at < this.#partitions.length; at++) {
-      this.#partitions[at]?.tick(now)
-      if (clock.monotonic() - now < maxBlockingMs || at + 1 >= this.#partitions.length) continue
-      this.#tickFrom = at + 1
+    for (let index = this.#tickFrom; index < this.#partitions.length; index++) {
+      this.#partitions[index]?.tick(now)
+      if (clock.monotonic() - now < maxBlockingMs || index + 1 >= this.#partitions.length) continue
+      this.#tickFrom = index + 1
       this.#setTimer(clock.monotonic())
       return
     }

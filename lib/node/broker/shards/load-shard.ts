@@ -1,4 +1,4 @@
-/** Loads a shard by replaying its partition, with transaction markers. Skips unknown types of records. */
+/** Loads a shard by replaying its partition, including transaction markers. Records of unknown types are skipped. */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
@@ -77,7 +77,7 @@ async function replayBatch<T extends ShardTypes>(
   }
 }
 
-/** Says when to yield to the event loop. */
+/** Decides when a load must yield to the event loop. */
 class YieldTimer {
   readonly #clock: Clock
   #since: Millis
@@ -88,7 +88,7 @@ class YieldTimer {
     this.#since = clock.monotonic()
   }
 
-  /** Called for each record. */
+  /** Whether to yield now. Call this once for each record. */
   isDue(): boolean {
     if (++this.#records < recordsPerCheck) return false
     this.#records = 0

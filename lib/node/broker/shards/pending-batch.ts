@@ -10,7 +10,7 @@ interface EncodedRecord extends RecordBytes {
   readonly timestamp: Timestamp
 }
 
-/** Most that a record takes besides key and value. */
+/** The maximum size of a record in addition to its key and value. */
 const recordOverheadBytes = 27
 
 /** A batch that is not appended yet. */
@@ -21,7 +21,7 @@ export class PendingBatch<T extends ShardTypes> {
   readonly events: T['event'][] = []
   /** The request that started the batch; it fails if its records alone are too large. */
   readonly cause: Token | undefined
-  /** The producer whose transaction all records are part of. */
+  /** The producer whose transaction all records in the batch belong to, if any. */
   readonly transaction: TransactionalProducer | undefined
   readonly #records: EncodedRecord[] = []
   /** An upper bound for the size before compression. */
@@ -32,7 +32,7 @@ export class PendingBatch<T extends ShardTypes> {
     this.transaction = transaction
   }
 
-  /** Whether `bytes` more fit into the batch without compression. */
+  /** Whether another `bytes` bytes fit into the batch without compression. */
   hasRoom(bytes: number, maxBytes: number): boolean {
     return this.#boundBytes + bytes <= maxBytes
   }
@@ -53,7 +53,7 @@ export class PendingBatch<T extends ShardTypes> {
   }
 }
 
-/** Whether the records fit into one batch of the topic, if need be by compression. */
+/** Whether the records fit into one batch of the topic, with compression if necessary. */
 export function fitsIntoBatch<T extends ShardTypes>(
   format: CoordinatorFormat<T>,
   records: readonly T['record'][],

@@ -1,4 +1,4 @@
-/** What the shell of a coordinator must know of its records and requests. */
+/** The interface through which the common coordinator runtime encodes records and inspects requests. */
 import type { ShardTypes } from '../../coordinator/shard.ts'
 
 /** An encoded record; tombstones have no value. */
@@ -12,12 +12,12 @@ export type ReadRecord<Rec> =
   | { readonly kind: 'record'; readonly record: Rec }
   /** A type that Samsa does not support, such as share and Streams groups. */
   | { readonly kind: 'other'; readonly type: number }
-  /** Invalid for its type. */
+  /** The record is not valid for its type. */
   | { readonly kind: 'damaged'; readonly why: string }
 
 /** The records and requests of one kind of coordinator. */
 export interface CoordinatorFormat<T extends ShardTypes> {
-  /** What the shards hold, for log messages. */
+  /** The name of the shards' contents, such as "groups", for log messages. */
   readonly contents: string
   encode(record: T['record']): RecordBytes
   decode(key: Buffer | null, value: Buffer | null): ReadRecord<T['record']>

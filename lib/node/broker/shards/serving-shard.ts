@@ -13,13 +13,16 @@ import type { Appended } from '../produce/leader-append.ts'
 import { type EncodedRecords, encodeRecords, fitsIntoBatch, PendingBatch } from './pending-batch.ts'
 import type { CoordinatorFormat } from './record-format.ts'
 
-/** Shared by all shards of a broker. */
+/** The dependencies that all shards of a coordinator share. */
 export interface ServingPorts<T extends ShardTypes> {
   readonly format: CoordinatorFormat<T>
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
   readonly logger: Logger
-  /** `hasRoomFor` tells whether records fit into one batch of the log. It may cost as much as appending them. */
+  /**
+   * Creates the context of an operation. `hasRoomFor` checks whether records fit into one batch of the log, which may
+   * cost as much as appending them.
+   */
   readonly context: (hasRoomFor: (records: readonly T['record'][]) => boolean) => T['context']
   readonly onEvent: (event: T['event'], leaderEpoch: LeaderEpoch, partition: Partition) => void
   /** Returns a new token each time. */
@@ -28,17 +31,19 @@ export interface ServingPorts<T extends ShardTypes> {
   readonly commitTimeoutMs: Millis
 }
 
-/** Ends or reloads a shard that cannot continue. */
+/** The owner of a serving shard, which unloads or reloads it when it cannot continue. */
 export interface ShardOwner<T extends ShardTypes> {
-  /** Asks for a call of `flush`. */
+  /** Schedules a call to `flush`. */
   scheduleFlush(): void
-  /** The shard may differ from the log: all its pending requests fail with `error`. */
+  /** Called when the shard may differ from the log. All its pending requests fail with `error`. */
   diverged(serving: ServingShard<T>, error: ErrorName): void
-  /** The same, after a bug outside of any request, which may repeat itself. */
+  /**
+   * Called when the shard throws outside of any request. The error may recur, so the shard is reloaded after a backoff.
+   */
   crashed(serving: ServingShard<T>, bug: unknown): void
-  /** The records of an operation do not fit into a batch; all earlier ones are appended. */
+  /** Called when the records of an operation do not fit into a batch. All earlier records have been appended. */
   recordsTooLarge(serving: ServingShard<T>, reason: string): void
-  /** A write failed, and the log was truncated. */
+  /** Called when a write has failed and the log was truncated. */
   logReverted(): void
 }
 
@@ -59,10 +64,10 @@ type Operation<T extends ShardTypes> = (shard: CoordinatorShard<T>, context: T['
 
 /** Interval between attempts while the partition accepts no appends. */
 const retryMs: Millis = 250
-/** After this long without appends, and so without heartbeats, all sessions start anew. */
+/** If the partition has rejected appends, and therefore heartbeats, for this long, all sessions are restarted. */
 const maxBlockedMs: Millis = 2000
 
-/** From the end of the load to `end` or `endForReload`. */
+/** A shard that serves requests, from the end of its load until `end` or `endForReload`. */
 export class ServingShard<T extends ShardTypes> {
   readonly leaderEpoch: LeaderEpoch
   readonly #partition: Partition
@@ -74,14 +79,14 @@ export class ServingShard<T extends ShardTypes> {
   #endOffset: Offset
   #pending: PendingBatch<T> | undefined
   #ended = false
-  /** Since when expired timers wait for a partition that accepts no appends. */
+  /** The time since which expired timers have been waiting for the partition to accept appends. */
   #blockedSinceMs: Millis | undefined
   #retryAtMs: Millis | undefined
 
   readonly #hasRoomFor = (records: readonly T['record'][]): boolean =>
     fitsIntoBatch(this.#ports.format, records, this.#ports.clock.now(), this.#partition.config)
 
-  /** `shard` holds the log below `endOffset`. */
+  /** `shard` must contain the state of the log below `endOffset`. */
   constructor(
     partition: Partition,
     shard: CoordinatorShard<T>,
@@ -112,14 +117,14 @@ export class ServingShard<T extends ShardTypes> {
     this.flush()
     if (this.#ended) return
     this.#ended = true
-    const answered = new Set(this.#commitWaits.flatMap(({ replies }) => replies.map(({ token }) => token)))
+    const awaitingCommit = new Set(this.#commitWaits.flatMap(({ replies }) => replies.map(({ token }) => token)))
     this.#reject(
       'NOT_COORDINATOR',
-      [...this.#waiting.keys()].filter((token) => !answered.has(token)),
+      [...this.#waiting.keys()].filter((token) => !awaitingCommit.has(token)),
     )
   }
 
-  /** Whether all records of the log are from this shard. */
+  /** Whether the shard reflects every record in the log. */
   get isUpToDate(): boolean {
     return this.#endOffset === this.#partition.log.logEndOffset
   }
@@ -129,7 +134,7 @@ export class ServingShard<T extends ShardTypes> {
     return this.#commitWaits.length > 0
   }
 
-  /** When to call `tick`. */
+  /** The time at which `tick` must be called next. */
   get nextDeadlineMs(): Millis | undefined {
     return this.#retryAtMs ?? this.#shard.nextDeadlineMs
   }
@@ -138,7 +143,7 @@ export class ServingShard<T extends ShardTypes> {
     return this.#shard.list()
   }
 
-  /** Rejects with ApiError, as `CoordinatorService.handle` says. */
+  /** Handles a request. Rejects with the same errors as `CoordinatorService.handle`. */
   handle(request: T['request'], caller: T['caller'], signal?: AbortSignal): Promise<T['answer']> {
     const error = appendError(this.#partition, this.#ports.logs)
     if (error !== undefined && (error === 'NOT_COORDINATOR' || !this.#ports.format.isRead(request)))
@@ -154,7 +159,10 @@ export class ServingShard<T extends ShardTypes> {
     })
   }
 
-  /** With compression, only the batch itself shows whether the records fit. */
+  /**
+   * Returns an error message if a request is certainly too large. With compression, only building the batch can show
+   * that.
+   */
   #tooLarge(request: T['request']): string | undefined {
     const { codec, maxMessageBytes } = this.#partition.config
     const bytes = codec === undefined || codec === 'none' ? this.#ports.format.minStoredBytes(request) : 0
@@ -175,9 +183,9 @@ export class ServingShard<T extends ShardTypes> {
     const done = (): void => signal.removeEventListener('abort', onAbort)
     signal.addEventListener('abort', onAbort, { once: true })
     this.#waiting.set(token, {
-      resolve: (answer) => {
+      resolve: (response) => {
         done()
-        waiting.resolve(answer)
+        waiting.resolve(response)
       },
       reject: (error) => {
         done()
@@ -187,8 +195,8 @@ export class ServingShard<T extends ShardTypes> {
   }
 
   /**
-   * Runs expired timers. Returns 'reload' if this was impossible for too long: heartbeats were rejected too, so no
-   * session may expire.
+   * Runs expired timers. Returns 'reload' if they were blocked for too long. Heartbeats were rejected during that time
+   * too, so no session may expire.
    */
   tick(nowMs: Millis): 'done' | 'blocked' | 'reload' {
     const isDue = (this.#shard.nextDeadlineMs ?? Infinity) <= nowMs
@@ -205,7 +213,10 @@ export class ServingShard<T extends ShardTypes> {
     return 'done'
   }
 
-  /** Returns false while the partition accepts no appends; to be tried again after the next `tick`. */
+  /**
+   * Passes a metadata change to the shard. Returns false while the partition rejects appends, in which case the caller
+   * retries after the next `tick`.
+   */
   metadataChanged(deletedTopics: readonly string[]): boolean {
     if (appendError(this.#partition, this.#ports.logs) !== undefined) {
       this.#retryAtMs ??= this.#ports.clock.monotonic() + retryMs
@@ -216,8 +227,8 @@ export class ServingShard<T extends ShardTypes> {
   }
 
   /**
-   * Runs one operation. `cause` is the request behind it. A bug may leave the shard half changed: it is loaded again,
-   * and the request fails with the error.
+   * Runs one operation. `cause` is the request that triggered it, if any. An exception may leave the shard partly
+   * changed, so the shard is reloaded and the request fails with the error.
    */
   #run(operation: Operation<T>, cause: Token | undefined): ShardResult<T> {
     try {
@@ -238,12 +249,13 @@ export class ServingShard<T extends ShardTypes> {
     if (result.records.length > 0) this.#collect(result, cause)
     for (const reply of result.replies) this.#takeReply(reply)
     if (result.events.length > 0) this.#takeEvents(result.events)
-    // The batch of a transaction takes no other records, and the partition is part of the transaction only now.
+    // Append a transactional batch immediately. It cannot hold other records, and the transaction may end at any
+    // moment.
     if (result.transaction !== undefined) this.flush()
     return result
   }
 
-  /** Adds the records to the pending batch. Those that need more than one batch get several. */
+  /** Adds records to the pending batch, starting further batches if they do not fit into one. */
   #collect({ records, transaction }: ShardResult<T>, cause: Token | undefined): void {
     const { maxMessageBytes } = this.#partition.config
     let parts: readonly EncodedRecords[]
@@ -289,14 +301,14 @@ export class ServingShard<T extends ShardTypes> {
     const partition = this.#partition
     const error = appendError(partition, this.#ports.logs)
     if (error !== undefined) return this.#owner.diverged(this, error)
-    // The operations did not know the records of the other writer.
+    // Another writer has appended records that the operations did not take into account.
     if (!this.isUpToDate) return this.#owner.diverged(this, 'NOT_COORDINATOR')
     const batch = pending.build(partition.config)
     const { maxMessageBytes } = partition.config
     if (batch.length > maxMessageBytes)
       return this.#recordsTooLarge(pending.cause, `${batch.length} bytes, but max.message.bytes is ${maxMessageBytes}`)
     const appended = partition.append(batch)
-    // Only possible in a transaction: a newer epoch of its producer came first.
+    // This can happen only in a transaction, when a newer epoch of its producer was appended first.
     if (appended.error !== 'NONE') return this.#owner.diverged(this, appended.error)
     this.#appended(appended)
     this.#sendWhenCommitted(appended.endOffset, pending.replies, pending.events)
@@ -328,7 +340,10 @@ export class ServingShard<T extends ShardTypes> {
     return await partition.replicated(appended.endOffset, this.leaderEpoch, this.#ports.commitTimeoutMs)
   }
 
-  /** The log was truncated to its state before the batch, which a newer shard may have loaded already. */
+  /**
+   * Handles a failed write. The log was truncated to its state before the batch, which a newer shard may already have
+   * loaded.
+   */
   #notStored(): void {
     if (!this.#ended) return this.#owner.diverged(this, 'NOT_COORDINATOR')
     this.#reject('NOT_COORDINATOR', [...this.#waiting.keys()])
@@ -370,7 +385,8 @@ export class ServingShard<T extends ShardTypes> {
         wait.replies.map(({ token }) => token),
       )
       if (this.#ended || wait.events.length === 0) return
-      // The records may still be replicated later. After a short loss of leadership only a reload repeats the events.
+      // After a timeout, keep waiting, because the records may still be replicated. After a loss of leadership, only a
+      // reload emits the events again.
       if (error === 'REQUEST_TIMED_OUT') this.#waitForCommit({ ...wait, replies: [] })
       else this.#owner.diverged(this, 'NOT_COORDINATOR')
     })
@@ -382,7 +398,7 @@ export class ServingShard<T extends ShardTypes> {
     for (const event of events) this.#ports.onEvent(event, this.leaderEpoch, this.#partition)
   }
 
-  /** Does nothing if the request was rejected meanwhile. */
+  /** Sends a response, unless the request was rejected in the meantime. */
   #send({ token, answer }: ShardReply<T>): void {
     const waiting = this.#waiting.get(token)
     this.#waiting.delete(token)
@@ -397,7 +413,7 @@ export class ServingShard<T extends ShardTypes> {
   }
 }
 
-/** The error for clients while a partition of a coordinator accepts no appends. */
+/** Returns the error for clients if a coordinator's partition cannot accept appends, or undefined if it can. */
 function appendError(partition: Partition, logs: Pick<LogStore, 'state'>): ErrorName | undefined {
   const error = partition.servingError('leader', 'acksAll')
   if (error !== 'NONE' && error !== 'NOT_ENOUGH_REPLICAS') return 'NOT_COORDINATOR'
@@ -405,7 +421,7 @@ function appendError(partition: Partition, logs: Pick<LogStore, 'state'>): Error
   return canAppend ? undefined : 'COORDINATOR_NOT_AVAILABLE'
 }
 
-/** The error for clients whose batch was not replicated. */
+/** Maps the error of a batch that was not replicated to the error for clients. */
 function replicationError(error: ErrorName): ErrorName {
   return error === 'REQUEST_TIMED_OUT' ? 'COORDINATOR_NOT_AVAILABLE' : 'NOT_COORDINATOR'
 }

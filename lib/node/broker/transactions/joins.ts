@@ -1,7 +1,7 @@
 /**
- * Before the first batch of a transaction on a partition, its leader asks the coordinator whether the partition is part
- * of the transaction (KIP-890). Else a late batch could begin a transaction that nothing ends. Further batches of the
- * producer wait for the answer, in order; other producers and partitions do not.
+ * Adds or verifies a partition in a transaction before its first batch is appended (KIP-890). The leader checks with
+ * the coordinator, because a late batch could otherwise start a transaction that nothing ever ends. Further batches
+ * from the same producer wait for the response in order. Other producers and partitions do not wait.
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import { type Millis, partitionKey, type ProducerId, type TopicPartition } from '../../../common/ids.ts'
@@ -17,7 +17,7 @@ export interface TransactionalProducer {
   readonly producerEpoch: number
 }
 
-/** What joins work with. */
+/** Dependencies of `TransactionJoins`. */
 export interface JoinPorts {
   readonly replicas: LocalReplicas
   readonly clock: Clock
@@ -32,14 +32,14 @@ export type JoinMode = Parameters<Participation['join']>[4]
 /** The first batch of a producer on a partition since its last transaction there. */
 export interface FirstBatch {
   readonly topicPartition: TopicPartition
-  /** -1: none. */
+  /** The base sequence number of the batch, or -1 if it has none. */
   readonly sequence: number
 }
 
 /** A partition that joins a transaction. */
 interface Join {
   readonly producerEpoch: number
-  /** Whether the producer has an epoch for each transaction. */
+  /** Whether the producer gets a new epoch for each transaction (`transaction.version` 2). */
   readonly hasOwnEpoch: boolean
   /** The state of the producer when the join began. */
   readonly state: ProducerState | undefined
@@ -51,27 +51,27 @@ interface Join {
   error: ErrorName | undefined
 }
 
-/** How long refusals are remembered: clients may still send later batches, or repeat the first. */
+/** How long a rejected join is cached, because the client may still send later batches or retry the first one. */
 const rememberMs: Millis = 300_000
 
-/** One per broker. */
+/** Tracks the pending transaction joins of a broker. */
 export class TransactionJoins {
   readonly #ports: JoinPorts
-  /** By partition and producer, oldest first, until the first batch is appended. */
+  /** The joins whose first batch is not appended yet, keyed by partition and producer, oldest first. */
   readonly #joins = new Map<string, Join>()
 
   constructor(ports: JoinPorts) {
     this.#ports = ports
   }
 
-  /** Whether partitions have to be verified; they always have to be added. */
+  /** Whether verification is enabled. Adding a partition to a transaction is required regardless. */
   get verifies(): boolean {
     return this.#ports.verifies()
   }
 
   /**
-   * Has partitions join a transaction before a batch each is appended. Returns for each partition the error of the
-   * coordinator, or NONE; undefined if the batch need not wait. Then call `enter`.
+   * Joins partitions to a transaction before their batches are appended. For each partition, returns a promise of the
+   * coordinator's error code, or undefined if the batch does not need to wait. Call `enter` afterwards.
    */
   join(
     producer: TransactionalProducer,
@@ -81,7 +81,7 @@ export class TransactionJoins {
     this.#forgetOld()
     const { transactionalId, producerId, producerEpoch } = producer
     const joining: TopicPartition[] = []
-    let answer: Promise<readonly ErrorName[]> | undefined
+    let response: Promise<readonly ErrorName[]> | undefined
     return batches.map(({ topicPartition, sequence }) => {
       if (!this.#mayLead(topicPartition)) return undefined
       const key = keyOf(topicPartition, producer)
@@ -90,11 +90,12 @@ export class TransactionJoins {
       const earlier = this.#joins.get(key)
       const isSame = earlier?.producerEpoch === producerEpoch && !hasEnded(earlier, state)
       if (isSame && (earlier.error ?? 'NONE') === 'NONE') return earlier.outcome
-      // With an epoch for each transaction, sequences start at 0 in each; a log without the producer takes any.
+      // With a new epoch per transaction, each transaction must start at sequence 0. A log that does not know the
+      // producer would accept any sequence.
       const startsAnew = mode === 'add' && (state === undefined || state.batches.length === 0)
-      const at = joining.push(topicPartition) - 1
-      // One request for all partitions, once they are collected.
-      answer ??= Promise.resolve().then(() =>
+      const index = joining.push(topicPartition) - 1
+      // Send one request for all partitions after they have been collected.
+      response ??= Promise.resolve().then(() =>
         this.#ports.participation.join(transactionalId, producerId, producerEpoch, joining, mode),
       )
       const join: Join = {
@@ -103,7 +104,7 @@ export class TransactionJoins {
         state,
         sequence: startsAnew ? 0 : isSame ? Math.min(sequence, earlier.sequence) : sequence,
         since: this.#ports.clock.monotonic(),
-        outcome: answer.then((errors) => (join.error = errors[at] ?? 'UNKNOWN_SERVER_ERROR')),
+        outcome: response.then((errors) => (join.error = errors[index] ?? 'UNKNOWN_SERVER_ERROR')),
         error: undefined,
       }
       this.#joins.delete(key)
@@ -113,8 +114,8 @@ export class TransactionJoins {
   }
 
   /**
-   * Whether a batch may be appended now: NONE, or an error after which the client repeats it. A marker may have ended
-   * the transaction since the coordinator answered.
+   * Returns NONE if a batch may be appended now, or else an error that the client retries. A marker may have ended the
+   * transaction since the coordinator responded.
    */
   enter({ topicPartition, sequence }: FirstBatch, producer: TransactionalProducer): ErrorName {
     const state = this.#stateOf(topicPartition, producer)
@@ -128,7 +129,7 @@ export class TransactionJoins {
     return 'NONE'
   }
 
-  /** Whether the append will not be refused because another node leads. A new partition opens soon. */
+  /** Whether this node leads the partition, or may lead it once its log has opened. */
   #mayLead(topicPartition: TopicPartition): boolean {
     const partition = this.#ports.replicas.get(topicPartition)
     return partition?.isOpening === true || partition?.servingError('leader', 'now') === 'NONE'
@@ -152,8 +153,9 @@ function keyOf(topicPartition: TopicPartition, { producerId }: TransactionalProd
 }
 
 /**
- * Whether a marker has ended the transaction. Where each has its own epoch, the log refuses batches of one that has
- * ended; the marker of the transaction before may come while a partition joins the next one.
+ * Whether a marker has ended the transaction since the join started. With a new epoch per transaction, the log itself
+ * rejects the batches of an ended transaction, and the previous transaction's marker may legitimately arrive during the
+ * join.
  */
 function hasEnded(join: Join, state: ProducerState | undefined): boolean {
   return !join.hasOwnEpoch && state !== join.state

@@ -3,8 +3,9 @@ import type { Offset } from '../../../common/ids.ts'
 import type { PartitionLog } from '../../../../storage/types.ts'
 
 /**
- * First offset (exclusive end) of the oldest transaction that is open, or whose marker is not replicated: another
- * leader might not have the marker, and its readers would read less.
+ * Returns the first offset of the oldest transaction that is open or whose marker is not replicated, capped at the high
+ * watermark. An unreplicated marker does not count, because the next leader might not have it and would expose fewer
+ * records.
  */
 export function lastStableOffset(
   log: Pick<PartitionLog, 'producers' | 'transactions' | 'logStartOffset'>,

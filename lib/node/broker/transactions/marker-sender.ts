@@ -11,41 +11,44 @@ import type { MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import { Debounced } from '../debounced.ts'
 import type { MarkerPartition, Markers } from './types.ts'
 
-/** What the sender works with. */
+/** Dependencies of the marker sender. */
 export interface MarkerPorts {
   readonly clock: Clock
   readonly logger: Logger
   readonly image: () => MetadataImage
-  /** Writes markers on a node; one error for each of their partitions. Rejects if it cannot be reached. */
+  /** Writes markers on a node, and returns one error code per partition. Rejects if the node cannot be reached. */
   readonly write: (nodeId: NodeId, markers: readonly Markers[]) => Promise<readonly ErrorName[]>
 }
 
-/** A transaction that still lacks markers. */
+/** A decided transaction whose markers have not all been written. */
 export interface PendingMarkers extends Omit<Markers, 'partitions'> {
   readonly transactionalId: string
-  /** Partitions without a marker, by their keys. `leaderEpoch` is there while their leader is asked for it. */
+  /**
+   * The partitions without a marker, keyed by `partitionKey`. `leaderEpoch` is set while a request to the leader is in
+   * flight.
+   */
   readonly partitions: Map<string, MarkerPartition>
   readonly decidedMs: Timestamp
-  /** Whether this coordinator still has to write them. */
+  /** Whether this coordinator is still responsible for writing the markers. */
   readonly isCurrent: () => boolean
-  /** Completes the transaction. Resolves when the coordinator has done so, or another one has to. */
+  /** Completes the transaction. Resolves when this coordinator has done so, or another coordinator has taken over. */
   readonly written: () => Promise<void>
 }
 
 const firstRetryMs: Millis = 20
 const maxRetryMs: Millis = 1000
-/** A transaction that lacks markers for so many attempts is logged. */
+/** The number of failed attempts after which a warning is logged. */
 const attemptsBeforeLog = 10
 
-/** One per broker. */
+/** Sends the transaction markers of a broker's coordinator. */
 export class MarkerSender {
   readonly #ports: MarkerPorts
   /** Transactions that are not complete yet, by transactional id. */
   readonly #pending = new Map<string, PendingMarkers>()
-  /** To be sent at the end of this turn. */
+  /** The markers to send at the end of this event loop turn. */
   #due = new Map<PendingMarkers, TopicPartition[]>()
   readonly #send = new Debounced(() => this.#sendDue())
-  /** To be sent again when leaders change, or later. */
+  /** The markers to retry after the backoff, or as soon as leaders change. */
   #failed = new Map<PendingMarkers, TopicPartition[]>()
   #failures = 0
   #retry: Timer | undefined
@@ -61,12 +64,13 @@ export class MarkerSender {
   }
 
   /**
-   * A reloaded shard asks again for markers that are being written. They must not be written twice: the second ones
-   * could come when the first have let the producer begin its next transaction, and end that one.
+   * Starts sending the markers of a transaction, unless they are already being sent, as happens after a shard is
+   * reloaded. A duplicate could arrive after the first marker has let the producer start its next transaction, and
+   * would end that transaction.
    */
   send(pending: PendingMarkers): void {
-    const known = this.#pending.get(pending.transactionalId)
-    if (known?.isCurrent() === true && known.decidedMs === pending.decidedMs) return
+    const existing = this.#pending.get(pending.transactionalId)
+    if (existing?.isCurrent() === true && existing.decidedMs === pending.decidedMs) return
     this.#pending.set(pending.transactionalId, pending)
     if (pending.partitions.size === 0) return void this.#complete(pending)
     this.#due.set(pending, [...pending.partitions.values()])
@@ -83,7 +87,10 @@ export class MarkerSender {
     if (this.#pending.get(transactionalId) === pending) this.#pending.delete(transactionalId)
   }
 
-  /** Leaders have changed, or topics were deleted. Former leaders may hang, so their answers do not count any more. */
+  /**
+   * Resends markers after leaders have changed or topics were deleted. A former leader may hang, so its response is
+   * ignored.
+   */
   metadataChanged(): void {
     for (const pending of this.#pending.values())
       for (const marker of pending.partitions.values())
@@ -146,9 +153,9 @@ export class MarkerSender {
     } catch (error) {
       this.#ports.logger.debug({ nodeId, err: error }, 'could not write transaction markers on another node, retrying')
     }
-    let at = 0
+    let index = 0
     for (const [pending, partitions] of byTransaction)
-      for (const marker of partitions) this.#answered(pending, marker, errors[at++])
+      for (const marker of partitions) this.#answered(pending, marker, errors[index++])
   }
 
   #answered(pending: PendingMarkers, marker: MarkerPartition, error: ErrorName | undefined): void {
@@ -173,7 +180,7 @@ export class MarkerSender {
     if (pending.partitions.size === 0) void this.#complete(pending)
   }
 
-  /** At the next retry, or when leaders change. */
+  /** Queues a marker for the next retry, which also happens when leaders change. */
   #askAgain(pending: PendingMarkers, { topicId, partition }: TopicPartition): void {
     const marker = { topicId, partition }
     pending.partitions.set(partitionKey(marker), marker)

@@ -1,14 +1,15 @@
 /**
- * Tells messages with markers that were overtaken: the sender has repeated one after it lost the connection, and then
- * the first copy arrives. By now the producer may be in its next transaction, which has the same epoch with older
- * clients, and the old markers would end it. Those of older coordinators are known by the coordinator epoch.
+ * Detects marker messages that a later message has overtaken. This happens when the sender retries after losing its
+ * connection, and the first copy arrives afterwards. By then the producer may be in its next transaction, which has the
+ * same epoch for older clients, and the stale markers would end it. Markers from older coordinators are detected by the
+ * coordinator epoch instead.
  */
 import type { NodeId, Timestamp } from '../../../common/ids.ts'
 
-/** Sent with each message. */
+/** The sequence number that is sent with each marker message. */
 export interface MessageNumber {
   readonly sender: NodeId
-  /** When the sender's process began to count. */
+  /** The start time of the sender's process, which identifies its sequence of numbers. */
   readonly startedMs: Timestamp
   readonly number: number
 }
@@ -16,7 +17,7 @@ export interface MessageNumber {
 /** Every restart of a broker adds a process. No message stays in flight while this many others send theirs. */
 const maxProcesses = 1000
 
-/** What a node has received from the others. */
+/** Tracks the latest message numbers that a node has received from other nodes. */
 export class MessageOrder {
   /** The newest number of each process. Those of dead ones stay: their last messages may still be on the way. */
   readonly #newest = new Map<string, number>()

@@ -1,4 +1,4 @@
-/** Asks the coordinators of transactions about their partitions: one message for each node and event loop turn. */
+/** Sends join requests to transaction coordinators, batched into one message per node and event loop turn. */
 import { addTo } from '../../../common/lists.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { NamedPartitions, NodeId, TopicPartition } from '../../../common/ids.ts'
@@ -8,12 +8,12 @@ import type { Join } from './peer-messages.ts'
 import type { LocalTransactionCoordinator } from './transaction-coordinator.ts'
 import type { Participation } from './types.ts'
 
-/** What `Participants` works with. */
+/** Dependencies of `Participants`. */
 export interface ParticipantsPorts {
   readonly nodeId: NodeId
   readonly image: () => MetadataImage
   readonly coordinator: Pick<LocalTransactionCoordinator, 'handle' | 'coordinatorOf'>
-  /** Asks another node; one error for each partition. Rejects if it cannot be reached. */
+  /** Sends joins to another node, and returns one error code per partition. Rejects if the node cannot be reached. */
   readonly ask: (coordinator: NodeId, joins: readonly Join[]) => Promise<readonly ErrorName[]>
 }
 
@@ -22,7 +22,7 @@ interface Question {
   readonly answer: (errors: readonly ErrorName[]) => void
 }
 
-/** One per broker. */
+/** Routes the join requests of a broker to the local or a remote coordinator. */
 export class Participants implements Participation {
   readonly #ports: ParticipantsPorts
   #questions = new Map<NodeId, Question[]>()
@@ -58,14 +58,14 @@ export class Participants implements Participation {
         questions.map(({ join }) => join),
       )
     } catch {
-      // The producer asks again, as for any coordinator that cannot be reached.
+      // The partitions get COORDINATOR_NOT_AVAILABLE below, and the producer retries.
     }
-    let at = 0
+    let index = 0
     for (const { join, answer } of questions)
-      answer(join.partitions.map(() => (errors === undefined ? 'COORDINATOR_NOT_AVAILABLE' : (errors[at++] ?? 'NONE'))))
+      answer(join.partitions.map(() => (errors === undefined ? 'COORDINATOR_NOT_AVAILABLE' : (errors[index++] ?? 'NONE'))))
   }
 
-  /** Answers another node: one error for each partition, in the order of the request. */
+  /** Handles the joins from another node. Returns one error code per partition, in request order. */
   async answer(joins: readonly Join[]): Promise<readonly ErrorName[]> {
     return (await Promise.all(joins.map((join) => this.#joinHere(join)))).flat()
   }
@@ -98,7 +98,7 @@ export class Participants implements Participation {
 }
 
 function byTopic(partitions: readonly TopicPartition[], names: readonly (string | undefined)[]): NamedPartitions[] {
-  const found = new Map<string, number[]>()
-  partitions.forEach(({ partition }, i) => addTo(found, names[i] ?? '', partition))
-  return Array.from(found, ([topic, indexes]) => ({ topic, partitions: indexes }))
+  const indexesByTopic = new Map<string, number[]>()
+  partitions.forEach(({ partition }, i) => addTo(indexesByTopic, names[i] ?? '', partition))
+  return Array.from(indexesByTopic, ([topic, indexes]) => ({ topic, partitions: indexes }))
 }

@@ -1,6 +1,6 @@
 /**
- * Requests about transactions between nodes: a byte for the kind, and a message in the encoding of Kafka's protocol,
- * which lets later releases add tagged fields. Nodes without transactions refuse them all.
+ * The transaction requests between nodes. Each consists of a byte for its kind and a message in Kafka's protocol
+ * encoding, which lets later releases add tagged fields. Nodes without transaction support reject all of them.
  */
 import { errorCode, errorName, type ErrorName } from '../../../common/errors.ts'
 import type { ProducerId, TopicPartition } from '../../../common/ids.ts'
@@ -37,12 +37,12 @@ export interface Join {
 
 /** A request from another node. */
 export type PeerRequest =
-  /** Whether the node has transactions. */
+  /** Checks whether the node supports transactions. */
   | { readonly kind: 'ping' }
   | { readonly kind: 'join'; readonly joins: readonly Join[] }
   | ({ readonly kind: 'markers'; readonly markers: readonly Markers[] } & MessageNumber)
 
-/** Numbers are never reused. */
+/** The request kinds on the wire. A number must never be reused. */
 const kinds = { ping: 0, join: 1, markers: 2 } as const
 const version = 0
 
@@ -68,7 +68,7 @@ const markersRequest = message('WriteMarkers', '0', '0+', {
     coordinatorEpoch: int32('0+'),
     commits: bool('0+'),
     transactionVersion: int8('0+'),
-    // Nodes that do not know the epoch skip it.
+    // The leader epoch is a tagged field, which nodes of earlier releases skip.
     partitions: array('0+', { ...partitions, leaderEpoch: int32('0+', { default: -1, tag: 0 }) }),
   }),
 })
@@ -92,7 +92,7 @@ export function encodePeerRequest(request: PeerRequest): Payload {
   }
 }
 
-/** Decodes a request. Raises DecodeError, also for kinds of later releases. */
+/** Decodes a request. Throws DecodeError if it is invalid or its kind is from a later release. */
 export function decodePeerRequest({ header }: Payload): PeerRequest {
   const reader = readerOf(header)
   const kind = reader.int8()
@@ -121,7 +121,7 @@ export function encodeErrors(errors: readonly ErrorName[]): Payload {
   return payload(0, errorsResponse, { errors: errors.map((error) => errorCode(error)) })
 }
 
-/** Decodes the errors of `count` partitions. Raises DecodeError. */
+/** Decodes the errors of `count` partitions. Throws DecodeError. */
 export function decodeErrors({ header }: Payload, count: number): readonly ErrorName[] {
   const reader = readerOf(header)
   reader.int8()

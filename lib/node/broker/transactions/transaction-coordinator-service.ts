@@ -1,6 +1,6 @@
 /**
- * The transaction coordinator of a broker: keeps the shards of `__transaction_state`, has their markers written, and
- * answers what partitions ask about transactions, here and for other nodes.
+ * The transaction coordinator of a broker. It runs the shards of `__transaction_state`, sends their markers, and
+ * handles join requests from partitions on this and other nodes.
  */
 import { unreachable } from '../../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
@@ -34,11 +34,14 @@ import type { Markers, Participation, WriteMarkers } from './types.ts'
 
 /** Options fixed at start. */
 export interface TransactionCoordinatorOptions {
-  /** The broker's configs and the level of `transaction.version`. Called often. */
+  /**
+   * Returns the broker's transaction configs and the level of `transaction.version`. It is called often, so it must be
+   * cheap.
+   */
   readonly settingsOf: (image: MetadataImage) => TransactionSettings
 }
 
-/** Sends a request about transactions to another node. Raises PeerError. */
+/** Sends a transaction request to another node. Rejects with a PeerError. */
 export type AskNode = (nodeId: NodeId, payload: Payload, timeoutMs: Millis) => Promise<Payload>
 
 /** Dependencies of the service. */
@@ -51,20 +54,22 @@ export interface TransactionCoordinatorPorts {
   readonly nextProducerId: () => Promise<ProducerId>
   /** Writes markers to partitions that this node leads. */
   readonly writeMarkers: WriteMarkers
-  /** undefined for a single broker. */
+  /** Sends requests to other nodes, or undefined for a single broker. */
   readonly askNode?: AskNode | undefined
 }
 
 /** Longest string that a record can hold, in UTF-8 bytes. */
 const maxIdBytes = 0x7fff
-/** How long a record may take to be replicated before the client must ask again. */
+/** The timeout for replicating a record, after which the client must retry. */
 const commitTimeoutMs: Millis = 5000
-/** A node that is alive answers earlier: markers must not be sent twice without need. */
+/**
+ * The timeout of a marker request. It is long enough for any live node, so that markers are not resent unnecessarily.
+ */
 const markersTimeoutMs: Millis = 30_000
 const pingTimeoutMs: Millis = 2000
 const retryMs: Millis = 100
 
-/** From the start of the broker to `close`. */
+/** The transaction coordinator, which lives from the start of the broker until `close`. */
 export class TransactionCoordinatorService implements LocalTransactionCoordinator {
   readonly #ports: TransactionCoordinatorPorts
   readonly #service: CoordinatorService<TransactionShardTypes>
@@ -116,7 +121,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     })
   }
 
-  /** Local replicas exist for the current metadata. */
+  /** Starts coordinating. The local replicas for the current metadata must already exist. */
   start(): void {
     this.#service.start()
   }
@@ -128,14 +133,14 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     this.#service.close()
   }
 
-  /** Applies a metadata change, after the local replicas have. */
+  /** Applies a metadata change. Call this after the local replicas have applied it. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     this.#image = image
     this.#service.apply(delta, image)
     if (delta.topics.size > 0 || delta.deletedTopics.length > 0) this.#markers.metadataChanged()
   }
 
-  /** Contact with the controller, or free disk space, has changed. */
+  /** Rechecks leadership after the contact with the controller or the free disk space has changed. */
   leadershipMayHaveChanged(): void {
     this.#service.leadershipMayHaveChanged()
   }
@@ -146,9 +151,9 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     const { transactionalId } = request
     if (Buffer.byteLength(transactionalId) > maxIdBytes)
       throw new ApiError('INVALID_REQUEST', `a transactional id may have ${maxIdBytes} bytes`)
-    const answer = await this.#service.handle(transactionalId, request, undefined)
+    const response = await this.#service.handle(transactionalId, request, undefined)
     const mayNeedId = request.kind === 'initProducer' || request.kind === 'endTransaction'
-    if (!mayNeedId || answer.needsProducerId !== true) return answer
+    if (!mayNeedId || response.needsProducerId !== true) return response
     const newProducerId = await this.#ports.nextProducerId()
     return await this.#service.handle(transactionalId, { ...request, newProducerId }, undefined)
   }
@@ -168,21 +173,22 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   async isKnownEverywhere(): Promise<boolean> {
     const others = [...this.#image.brokers.values()].filter(({ brokerId }) => brokerId !== this.#ports.nodeId)
     const ping = encodePeerRequest({ kind: 'ping' })
-    const answers = others.map(({ brokerId, fenced }) =>
+    const checks = others.map(({ brokerId, fenced }) =>
       this.#ask(brokerId, ping, pingTimeoutMs).then(
         () => true,
-        // If it is dead, it need not be asked: the controller admits it only with a release that knows transactions.
+        // A broker that is down can be ignored, because the controller readmits it only with a release that supports
+        // transactions.
         (error: unknown) => fenced && error instanceof PeerError && error.kind === 'unreachable',
       ),
     )
-    return (await Promise.all(answers)).every(Boolean)
+    return (await Promise.all(checks)).every(Boolean)
   }
 
   #ask(nodeId: NodeId, payload: Payload, timeoutMs: Millis = commitTimeoutMs): Promise<Payload> {
     return this.#ports.askNode?.(nodeId, payload, timeoutMs) ?? Promise.reject(new Error(`cannot reach node ${nodeId}`))
   }
 
-  /** Answers another node. Rejects invalid requests. */
+  /** Handles a request from another node. Rejects if the request is invalid. */
   async answerNode(payload: Payload): Promise<Payload> {
     const request = decodePeerRequest(payload)
     if (this.#closed) throw new Error('this node is stopping')
@@ -234,15 +240,15 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     this.#markers.send(pending)
   }
 
-  /** Topics that were deleted meanwhile are left out. */
+  /** Resolves the partitions of a transaction to topic ids, omitting topics that have been deleted. */
   #partitionsOf({ partitions }: WriteMarkersEvent): Map<string, TopicPartition> {
-    const found = new Map<string, TopicPartition>()
+    const byKey = new Map<string, TopicPartition>()
     for (const { topic, partitions: indexes } of partitions) {
       const topicId = this.#image.topicsByName.get(topic)?.topicId
       if (topicId === undefined) continue
-      for (const partition of indexes) found.set(partitionKey({ topicId, partition }), { topicId, partition })
+      for (const partition of indexes) byKey.set(partitionKey({ topicId, partition }), { topicId, partition })
     }
-    return found
+    return byKey
   }
 
   async #writeMarkers(leader: NodeId, markers: readonly Markers[]): Promise<readonly ErrorName[]> {
@@ -252,11 +258,11 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
       const message = encodePeerRequest({ kind: 'markers', markers, ...number })
       return decodeErrors(await this.#ask(leader, message, markersTimeoutMs), count)
     }
-    const results = await Promise.all(markers.map((each) => this.#ports.writeMarkers(each)))
+    const results = await Promise.all(markers.map((transaction) => this.#ports.writeMarkers(transaction)))
     return results.flat().map(({ error }) => error)
   }
 
-  /** Repeated while the shard is being reloaded, or its partition accepts no appends. */
+  /** Completes a transaction, retrying while the shard is being reloaded or its partition rejects appends. */
   async #complete(request: TransactionRequest, isCurrent: () => boolean): Promise<void> {
     while (isCurrent()) {
       try {

@@ -1,4 +1,4 @@
-/** The interface of the transaction coordinator for lib/server. */
+/** The interface of the transaction coordinator for lib/node/server. */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type {
@@ -14,14 +14,19 @@ export const transactionsTopic = '__transaction_state'
 /** Serves the transactional ids whose partition of `__transaction_state` this broker leads. */
 export interface LocalTransactionCoordinator extends Participation {
   /**
-   * Rejects with ApiError NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS or COORDINATOR_NOT_AVAILABLE (no leader, too
-   * few in-sync replicas, a full disk).
+   * Sends a request to the coordinator of its transactional id. Rejects with ApiError NOT_COORDINATOR,
+   * COORDINATOR_LOAD_IN_PROGRESS or COORDINATOR_NOT_AVAILABLE (no leader, too few in-sync replicas, or a full disk).
    */
   handle(request: TransactionRequest): Promise<TransactionResponse>
-  /** All transactional ids of this broker; with COORDINATOR_LOAD_IN_PROGRESS while some are not loaded yet. */
+  /**
+   * Lists all transactional ids of this broker. The error is COORDINATOR_LOAD_IN_PROGRESS while some are still loading.
+   */
   list(): { readonly error: ErrorName; readonly listed: readonly ListedTransaction[] }
-  /** The broker that coordinates a transactional id; COORDINATOR_NOT_AVAILABLE without a topic or a leader. */
+  /**
+   * Returns the broker that coordinates a transactional id, or COORDINATOR_NOT_AVAILABLE if the topic or the leader is
+   * missing.
+   */
   coordinatorOf(transactionalId: string): { readonly error: ErrorName; readonly nodeId: NodeId }
-  /** Whether every broker knows transactions. False while one that is not fenced cannot be asked. */
+  /** Whether every broker supports transactions. False while any unfenced broker is unreachable. */
   isKnownEverywhere(): Promise<boolean>
 }

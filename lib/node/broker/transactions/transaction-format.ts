@@ -26,12 +26,12 @@ export const transactionFormat: CoordinatorFormat<TransactionShardTypes> = {
   encode: encodeTransaction,
   decode: decodeTransaction,
   maxBytes: () => Infinity,
-  // The ids and topic names of a request are in its records.
+  // The transactional id of a request is stored in its records.
   minStoredBytes: ({ transactionalId }) => transactionalId.length,
   isRead: ({ kind }) => kind === 'describeTransaction',
 }
 
-/** Throws AssertionError for ids above 32767 bytes; such requests are rejected earlier. */
+/** Encodes a record. Throws AssertionError for an id above 32767 bytes, but such requests are rejected earlier. */
 export function encodeTransaction({ transactionalId, value }: TransactionRecord): RecordBytes {
   const key = encodePrefixed(keyType, transactionKey, 0, { transactionalId })
   if (value === null) return { key, value }
@@ -55,7 +55,7 @@ export function encodeTransaction({ transactionalId, value }: TransactionRecord)
   }
 }
 
-/** The result does not refer to the input buffers. */
+/** Decodes a record without sharing memory with the input buffers. */
 export function decodeTransaction(key: Buffer | null, value: Buffer | null): ReadRecord<TransactionRecord> {
   if (key === null) return { kind: 'damaged', why: 'no key' }
   try {
@@ -92,7 +92,10 @@ function transactionOf(value: Decoded<typeof transactionValue.fields>): Transact
   }
 }
 
-/** In version 2 the end of a transaction always raises the epoch by one, or replaces the producer id. */
+/**
+ * Derives the previous producer epoch. In transaction version 2, ending a transaction always bumps the epoch by one or
+ * replaces the producer id.
+ */
 function lastEpochOf(state: TransactionState, epoch: number, version: number, hasNewId: boolean): number {
   if (version < 2 || state === 'Empty' || state === 'Ongoing') return -1
   return epoch === 0 && hasNewId ? maxEpoch - 1 : epoch - 1

@@ -6,21 +6,21 @@ import type { LeaderEpoch, ProducerId, TopicPartition } from '../../../common/id
 /** A partition that gets a marker. */
 export interface MarkerPartition extends TopicPartition {
   /**
-   * The leader epoch that the sender knows; -1 or absent if it does not say. If the marker is delayed while another
-   * node leads, it has been written there, and could end the producer's next transaction when the first node leads
-   * again.
+   * The leader epoch that the sender knows, or -1 or absent if it sent none. It fences a marker that is delayed while
+   * another node leads and writes it. That marker could otherwise end the producer's next transaction when the first
+   * node leads again.
    */
   readonly leaderEpoch?: LeaderEpoch
 }
 
-/** Ends a transaction in partitions that one node leads. */
+/** A request to end one transaction in partitions that one node leads. */
 export interface Markers {
   readonly producerId: ProducerId
   readonly producerEpoch: number
   /** Leader epoch of the coordinator's partition; a partition rejects markers of older coordinators. */
   readonly coordinatorEpoch: number
   readonly outcome: TransactionOutcome
-  /** 2 if the producer's epoch is raised with each transaction (KIP-890). */
+  /** The transaction version, which is 2 if the producer's epoch is bumped for each transaction (KIP-890). */
   readonly transactionVersion: number
   readonly partitions: readonly MarkerPartition[]
 }
@@ -34,7 +34,7 @@ export interface MarkerResult {
 /** Writes markers to partitions that this node leads. */
 export type WriteMarkers = (markers: Markers) => Promise<readonly MarkerResult[]>
 
-/** Asks the transaction's coordinator, on this node or another one. */
+/** A client of the transaction coordinator, which may be on this node or on another node. */
 export interface Participation {
   /**
    * Called before the first batch of a transaction on a partition. 'verify': the partition must be part of the

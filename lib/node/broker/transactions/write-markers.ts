@@ -7,18 +7,18 @@ import type { GroupCoordinatorService } from '../groups/group-coordinator-servic
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { MarkerPartition, MarkerResult, Markers } from './types.ts'
 
-/** What markers are written with. */
+/** Dependencies for writing markers. */
 export interface MarkerPorts {
   readonly replicas: LocalReplicas
   readonly logs: LogStore
-  /** The markers of the offsets topic also complete the offsets of the transaction. */
+  /** The group coordinator. A marker in the offsets topic also commits or aborts the transaction's pending offsets. */
   readonly groups: Pick<GroupCoordinatorService, 'writeMarker'>
 }
 
 /** How long a marker may take to be replicated; the coordinator then sends it again. */
 const timeoutMs: Millis = 30_000
 
-/** See `WriteMarkers`. Markers are appended within the call; only the results wait. */
+/** See `WriteMarkers`. The markers are appended synchronously, and only the results wait. */
 export function writeMarkers(ports: MarkerPorts, markers: Markers): Promise<readonly MarkerResult[]> {
   return Promise.all(
     markers.partitions.map(async (topicPartition) => ({
