@@ -1,6 +1,6 @@
 /**
- * The broker as the APIs of lib/node/server use it: plain data, with topics already resolved to ids. Errors of a
- * partition are in its result; invalid requests raise nothing.
+ * The broker interface that the APIs of lib/node/server use. Requests are plain data, with topics already resolved to
+ * ids. Each partition's error is part of its result, and an invalid request never throws.
  */
 import type { ErrorName } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, Offset, ProducerId, Timestamp, TopicPartition } from '../../common/ids.ts'
@@ -13,7 +13,10 @@ import type { LocalTransactionCoordinator } from './transactions/transaction-coo
 /** One partition of a Produce request. */
 export interface ProducePartition {
   readonly topicPartition: TopicPartition
-  /** The broker writes offset and epoch into this buffer, and the store keeps it: the caller must not reuse it. */
+  /**
+   * The record batch. The broker writes the offset and epoch into this buffer and the store keeps it, so the caller
+   * must not reuse it.
+   */
   readonly records: Buffer
 }
 
@@ -23,7 +26,10 @@ export interface ProduceRequest {
   readonly acks: number
   readonly timeoutMs: number
   readonly transactionalId: string | null
-  /** How partitions join the transaction of `transactionalId`: `add` from Produce 12 on; default `verify`. */
+  /**
+   * How partitions join the transaction of `transactionalId`. It is `add` from Produce version 12 on, and defaults to
+   * `verify`.
+   */
   readonly joinMode?: JoinMode
   /** Whether the client knows TRANSACTION_ABORTABLE (Produce 11+). */
   readonly knowsAbortable?: boolean
@@ -35,9 +41,12 @@ export interface ProduceResult {
   readonly topicPartition: TopicPartition
   readonly error: ErrorName
   readonly message: string | null
-  /** -1 if nothing was appended. */
+  /** The offset of the first record, or -1 if nothing was appended. */
   readonly baseOffset: Offset
-  /** The timestamp that the broker set with LogAppendTime, for a duplicate that of the first batch; else -1. */
+  /**
+   * The timestamp that the broker assigned with LogAppendTime, or the timestamp of the original batch for a duplicate.
+   * Otherwise -1.
+   */
   readonly logAppendTimeMs: Timestamp
   readonly logStartOffset: Offset
   /** Invalid records, by their index in the batch (Produce 8+). */
@@ -47,10 +56,10 @@ export interface ProduceResult {
 /** One partition of a Fetch. */
 export interface FetchPartition {
   readonly topicPartition: TopicPartition
-  /** -1: do not check it. */
+  /** The leader epoch that the client knows, or -1 to skip the check. */
   readonly currentLeaderEpoch: LeaderEpoch
   readonly fetchOffset: Offset
-  /** -1: do not check for divergence. */
+  /** The epoch of the last record that the client fetched, or -1 to skip the divergence check. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly maxBytes: number
 }
@@ -62,10 +71,11 @@ export interface FetchRequest {
   readonly maxBytes: number
   readonly isolation: 'readUncommitted' | 'readCommitted'
   /**
-   * The consumer's rack, or ''. A leader with the rack-aware selector sends it to an in-sync replica there (KIP-392).
+   * The consumer's rack, or ''. A leader with the rack-aware selector redirects the consumer to an in-sync replica in
+   * that rack (KIP-392).
    */
   readonly rack: string
-  /** Whether followers may answer (KIP-392); default: only the leader. */
+  /** Whether a follower may serve the request (KIP-392). By default, only the leader may. */
   readonly fromFollower?: boolean
   readonly partitions: readonly FetchPartition[]
 }
@@ -77,7 +87,7 @@ export interface FetchResult {
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
-  /** undefined: null on the wire. */
+  /** The aborted transactions among the records. Undefined is encoded as null. */
   readonly abortedTransactions: readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly preferredReadReplica: NodeId
@@ -99,7 +109,7 @@ export interface EpochEndResult {
   readonly endOffset: Offset
 }
 
-/** An idempotent producer that a partition remembers; -1 for unknown values. */
+/** The state of an idempotent producer in a partition. Unknown values are -1. */
 export interface ActiveProducer {
   readonly producerId: ProducerId
   readonly producerEpoch: number
@@ -121,8 +131,8 @@ export interface ReplicaSize {
 export interface Broker {
   readonly nodeId: NodeId
   /**
-   * Resolves as `acks` demands; with acks=0 as with 1, once the batches are stored. That limits pending writes, and the
-   * client's next request sees the records.
+   * Appends batches, and resolves as `acks` requires. acks=0 waits like acks=1 until the batches are stored, which
+   * bounds pending writes and lets the client's next request see the records.
    */
   produce(request: ProduceRequest): Promise<readonly ProduceResult[]>
   /** Waits up to `maxWaitMs` for `minBytes`; `abandoned` ends the wait when the connection closes. */
@@ -147,7 +157,10 @@ export interface Broker {
     readonly error: ErrorName
     readonly producers: readonly ActiveProducer[]
   }
-  /** `offset` -1 is the high watermark. Returns the new log start, once all in-sync replicas have it. */
+  /**
+   * Deletes the records below `offset`, where -1 means the high watermark. Resolves with the new log start once all
+   * in-sync replicas have it.
+   */
   deleteRecords(
     topicPartition: TopicPartition,
     offset: Offset,

@@ -1,4 +1,4 @@
-/** Addresses that a node binds and advertises, and messages for those that it cannot bind. */
+/** The addresses that a node binds and advertises, and the error messages for addresses that it cannot bind. */
 import { messageOf } from '../../common/errors.ts'
 import { hostname } from 'node:os'
 import type { ListenerAddress } from '../../config/listeners.ts'
@@ -7,24 +7,24 @@ import type { Endpoint } from '../metadata/records.ts'
 import { ownerOfPort } from './port-owner.ts'
 import { StartError } from './types.ts'
 
-/** 'localhost' could resolve to ::1 only, which refuses clients that use IPv4. */
+/** Returns the host to bind. 'localhost' could resolve to ::1 only, which would refuse IPv4 clients. */
 export function bindHost(host: string): string {
   return host === 'localhost' ? '127.0.0.1' : host
 }
 
-/** The advertised address of the listener, by default its own with the port that was bound. */
+/** Returns the advertised address of a listener. It defaults to the listener's own host and the port that was bound. */
 export function endpointFor(
   { name, host }: ListenerAddress,
   port: number,
   advertised: readonly ListenerAddress[],
 ): Endpoint {
-  const explicit = advertised.find((one) => one.name === name)
-  const wanted = (explicit?.host ?? '') || host
-  const isWildcard = wanted === '' || wanted === '0.0.0.0' || wanted === '::'
-  return { listener: name, host: isWildcard ? hostname() : wanted, port: (explicit?.port ?? 0) || port }
+  const explicit = advertised.find((candidate) => candidate.name === name)
+  const advertisedHost = (explicit?.host ?? '') || host
+  const isWildcard = advertisedHost === '' || advertisedHost === '0.0.0.0' || advertisedHost === '::'
+  return { listener: name, host: isWildcard ? hostname() : advertisedHost, port: (explicit?.port ?? 0) || port }
 }
 
-/** Says who uses the port, where the system tells. */
+/** Creates the error for a failed bind, including the process that uses the port if the system reveals it. */
 export async function bindProblem({ name, host, port }: ListenerAddress, error: unknown): Promise<StartError> {
   const code = error instanceof Error && 'code' in error ? error.code : undefined
   const address = `${host === '' ? '*' : host}:${port}`
@@ -55,7 +55,7 @@ export async function bindProblem({ name, host, port }: ListenerAddress, error: 
   }
 }
 
-/** Throws StartError if there are none. */
+/** Returns the client listeners. Throws StartError if there are none. */
 export function clientListeners({ client }: NodeListeners): readonly ListenerAddress[] {
   if (client.length === 0)
     throw new StartError(

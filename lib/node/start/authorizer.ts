@@ -4,7 +4,10 @@ import type { Acl } from '../../common/acls.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { parseSuperUsers } from '../../config/security-configs.ts'
 
-/** Undefined unless `authorizer.class.name` is set: then everyone may do everything. */
+/**
+ * Creates the authorizer. Returns undefined if `authorizer.class.name` is not set, in which case all operations are
+ * allowed.
+ */
 export function configuredAuthorizer(
   config: BrokerConfig,
   acls: () => ReadonlyMap<string, Acl>,

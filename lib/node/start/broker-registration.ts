@@ -14,7 +14,7 @@ import { type LogStore, StorageError, type Store } from '../../../storage/types.
 import type { DirectoryCheck } from './disk/directory-check.ts'
 import { duplicateNode, StartError, stoppedEarly } from './types.ts'
 
-/** What the broker registers, and its timeouts. */
+/** The broker's registration data and timeouts. */
 export interface RegistrationOptions {
   readonly nodeId: NodeId
   readonly directoryId: DirectoryId
@@ -26,11 +26,11 @@ export interface RegistrationOptions {
   readonly registrationTimeoutMs: Millis
 }
 
-/** What a registration works with. */
+/** Dependencies of a broker registration. */
 export interface RegistrationPorts {
   readonly quorum: Quorum
   readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & { readonly logs: Pick<LogStore, 'state' | 'onFull'> }
-  /** Whether a write of the partition logs or of the metadata log is stuck. */
+  /** Whether a write to the partition logs or to the metadata log is stalled. */
   readonly isDiskStalled: () => boolean
   readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered'>
   readonly clock: Clock
@@ -40,24 +40,27 @@ export interface RegistrationPorts {
 type Heartbeat = ControllerResponses['brokerHeartbeat']
 
 const retryMs: Millis = 50
-/** Short, so that a stopping node soon notices that no majority of voters is left to answer. */
+/**
+ * The timeout of a shutdown heartbeat. It is short, so that a stopping node soon notices when the quorum has no
+ * majority.
+ */
 const shutdownRequestMs: Millis = 400
 
-/** The registration of this run of the broker. */
+/** The registration of this broker process. */
 export class BrokerRegistration {
   readonly #options: RegistrationOptions
   readonly #ports: RegistrationPorts
   #epoch: BrokerEpoch = -1
-  /** For the next heartbeat; undefined while one is in flight. */
+  /** The timer of the next heartbeat, or undefined while a heartbeat is in flight. */
   #heartbeatTimer: Timer | undefined
-  /** Disk state in the last heartbeat that was answered. */
+  /** The disk state in the last heartbeat that got a response. */
   #reportedFull = false
   #stopping = false
   #onControllerContact: (isLost: boolean) => void = () => undefined
   #isContactLost = false
   #sessionEndMs: Millis = Infinity
   #sessionTimer: Timer | undefined
-  /** Error of the last heartbeat; the same one is logged once. */
+  /** The error of the last heartbeat, so that a repeated error is logged only once. */
   #lastError: string | undefined
 
   constructor(options: RegistrationOptions, ports: RegistrationPorts) {
@@ -65,29 +68,30 @@ export class BrokerRegistration {
     this.#ports = ports
   }
 
-  /** -1 before `register`. */
+  /** The broker epoch, or -1 before `register` has completed. */
   get brokerEpoch(): BrokerEpoch {
     return this.#epoch
   }
 
   /**
-   * Called when contact with the active controller is lost or regained. It is lost when a session timeout has passed
-   * since the last answered heartbeat was sent, since other leaders may have been elected by then. It is also lost
-   * while the disk is full or stalled, since the metadata log cannot be written.
+   * Sets the listener for losing and regaining contact with the active controller. Contact is lost when a session
+   * timeout has passed since the last successful heartbeat was sent, because other leaders may have been elected by
+   * then. It is also lost while the disk is full or stalled, because the metadata log cannot be written.
    */
   onControllerContact(listener: (isLost: boolean) => void): void {
     this.#onControllerContact = listener
   }
 
   /**
-   * Checks the clock, not the timer: after a suspended process resumes, requests arrive before its timers fire, and
-   * this broker must not answer for partitions that others may lead by now.
+   * Whether the session has expired. This reads the clock instead of relying on the timer. After a suspended process
+   * resumes, requests arrive before its timers fire, and this broker must not serve partitions that others may lead by
+   * now.
    */
   get isSessionExpired(): boolean {
     return this.#ports.clock.monotonic() >= this.#sessionEndMs
   }
 
-  /** The broker is fenced at first. Throws StartError if the registration is refused or times out. */
+  /** Registers the broker, which starts out fenced. Throws StartError if the registration is rejected or times out. */
   async register(): Promise<void> {
     const { nodeId: brokerId, directoryId, incarnationId, endpoints, rack, registrationTimeoutMs } = this.#options
     const { quorum, store, directoryCheck, clock, logger } = this.#ports
@@ -126,7 +130,7 @@ export class BrokerRegistration {
         const canRetry = isRetriable(error.error) || error.error === 'DUPLICATE_BROKER_REGISTRATION'
         if (!canRetry || clock.monotonic() >= deadline) throw registrationError(brokerId, error)
         if (error.message !== lastReason)
-          logger.warn({ brokerId, error: error.error, reason: error.message }, 'broker registration refused, retrying')
+          logger.warn({ brokerId, error: error.error, reason: error.message }, 'broker registration rejected, retrying')
         lastReason = error.message
       }
       await pause(this.#ports.clock, retryMs)
@@ -134,11 +138,14 @@ export class BrokerRegistration {
     throw stoppedEarly()
   }
 
-  /** Resolves once the controller has unfenced this broker. Throws StartError if it is stopped before. */
+  /**
+   * Starts sending heartbeats, and resolves once the controller has unfenced this broker. Throws StartError if the
+   * broker is stopped first.
+   */
   async startHeartbeats(): Promise<void> {
     while (!this.#stopping) {
-      const answer = await this.#heartbeat('stay', this.#options.sessionTimeoutMs)
-      if (answer?.isFenced === false) break
+      const response = await this.#heartbeat('stay', this.#options.sessionTimeoutMs)
+      if (response?.isFenced === false) break
       await pause(this.#ports.clock, retryMs)
     }
     if (this.#stopping) throw stoppedEarly()
@@ -164,9 +171,9 @@ export class BrokerRegistration {
     let wasAnswered = false
     // When a whole cluster stops, its last nodes have no controller to ask.
     while (clock.monotonic() < deadline && noMajority(quorum.status().voters) === undefined) {
-      const answer = await this.#heartbeat(wasAnswered ? 'fence and shut down' : 'shut down', shutdownRequestMs)
-      if (answer?.shouldShutDown === true) return
-      wasAnswered ||= answer !== undefined
+      const response = await this.#heartbeat(wasAnswered ? 'fence and shut down' : 'shut down', shutdownRequestMs)
+      if (response?.shouldShutDown === true) return
+      wasAnswered ||= response !== undefined
       await pause(this.#ports.clock, retryMs)
     }
     logger.warn({ limitMs }, 'stopping before the controller has moved all leaderships')
@@ -183,12 +190,17 @@ export class BrokerRegistration {
     void this.#heartbeat('stay', this.#options.sessionTimeoutMs).then(() => this.#scheduleHeartbeat())
   }
 
-  /** A stalled disk is reported as a full one, so that controllers of all releases move this broker's leaderships. */
+  /**
+   * Whether to report a full disk. A stalled disk is reported as full too, so that controllers of all releases move
+   * this broker's leaderships.
+   */
   get #isDiskFull(): boolean {
     return this.#ports.store.logs.state === 'full' || this.#ports.isDiskStalled()
   }
 
-  /** The registration has told the controller that logs may be incomplete; the next start need not say so again. */
+  /**
+   * Records that the registration has reported a possible data loss, so that the next start does not report it again.
+   */
   async #recordReportedLoss(): Promise<void> {
     const { store, logger } = this.#ports
     const { nodeId: brokerId } = this.#options
@@ -212,7 +224,7 @@ export class BrokerRegistration {
     const isDiskFull = this.#isDiskFull
     const sentAt = clock.monotonic()
     try {
-      const answer = await quorum.request(
+      const response = await quorum.request(
         {
           kind: 'brokerHeartbeat',
           brokerId,
@@ -225,11 +237,11 @@ export class BrokerRegistration {
         timeoutMs,
       )
       this.#reportedFull = isDiskFull
-      if (!answer.isFenced) this.#renewSession(sentAt, isDiskFull)
+      if (!response.isFenced) this.#renewSession(sentAt, isDiskFull)
       if (this.#lastError !== undefined)
-        logger.info({ brokerId, isFenced: answer.isFenced }, 'heartbeats are answered again')
+        logger.info({ brokerId, isFenced: response.isFenced }, 'heartbeats are succeeding again')
       this.#lastError = undefined
-      return answer
+      return response
     } catch (error) {
       if (!(error instanceof ApiError)) {
         logger.error({ err: error }, 'heartbeat failed')
@@ -260,13 +272,16 @@ export class BrokerRegistration {
     this.#isContactLost = isLost
     const { logger } = this.#ports
     const brokerId = this.#options.nodeId
-    if (isLost) logger.warn({ brokerId }, 'lost contact with the controller: sending waiting clients to other brokers')
+    if (isLost) logger.warn({ brokerId }, 'lost contact with the controller: redirecting waiting clients to other brokers')
     else logger.info({ brokerId }, 'regained contact with the controller')
     this.#onControllerContact(isLost)
   }
 }
 
-/** As in Kafka, an unregistered or replaced broker stays out of the cluster until it is restarted. */
+/**
+ * Returns the log message for a failed heartbeat. As in Kafka, an unregistered or replaced broker stays out of the
+ * cluster until it is restarted.
+ */
 function heartbeatProblem({ error }: ApiError): string {
   switch (error) {
     case 'BROKER_ID_NOT_REGISTERED':
@@ -274,7 +289,7 @@ function heartbeatProblem({ error }: ApiError): string {
     case 'STALE_BROKER_EPOCH':
       return 'another broker has registered with this id; every node needs its own node.id'
     default:
-      return 'heartbeat was not answered'
+      return 'heartbeat got no response'
   }
 }
 

@@ -24,7 +24,7 @@ import { type ListenerSecurityPorts, loginOptions, tlsOptions } from './listener
 
 /** All client listeners of a node, bound to their ports. */
 export interface ClientListeners {
-  /** Advertised to clients, in the order of `listeners`. */
+  /** The endpoints that are advertised to clients, in the order of `listeners`. */
   readonly endpoints: readonly Endpoint[]
   readonly requestMemory: Pick<RequestMemory, 'heldBytes'>
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
@@ -34,7 +34,7 @@ export interface ClientListeners {
   cut(): void
 }
 
-/** Throws StartError and releases all ports if one cannot be bound. */
+/** Binds all client listeners. If one cannot be bound, releases all ports and throws StartError. */
 export async function bindListeners(
   config: BrokerConfig,
   { clock, random, logger }: ListenerSecurityPorts,
@@ -88,7 +88,7 @@ export async function bindListeners(
         applied = layers
         const limits = quotaLimits(effectiveBrokerConfig(layers), logger)
         quotas.apply(limits)
-        // Half of the places are always left to clients that log in.
+        // Always leave half of the connection slots to authenticated clients.
         unauthenticated.limit = Math.min(config['samsa.login.max.connections'], Math.ceil(limits.maxConnections / 2))
       }
       unsubscribe = quorum.subscribe((_, image) => apply(image))
@@ -123,13 +123,16 @@ function listenerOptions(
   }
 }
 
-/** Limit for the requests in memory; by default, the largest request and a bit more. */
+/** Returns the memory limit for queued requests. The default is slightly more than the largest allowed request. */
 function requestBytes(config: BrokerConfig): number {
   const configured = config['queued.max.request.bytes']
   return configured > 0 ? configured : config['socket.request.max.bytes'] * 1.25
 }
 
-/** Host names are looked up when the limits are set; until then, and if that fails, the general limit applies. */
+/**
+ * Builds the connection limits. Host names are resolved in the background. Until a name is resolved, or if that fails,
+ * the general limit applies.
+ */
 function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
   const overrides = new Map<string, number>()
   for (const text of config['max.connections.per.ip.overrides']) {
@@ -141,8 +144,8 @@ function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
       continue
     }
     lookup(host, { all: true }).then(
-      (found) => {
-        for (const { address } of found) overrides.set(address, limit)
+      (addresses) => {
+        for (const { address } of addresses) overrides.set(address, limit)
       },
       (error: unknown) => logger.warn({ host, err: error }, 'max.connections.per.ip.overrides: unknown host'),
     )
@@ -150,7 +153,7 @@ function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
   const perIp = config['max.connections.per.ip']
   return {
     maxConnections: config['max.connections'],
-    // An earlier release accepted such a limit without applying it; applied now, it would keep administrators out.
+    // An earlier release accepted an invalid limit without applying it. Applying it now would lock out administrators.
     maxPerIp:
       perIpLimitProblem(perIp, config['max.connections.per.ip.overrides'].length) === undefined ? perIp : Infinity,
     maxPerIpOverrides: overrides,
@@ -158,7 +161,10 @@ function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
   }
 }
 
-/** File descriptors for the node itself: up to 74 files of the index, 65 of the journal, and connections to peers. */
+/**
+ * The file descriptors reserved for the node itself: up to 74 for the index, 65 for the journal, and the peer
+ * connections.
+ */
 const ownFiles = 256
 
 /** How many connections clients may have if the process may open `limit` files. */
@@ -166,10 +172,10 @@ export function maxClientSockets(limit: number): number {
   return Math.max(limit - ownFiles, Math.floor(limit / 4))
 }
 
-/** The process's limit on open files. Node.js has raised it as far as it may. */
+/** Returns the process's limit on open files, which Node.js has already raised to the hard limit. */
 function openFilesLimit(): number {
   try {
-    // Much faster than a report.
+    // Reading /proc is much faster than generating a diagnostic report.
     return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity)
   } catch {
     const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft?: number | string } } }

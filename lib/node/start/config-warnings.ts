@@ -1,4 +1,4 @@
-/** Reports settings that do not do what they say, as found by lib/config/audit.ts. */
+/** Logs warnings about configs that are ineffective or unsafe, as found by lib/config/audit.ts. */
 import type { NodeId } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
 import { auditConfig, auditStoredConfigs, type ConfigAudit } from '../../config/audit.ts'
@@ -14,42 +14,44 @@ import {
 } from '../../config/resolve.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
-/** Throws ConfigError for refused settings. Only for new nodes, so that no upgrade stops one. */
+/**
+ * Throws ConfigError for rejected configs. Only new nodes are checked, so that an upgrade never stops an existing node.
+ */
 export function checkNewNode(config: BrokerConfig): void {
   const { refused } = auditConfig(config)
   if (refused.length > 0) throw new ConfigError(refused)
 }
 
-/** Warns about refused settings, and those without effect. */
+/** Warns about configs that are rejected or have no effect. */
 export function reportConfig(config: BrokerConfig, logger: Logger): void {
   warn(auditConfig(config), 'some configs do not work as set', logger)
 }
 
 /**
- * Warns about listeners by which others in the network get around the authorizer, since nobody proves there who they
- * are, and about passwords that they can read.
+ * Warns about unauthenticated listeners through which anyone on the network can bypass the authorizer, and about
+ * listeners that expose passwords.
  */
 export function reportOpenListeners(config: BrokerConfig, logger: Logger): void {
   if ((config['authorizer.class.name'] ?? '') === '') return
   const open = listenersOf(config).peer.filter(
-    (each) => !isLoopback(each) && (!protocolOf(config, each.name).tls || config['samsa.peer.plaintext'] === 'allowed'),
+    (candidate) => !isLoopback(candidate) && (!protocolOf(config, candidate.name).tls || config['samsa.peer.plaintext'] === 'allowed'),
   )
   if (open.length > 0)
     logger.warn(
       { listeners: open.map(({ name }) => name) },
-      `everyone in the network can act as a node: set listener.security.protocol.map=${open[0]?.name}:SSL with a keystore and a truststore on all nodes, and samsa.peer.plaintext=allowed while they move`,
+      `anyone on the network can act as a node: set listener.security.protocol.map=${open[0]?.name}:SSL with a keystore and a truststore on all nodes, and samsa.peer.plaintext=allowed during the migration`,
     )
   const http = httpListener(config)
   if (typeof http !== 'object' || http.name === 'HTTPS' || isLoopback(http)) return
   logger.warn(
     { listener: 'HTTP' },
     httpRequiresAuthentication(config)
-      ? 'others in the network can read passwords that are sent over HTTP: set samsa.http.listener=https://…'
-      : 'everyone in the network may use HTTP without a login: bind it to loopback, or let clients log in',
+      ? 'anyone on the network can read passwords that are sent over HTTP: set samsa.http.listener=https://…'
+      : 'anyone on the network can use the HTTP listener without authentication: bind it to loopback, or require clients to authenticate',
   )
 }
 
-/** Warns if clients have to log in as users of the cluster, and there are none yet. */
+/** Warns if clients must authenticate as users of the cluster, but no user exists yet. */
 export function reportMissingUsers(config: BrokerConfig, { security }: MetadataImage, logger: Logger): void {
   if (security.credentials.size > 0) return
   const texts = config[explicit]
@@ -61,11 +63,11 @@ export function reportMissingUsers(config: BrokerConfig, { security }: MetadataI
   if (closed.length > 0)
     logger.warn(
       { listeners: closed.map(({ name }) => name) },
-      'no client can log in, since the cluster has no users: docs/security.md says how to create the first one',
+      'no client can authenticate, because the cluster has no users: see docs/security.md for how to create the first one',
     )
 }
 
-/** Warns about such settings among those that are stored for topics, this broker or all brokers. */
+/** Warns about rejected or ineffective configs that are stored for topics, for this broker or for all brokers. */
 export function reportStoredConfigs({ configs }: MetadataImage, nodeId: NodeId, logger: Logger): void {
   const audits = [...configs].flatMap(([key, texts]) => {
     const resourceType = key.startsWith('topic/') ? 'topic' : 'broker'

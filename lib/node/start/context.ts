@@ -1,4 +1,4 @@
-/** What the phases of a node's start hand on to the next. */
+/** The state that each phase of a node's startup passes to the next. */
 import type { Uuid } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/ports.ts'
 import type { Endpoint } from '../metadata/records.ts'
@@ -14,23 +14,26 @@ import type { QuorumSettings } from './settings.ts'
 import type { ShutdownStack } from './shutdown-stack.ts'
 import type { NodeOptions } from './types.ts'
 
-/** A node that has its ports. */
+/** A node whose listeners are bound. */
 export interface NodeContext extends NodeOptions {
   readonly settings: QuorumSettings
   readonly clock: Clock
   readonly random: Random
   /** Identifies this run of the node. */
   readonly incarnationId: Uuid
-  /** undefined on a node that is only a controller. */
+  /** The client listeners, or undefined on a node that is only a controller. */
   readonly listeners: ClientListeners | undefined
   readonly peers: NodePeers
   readonly view: LocalNodeView
   /** The HTTP listener; undefined without one. */
   readonly http: Endpoint | undefined
-  /** undefined unless chaos.enabled. */
+  /** The injected faults, or undefined unless chaos.enabled is set. */
   readonly faults: NodeFaults | undefined
   readonly shutdown: ShutdownStack
-  /** Cuts all connections, since nothing may be acknowledged any more, and calls `onFailure`. */
+  /**
+   * Handles a fatal error. Closes all connections, because nothing may be acknowledged afterwards, and calls
+   * `onFailure`.
+   */
   readonly fail: (error: Error) => void
 }
 

@@ -1,8 +1,8 @@
 /**
- * Turns a copied data directory of a stopped node into that of another cluster. The copy gets another cluster id, so
- * that its nodes and the original ones refuse each other as peers, and the metadata gets the addresses of the copied
- * nodes. Those of their pages follow when they start. All replicas of the metadata log change in the same way;
- * repeating it changes nothing.
+ * Converts a copy of a stopped node's data directory into the directory of a separate cluster. The copy gets a new
+ * cluster id, so that its nodes and the original nodes reject each other as peers, and the metadata gets the addresses
+ * of the copied nodes. Their HTTP addresses are registered when they start. All replicas of the metadata log change in
+ * the same way, and the conversion is idempotent.
  */
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ export interface CopyOptions {
   readonly nodes: readonly {
     readonly id: NodeId
     readonly host: string
-    /** For clients; null for a node that is only a controller. */
+    /** The client port, or null for a node that is only a controller. */
     readonly port: number | null
     readonly peerPort: number
   }[]
@@ -33,7 +33,9 @@ export interface CopyOptions {
 
 const pageBytes = 1 << 20
 
-/** Throws StorageError, and StartError if the files are hard links to those of another directory. */
+/**
+ * Converts a copied directory. Throws StorageError, or StartError if its files are hard links into another directory.
+ */
 export async function separateCopy(directory: string, options: CopyOptions): Promise<void> {
   // Writing to a hard link would change the original node's data.
   const links = await stat(join(directory, 'samsa-format')).then(
@@ -47,17 +49,17 @@ export async function separateCopy(directory: string, options: CopyOptions): Pro
   await separateStore({ directory }, options)
 }
 
-/** The same for a copied disk in memory. */
+/** Converts a copied store, which may be on disk or in memory. */
 export async function separateStore(
-  place: Pick<StoreOptions, 'directory' | 'openIndex' | 'openJournal'>,
+  location: Pick<StoreOptions, 'directory' | 'openIndex' | 'openJournal'>,
   options: CopyOptions,
 ): Promise<void> {
-  const store = await openStore({ ...place, clock: systemClock, logger: silentLogger, onFailure: () => undefined })
+  const store = await openStore({ ...location, clock: systemClock, logger: silentLogger, onFailure: () => undefined })
   try {
     await rewriteSnapshot(store.metadata, options)
     await rewriteLog(store.metadata, options)
     const { identity } = store
-    // Last, so that the new cluster id proves that all addresses were replaced.
+    // Save the identity last, so that the new cluster id proves that all addresses were replaced.
     if (identity === undefined) return
     const initialVoters = identity.initialVoters.map((voter) => voterWithNewAddress(voter, options))
     await store.saveIdentity({ ...identity, clusterId: options.clusterId, initialVoters })
@@ -79,18 +81,18 @@ async function rewriteSnapshot(store: MetadataStore, options: CopyOptions): Prom
 async function rewriteLog(store: MetadataStore, options: CopyOptions): Promise<void> {
   let truncateTo: Offset | undefined
   const append: MetadataEntry[] = []
-  for (let at = store.startOffset; at < store.endOffset;) {
-    for (const entry of await store.read(at, pageBytes)) {
+  for (let offset = store.startOffset; offset < store.endOffset;) {
+    for (const entry of await store.read(offset, pageBytes)) {
       const bytes = replaceAddresses(entry.bytes, options)
-      if (bytes !== undefined) truncateTo ??= at
+      if (bytes !== undefined) truncateTo ??= offset
       if (truncateTo !== undefined) append.push({ epoch: entry.epoch, bytes: bytes ?? entry.bytes })
-      at++
+      offset++
     }
   }
   if (truncateTo !== undefined) await store.write({ quorumState: undefined, install: undefined, truncateTo, append })
 }
 
-/** undefined if the entry has no addresses. */
+/** Replaces the addresses in an entry. Returns undefined if the entry has no addresses. */
 function replaceAddresses(bytes: Uint8Array, options: CopyOptions): Uint8Array | undefined {
   const { timestamp, records } = decodeEntry(bytes)
   if (!records.some(({ type }) => type === 'voters' || type === 'registerBroker')) return undefined

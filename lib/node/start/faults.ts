@@ -1,7 +1,7 @@
 /**
- * Faults injected into this node, in force until they are healed or the process ends: frames from and to other nodes
- * are lost or delayed, disk writes fail or are delayed, the wall clock is wrong. Exists only where chaos.enabled is
- * true.
+ * The faults injected into this node, which stay active until they are healed or the process exits. They drop or delay
+ * frames to and from other nodes, fail or delay disk writes, and skew the wall clock. They exist only if chaos.enabled
+ * is true.
  */
 import { unreachable } from '../../common/assert.ts'
 import type { Fault, FaultDirection, FaultPeers } from '../../common/faults.ts'
@@ -15,7 +15,7 @@ import type { DiskFault, DiskFaults } from '../../../storage/types.ts'
 interface DirectionFaults {
   readonly isCut: boolean
   readonly lostPerMillion: number
-  /** For frames that are not lost. */
+  /** The treatment of frames that are not lost. */
   readonly decision: FaultDecision
 }
 
@@ -27,11 +27,13 @@ interface LinkFaults {
 const noFaults: DirectionFaults = { isCut: false, lostPerMillion: 0, decision: 'pass' }
 const million = 1_000_000
 
-/** Decides the fate of each frame and each disk write. */
+/** Applies the active faults to each frame and each disk write. */
 export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   readonly #random: Random
   readonly #inForce = new Map<string, Fault>()
-  /** Cache by peer; undefined is a peer that has not identified itself yet. */
+  /**
+   * The combined link faults, cached per peer. The key undefined is for peers that have not identified themselves yet.
+   */
   readonly #links = new Map<NodeId | undefined, LinkFaults>()
   #hasLinkFaults = false
   #disk: DiskFault = 'pass'
@@ -45,7 +47,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
     return [...this.#inForce.values()]
   }
 
-  /** Added to the wall clock. */
+  /** The skew that is added to the wall clock. */
   get skewMs(): Millis {
     return this.#skewMs
   }
@@ -53,7 +55,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   inject(faults: readonly Fault[]): void {
     for (const fault of faults) {
       const key = keyOf(fault)
-      // Listed in the order of injection.
+      // Delete first, so that the map keeps the faults in the order of injection.
       this.#inForce.delete(key)
       this.#inForce.set(key, fault)
     }
@@ -84,8 +86,8 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   }
 
   #link(peer: NodeId | undefined): LinkFaults {
-    const known = this.#links.get(peer)
-    if (known !== undefined) return known
+    const cached = this.#links.get(peer)
+    if (cached !== undefined) return cached
     const all = [...this.#inForce.values()]
     const link = { in: combine(all, peer, 'in'), out: combine(all, peer, 'out') }
     this.#links.set(peer, link)
@@ -114,7 +116,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   }
 }
 
-/** A clock whose wall time is off by the skew in force. */
+/** Wraps a clock so that its wall time includes the active skew. */
 export function skewedClock(clock: Clock, faults: Pick<NodeFaults, 'skewMs'>): Clock {
   return {
     now: () => clock.now() + faults.skewMs,
@@ -129,7 +131,7 @@ function isLinkFault(fault: Fault): fault is LinkFault {
   return fault.kind === 'cut' || fault.kind === 'slow'
 }
 
-/** A fault replaces an earlier one with the same key. */
+/** Returns the identity of a fault. A fault replaces an earlier fault with the same key. */
 function keyOf(fault: Fault): string {
   switch (fault.kind) {
     case 'cut':
@@ -145,8 +147,8 @@ function keyOf(fault: Fault): string {
 }
 
 /**
- * Combines faults to the longest delay and the greatest loss. Only faults for all peers apply to one that has not
- * identified itself.
+ * Combines the link faults for one peer and direction into the longest delay and the highest loss rate. A peer that has
+ * not identified itself is affected only by faults for all peers.
  */
 function combine(
   all: readonly Fault[],

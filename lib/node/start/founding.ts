@@ -1,13 +1,15 @@
 /**
- * How a node with an empty data directory finds or founds its cluster, without a format step.
+ * Cluster bootstrap: how a node with an empty data directory joins or creates its cluster, without a format step.
  *
- * The voters listed in `controller.quorum.voters` found a cluster only together: each stores a directory id, tells it
- * to the others, and formats its directory once all of them name the same directory ids. A directory id exists in one
- * directory only, so a voter that lost its data later is a new one: it joins the cluster that the others name, and
- * cannot vote in place of its old self. A voter that stops in between continues with its stored directory id.
+ * The voters listed in `controller.quorum.voters` bootstrap a cluster only together. Each stores a directory id,
+ * announces it to the others, and formats its directory once all of them report the same directory ids. A directory id
+ * exists in only one directory, so a voter that later loses its data is a new replica. It joins the cluster that the
+ * others report, and cannot vote in place of its previous directory. A voter that restarts during the bootstrap
+ * continues with its stored directory id.
  *
- * A cluster is bootstrapped once. A node that would found one first listens for calls from the nodes of an existing
- * cluster, which keep trying to reach a voter that has lost its disk, and joins that cluster instead.
+ * A cluster is bootstrapped only once. Before a node creates a cluster, it listens for connections from the nodes of an
+ * existing cluster, which keep trying to reach a voter that has lost its disk. If there are any, it joins that cluster
+ * instead.
  */
 import { pause } from '../quorum/pause.ts'
 import { createHash } from 'node:crypto'
@@ -18,36 +20,39 @@ import type { Introduction } from '../rpc/introduction.ts'
 import type { Identity, InitialVoter } from '../../../storage/types.ts'
 import { StartError } from './types.ts'
 
-/** What a node needs to find its cluster. */
+/** Dependencies of the cluster bootstrap. */
 export interface FoundingPorts {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Sets what this node answers to `ask` of others. */
+  /** Sets the introduction that this node returns when another node calls `ask`. */
   introduce(own: () => Introduction): void
-  /** Asks the node at this address; undefined without an answer. */
+  /** Requests the introduction of the node at this address. Resolves with undefined if there is no response. */
   ask(address: string): Promise<Introduction | undefined>
   /** The clusters of the nodes that have tried to connect to this node since `introduce` was called. */
   callingClusters(): readonly Uuid[]
-  /** Whether the start was given up. */
+  /** Whether the start has been aborted. */
   isStopped(): boolean
 }
 
-/** A node without a cluster. */
+/** A node that does not belong to a cluster yet. */
 export interface Founder {
   readonly nodeId: NodeId
   readonly directoryId: DirectoryId
-  /** From the config. */
+  /** The configured cluster id, if any. */
   readonly clusterId: Uuid | undefined
 }
 
 const intervalMs: Millis = 200
 const firstLogMs: Millis = 1000
 const logIntervalMs: Millis = 5000
-/** Longer than the longest backoff and retry interval of a node that cannot reach a voter. */
+/**
+ * How long to listen for an existing cluster. It exceeds the longest backoff and retry interval of a node that cannot
+ * reach a voter.
+ */
 const listenMs: Millis = 1500
 
-/** Founds a cluster with the other listed voters, or joins the one that they belong to. */
+/** Bootstraps a cluster with the other listed voters, or joins the cluster that they already belong to. */
 export async function foundWithVoters(
   self: Founder,
   voters: readonly ListedVoter[],
@@ -57,31 +62,34 @@ export async function foundWithVoters(
   ports.introduce(() => ({ ...self, isFormatted: false, voters: agreed }))
   const others = voters.filter(({ id }) => id !== self.nodeId)
   return repeat(ports, async () => {
-    const answers = await Promise.all(others.map(({ address }) => ports.ask(address)))
-    const existing = clusterOf(self, answers)
+    const introductions = await Promise.all(others.map(({ address }) => ports.ask(address)))
+    const existing = clusterOf(self, introductions)
     if (existing !== undefined) return existing
-    const missing = others.filter(({ id }, i) => answers[i]?.nodeId !== id)
+    const missing = others.filter(({ id }, i) => introductions[i]?.nodeId !== id)
     if (missing.length > 0) return { missing: missing.map(({ id, address }) => `node ${id} (${address})`) }
-    const found = answers.flatMap((answer) => answer ?? [])
-    const clusterIds = new Set([self, ...found].flatMap(({ clusterId }) => clusterId ?? []))
+    const peers = introductions.flatMap((introduction) => introduction ?? [])
+    const clusterIds = new Set([self, ...peers].flatMap(({ clusterId }) => clusterId ?? []))
     if (clusterIds.size > 1) return { clusterIds: [...clusterIds] }
-    // All voters are empty. Once they have exchanged their lists, a caller may be one of them that has just finished.
+    // All voters are empty. Once they have exchanged their lists, a connecting node may just be a voter that finished
+    // first.
     const calling = agreed.length === 0 ? callingCluster(self, ports) : undefined
     if (calling !== undefined) return calling
     agreed = voters.map(({ id, address }) => ({
       id,
       address,
-      directoryId: [self, ...found].find(({ nodeId }) => nodeId === id)?.directoryId ?? '',
+      directoryId: [self, ...peers].find(({ nodeId }) => nodeId === id)?.directoryId ?? '',
     }))
     const text = textOf(agreed)
-    const differing = found.filter((answer) => textOf(answer.voters) !== text).map(({ nodeId }) => nodeId)
+    const differing = peers.filter((introduction) => textOf(introduction.voters) !== text).map(({ nodeId }) => nodeId)
     if (differing.length > 0) return { differing }
     const [clusterId = hashOf(text)] = clusterIds
     return { clusterId, nodeId: self.nodeId, directoryId: self.directoryId, initialVoters: agreed }
   })
 }
 
-/** Joins the cluster of the nodes at these addresses. If only this node itself is there, it founds one alone. */
+/**
+ * Joins the cluster of the nodes at these addresses. If all addresses lead to this node, it bootstraps a cluster alone.
+ */
 export async function joinServers(
   self: Founder,
   own: InitialVoter | undefined,
@@ -90,19 +98,19 @@ export async function joinServers(
 ): Promise<Identity> {
   ports.introduce(() => ({ ...self, isFormatted: false, voters: [] }))
   return repeat(ports, async () => {
-    const answers = await Promise.all(servers.map((address) => ports.ask(address)))
-    const existing = clusterOf(self, answers)
+    const introductions = await Promise.all(servers.map((address) => ports.ask(address)))
+    const existing = clusterOf(self, introductions)
     if (existing !== undefined) return existing
-    const isAlone = own !== undefined && answers.every((answer) => answer?.directoryId === self.directoryId)
+    const isAlone = own !== undefined && introductions.every((introduction) => introduction?.directoryId === self.directoryId)
     if (isAlone) return foundAlone(self, own, ports)
-    const missing = servers.filter((_, i) => answers[i] === undefined)
-    // They may run a release that does not answer.
+    const missing = servers.filter((_, i) => introductions[i] === undefined)
+    // The missing servers may run a release that does not support introductions, so trust a configured cluster id.
     if (missing.length > 0) return self.clusterId === undefined ? { missing } : joining(self, self.clusterId)
-    return { withoutCluster: servers, advice: 'list all first voters in controller.quorum.voters to found a cluster' }
+    return { withoutCluster: servers, advice: 'list all initial voters in controller.quorum.voters to bootstrap a cluster' }
   })
 }
 
-/** Founds a cluster of one node, unless the nodes of an existing cluster call at its address. */
+/** Bootstraps a single-node cluster, unless the nodes of an existing cluster connect to this node's address. */
 export async function foundAlone(self: Founder, own: InitialVoter, ports: FoundingPorts): Promise<Identity> {
   ports.introduce(() => ({ ...self, isFormatted: false, voters: [] }))
   for (let waitedMs = 0; waitedMs < listenMs && ports.callingClusters().length === 0; waitedMs += intervalMs / 2)
@@ -110,7 +118,10 @@ export async function foundAlone(self: Founder, own: InitialVoter, ports: Foundi
   return callingCluster(self, ports) ?? aloneIdentity(self, own, ports.random)
 }
 
-/** The identity in the cluster whose nodes are calling, if any. A configured cluster id selects among them. */
+/**
+ * Returns this node's identity in the cluster whose nodes are connecting to it, if any. A configured cluster id selects
+ * among several.
+ */
 function callingCluster(self: Founder, { callingClusters, logger }: FoundingPorts): Identity | undefined {
   const clusterIds = callingClusters().filter((clusterId) => (self.clusterId ?? clusterId) === clusterId)
   const [clusterId] = clusterIds
@@ -148,13 +159,16 @@ const joining = ({ nodeId, directoryId }: Founder, clusterId: Uuid): Identity =>
   initialVoters: [],
 })
 
-/** The identity in the cluster that other nodes already belong to. Throws StartError if it is not clear which one. */
-function clusterOf(self: Founder, answers: readonly (Introduction | undefined)[]): Identity | undefined {
-  const formatted = answers.filter((answer) => answer?.isFormatted === true)
-  const clusterIds = new Set(formatted.map((answer) => answer?.clusterId))
+/**
+ * Returns this node's identity in the cluster that other nodes already belong to, if any. Throws StartError if the
+ * cluster is ambiguous.
+ */
+function clusterOf(self: Founder, introductions: readonly (Introduction | undefined)[]): Identity | undefined {
+  const formatted = introductions.filter((introduction) => introduction?.isFormatted === true)
+  const clusterIds = new Set(formatted.map((introduction) => introduction?.clusterId))
   if (clusterIds.size > 1)
     throw new StartError(`the other nodes belong to different clusters: ${[...clusterIds].join(', ')}`)
-  const asVoter = formatted.find((answer) => answer?.voters.some(({ directoryId }) => directoryId === self.directoryId))
+  const asVoter = formatted.find((introduction) => introduction?.voters.some(({ directoryId }) => directoryId === self.directoryId))
   const clusterId = (asVoter ?? formatted[0])?.clusterId
   if (clusterId === undefined) return undefined
   if (self.clusterId !== undefined && self.clusterId !== clusterId)
@@ -165,7 +179,7 @@ function clusterOf(self: Founder, answers: readonly (Introduction | undefined)[]
   return { ...joining(self, clusterId), initialVoters: asVoter?.voters ?? [] }
 }
 
-/** Repeats `attempt` until it returns an identity. Logs now and then what it waits for. */
+/** Repeats `attempt` until it returns an identity, and periodically logs what it is waiting for. */
 async function repeat(
   { clock, logger, isStopped }: FoundingPorts,
   attempt: () => Promise<Identity | object>,
@@ -173,7 +187,7 @@ async function repeat(
   let logAt = clock.monotonic() + firstLogMs
   for (;;) {
     const result = await attempt()
-    // The start was given up, and its store is closed.
+    // The start was aborted, and its store is closed.
     if (isStopped()) return new Promise(() => undefined)
     if ('nodeId' in result) return result
     if (clock.monotonic() >= logAt) {
@@ -190,7 +204,10 @@ const textOf = (voters: readonly InitialVoter[]): string =>
     .sort()
     .join()
 
-/** All voters derive the same cluster id. It never starts with a dash, which would look like an option. */
+/**
+ * Derives the cluster id, which is the same on all voters. It never starts with a dash, which would look like a CLI
+ * option.
+ */
 function hashOf(text: string): Uuid {
   return createHash('sha256').update(text).digest('base64url').slice(0, 22).replace(/^-/, '_')
 }

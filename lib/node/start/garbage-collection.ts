@@ -1,4 +1,4 @@
-/** How V8 collects the garbage of nodes and stream processors. docs/benchmarks.md has the measurements. */
+/** Garbage collector and allocator tuning for nodes and stream processors. docs/benchmarks.md has the measurements. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import type { Millis } from '../../common/ids.ts'
@@ -7,9 +7,9 @@ const growthFlag = (percent: number): string => `--heap-growing-percent=${percen
 const smallHeapPercent = 200
 
 /**
- * Flags for the process. The garbage is mostly buffers: collections of new objects are short, and helper threads would
- * only compete with LevelDB's. As buffers cause many full collections, these must not drop compiled code, nor the
- * hidden classes that it depends on.
+ * The V8 flags of a node process. Most garbage is buffers, so young-generation collections are short, and GC threads
+ * would only compete with LevelDB's threads. Buffers also cause many full collections, which must not discard compiled
+ * code or the hidden classes that it depends on.
  */
 export const nodeFlags: readonly string[] = [
   '--single-threaded-gc',
@@ -19,26 +19,30 @@ export const nodeFlags: readonly string[] = [
   growthFlag(smallHeapPercent),
 ]
 
-/** Keeps glibc from leaving large freed buffers between small objects: 25 MB less for each stream processor. */
+/**
+ * The allocator settings of a stream processor. They keep glibc from stranding large freed buffers between small
+ * objects, which saves 25 MB per process.
+ */
 export const allocatorSettings = { MALLOC_MMAP_THRESHOLD_: '131072' }
 
 /**
- * The same for nodes, 13 MB less for each. Pages from the system take CPU time, so the buffers of most requests stay
- * below the size, and the node keeps what it will need again.
+ * The allocator settings of a node, which save 13 MB per process. Mapping pages costs CPU time, so the thresholds are
+ * high enough that most request buffers come from the heap and are reused.
  */
 export const nodeAllocatorSettings = { MALLOC_MMAP_THRESHOLD_: '524288', MALLOC_TRIM_THRESHOLD_: '4194304' }
 
 const checkMs: Millis = 5000
 
 /**
- * How much the heap may grow before all of it is collected. A small heap grows by a multiple, since buffers count
- * against the limit; a large one only doubles. The allocator keeps most of what the garbage took at its peak.
+ * Returns how much the heap may grow before a full collection. A small heap may grow severalfold, because buffers count
+ * against the limit, but a large heap may only double. The allocator retains most of the memory that garbage used at
+ * its peak.
  */
 function growthPercent(heapBytes: number): number {
   return heapBytes < 96 << 20 ? smallHeapPercent : 100
 }
 
-/** Adjusts the growth to the size of the heap until the process ends. */
+/** Periodically adjusts the allowed heap growth to the size of the heap, until the process exits. */
 export function limitHeapGrowth(): void {
   let current = 0
   const adjust = (): void => {
@@ -46,17 +50,17 @@ export function limitHeapGrowth(): void {
     if (percent !== current) setFlagsFromString(growthFlag(percent))
     current = percent
   }
-  // Not at once: the compiled code of the start is saved only while the flags are still those of the start.
+  // Delay the first adjustment, because V8's code cache can be saved only while the flags are unchanged since startup.
   setInterval(adjust, checkMs).unref()
 }
 
-/** Shares of a core that a busy node uses at least, and a quiet one at most. */
+/** The CPU usage, as a fraction of one core, above which a node is busy and below which it is idle. */
 const busyShare = 0.2
 const quietShare = 0.06
 
 /**
- * Collects all garbage when a busy node has become quiet, until the process ends. V8 collects only while new objects
- * are made, so tens of MB of buffers would stay for hours.
+ * Runs a full collection whenever a busy node becomes idle. V8 collects only while objects are being allocated, so tens
+ * of MB of buffers would otherwise stay in memory for hours.
  */
 export function collectWhenQuiet(): void {
   let wasBusy = false
@@ -72,7 +76,7 @@ export function collectWhenQuiet(): void {
   }, checkMs).unref()
 }
 
-/** Takes about 20 ms. */
+/** Runs a full garbage collection, which takes about 20 ms. */
 function collect(): void {
   setFlagsFromString('--expose-gc')
   runInNewContext('gc()')
@@ -80,8 +84,8 @@ function collect(): void {
 }
 
 /**
- * For a stream processor, which was started without flags: nearly all of its records are garbage at once, and V8 would
- * let hundreds of MB of them lie.
+ * Keeps the heap of a stream processor small. It is started without flags, nearly all of its records become garbage
+ * immediately, and V8 would let hundreds of MB of them accumulate.
  */
 export function keepHeapSmall(): void {
   for (const flag of ['--semi-space-growth-factor=1', growthFlag(50)]) setFlagsFromString(flag)

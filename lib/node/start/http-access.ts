@@ -1,6 +1,7 @@
 /**
- * Who may use the HTTP listener of a node. Where clients of Kafka have to log in, visitors do too, with the same users
- * and passwords. The node then connects to the cluster as that user, so the same ACLs and quotas apply.
+ * Authentication and authorization for the HTTP listener of a node. If Kafka clients must authenticate, HTTP clients
+ * must too, with the same users and passwords. The node then connects to the cluster as that user, so the same ACLs and
+ * quotas apply.
  */
 import { pause } from '../quorum/pause.ts'
 import { checkServerIdentity } from 'node:tls'
@@ -19,17 +20,17 @@ import { configuredAuthorizer } from './authorizer.ts'
 import { type ListenerSecurityPorts, refusalLog, tlsOptions } from './listener-security.ts'
 import type { LocalNodeView } from './local-node.ts'
 
-/** As ACLs see the requests that a node sends itself. */
+/** The host that ACLs see for requests that a node sends to itself. */
 const ownHost = '127.0.0.1'
 
-/** What the HTTP server has to know. */
+/** The access settings of the HTTP server. */
 export interface HttpAccess extends Pick<HttpOptions, 'logIn'> {
-  /** The node, as far as everyone may see it. */
+  /** The view of the node that unauthenticated clients get. */
   readonly node: LocalNode
   readonly connect: Connect
 }
 
-/** Finds it out from the config. */
+/** Derives the access settings from the config. */
 export function httpAccess(config: BrokerConfig, view: LocalNodeView, ports: ListenerSecurityPorts): HttpAccess {
   const security = (): SecurityImage => view.parts.quorum?.image.security ?? emptySecurity
   const authorizer = configuredAuthorizer(config, () => security().acls)
@@ -40,7 +41,7 @@ export function httpAccess(config: BrokerConfig, view: LocalNodeView, ports: Lis
       : restricted(
           view,
           (operation) => authorizer.allows({ principal, host: ownHost }, operation, clusterResource),
-          (what) => audit.info({ principal, api: 'HTTP', result: 'allowed', what }, what),
+          (action) => audit.info({ principal, api: 'HTTP', result: 'allowed', what: action }, action),
         )
   let connector: Connect | undefined
   const connect: Connect = (address, events) => {
@@ -53,7 +54,7 @@ export function httpAccess(config: BrokerConfig, view: LocalNodeView, ports: Lis
     : access
 }
 
-/** The node without what ACLs protect, unless they allow it. */
+/** Returns a view of the node that hides metrics and chaos commands unless ACLs allow them. */
 function restricted(
   view: LocalNodeView,
   may: (operation: AclOperation) => boolean,
@@ -79,7 +80,10 @@ function restricted(
   }
 }
 
-/** Connects without a certificate: that of the node would give its rights to visitors. */
+/**
+ * Returns a connector that uses no client certificate, because the node's certificate would give HTTP clients its
+ * permissions.
+ */
 function connectorFor(config: BrokerConfig, listener: string, { clock, logger }: ListenerSecurityPorts): Connect {
   const tls = tlsOptions(config, listener, clock, logger)
   if (tls === undefined) return connectTcp
@@ -87,7 +91,7 @@ function connectorFor(config: BrokerConfig, listener: string, { clock, logger }:
   const trusted = (ca ?? cert) as string | Buffer | undefined
   return connectorWithTls({
     ...(trusted === undefined ? {} : { ca: trusted }),
-    // The node reaches itself on loopback, which certificates need not name.
+    // The node connects to itself on loopback, which its certificate does not need to list.
     checkServerIdentity: (host, certificate) => (host === ownHost ? undefined : checkServerIdentity(host, certificate)),
   })
 }
@@ -101,12 +105,12 @@ function logInAt(
 ): LogIn {
   const find = credentialsIn(security)
   const ofCluster = clusterPasswords(find)
-  const refused = refusalLog('HTTP', clock, logger)
+  const logFailure = refusalLog('HTTP', clock, logger)
   return async (user, password, remote) => {
     const listener = view.clientListener
     const mechanisms = listenerConfig(config, config[explicit], listener)['sasl.enabled.mechanisms']
-    const scram = (['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const).filter((each) => mechanisms.includes(each))
-    const own = scram.find((each) => find(user, each).exists)
+    const scram = (['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const).filter((candidate) => mechanisms.includes(candidate))
+    const own = scram.find((candidate) => find(user, candidate).exists)
     const mechanism = own ?? (mechanisms.includes('PLAIN') ? 'PLAIN' : scram[0])
     const listed = own === undefined ? plainUsers(config[explicit], listener) : undefined
     const check = listed === undefined ? ofCluster : listedPasswords(listed)
@@ -115,7 +119,7 @@ function logInAt(
         client: { connect, login: loginOf({ mechanism, username: user, password }, random) },
         node: nodeFor(`User:${user}`),
       }
-    refused(remote, mechanism ?? '', user, 'unknown user or wrong password')
+    logFailure(remote, mechanism ?? '', user, 'unknown user or wrong password')
     await pause(clock, config['connection.failed.authentication.delay.ms'])
     return undefined
   }

@@ -15,7 +15,10 @@ export interface BoundHttp {
   stop(): void
 }
 
-/** Undefined if the config has none. Throws StartError if the port cannot be bound, or the keys cannot be used. */
+/**
+ * Binds the HTTP listener, or returns undefined if none is configured. Throws StartError if the port cannot be bound or
+ * the keys cannot be used.
+ */
 export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
@@ -43,7 +46,9 @@ export async function bindHttp(
   }
 }
 
-/** With the keys of `listener.name.https.ssl…`, or those of all listeners. */
+/**
+ * Creates the TLS layer with the keys of `listener.name.https.ssl.*`, or else with the default keys of all listeners.
+ */
 function secure(config: BrokerConfig, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }): Secure {
   const acceptor = new TlsAcceptor(
     { ...serverTls(config, 'HTTPS', clock, logger), clientCertificate: 'none' },

@@ -1,6 +1,6 @@
 /**
- * The node and cluster that a data directory belongs to: written when the directory is formatted, checked at every
- * start. founding.ts says how a new directory gets its cluster.
+ * The node and cluster that a data directory belongs to. This identity is written when the directory is formatted, and
+ * verified at every start. cluster-bootstrap.ts describes how a new directory gets its cluster.
  */
 import type { DirectoryId, NodeId, Uuid } from '../../common/ids.ts'
 import type { Random } from '../../common/ports.ts'
@@ -9,27 +9,32 @@ import type { Identity, InitialVoter, Store } from '../../../storage/types.ts'
 import { aloneIdentity, foundAlone, type FoundingPorts, foundWithVoters, joinServers } from './founding.ts'
 import { StartError } from './types.ts'
 
-/** The identity that the configs and options ask for. */
+/** The identity that the configs and options specify. */
 export interface WantedIdentity {
   readonly nodeId: NodeId
-  /** undefined: that of the directory, or of the cluster that the node joins or founds. */
+  /**
+   * The cluster id, or undefined to use the id of the directory or of the cluster that the node joins or bootstraps.
+   */
   readonly clusterId: Uuid | undefined
-  /** For messages. */
+  /** The data directory, used in messages. */
   readonly dataDir: string
   readonly isController: boolean
   /** host:port of the peer listener; empty without one. */
   readonly address: string
-  /** Whether the peer listener has a configured port, at which the nodes of an earlier cluster may be calling. */
+  /** Whether the peer listener has a configured port, to which the nodes of an existing cluster may be connecting. */
   readonly hasFixedPort?: boolean
-  /** The first voters, if a new cluster is to be formed. */
+  /** The initial voters, if a new cluster is to be bootstrapped. */
   readonly initialVoters: readonly InitialVoter[]
   /** `controller.quorum.voters`. */
   readonly voters: readonly ListedVoter[]
-  /** Addresses of the cluster that a new directory joins; empty: it forms a new single-node cluster. */
+  /** The addresses of the cluster that a new directory joins. If empty, the node bootstraps a single-node cluster. */
   readonly bootstrap: readonly string[]
 }
 
-/** Cluster id of a directory whose directory id is stored, but whose cluster is not founded yet. */
+/**
+ * The placeholder cluster id of a directory that has stored its directory id, but whose cluster is not bootstrapped
+ * yet.
+ */
 const pendingCluster: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 /** Whether the directory belongs to a cluster. */
@@ -37,10 +42,13 @@ export function isFormatted({ identity }: Store): boolean {
   return identity !== undefined && identity.clusterId !== pendingCluster
 }
 
-/** Formats a new directory. Throws StartError for a directory of another node or cluster. */
-export async function establishIdentity(store: Store, wanted: WantedIdentity, ports: FoundingPorts): Promise<Identity> {
+/**
+ * Returns the identity of the directory, and formats the directory if it is new. Throws StartError if it belongs to
+ * another node or cluster.
+ */
+export async function establishIdentity(store: Store, configured: WantedIdentity, ports: FoundingPorts): Promise<Identity> {
   const { identity } = store
-  const { nodeId, clusterId, dataDir } = wanted
+  const { nodeId, clusterId, dataDir } = configured
   if (identity !== undefined && identity.nodeId !== nodeId) {
     throw new StartError(
       `${dataDir} holds the data of node ${identity.nodeId}, but node.id is ${nodeId}.\n` +
@@ -49,7 +57,7 @@ export async function establishIdentity(store: Store, wanted: WantedIdentity, po
   }
   if (identity === undefined || !isFormatted(store)) {
     const directoryId = identity?.directoryId ?? ports.random.uuid()
-    const formatted = await newIdentity(store, wanted, directoryId, ports)
+    const formatted = await newIdentity(store, configured, directoryId, ports)
     await store.saveIdentity(formatted)
     return formatted
   }
@@ -64,25 +72,25 @@ export async function establishIdentity(store: Store, wanted: WantedIdentity, po
 
 async function newIdentity(
   store: Store,
-  wanted: WantedIdentity,
+  configured: WantedIdentity,
   directoryId: DirectoryId,
   ports: FoundingPorts,
 ): Promise<Identity> {
-  const { nodeId, clusterId, address, initialVoters, bootstrap, isController, voters } = wanted
+  const { nodeId, clusterId, address, initialVoters, bootstrap, isController, voters } = configured
   const self = { nodeId, clusterId, directoryId }
   const own = { id: nodeId, directoryId, address }
-  if (initialVoters.length > 0) return initialIdentity(wanted, directoryId, ports.random)
+  if (initialVoters.length > 0) return initialIdentity(configured, directoryId, ports.random)
   if (bootstrap.length === 0)
-    return wanted.hasFixedPort === true ? foundAlone(self, own, ports) : aloneIdentity(self, own, ports.random)
+    return configured.hasFixedPort === true ? foundAlone(self, own, ports) : aloneIdentity(self, own, ports.random)
   if (isController && voters.some(({ id }) => id === nodeId)) {
-    // Stored before others hear of it: it must be the same after a restart.
+    // Store the directory id before announcing it, because it must be the same after a restart.
     await store.saveIdentity({ ...self, clusterId: pendingCluster, initialVoters: [] })
     return foundWithVoters(self, voters, ports)
   }
   return joinServers(self, isController ? own : undefined, bootstrap, ports)
 }
 
-/** For `--initial-voters`. */
+/** Returns the identity for a node that was started with `--initial-voters`. */
 function initialIdentity(
   { nodeId, clusterId, dataDir, initialVoters, isController }: WantedIdentity,
   directoryId: DirectoryId,
@@ -95,7 +103,7 @@ function initialIdentity(
   const own = initialVoters.find(({ id }) => id === nodeId)
   if (own !== undefined)
     return { clusterId: clusterId ?? random.uuid(), nodeId, directoryId: own.directoryId, initialVoters }
-  // A broker that is no voter finds the voters at its bootstrap addresses.
+  // A broker that is not a voter finds the voters through its bootstrap addresses.
   if (!isController && clusterId !== undefined) return { clusterId, nodeId, directoryId, initialVoters: [] }
   const ids = initialVoters.map(({ id }) => id).join(', ')
   throw new StartError(

@@ -1,7 +1,8 @@
 /**
  * Adds replicas to internal topics that were created while too few brokers were alive (see
- * lib/config/internal-topics.ts). The leader of a topic's first partition asks for them by its own configs: like the
- * topic's creation, this is up to brokers, whose configs a controller may not have.
+ * lib/config/internal-topics.ts). The leader of a topic's first partition requests them according to its own configs.
+ * As with the creation of the topic, this is a broker's decision, because a controller may not have the brokers'
+ * configs.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
@@ -13,7 +14,7 @@ import type { Quorum } from '../quorum/types.ts'
 
 /** Delay after a metadata change, so that brokers that start together are all registered. */
 const settleMs: Millis = 1000
-/** Delay after a refusal: the active controller may be of an earlier release. */
+/** The backoff after a rejection, which may mean that the active controller runs an earlier release. */
 const refusedMs: Millis = 30_000
 
 interface Ports {
@@ -22,7 +23,7 @@ interface Ports {
   readonly logger: Logger
 }
 
-/** Checks after every metadata change. */
+/** Checks the internal topics for missing replicas after every metadata change. */
 export class InternalTopicReplicas {
   readonly #nodeId: NodeId
   readonly #config: BrokerConfig
@@ -69,7 +70,7 @@ export class InternalTopicReplicas {
     }
   }
 
-  /** False if refused. */
+  /** Requests more replicas for a topic if it needs them. Returns false if the request was rejected. */
   async #addReplicas(name: ManagedTopic): Promise<boolean> {
     const { quorum, logger } = this.#ports
     const { image } = quorum
@@ -93,7 +94,7 @@ export class InternalTopicReplicas {
       if (!(error instanceof ApiError)) throw error
       logger.info(
         { topic: name, error: error.error, reason: error.message },
-        'adding replicas to an internal topic was refused',
+        'the request to add replicas to an internal topic was rejected',
       )
       return false
     }

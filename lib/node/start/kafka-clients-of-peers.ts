@@ -1,6 +1,6 @@
 /**
- * What clients of Kafka are told that come to the listener of the nodes, as `--bootstrap-controller` makes them do. It
- * serves nodes only, and without an answer they would try again until they time out.
+ * Responds to Kafka clients that connect to the peer listener, as they do with `--bootstrap-controller`. That listener
+ * serves only nodes, and without an error response the clients would retry until they time out.
  */
 import { errorCode } from '../../common/errors.ts'
 import { decodeRequest, encodeResponse, readRequestHeader } from '../../protocol/frames.ts'
@@ -17,7 +17,7 @@ const served = [apiVersions, describeCluster].map(({ key, versions }) => ({
   maxVersion: versions.max,
 }))
 
-/** The response to a request of such a client; undefined for anything else. */
+/** Returns the response to an ApiVersions or DescribeCluster request, or undefined for any other frame. */
 export function answerKafkaClient(frame: Buffer): readonly Buffer[] | undefined {
   const key = frame.length < 8 ? undefined : frame.readInt16BE(0)
   if (key !== apiVersions.key && key !== describeCluster.key) return undefined

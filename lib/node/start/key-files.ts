@@ -1,4 +1,4 @@
-/** Reads the keys and certificates that `ssl.keystore` and `ssl.truststore` name, and notices when they change. */
+/** Reads the keys and certificates of `ssl.keystore` and `ssl.truststore`, and reloads them when the files change. */
 import { messageOf } from '../../common/errors.ts'
 import { readFileSync, statSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
@@ -7,7 +7,7 @@ import type { Clock, Logger } from '../../common/ports.ts'
 import type { ListenerConfig } from '../../config/listener-configs.ts'
 import { StartError } from './types.ts'
 
-/** How often the files are looked at while connections arrive. */
+/** The minimum interval between two checks of the files. They are checked only when connections arrive. */
 const checkMs: Millis = 1000
 
 /** The keys of a listener. */
@@ -19,7 +19,7 @@ export class KeyFiles {
   #stamp: string
   #checkedAt: Millis
 
-  /** Throws StartError. */
+  /** Loads the keys. Throws StartError if they cannot be used. */
   constructor(config: ListenerConfig, clock: Clock, logger: Logger) {
     this.#config = config
     this.#clock = clock
@@ -29,7 +29,7 @@ export class KeyFiles {
     this.#checkedAt = clock.monotonic()
   }
 
-  /** The keys now. After a failed renewal, those before. */
+  /** The current keys. If reloading fails, the previous keys stay in use. */
   get current(): SecureContextOptions {
     const now = this.#clock.monotonic()
     if (now - this.#checkedAt < checkMs) return this.#options

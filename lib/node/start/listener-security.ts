@@ -1,4 +1,4 @@
-/** TLS and logins of a listener, from its configs. */
+/** Builds the TLS and SASL settings of a listener from its configs. */
 import type { Clock, Logger, Random } from '../../common/ports.ts'
 import { LogLimit } from '../../common/log-limit.ts'
 import { type ListenerConfig, listenerConfig, plainUsers, protocolOf } from '../../config/listener-configs.ts'
@@ -19,17 +19,17 @@ import { KeyFiles } from './key-files.ts'
 import { tokenKeys } from './token-keys.ts'
 import { StartError } from './types.ts'
 
-/** What they depend on. */
+/** Dependencies of listener security. */
 export interface ListenerSecurityPorts {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
 }
 
-/** Lines in the log for each reason and minute. */
+/** The maximum number of failed authentications that are logged per reason and minute. */
 const refusalsPerMinute = 10
 
-/** Undefined without TLS. Throws StartError for unusable keys. */
+/** Returns the TLS options of a listener, or undefined if it does not use TLS. Throws StartError for unusable keys. */
 export function tlsOptions(
   config: BrokerConfig,
   listener: string,
@@ -40,7 +40,7 @@ export function tlsOptions(
   return protocolOf(config, listener).tls ? serverTls(config, listener, clock, logger, wantedCertificate) : undefined
 }
 
-/** TLS with the keys of a listener. Throws StartError for unusable ones. */
+/** Returns the TLS options with the keys of a listener. Throws StartError for unusable keys. */
 export function serverTls(
   config: BrokerConfig,
   listener: string,
@@ -52,7 +52,7 @@ export function serverTls(
   const certificate = wantedCertificate ?? clientCertificate(own)
   if (certificate !== 'none' && own['ssl.truststore.location'] === null && own['ssl.truststore.certificates'] === null)
     throw new StartError(
-      `listener ${listener} asks for certificates, but trusts no authority.\n  Set ssl.truststore.location to the certificate of the one that signs them.`,
+      `listener ${listener} requests client certificates, but trusts no CA.\n  Set ssl.truststore.location to the certificate of the CA that signs them.`,
     )
   const files = new KeyFiles(own, clock, logger)
   const nameOf = mappingOf(own['ssl.principal.mapping.rules'])
@@ -74,7 +74,10 @@ function mappingOf(rules: string): ReturnType<typeof principalMapping> {
   }
 }
 
-/** Undefined without TLS. Throws StartError for unusable keys. */
+/**
+ * Returns the TLS transport of the peer listener, or undefined if it does not use TLS. Throws StartError for unusable
+ * keys.
+ */
 export function peerTransport(
   config: BrokerConfig,
   listener: string,
@@ -89,12 +92,12 @@ export function peerTransport(
   return new TlsTransport({ ...options, nodes, checksHost, allowsPlaintext }, { clock, logger })
 }
 
-/** Clients without a login can send any text, which must not fill the log. */
+/** Truncates a string for the log, because unauthenticated clients can send arbitrarily long strings. */
 const short = (text: string): string => text.slice(0, 200)
 
 function clientCertificate(config: ListenerConfig): TlsOptions['clientCertificate'] {
-  const wanted = config['ssl.client.auth']
-  return wanted === 'required' || wanted === 'requested' ? wanted : 'none'
+  const clientAuth = config['ssl.client.auth']
+  return clientAuth === 'required' || clientAuth === 'requested' ? clientAuth : 'none'
 }
 
 function tokenRules(config: ListenerConfig): TokenRules {
@@ -106,7 +109,7 @@ function tokenRules(config: ListenerConfig): TokenRules {
   }
 }
 
-/** Undefined if clients do not log in. */
+/** Returns the SASL options of a listener, or undefined if it does not use SASL. */
 export function loginOptions(
   config: BrokerConfig,
   listener: string,
@@ -147,7 +150,7 @@ export function loginOptions(
   }
 }
 
-/** Writes refused logins to the log. */
+/** Returns a rate-limited logger for failed authentications. */
 export function refusalLog(
   listener: string,
   clock: Clock,

@@ -1,4 +1,4 @@
-/** What the HTTP listener shows of its own node. The phases of the start fill in the parts as they have them. */
+/** The view of this node that its HTTP listener serves. Each startup phase adds the components that it has started. */
 import type { Broker } from '../broker/types.ts'
 import type { TopicDescription } from '../../client/admin/partitions.ts'
 import { ClientError } from '../../client/errors.ts'
@@ -17,15 +17,15 @@ import type { BrokerRegistration } from './broker-registration.ts'
 import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
 
-/** Parts of the node that exist by now. */
+/** The components of the node that have started so far. */
 export interface NodeParts {
   readonly quorum?: NodeQuorum
   readonly store?: Store
   readonly registration?: BrokerRegistration
   readonly broker?: Broker
-  /** Where this node serves clients. */
+  /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]
-  /** Whether it does so now. */
+  /** Whether the node is currently serving clients. */
   readonly isServing?: boolean
 }
 
@@ -59,24 +59,24 @@ export class LocalNodeView implements LocalNode {
     return this.#parts
   }
 
-  /** The name of the listener that `bootstrap` is about; empty if it is not known. */
+  /** The name of the listener whose addresses `bootstrap` returns, or empty if it is unknown. */
   get clientListener(): string {
     return authenticationListener(this.#config)?.name ?? this.#clientEndpoints()[0]?.listener ?? ''
   }
 
-  /** This node itself, or all brokers if it is none. */
+  /** Returns this node's own client address, or the addresses of all brokers if this node is not a broker. */
   bootstrap(): readonly Address[] {
     const listener = authenticationListener(this.#config)
-    const own = this.#parts.endpoints?.find((each) => each.listener === listener?.name)
+    const own = this.#parts.endpoints?.find((candidate) => candidate.listener === listener?.name)
     if (own !== undefined && listener !== undefined) {
       const isWildcard = ['', '0.0.0.0', '::', 'localhost'].includes(listener.host)
-      // The advertised address may be one for other machines only.
+      // Use the bound address, because the advertised address may be reachable only from other machines.
       return [{ host: isWildcard ? '127.0.0.1' : listener.host, port: listener.port || own.port }]
     }
     return this.#clientEndpoints()
   }
 
-  /** One of each broker. */
+  /** Returns one client endpoint for each broker. */
   #clientEndpoints(): readonly Endpoint[] {
     const forNodes = this.#config['controller.listener.names']
     return this.#brokers().flatMap(({ endpoints }) =>
@@ -99,10 +99,10 @@ export class LocalNodeView implements LocalNode {
   pages(): ReadonlyMap<NodeId, string> {
     return new Map(
       this.#brokers().flatMap(({ brokerId, endpoints }) => {
-        const found = endpoints.find(({ listener }) => isHttpListener(listener))
-        return found === undefined
+        const endpoint = endpoints.find(({ listener }) => isHttpListener(listener))
+        return endpoint === undefined
           ? []
-          : [[brokerId, `${found.listener.toLowerCase()}://${formatAddress(found)}`] as const]
+          : [[brokerId, `${endpoint.listener.toLowerCase()}://${formatAddress(endpoint)}`] as const]
       }),
     )
   }

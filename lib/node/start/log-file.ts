@@ -1,27 +1,27 @@
 /**
  * The log file of a background node. It is also the node's stdout and stderr, so that it shows why Node.js crashed.
- * Rotation therefore copies and truncates the file: the open streams would follow a renamed one.
+ * Rotation therefore copies and truncates the file, because the open streams would follow a renamed file.
  */
 import { constants, copyFileSync, fstatSync, ftruncateSync, renameSync, rmSync, writeSync } from 'node:fs'
 
-/** Takes the lines of a logger. */
+/** A destination for log lines. */
 export interface LogDestination {
   write(line: string): void
 }
 
 /** The file and its size limit. */
 export interface LogFileOptions {
-  /** Open for appending. */
+  /** The file descriptor, opened for appending. */
   readonly fd: number
   readonly path: string
-  /** Holds the previous part of the log. */
+  /** The path to which the previous part of the log is rotated. */
   readonly olderPath: string
   readonly maxBytes: number
 }
 
 /**
- * Never throws, since a full disk must not stop the node. Lines that cannot be written are counted, and the count is
- * logged once there is space again.
+ * A rotating log file. Writing never throws, because a full disk must not stop the node. Lines that cannot be written
+ * are counted, and the count is logged once there is space again.
  */
 export class LogFile implements LogDestination {
   readonly #options: LogFileOptions
@@ -29,7 +29,7 @@ export class LogFile implements LogDestination {
   #limit: number
   #size: number
   #lost = 0
-  /** Only a part of the last line was written. */
+  /** True if only part of the last line was written. */
   #isTorn = false
 
   constructor(options: LogFileOptions) {
@@ -73,7 +73,7 @@ export class LogFile implements LogDestination {
       this.#size = 0
       this.#limit = maxBytes
     } catch {
-      // Without space for the copy, rather exceed the limit than lose the log. Try again after as many bytes.
+      // If there is no space for the copy, exceed the limit rather than lose the log. Retry after another `maxBytes`.
       this.#limit = this.#size + maxBytes
       discard(copy)
     }

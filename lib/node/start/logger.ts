@@ -4,16 +4,16 @@ import { LogLimit } from '../../common/log-limit.ts'
 import type { Logger } from '../../common/ports.ts'
 import type { LogDestination } from './log-file.ts'
 
-/** From the most lines to none. */
+/** The log levels, from the most verbose to silent. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent'
 
-/** Writes to stdout by default. */
+/** Options of a logger. The default destination is stdout. */
 export type LoggerOptions = { readonly level: LogLevel } & (
   | { readonly pretty: false; readonly destination?: LogDestination }
   | { readonly pretty: true; readonly destination?: Writable }
 )
 
-/** Loads pino on the first call, since most commands log nothing. */
+/** Creates a logger. pino is loaded on the first call, because most commands log nothing. */
 export async function createLogger(given: LoggerOptions): Promise<Logger> {
   const { level } = given
   if (level === 'silent') return silentLogger
@@ -28,8 +28,8 @@ export async function createLogger(given: LoggerOptions): Promise<Logger> {
 }
 
 /**
- * Lines per message and minute. A lasting problem such as a full disk, or a failover with thousands of partitions,
- * would otherwise push everything else out of the log.
+ * The maximum number of lines per message and minute. A persistent problem such as a full disk, or a failover of
+ * thousands of partitions, would otherwise flood the log.
  */
 const maxLinesPerMessage = 100
 
@@ -52,7 +52,7 @@ function rateLimited(logger: Logger, limit: LogLimit): Logger {
 
 const nothing = (): void => undefined
 
-/** Discards everything. */
+/** A logger that discards everything. */
 export const silentLogger: Logger = {
   debug: nothing,
   info: nothing,

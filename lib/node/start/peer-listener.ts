@@ -8,27 +8,27 @@ import { PeerError, type PeerHandlers, type Peers } from '../rpc/types.ts'
 import { answerKafkaClient } from './kafka-clients-of-peers.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
 
-/** The other nodes, as this one reaches them. */
+/** This node's connections to the other nodes. */
 export interface NodePeers extends Peers {
-  /** Advertised to other nodes; undefined without a peer listener. */
+  /** The address that is advertised to other nodes, or undefined without a peer listener. */
   readonly address: { readonly host: string; readonly port: number } | undefined
-  /** Answers nodes that do not know their cluster yet. */
+  /** Sets the introduction for nodes that do not know their cluster yet. */
   introduce(own: () => Introduction): void
-  /** Asks another node for its cluster; undefined without an answer. */
+  /** Requests the introduction of another node. Resolves with undefined if there is no response. */
   askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
   /** See `PeerNode.callingClusters`. */
   callingClusters(): readonly Uuid[]
-  /** Accepts and makes connections from now on. */
+  /** Starts accepting and opening connections. */
   serve(local: LocalPeer, handlers: PeerHandlers): void
   stop(): Promise<void>
   /** Closes the port and all connections immediately. */
   cut(): void
 }
 
-/** Limit for sending pending frames when the node stops. */
+/** The time allowed for sending pending frames when the node stops. */
 const stopGraceMs: Millis = 500
 
-/** Throws StartError. */
+/** Binds the peer listener, if there is one. Throws StartError if the port cannot be bound. */
 export async function bindPeers(
   listener: ListenerAddress | undefined,
   advertised: readonly ListenerAddress[],

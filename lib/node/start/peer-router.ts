@@ -3,7 +3,7 @@ import { unreachable } from '../../common/assert.ts'
 import type { NodeId } from '../../common/ids.ts'
 import type { Payload, PeerHandlers, PeerIdentity, PeerService } from '../rpc/types.ts'
 
-/** Learns which nodes this one is connected to. `disconnected` is also called after each failed attempt to connect. */
+/** A listener for connections to other nodes. `disconnected` is also called after each failed attempt to connect. */
 export interface ConnectionListener {
   connected(nodeId: NodeId): void
   disconnected(nodeId: NodeId): void
@@ -14,7 +14,7 @@ export interface ReplicaHandlers extends ConnectionListener {
   request(from: PeerIdentity, payload: Payload): Promise<Payload>
 }
 
-/** Serves requests about transactions of other brokers. */
+/** Handles transaction requests from other brokers. */
 export type TransactionHandler = (payload: Payload) => Promise<Payload>
 
 /** Passes requests of other nodes to the quorum, or to the broker once it has started. */
@@ -29,17 +29,17 @@ export class PeerRouter implements PeerHandlers {
     this.#quorum = quorum
   }
 
-  /** undefined: fetches of followers are refused, as before the first call. */
+  /** Sets the handlers for follower fetches. While they are undefined, fetches are rejected. */
   serveReplicas(replicas: ReplicaHandlers | undefined): void {
     this.#replicas = replicas
   }
 
-  /** undefined: requests about transactions are refused, as before the first call. */
+  /** Sets the handler for transaction requests. While it is undefined, they are rejected. */
   serveTransactions(transactions: TransactionHandler | undefined): void {
     this.#transactions = transactions
   }
 
-  /** Starts with a call for each existing connection. */
+  /** Adds a listener, and immediately calls it for each existing connection. */
   watchConnections(listener: ConnectionListener): void {
     this.#listeners.push(listener)
     for (const nodeId of this.#connected) listener.connected(nodeId)

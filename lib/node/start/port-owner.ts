@@ -4,14 +4,17 @@ import { readdir, readFile, readlink } from 'node:fs/promises'
 /** TCP_LISTEN in /proc/net/tcp. */
 const listening = '0A'
 
-/** A process that listens. */
+/** A process that listens on a port. */
 export interface PortOwner {
   readonly pid: number
   /** The start of its command line. */
   readonly command: string
 }
 
-/** Reads /proc: undefined on systems other than Linux, or without permission to see the process. */
+/**
+ * Looks up the owner of a port in /proc. Returns undefined on systems other than Linux, or without permission to see
+ * the process.
+ */
 export async function ownerOfPort(port: number): Promise<PortOwner | undefined> {
   try {
     const inodes = new Set<string>()

@@ -1,4 +1,4 @@
-/** The wait of a starting node for its cluster. */
+/** Makes a starting node wait for its metadata quorum. */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
@@ -8,8 +8,8 @@ import type { Quorum } from '../quorum/types.ts'
 const logIntervalMs: Millis = 5000
 
 /**
- * Resolves once the active controller is known and the metadata it had committed is replayed here. Waits without a
- * limit, and logs now and then what for.
+ * Resolves once the active controller is known and its committed metadata is replayed here. It waits indefinitely, and
+ * periodically logs what it is waiting for.
  */
 export async function awaitQuorum(
   quorum: Quorum,

@@ -1,4 +1,4 @@
-/** How the configs of a node, and those in the metadata, become the options of its parts. */
+/** Derives the options of a node's components from its static configs and from the dynamic configs in the metadata. */
 import type { NodeId } from '../../common/ids.ts'
 import type { Random } from '../../common/ports.ts'
 import { brokerLayers, type ConfigTexts, effectiveBrokerConfig, topicConfig } from '../../config/effective.ts'
@@ -14,7 +14,10 @@ import type { GroupSettings } from '../coordinator/groups/shard-types.ts'
 import type { TransactionSettings } from '../coordinator/transactions/shard-types.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 
-/** Returns the config with its dynamic configs, which are evaluated only after they changed. */
+/**
+ * Returns a function that applies the dynamic configs to the node's config. The result is cached until the configs
+ * change.
+ */
 export function effectiveConfig(
   nodeId: NodeId,
   node: BrokerConfig,
@@ -28,14 +31,14 @@ export function effectiveConfig(
   }
 }
 
-/** Derived from a node's configs. */
+/** The quorum settings that are derived from a node's configs. */
 export interface QuorumSettings {
   readonly nodeId: NodeId
-  /** The path as configured: a relative one stays valid when the working directory is renamed. */
+  /** The data directory as configured. A relative path stays valid when the working directory is renamed. */
   readonly dataDir: string
   readonly isBroker: boolean
   readonly isController: boolean
-  /** undefined for a single-node cluster. */
+  /** The peer listener, or undefined for a single-node cluster. */
   readonly peerListener: ListenerAddress | undefined
   /** Other nodes to ask for the quorum, as host:port. */
   readonly bootstrap: readonly string[]
@@ -43,7 +46,7 @@ export interface QuorumSettings {
   readonly voters: readonly ListedVoter[]
 }
 
-/** Expects configs that were validated. */
+/** Derives the quorum settings from configs that have already been validated. */
 export function quorumSettings(config: BrokerConfig): QuorumSettings {
   const nodeId = nodeIdOf(config)
   const listed = parseVoters(config['controller.quorum.voters'])
@@ -66,20 +69,23 @@ export function quorumSettings(config: BrokerConfig): QuorumSettings {
   }
 }
 
-/** Settings by topic name and metadata image. They are made once until configs change; most topics share one object. */
+/**
+ * Returns a function that looks up the log config of a topic. Results are cached until the configs change, and most
+ * topics share one object.
+ */
 export function logSettings(
   nodeId: NodeId,
   config: BrokerConfig,
 ): (topicName: string, image: MetadataImage) => LogConfig {
-  const made = new Map<ConfigTexts | undefined, LogConfig>()
+  const cache = new Map<ConfigTexts | undefined, LogConfig>()
   let madeFor: MetadataImage['configs'] | undefined
   return (topicName, { configs }) => {
-    if (madeFor !== configs) made.clear()
+    if (madeFor !== configs) cache.clear()
     madeFor = configs
     const own = configs.get(configKey('topic', topicName))
-    let settings = made.get(own)
+    let settings = cache.get(own)
     if (settings === undefined)
-      made.set(own, (settings = logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config)))
+      cache.set(own, (settings = logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config)))
     return settings
   }
 }
@@ -112,14 +118,14 @@ function logConfig(config: TopicConfig, broker: BrokerConfig): LogConfig {
   }
 }
 
-/** Kafka's largest long means "never" or "no limit"; it is beyond the safe integers. */
+/** Converts Kafka's Long.MAX_VALUE, which means "never" or "no limit" and is not a safe integer, to Infinity. */
 const orNever = (value: number): number => (Number.isSafeInteger(value) ? value : Infinity)
 
 function flushing(config: TopicConfig, broker: BrokerConfig): Pick<LogConfig, 'flushMessages' | 'flushMs'> {
   if (broker['log.flush.before.ack']) return { flushMessages: 1, flushMs: Infinity }
   const intervalMs = orNever(broker['log.flush.scheduler.interval.ms'])
-  // Kafka looks for unflushed records once per interval, and never if it is not set. Samsa flushes them on time even
-  // then, and at most once per interval.
+  // Kafka checks for unflushed records once per scheduler interval, and never if the interval is not set. Samsa honors
+  // `flush.ms` even then, and flushes at most once per interval.
   const flushMs = Math.max(orNever(config['flush.ms']), intervalMs === Infinity ? 0 : intervalMs)
   return { flushMessages: orNever(config['flush.messages']), flushMs }
 }
@@ -144,7 +150,7 @@ function codecOf(config: TopicConfig): { readonly codec: LogConfig['codec']; rea
   }
 }
 
-/** Dynamic configs are read from the current metadata on every use. */
+/** Returns the cleanup options. Dynamic configs are read from the current metadata on every use. */
 export function cleanupSettings(
   nodeId: NodeId,
   node: BrokerConfig,
@@ -167,7 +173,9 @@ export function cleanupSettings(
   }
 }
 
-/** Settings by metadata image, since throttle rates are dynamic configs. */
+/**
+ * Returns a function that derives the replication settings from an image, because throttle rates are dynamic configs.
+ */
 export function replicaSettings(nodeId: NodeId, node: BrokerConfig): (image: MetadataImage) => ReplicationSettings {
   const configOf = effectiveConfig(nodeId, node)
   return (image) => {
@@ -188,7 +196,8 @@ export function replicaSettings(nodeId: NodeId, node: BrokerConfig): (image: Met
 const msPerMinute = 60_000
 
 /**
- * Settings by group id and metadata image. Groups without configs of their own share one object until configs change.
+ * Returns a function that looks up the settings of a group. Groups without overrides share one object until the configs
+ * change.
  */
 export function groupSettings(
   nodeId: NodeId,
@@ -243,7 +252,7 @@ function migrationPolicy(text: string): GroupSettings['consumerMigrationPolicy']
   }
 }
 
-/** Settings by metadata image. */
+/** Returns a function that derives the transaction settings from an image. */
 export function transactionSettings(nodeId: NodeId, node: BrokerConfig): (image: MetadataImage) => TransactionSettings {
   const configOf = effectiveConfig(nodeId, node)
   return (image) => {

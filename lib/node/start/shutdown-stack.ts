@@ -1,8 +1,8 @@
-/** How a node stops, also when its start fails halfway. */
+/** Shuts down the components of a node, including when its start fails halfway. */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
 
-/** How long a stop waits for a part that is still being opened. A full disk may hold it up for good. */
+/** How long a shutdown waits for a component that is still being opened. A full disk may block it indefinitely. */
 const openingMs: Millis = 5000
 
 /** Stops the parts of a node in the reverse order of their start. */
@@ -23,17 +23,23 @@ export class ShutdownStack {
     return this.#running !== undefined
   }
 
-  /** A step that is pushed after `run` is run too: a start may still be in progress when the node is stopped. */
+  /**
+   * Adds a shutdown step. A step that is pushed after `run` still runs, because the start may be in progress when the
+   * node is stopped.
+   */
   push(step: () => void | Promise<void>): void {
     this.#steps.push(step)
     if (this.#running !== undefined) this.#running = this.#running.then(() => this.#runSteps())
   }
 
-  /** A part that is being opened. If the node is stopped meanwhile, it closes before the parts that it uses. */
+  /**
+   * Registers a component that is being opened. If the node is stopped meanwhile, the component closes before its
+   * dependencies.
+   */
   opening<T extends object>(part: Promise<T>, close: (part: T) => void | Promise<void>): Promise<T> {
     this.push(async () => {
       const open = await new Promise<T | undefined>((resolve) => {
-        // A timer that went on would hold the stopped node in memory.
+        // Cancel the timer afterwards, because it would keep the stopped node in memory.
         const timer = this.#clock.after(openingMs, () => resolve(undefined))
         void part.then(resolve, () => resolve(undefined)).then(() => timer.cancel())
       })
@@ -46,17 +52,17 @@ export class ShutdownStack {
     return part
   }
 
-  /** A step that hands work over to other nodes. */
+  /** Adds a step that hands work over to other nodes. `kill` skips it. */
   pushHandover(step: () => void | Promise<void>): void {
     this.push(() => (this.#isKilled ? undefined : step()))
   }
 
-  /** Runs all steps, also after one fails; further calls return the same promise. */
+  /** Runs all steps, even if one fails. Further calls return the same promise. */
   run(): Promise<void> {
     return (this.#running ??= this.#runSteps())
   }
 
-  /** As `run`, but hands nothing over. */
+  /** Like `run`, but skips the handover steps. */
   kill(): Promise<void> {
     this.#isKilled = true
     return this.run()

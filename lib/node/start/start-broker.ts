@@ -1,4 +1,4 @@
-/** The phases of a start that only a broker has: it registers, opens its partitions, and serves clients. */
+/** The startup phases that only a broker has: it registers, opens its partitions, and serves clients. */
 import { statfs } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { Authorizer } from '../authorizer/authorizer.ts'
@@ -96,7 +96,7 @@ export async function openPartitions(context: BrokerContext, registration: Broke
   return broker
 }
 
-/** Waits until the controller unfences this broker, then answers clients. */
+/** Waits until the controller unfences this broker, and then starts serving clients. */
 export async function serveClients(
   context: BrokerContext,
   registration: BrokerRegistration,
@@ -104,7 +104,7 @@ export async function serveClients(
 ): Promise<void> {
   const { config, settings, quorum, clock, logger, listeners, shutdown, wrapApi = (api) => api } = context
   const { counters } = context.view
-  // Without an HTTP listener nobody can read them.
+  // Collect metrics only if there is an HTTP listener to serve them.
   const isCounted = context.http !== undefined
   if (isCounted) counters.watch(quorum, () => bufferBytes(context))
   const groupActivity = new GroupActivity(clock, logger)
@@ -120,7 +120,7 @@ export async function serveClients(
   await registration.startHeartbeats()
   reportMissingUsers(config, quorum.image, logger)
   shutdown.push(() => listeners.stop(stopGraceMs))
-  // Before the listeners, which would otherwise wait for pending JoinGroup and SyncGroup requests.
+  // This runs before the listeners stop, which would otherwise wait for pending JoinGroup and SyncGroup requests.
   shutdown.push(() => broker.stopCoordinating())
   if (config['controlled.shutdown.enable'])
     shutdown.pushHandover(() => registration.controlledShutdown(controlledShutdownMs))
@@ -144,7 +144,7 @@ function throttlingOf({ config, quorum, clock, shutdown, view }: BrokerContext):
     try {
       return await quorum.request({ kind: 'countChanges', ...changes })
     } catch (error) {
-      // The active controller runs an earlier release, where every node counts for itself.
+      // The active controller runs an earlier release, in which every node enforces this quota locally.
       if (error instanceof ApiError && error.error === 'UNSUPPORTED_VERSION')
         return own.count(changes, clock.monotonic())
       throw error
@@ -156,7 +156,7 @@ function throttlingOf({ config, quorum, clock, shutdown, view }: BrokerContext):
   return throttling
 }
 
-/** Undefined unless `authorizer.class.name` is set. */
+/** Returns the audited authorizer, or undefined unless `authorizer.class.name` is set. */
 function authorizerOf({ config, quorum, logger }: BrokerContext, audit: Audit): Authorizer | undefined {
   const authorizer = configuredAuthorizer(config, () => quorum.image.security.acls)
   if (authorizer === undefined) {
@@ -165,7 +165,7 @@ function authorizerOf({ config, quorum, logger }: BrokerContext, audit: Audit): 
     return undefined
   }
   if (parseSuperUsers(config['super.users']).length === 0 && !config['allow.everyone.if.no.acl.found'])
-    logger.warn({}, 'super.users is empty: without an ACL that allows it, nobody can create ACLs or topics')
+    logger.warn({}, 'super.users is empty: no client can create ACLs or topics unless an ACL allows it')
   return audit.watch(authorizer)
 }
 
@@ -200,7 +200,7 @@ function watchSuspects({ quorum, peerRouter, clock, shutdown }: BrokerContext): 
   return suspects
 }
 
-/** The broker registers its listeners for other nodes and HTTP too; clients are not given those. */
+/** Returns the endpoints to register. They include the peer and HTTP listeners, which are not advertised to clients. */
 function endpointsOf({
   listeners,
   settings: { peerListener },
@@ -247,7 +247,7 @@ function brokerOptions({ config, settings, quorum, random }: BrokerContext, brok
     replicaLagMs: config['replica.lag.time.max.ms'],
     highWatermarkSaveMs: config['replica.high.watermark.checkpoint.interval.ms'],
     rackAware: config['replica.selector.class'] === rackAwareSelector,
-    /** Read at every check, as it can change at any time. */
+    /** This is a dynamic config, so it is read at every check. */
     get producerExpirationMs() {
       return configOf(quorum.image)['producer.id.expiration.ms']
     },
@@ -264,7 +264,10 @@ function brokerOptions({ config, settings, quorum, random }: BrokerContext, brok
   }
 }
 
-/** While writes fail nothing is usable, even if statfs reports free blocks: it ignores quotas and inodes. */
+/**
+ * Returns the disk space. While writes fail, no space is usable even if statfs reports free blocks, because statfs
+ * ignores quotas and inodes.
+ */
 async function diskSpace({ storage = 'disk', settings, store }: BrokerContext): Promise<DiskSpace> {
   if (storage !== 'disk') return { totalBytes: -1, usableBytes: -1 }
   const { bsize, blocks, bavail } = await statfs(settings.dataDir)

@@ -1,6 +1,6 @@
 /**
- * Starts a node in phases; each pushes onto the shutdown stack how to stop what it started. Ports come first, since the
- * broker registers with them; early connections wait.
+ * Starts a node in phases. Each phase pushes its cleanup onto the shutdown stack. The ports are bound first, because
+ * the broker registers them, and early connections wait until the node is ready.
  */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -35,12 +35,12 @@ import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedE
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
-/** How long another node may take to name its cluster. */
+/** The timeout for another node's introduction. */
 const introductionMs: Millis = 1000
 
 /**
- * Starts a node; resolves once it has joined its cluster and, if it is a broker, serves clients. Otherwise rejects,
- * with a StartError where a person can help, and leaves nothing running.
+ * Starts a node. Resolves once it has joined its cluster and, if it is a broker, is serving clients. On failure it
+ * leaves nothing running and rejects, with a StartError if an operator can fix the problem.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { dataDir } = quorumSettings(options.config)
@@ -124,7 +124,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
 
 async function openStorage(context: NodeContext): Promise<NodeStorage> {
   const { config, settings, peers, clock, random, logger, shutdown, initialVoters = [] } = context
-  // Already checked here, so that a refused start does not leave a directory behind.
+  // Check before opening the store, so that a rejected start does not leave a directory behind.
   if (!existsSync(settings.dataDir)) checkNewNode(config)
   const store = await shutdown.opening(openNodeStore(context), (opened) => opened.close())
   const isNew = !isFormatted(store)
@@ -238,7 +238,7 @@ function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStor
   return { ...node, quorum, faults, stop: () => shutdown.run(), kill }
 }
 
-/** host:port; empty without a peer listener. */
+/** Returns the peer address as host:port, or an empty string without a peer listener. */
 function addressOf({ address }: NodeContext['peers']): string {
   return address === undefined ? '' : formatAddress(address)
 }
@@ -251,7 +251,7 @@ function rejectOnAbort(stop: AbortSignal | undefined): Promise<never> {
   })
 }
 
-/** Messages of the store already say what to do; an unexpected error keeps its stack. */
+/** Converts an error to a StartError if an operator can act on it. An unexpected error is returned with its stack. */
 function startError(error: unknown, dataDir: string): Error {
   if (error instanceof StartError) return error
   if (error instanceof StorageError && error.kind === 'full')
@@ -259,8 +259,8 @@ function startError(error: unknown, dataDir: string): Error {
       `${error.message}.\n  Free some space and start the node again; the other nodes keep running.`,
       { cause: error },
     )
-  const refusal = systemRefusal(error, dataDir)
-  if (refusal !== undefined) return new StartError(`${refusal.message}\n  ${refusal.advice}`, { cause: error })
+  const explanation = systemRefusal(error, dataDir)
+  if (explanation !== undefined) return new StartError(`${explanation.message}\n  ${explanation.advice}`, { cause: error })
   if (error instanceof StorageError || error instanceof UnknownFormatError)
     return new StartError(error.message, { cause: error })
   return error instanceof Error ? error : new Error(String(error))

@@ -20,15 +20,15 @@ const pageBytes = 1 << 20
 /** The stored log of one replica. */
 export interface StoppedLog {
   readonly topicPartition: TopicPartition
-  /** null if this node's metadata has no such topic. */
+  /** The topic name, or null if this node's metadata has no such topic. */
   readonly topic: string | null
 }
 
-/** The open data directory; must be closed. */
+/** An open data directory, which the caller must close. */
 export interface StoppedNode {
   readonly nodeId: NodeId
   readonly logs: readonly StoppedLog[]
-  /** Like a running node's answer to ReadStoredLog. */
+  /** Reads a page of a log, in the same form as a running node's response to ReadStoredLog. */
   read(log: StoppedLog, from: Offset): Promise<LogPage>
   verify(log: StoppedLog, progress: (bytes: number) => void): Promise<readonly StoredFault[]>
   /** The aborted transactions that overlap the offsets [from, to). */
@@ -51,7 +51,7 @@ export async function isNodeDirectory(directory: string): Promise<boolean> {
   )
 }
 
-/** Throws StorageError, of kind `locked` while the node is running. */
+/** Opens a data directory. Throws StorageError, which has the kind `locked` while the node is running. */
 export async function openStoppedNode(directory: string): Promise<StoppedNode> {
   const store = await openStore({ directory, clock: systemClock, logger: silentLogger, onFailure: () => undefined })
   try {
@@ -72,11 +72,11 @@ export async function openStoppedNode(directory: string): Promise<StoppedNode> {
       async read({ topicPartition }, from) {
         const log = await store.logs.open(topicPartition)
         const { logStartOffset, storedEndOffset, sizeBytes, isDamaged, segments } = log
-        const at = Math.max(from, logStartOffset)
+        const offset = Math.max(from, logStartOffset)
         const limits = { maxBytes: pageBytes, endOffset: storedEndOffset, atLeastOne: true }
-        const found = at >= storedEndOffset ? { batches: [], nextOffset: storedEndOffset } : await log.read(at, limits)
+        const slice = offset >= storedEndOffset ? { batches: [], nextOffset: storedEndOffset } : await log.read(offset, limits)
         const highWatermark = store.logs.savedHighWatermark(topicPartition) ?? -1
-        const next = found.batches.length === 0 ? storedEndOffset : found.nextOffset
+        const next = slice.batches.length === 0 ? storedEndOffset : slice.nextOffset
         return {
           nodeId,
           logStartOffset,
@@ -86,7 +86,7 @@ export async function openStoppedNode(directory: string): Promise<StoppedNode> {
           isDamaged,
           segments,
           nextOffset: next,
-          batches: found.batches,
+          batches: slice.batches,
         }
       },
       async verify({ topicPartition }, progress) {
@@ -110,7 +110,7 @@ function repairs(store: Store): Omit<StoppedNode, 'nodeId' | 'logs' | 'read' | '
       return transactions.aborted.filter(({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < to)
     },
     async quarantined() {
-      // Behind a corrupt entry, the metadata may assign logs that would look unassigned here.
+      // Entries after a corrupt entry may assign logs that would look unassigned here.
       if (store.metadata.lostEntries)
         throw new StartError(
           'the metadata log of this directory is corrupt.\n  Start the node, so that it fetches the log again.',
@@ -125,8 +125,9 @@ function repairs(store: Store): Omit<StoppedNode, 'nodeId' | 'logs' | 'read' | '
 }
 
 /**
- * Topic names by id. Behind a damaged metadata entry the log cannot be replayed, but the entries that are still
- * readable show names, perhaps of topics deleted since. If two topics had the same name, the later one keeps it.
+ * Returns the topic names by id. The metadata log cannot be replayed past a corrupt entry, but the readable entries
+ * after it still reveal names, possibly of topics that have since been deleted. If two topics had the same name, the
+ * later topic keeps it.
  */
 async function namesIn(store: Store): Promise<ReadonlyMap<TopicId, string>> {
   const { topicsByName } = await storedImage(store.metadata)

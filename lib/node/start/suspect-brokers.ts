@@ -1,22 +1,28 @@
 /**
- * Brokers that have probably failed, though the metadata or their connection does not say so yet. For librdkafka, which
- * looks for a new leader only once a second: both cases here save its clients that second.
+ * Tracks brokers that have probably failed, although the metadata or their connection does not show it yet. librdkafka
+ * looks for a new leader only once a second, and handling these two cases saves its clients that second:
  *
- * - Disconnected, but not fenced: probably dead, and about to be fenced. Metadata that still named it as a leader would
- *   cost the client another second, so the answer waits for the fencing.
- * - Fenced, but connected: it hangs, or cannot reach the controller. librdkafka forgets all it knows of a broker that
- *   is no longer listed, including new leaders it has just learned, so metadata lists the broker a little longer.
+ * - A broker that is disconnected but not fenced has probably crashed and is about to be fenced. Metadata that still
+ *   listed it as a leader would cost the client another second, so the Metadata response waits for the fencing.
+ * - A broker that is fenced but connected hangs, or cannot reach the controller. When a broker is no longer listed,
+ *   librdkafka discards related state, including new leaders that it has just learned, so Metadata responses list the
+ *   broker a little longer.
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/ports.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
-/** Long enough to elect an active controller and fence the broker. One that is not fenced by then is assumed alive. */
+/**
+ * How long to wait for a disconnected broker to be fenced. It covers a controller election, and afterwards the broker
+ * is assumed to be alive.
+ */
 const fencingMs: Millis = 1000
-/** By then, clients have given up on the requests they sent to the hung broker, and know the new leaders. */
+/**
+ * How long a hung broker stays listed. By then, clients have timed out their requests to it and know the new leaders.
+ */
 const listedMs: Millis = 8000
 
-/** Combines what the connections and the metadata say of each broker. */
+/** Combines the connection state and the metadata of each broker. */
 export class SuspectBrokers {
   readonly #clock: Clock
   #image: MetadataImage
@@ -30,12 +36,15 @@ export class SuspectBrokers {
     this.#image = image
   }
 
-  /** Fenced brokers that clients should still be told of. */
+  /** The fenced brokers that Metadata responses should still list. */
   get hung(): ReadonlySet<NodeId> {
     return new Set(this.#hung.keys())
   }
 
-  /** Resolves once no disconnected broker is about to be fenced; undefined if none is. */
+  /**
+   * Returns a promise that resolves once no disconnected broker is about to be fenced, or undefined if there is no such
+   * broker.
+   */
   settled(): Promise<void> | undefined {
     if (this.#disconnected.size === 0) return undefined
     return new Promise((resolve) => this.#waiting.push(resolve))
@@ -46,7 +55,7 @@ export class SuspectBrokers {
     this.#settle(nodeId)
   }
 
-  /** Also called for each failed attempt to reconnect, which changes nothing. */
+  /** Handles a lost connection. It is also called for each failed attempt to reconnect, which has no further effect. */
   disconnected(nodeId: NodeId): void {
     this.#unlist(nodeId)
     if (!this.#connected.delete(nodeId) || !isUnfenced(this.#image, nodeId)) return

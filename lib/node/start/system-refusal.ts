@@ -1,11 +1,11 @@
 /**
- * Explains errors of the operating system to a person: missing permissions, a full, read-only or failing disk, an
- * unusable path, too many open files. None of them means that data is damaged.
+ * Explains operating system errors to the user: missing permissions, a full, read-only or failing disk, an unusable
+ * path, or too many open files. None of these means that data is corrupt.
  */
 import { accessSync, constants, type Stats, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** What is wrong, and what to do about it. */
+/** A description of the problem, and advice on how to fix it. */
 export interface SystemRefusal {
   readonly message: string
   readonly advice: string
@@ -13,11 +13,14 @@ export interface SystemRefusal {
 
 interface SystemError {
   readonly code: string
-  /** undefined where the system does not give it, as for a write to an open file. */
+  /** The affected path, or undefined if the system does not report it, as for a write to an open file. */
   readonly path: string | undefined
 }
 
-/** LevelDB reports the C library's message instead of a code; some differ between glibc, musl and macOS. */
+/**
+ * The error codes by message. LevelDB reports the C library's message instead of a code, and some messages differ
+ * between glibc, musl and macOS.
+ */
 const codes: readonly (readonly [code: string, text: RegExp])[] = [
   ['EACCES', /^Permission denied$/],
   ['EPERM', /^Operation not permitted$/],
@@ -33,43 +36,43 @@ const codes: readonly (readonly [code: string, text: RegExp])[] = [
 ]
 
 /**
- * undefined for errors that did not come from the operating system. `directory` is the data directory, which the user
- * must own as a whole.
+ * Explains an operating system error, and returns undefined for any other error. `directory` is the data directory, all
+ * of which the user must own.
  */
 export function systemRefusal(error: unknown, directory?: string): SystemRefusal | undefined {
-  const found = systemError(error)
-  if (found === undefined) return undefined
-  const path = found.path ?? directory
-  const what = path ?? 'a file'
-  switch (found.code) {
+  const cause = systemError(error)
+  if (cause === undefined) return undefined
+  const path = cause.path ?? directory
+  const subject = path ?? 'a file'
+  switch (cause.code) {
     case 'EACCES':
     case 'EPERM':
-      // Without a path it is not about a file, but for example about a port.
-      return found.path === undefined ? undefined : missingRights(found.path, directory)
+      // An error without a path is not about a file. It may be about a port, for example.
+      return cause.path === undefined ? undefined : missingRights(cause.path, directory)
     case 'EROFS':
       return {
-        message: `${what} is on a file system that is mounted read-only.`,
+        message: `${subject} is on a file system that is mounted read-only.`,
         advice: 'Remount it read-write, or use another directory.',
       }
     case 'ENOTDIR':
     case 'EEXIST':
       return {
-        message: `${what} is not a directory, or its path leads through a file.`,
+        message: `${subject} is not a directory, or its path leads through a file.`,
         advice: 'Move that file away, or use another directory.',
       }
     case 'ELOOP':
       return {
-        message: `${what} leads through a loop of symbolic links.`,
+        message: `${subject} leads through a loop of symbolic links.`,
         advice: 'Fix the links, or use another directory.',
       }
     case 'ENAMETOOLONG':
       return {
-        message: `${what} is longer than its file system allows.`,
+        message: `${subject} is longer than its file system allows.`,
         advice: 'Use a directory with a shorter path.',
       }
     case 'EIO':
       return {
-        message: `the disk is failing: ${what} cannot be read or written (input/output error).`,
+        message: `the disk is failing: ${subject} cannot be read or written (input/output error).`,
         advice: "The kernel's log (dmesg) may show the cause. Nothing was changed.",
       }
     case 'EMFILE':
@@ -89,18 +92,18 @@ export function systemRefusal(error: unknown, directory?: string): SystemRefusal
   }
 }
 
-/** Searches the error and its causes. */
+/** Finds a system error in an error and its chain of causes. */
 function systemError(error: unknown): SystemError | undefined {
-  for (let each: unknown = error; each instanceof Error; each = each.cause) {
-    const { code, path } = each as NodeJS.ErrnoException
-    if (code !== undefined && /^E[A-Z0-9]+$/.test(code) && 'syscall' in each) {
-      if (each.syscall !== 'mkdir') return code === 'EEXIST' ? undefined : { code, path }
+  for (let current: unknown = error; current instanceof Error; current = current.cause) {
+    const { code, path } = current as NodeJS.ErrnoException
+    if (code !== undefined && /^E[A-Z0-9]+$/.test(code) && 'syscall' in current) {
+      if (current.syscall !== 'mkdir') return code === 'EEXIST' ? undefined : { code, path }
       // Node reports ENOENT for mkdir on a read-only file system.
       return { code: code === 'ENOENT' && path !== undefined ? whyNotWritable(dirname(path)) : code, path }
     }
-    const [, file, text = ''] = /IO error: (?:lock )?(\/.*): ([^:]+)$/.exec(each.message) ?? []
-    const known = codes.find(([, pattern]) => pattern.test(text))
-    if (known !== undefined) return { code: known[0], path: file }
+    const [, file, text = ''] = /IO error: (?:lock )?(\/.*): ([^:]+)$/.exec(current.message) ?? []
+    const match = codes.find(([, pattern]) => pattern.test(text))
+    if (match !== undefined) return { code: match[0], path: file }
   }
   return undefined
 }
@@ -116,24 +119,24 @@ function whyNotWritable(directory: string): string {
   }
 }
 
-/** Names the path itself or the nearest parent that lacks a permission. */
+/** Explains a permission error by finding the path, or its nearest parent, on which a permission is missing. */
 function missingRights(path: string, directory: string | undefined): SystemRefusal {
   const uid = process.getuid?.()
   const user = uid === undefined ? 'this user' : userName(uid)
-  // Whether a directory further up hides its entries because it cannot be entered.
+  // True if a directory further up cannot be entered, which hides its entries.
   let isHidden = false
-  for (let at = path; ; at = dirname(at)) {
-    const found = look(at)
-    isHidden ||= found === 'hidden'
-    if (typeof found === 'object') {
-      const lacks = missingRight(at, found.isDirectory(), isHidden)
+  for (let blockedPath = path; ; blockedPath = dirname(blockedPath)) {
+    const stats = look(blockedPath)
+    isHidden ||= stats === 'hidden'
+    if (typeof stats === 'object') {
+      const lacks = missingRight(blockedPath, stats.isDirectory(), isHidden)
       if (lacks !== undefined) {
         const owner =
-          found.uid === uid ? `has the mode ${(found.mode & 0o777).toString(8)}` : `belongs to ${userName(found.uid)}`
-        return { message: `${at} ${owner} and cannot be ${lacks} by ${user}.`, advice: advise(at, found, directory) }
+          stats.uid === uid ? `has the mode ${(stats.mode & 0o777).toString(8)}` : `belongs to ${userName(stats.uid)}`
+        return { message: `${blockedPath} ${owner} and cannot be ${lacks} by ${user}.`, advice: advise(blockedPath, stats, directory) }
       }
     }
-    if (at === dirname(at)) break
+    if (blockedPath === dirname(blockedPath)) break
   }
   return {
     message: `${path} cannot be used by ${user}: the system denies access.`,
@@ -141,7 +144,7 @@ function missingRights(path: string, directory: string | undefined): SystemRefus
   }
 }
 
-/** The first missing permission of those that a node needs. */
+/** Returns the first kind of access that a node needs to `path` but does not have. */
 function missingRight(path: string, isDirectory: boolean, isTraversed: boolean): string | undefined {
   const may = (mode: number): boolean => {
     try {
@@ -157,11 +160,14 @@ function missingRight(path: string, isDirectory: boolean, isTraversed: boolean):
   return !isDirectory || may(constants.R_OK | constants.X_OK) ? undefined : 'read'
 }
 
-/** Suggests a command only for the data directory itself: its parents may belong to the whole system. */
-function advise(at: string, { uid: owner }: Stats, directory: string | undefined): string {
+/**
+ * Returns the advice for a permission error. It suggests changing only the data directory itself, because its parents
+ * may belong to the whole system.
+ */
+function advise(blockedPath: string, { uid: owner }: Stats, directory: string | undefined): string {
   const uid = process.getuid?.()
   if (directory === undefined || uid === undefined) return 'Change its owner or its mode, or use another path.'
-  const isOwn = at === directory || at.startsWith(`${directory}/`)
+  const isOwn = blockedPath === directory || blockedPath.startsWith(`${directory}/`)
   if (!isOwn)
     return `Create ${directory} for that user ("mkdir -p", "chown ${uid}") in a directory that it can enter, or use another directory.`
   const command = owner === uid ? `chmod -R u+rwX ${directory}` : `chown -R ${uid} ${directory}`

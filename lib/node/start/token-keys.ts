@@ -1,17 +1,17 @@
-/** The keys of an identity provider (JWKS, RFC 7517), from a file or an address. */
+/** Loads the signing keys of an identity provider (JWKS, RFC 7517) from a file or a URL. */
 import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
 import type { FindKey } from '../server/security/sasl/oauth.ts'
 
-/** Tokens with unknown keys have the keys read again, but not more often than this. */
+/** A token with an unknown key id triggers a reload of the keys, but at most once in this interval. */
 const minRefreshMs: Millis = 10_000
 const fetchTimeoutMs: Millis = 5000
 
 type Keys = ReadonlyMap<string | undefined, KeyObject>
 
-/** Reads the keys when the first token needs them. */
+/** Returns a key lookup that loads the keys when the first token needs them. */
 export function tokenKeys(
   url: string,
   refreshMs: Millis,
@@ -27,9 +27,9 @@ export function tokenKeys(
     })
   }
   return async (id) => {
-    const known = await keys
+    const loaded = await keys
     const age = clock.monotonic() - readAt
-    if (age >= refreshMs || (age >= minRefreshMs && !known.has(id))) keys = refresh(known)
+    if (age >= refreshMs || (age >= minRefreshMs && !loaded.has(id))) keys = refresh(loaded)
     return (await keys).get(id)
   }
 }
@@ -39,7 +39,7 @@ async function readKeys(url: string, logger: Logger): Promise<Keys> {
     ? await readFile(new URL(url), 'utf8')
     : await (await fetch(url, { signal: AbortSignal.timeout(fetchTimeoutMs) })).text()
   const { keys } = JSON.parse(text) as { readonly keys: readonly (JsonWebKey & { readonly kid?: string })[] }
-  // Others are for secrets, which a public list cannot hold.
+  // Other key types are symmetric secrets, which do not belong in a public key set.
   const usable = keys.filter(({ kty }) => kty === 'RSA' || kty === 'EC' || kty === 'OKP')
   const parsed = usable.flatMap((key) => {
     try {
@@ -49,7 +49,7 @@ async function readKeys(url: string, logger: Logger): Promise<Keys> {
       return []
     }
   })
-  // A token without a key's id is for the only key.
+  // If there is only one key, it also verifies tokens that have no key id.
   return new Map([
     ...parsed,
     ...(parsed[0] !== undefined && parsed.length === 1 ? [[undefined, parsed[0][1]] as const] : []),

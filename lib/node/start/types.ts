@@ -8,15 +8,15 @@ import type { ApiHandler, FaultControl } from '../server/handler.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { InitialVoter, Store } from '../../../storage/types.ts'
 
-/** Nothing here is process-wide: a process may run several nodes. */
+/** Options of a node. None of them is process-wide, so one process may run several nodes. */
 export interface NodeOptions {
   readonly config: BrokerConfig
   readonly logger: Logger
   /** 'disk' is the config's `log.dirs`. Tests use memory, or a store of their own, which the node closes. */
   readonly storage?: 'disk' | 'memory' | MemoryDisk | Store
   /**
-   * The cluster this node belongs to. By default, a new data directory gets a random id. A directory of another cluster
-   * is refused.
+   * The cluster that this node belongs to. By default, a new data directory gets a random id. A directory of another
+   * cluster is rejected.
    */
   readonly clusterId?: Uuid
   /**
@@ -25,12 +25,12 @@ export interface NodeOptions {
    */
   readonly onFailure: (error: Error) => void
   /**
-   * Formats a new data directory as that of one of the first voters of a new cluster, with the directory id given here.
-   * Ignored if the directory is already formatted. By default, a new directory joins the cluster at
-   * `controller.quorum.bootstrap.servers`, or forms a single-node cluster if that is empty.
+   * The initial voters of a new cluster. A new data directory is formatted as one of them, with the directory id given
+   * here. This option is ignored if the directory is already formatted. By default, a new directory joins the cluster
+   * at `controller.quorum.bootstrap.servers`, or bootstraps a single-node cluster if that is empty.
    */
   readonly initialVoters?: readonly InitialVoter[]
-  /** Runs `samsa chaos WORDS` on the cluster of this node, for its page. */
+  /** Runs `samsa chaos` with the given arguments on this node's cluster, on behalf of the web UI. */
   readonly runChaos?: LocalNode['chaos']
   readonly chaosNews?: LocalNode['chaosNews']
   /** For tests: replaces the handler of a client API. */
@@ -38,7 +38,7 @@ export interface NodeOptions {
   /** Aborts a start that is still in progress, which then throws StartError. */
   readonly stop?: AbortSignal
   readonly clock?: Clock
-  /** For tests: lets stored data grow old faster than `clock`, which is the node's. */
+  /** For tests: creates a clock by which stored data ages faster than by the node's `clock`. */
   readonly agingClockOf?: (clock: Clock) => AgingClock
   readonly random?: Random
 }
@@ -56,25 +56,25 @@ export interface RunningNode {
   readonly http: { readonly host: string; readonly port: number } | undefined
   readonly dataDir: string
   readonly quorum: Pick<Quorum, 'image' | 'leader' | 'epoch' | 'subscribe'>
-  /** undefined unless chaos.enabled. */
+  /** Controls injected faults. It is undefined unless chaos.enabled is set. */
   readonly faults: FaultControl | undefined
-  /** Graceful: refuses new connections, answers pending requests, then closes the store. */
+  /** Shuts down gracefully: refuses new connections, completes pending requests, and then closes the store. */
   stop(): Promise<void>
-  /** Closes all connections at once, as the end of its process would, then the store. */
+  /** Closes all connections immediately, as a crash of the process would, and then closes the store. */
   kill(): Promise<void>
 }
 
-/** A node could not start; the message is for the person who started it. */
+/** Thrown when a node cannot start. The message is meant for the operator. */
 export class StartError extends Error {
   override readonly name = 'StartError'
 }
 
-/** Why a start ends that was given up. */
+/** Creates the error for a start that was aborted. */
 export function stoppedEarly(): StartError {
-  return new StartError('the node was stopped while it started.')
+  return new StartError('the node was stopped while it was starting.')
 }
 
-/** The error of a process that starts with the id of a running node. */
+/** Creates the error for a process that starts with the id of a running node. */
 export function duplicateNode(nodeId: NodeId, reason: string, options?: ErrorOptions): StartError {
   return new StartError(
     `another running node has node.id ${nodeId}: ${reason}.\n  Stop it, or give this node another node.id.`,

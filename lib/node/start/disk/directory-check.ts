@@ -1,7 +1,7 @@
 /**
  * Verifies that a node runs on the data directory of its last run. A backup, a clone or an empty directory opens
- * without an error, so only the rest of the cluster can tell: peers report the voters' runs that they have seen, and
- * the metadata has the last registration of each broker. docs/recovery.md describes the effects.
+ * without an error, so only the rest of the cluster can detect it. Peers report the runs of voters that they have seen,
+ * and the metadata has the last registration of each broker. docs/recovery.md describes the effects.
  */
 import type { BrokerEpoch, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/ports.ts'
@@ -36,7 +36,7 @@ export interface DirectoryCheckDeps {
 
 type CheckedQuorum = Pick<NodeQuorum, 'raftStatus' | 'onStatus' | 'markUnverified'>
 
-/** Bounds the runs of controllers that are kept in case they turn out to be voters. */
+/** The maximum number of controller runs that are kept in case those controllers turn out to be voters. */
 const maxControllerRuns = 64
 
 /** Stores the start of this run, and returns the check. */
@@ -55,7 +55,7 @@ async function initialHistory(node: CheckedNode, { store }: DirectoryCheckDeps):
   return { ...emptyHistory, brokerEpoch, origin: node.origin ?? null }
 }
 
-/** The check of one run. */
+/** The directory check of one node process. */
 export class DirectoryCheck implements HistoryCheck {
   readonly #node: CheckedNode
   readonly #deps: DirectoryCheckDeps
@@ -70,7 +70,10 @@ export class DirectoryCheck implements HistoryCheck {
     this.#history = history
   }
 
-  /** Must be called before the node connects to others. Throws StartError if the only voter is known to be outdated. */
+  /**
+   * Starts watching the quorum. Call this before the node connects to others. Throws StartError if this node is the
+   * only voter and is known to be outdated.
+   */
   watch(quorum: CheckedQuorum): void {
     this.#quorum = quorum
     const { suspicion } = this.#history
@@ -80,7 +83,9 @@ export class DirectoryCheck implements HistoryCheck {
     this.#statusChanged()
   }
 
-  /** The node has caught up with the active controller. From now on, an unknown run is the run of a clone. */
+  /**
+   * Records that the node has caught up with the active controller. From now on, an unknown run must belong to a clone.
+   */
   joined(): void {
     this.#hasJoined = true
   }
@@ -141,7 +146,10 @@ export class DirectoryCheck implements HistoryCheck {
     )
   }
 
-  /** The only voter has elected itself and extended its outdated log, so it cannot catch up with any other node. */
+  /**
+   * Stops an outdated node that is the only voter. It has elected itself and extended its outdated log, so it cannot
+   * catch up with any other node.
+   */
   #stop(peer: PeerIdentity): string {
     if (this.#history.suspicion !== 'outdated')
       void this.#save({ ...this.#history, suspicion: 'outdated' }).then(() =>
@@ -173,7 +181,10 @@ export class DirectoryCheck implements HistoryCheck {
     if (history !== this.#history) void this.#save(history)
   }
 
-  /** The store reports a failed write itself, and a write that a shutdown interrupts is not needed any more. */
+  /**
+   * Saves the history and ignores errors. The store reports a failed write itself, and a write that a shutdown
+   * interrupts is no longer needed.
+   */
   async #save(history: DirectoryHistory): Promise<void> {
     this.#history = history
     await this.#deps.store.saveHistory(history).catch(() => undefined)

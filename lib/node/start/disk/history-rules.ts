@@ -4,9 +4,12 @@ import type { BrokerImage } from '../../metadata/image.ts'
 import type { DirectoryHistory, VoterRun } from '../../../../storage/directory-history.ts'
 
 const maxRecentRuns = 32
-/** Keeps the hello of a node below the size limit of earlier releases. */
+/** The maximum number of voter runs, which keeps a node's hello below the size limit of earlier releases. */
 const maxVoterRuns = 32
-/** Exceeds the number of restarts by which the knowledge of two nodes about a third one may differ. */
+/**
+ * The number of run numbers to skip. It exceeds any plausible difference between two nodes' views of a third node's run
+ * number.
+ */
 const runNumberGap = 1000
 
 /** The history of a directory that has never been started. */
@@ -37,8 +40,8 @@ export function isUnknownRun(history: DirectoryHistory, seen: VoterRun): boolean
 }
 
 /**
- * Continues the numbering above the runs of another copy of the directory, of which `otherRun` is the latest that is
- * known. Nodes that still report those runs are ignored from then on.
+ * Continues the run numbers above those of another copy of the directory, whose latest known run is `otherRun`. Reports
+ * of that copy's runs are ignored from then on.
  */
 export function supersede(history: DirectoryHistory, otherRun: number): DirectoryHistory {
   const runNumber = Math.max(history.runNumber, otherRun) + runNumberGap
@@ -56,8 +59,8 @@ export function missedRegistration(history: DirectoryHistory, registered: Broker
 
 /** Records the run of a voter, unless a later run of its directory is known. Returns `history` if nothing changes. */
 export function withVoterRun(history: DirectoryHistory, run: VoterRun): DirectoryHistory {
-  const known = history.voterRuns.find(({ nodeId }) => nodeId === run.nodeId)
-  if (known?.directoryId === run.directoryId && known.runNumber >= run.runNumber) return history
-  const others = history.voterRuns.filter((other) => other !== known)
+  const previous = history.voterRuns.find(({ nodeId }) => nodeId === run.nodeId)
+  if (previous?.directoryId === run.directoryId && previous.runNumber >= run.runNumber) return history
+  const others = history.voterRuns.filter((other) => other !== previous)
   return { ...history, voterRuns: [...others, run].slice(-maxVoterRuns) }
 }

@@ -13,7 +13,7 @@ export type QuarantineReason = 'unknownTopic' | 'notAssigned' | 'conflict'
 /** A log that the node keeps, but does not serve. */
 export interface QuarantinedLog {
   readonly topicPartition: TopicPartition
-  /** null if the metadata has no such topic. */
+  /** The topic name, or null if the metadata has no such topic. */
   readonly topic: string | null
   readonly reason: QuarantineReason
   readonly startOffset: Offset

@@ -32,7 +32,7 @@ export interface RecoveryPlan {
     readonly endOffset: Offset
     /** The time of its last change; -1 if it is unknown. */
     readonly timestamp: Timestamp
-    /** Its last entries were corrupt, and are left out. */
+    /** True if the last entries of the metadata log were corrupt and are left out. */
     readonly isTruncated: boolean
   }
   readonly topics: number

@@ -1,4 +1,4 @@
-/** Partitions and the metadata quorum as this node sees them, under the names that exporters give Kafka's metrics. */
+/** Metrics for partitions and the metadata quorum, with the names that Prometheus exporters give to Kafka's metrics. */
 import type { NodeId } from '../../../common/ids.ts'
 import { type MetricFamily, single } from '../../http/metrics/families.ts'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '../../metadata/image.ts'
@@ -30,7 +30,7 @@ export class IsrCounter {
   }
 }
 
-/** Partitions with a replica on this node. */
+/** Returns the metrics of the partitions that have a replica on this node. */
 export function partitionMetrics(
   nodeId: NodeId,
   { topicsById }: MetadataImage,
@@ -67,8 +67,8 @@ export function partitionMetrics(
       'Partitions that this broker leads, with fewer in-sync replicas than min.insync.replicas.',
       underMinIsr,
     ),
-    single(`${manager}_isrshrinks_total`, 'counter', 'Replicas that fell out of sync here.', isr.shrinks),
-    single(`${manager}_isrexpands_total`, 'counter', 'Replicas that came into sync here.', isr.expands),
+    single(`${manager}_isrshrinks_total`, 'counter', 'ISR shrinks of the partitions that this broker leads.', isr.shrinks),
+    single(`${manager}_isrexpands_total`, 'counter', 'ISR expansions of the partitions that this broker leads.', isr.expands),
   ]
 }
 
@@ -76,7 +76,7 @@ function isUnderReplicated({ isr, replicas }: PartitionImage): boolean {
   return isr.length < replicas.length
 }
 
-/** The quorum, and what only the active controller reports. */
+/** Returns the metrics of the quorum, including those that only the active controller reports. */
 export function quorumMetrics(quorum: NodeQuorum): readonly MetricFamily[] {
   const { role, epoch, leader, isActive, highWatermark, logEndOffset, replicas } = quorum.raftStatus()
   const { topicsById } = quorum.image
@@ -84,11 +84,11 @@ export function quorumMetrics(quorum: NodeQuorum): readonly MetricFamily[] {
   const raft = 'kafka_server_raftmetrics'
   const active: readonly MetricFamily[] = isActive
     ? [
-        single(`${controller}_globaltopiccount`, 'gauge', 'Topics of the cluster.', topicsById.size),
+        single(`${controller}_globaltopiccount`, 'gauge', 'Number of topics in the cluster.', topicsById.size),
         single(
           `${controller}_globalpartitioncount`,
           'gauge',
-          'Partitions of the cluster.',
+          'Number of partitions in the cluster.',
           countPartitions(quorum.image, () => true),
         ),
         {
@@ -119,13 +119,13 @@ export function quorumMetrics(quorum: NodeQuorum): readonly MetricFamily[] {
     },
     single(`${raft}_current_epoch`, 'gauge', 'Epoch of the metadata quorum.', epoch),
     single(`${raft}_current_leader`, 'gauge', 'Leader of the metadata quorum; -1 if unknown.', leader?.id ?? -1),
-    single(`${raft}_high_watermark`, 'gauge', 'Committed end of the metadata log.', highWatermark),
-    single(`${raft}_log_end_offset`, 'gauge', 'End of the metadata log here.', logEndOffset),
+    single(`${raft}_high_watermark`, 'gauge', 'High watermark of the metadata log.', highWatermark),
+    single(`${raft}_log_end_offset`, 'gauge', 'End offset of the metadata log on this node.', logEndOffset),
   ]
 }
 
 function countPartitions({ topicsById }: MetadataImage, isCounted: (partition: PartitionImage) => boolean): number {
   let count = 0
-  for (const { partitions } of topicsById.values()) for (const each of partitions) if (isCounted(each)) count++
+  for (const { partitions } of topicsById.values()) for (const partition of partitions) if (isCounted(partition)) count++
   return count
 }

@@ -1,4 +1,4 @@
-/** All figures of a node for `/metrics`. */
+/** Collects all metrics of a node for `/metrics`. */
 import type { MetricFamily, Sample } from '../../http/metrics/families.ts'
 import type { Broker } from '../../broker/types.ts'
 import type { Clock } from '../../../common/ports.ts'
@@ -19,11 +19,11 @@ const totals: readonly (readonly [name: string, help: string, field: keyof Topic
   ['bytesin', 'Bytes that clients have written.', 'bytesIn'],
   ['messagesout', 'Records that consumers have read.', 'recordsOut'],
   ['bytesout', 'Bytes that consumers have read.', 'bytesOut'],
-  ['failedproducerequests', 'Partitions of Produce requests that failed.', 'failedProduce'],
-  ['failedfetchrequests', 'Partitions of Fetch requests that failed.', 'failedFetch'],
+  ['failedproducerequests', 'Failed Produce requests, counted per partition.', 'failedProduce'],
+  ['failedfetchrequests', 'Failed Fetch requests, counted per partition.', 'failedFetch'],
 ]
 
-/** Counts, and reads the counters with the state of the node. */
+/** Holds the counters of a node, and combines them with the node's current state on each scrape. */
 export class NodeMetrics {
   readonly traffic = new TopicCounters()
   readonly requestTimes: RequestTimes
@@ -34,7 +34,7 @@ export class NodeMetrics {
   #isr: IsrCounter | undefined
   #bufferBytes: () => Readonly<Record<string, number>> = () => ({})
 
-  /** `dataDir`: undefined if the node keeps its data in memory. */
+  /** `dataDir` is undefined if the node keeps its data in memory. */
   constructor(config: BrokerConfig, dataDir: string | undefined, clock: Clock) {
     this.#config = config
     this.#dataDir = dataDir
@@ -54,7 +54,7 @@ export class NodeMetrics {
     this.#isr = isr
   }
 
-  /** Parts that have not started are left out. */
+  /** Returns all metric families, omitting those of components that have not started. */
   async families(quorum: NodeQuorum | undefined, broker: Broker | undefined): Promise<readonly MetricFamily[]> {
     const own = this.#process.families()
     const disk = this.#dataDir === undefined ? [] : await diskMetrics(this.#dataDir).catch(() => [])
@@ -77,13 +77,13 @@ export class NodeMetrics {
       {
         name: 'samsa_request_duration_seconds',
         type: 'histogram',
-        help: 'Time from a decoded request to its response, by API; Fetch waits for records.',
+        help: 'Time from decoding a request to its response, by API. For Fetch, it includes the wait for records.',
         samples: this.requestTimes.samples(),
       },
       {
         name: 'samsa_client_throttled_seconds_total',
         type: 'counter',
-        help: 'How long a client had to pause because of a quota, for the last 1,000 clients with pauses.',
+        help: 'Time for which a client was throttled by a quota, for the last 1,000 throttled clients.',
         samples: this.throttledClients.all().map(({ user, clientId, quota, pausedMs }) => ({
           labels: { user, client_id: clientId, quota },
           value: pausedMs / 1000,
@@ -94,7 +94,7 @@ export class NodeMetrics {
 
   #topics({ image }: NodeQuorum): readonly MetricFamily[] {
     this.traffic.keepOnly(image.topicsById)
-    const known = [...this.traffic.byTopic].flatMap(([id, traffic]) => {
+    const topics = [...this.traffic.byTopic].flatMap(([id, traffic]) => {
       const topic = image.topicsById.get(id)?.name
       return topic === undefined ? [] : [{ topic, traffic }]
     })
@@ -102,7 +102,7 @@ export class NodeMetrics {
       name: `${topicMetric}_${name}_total`,
       type: 'counter',
       help,
-      samples: known.map(({ topic, traffic }) => ({ labels: { topic }, value: traffic[field] })),
+      samples: topics.map(({ topic, traffic }) => ({ labels: { topic }, value: traffic[field] })),
     }))
   }
 

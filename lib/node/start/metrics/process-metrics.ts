@@ -1,4 +1,4 @@
-/** Figures of the process and its disk, under the names of Node.js's usual client for Prometheus. */
+/** Metrics for the process and its disk, with the names that the usual Prometheus client for Node.js uses. */
 import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks'
@@ -6,7 +6,7 @@ import { type MetricFamily, type Sample, single } from '../../http/metrics/famil
 
 const loopResolutionMs = 20
 
-/** The delay of the event loop is measured from the first scrape on. */
+/** The process metrics. Event loop lag is measured only from the first scrape onward. */
 export class ProcessMetrics {
   #loop: IntervalHistogram | undefined
 
@@ -15,7 +15,7 @@ export class ProcessMetrics {
     const { user, system } = process.cpuUsage()
     return [
       single('process_cpu_seconds_total', 'counter', 'CPU time of the process.', (user + system) / 1e6),
-      single('process_resident_memory_bytes', 'gauge', 'Memory of the process.', rss),
+      single('process_resident_memory_bytes', 'gauge', 'Resident memory of the process.', rss),
       single(
         'process_start_time_seconds',
         'gauge',
@@ -29,7 +29,7 @@ export class ProcessMetrics {
     ]
   }
 
-  /** Since the last scrape. */
+  /** Returns the event loop lag since the last scrape. */
   #loopDelay(): readonly MetricFamily[] {
     if (this.#loop === undefined) {
       this.#loop = monitorEventLoopDelay({ resolution: loopResolutionMs })
@@ -37,7 +37,7 @@ export class ProcessMetrics {
       return []
     }
     const loop = this.#loop
-    // The histogram includes its own interval.
+    // Subtract the sampling interval, which the histogram's values include.
     const seconds = (nanos: number): number => Math.max(0, nanos / 1e6 - loopResolutionMs) / 1000
     const [median, p99, max] = [seconds(loop.percentile(50)), seconds(loop.percentile(99)), seconds(loop.max)]
     loop.reset()
@@ -48,13 +48,13 @@ export class ProcessMetrics {
         'Median delay of the event loop since the last scrape.',
         median,
       ),
-      single('nodejs_eventloop_lag_p99_seconds', 'gauge', '99th percentile of that delay.', p99),
-      single('nodejs_eventloop_lag_max_seconds', 'gauge', 'Highest of these delays.', max),
+      single('nodejs_eventloop_lag_p99_seconds', 'gauge', '99th percentile of the event loop delay since the last scrape.', p99),
+      single('nodejs_eventloop_lag_max_seconds', 'gauge', 'Maximum delay of the event loop since the last scrape.', max),
     ]
   }
 }
 
-/** The data directory and its file system. */
+/** Returns the metrics of the data directory and its file system. */
 export async function diskMetrics(dataDir: string): Promise<readonly MetricFamily[]> {
   const { bsize, blocks, bavail } = await statfs(dataDir)
   const parts = ['journal', 'index']
@@ -65,15 +65,15 @@ export async function diskMetrics(dataDir: string): Promise<readonly MetricFamil
     {
       name: 'samsa_storage_bytes',
       type: 'gauge',
-      help: 'Files of the data directory: the journal with the records, and its index in LevelDB.',
+      help: 'Size of the data directory, by part: the journal with the records, and its index in LevelDB.',
       samples,
     },
     single('samsa_disk_total_bytes', 'gauge', 'Size of the file system of the data directory.', bsize * blocks),
-    single('samsa_disk_free_bytes', 'gauge', 'Free space there.', bsize * bavail),
+    single('samsa_disk_free_bytes', 'gauge', 'Free space on the file system of the data directory.', bsize * bavail),
   ]
 }
 
-/** Files may be deleted while they are counted. */
+/** Returns the total size of the files in a directory, tolerating files that are deleted in the meantime. */
 async function sizeOf(dir: string): Promise<number> {
   const names = await readdir(dir).catch(() => [])
   const sizes = await Promise.all(

@@ -1,4 +1,4 @@
-/** Counts what clients write and read, by topic. Scrapes read the numbers; counting only adds. */
+/** Counts the records and bytes that clients write and read, per topic. The counters only increase. */
 import type { Broker, FetchResult, ProducePartition, ProduceResult } from '../../broker/types.ts'
 import type { TopicId } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/ports.ts'
@@ -11,19 +11,19 @@ export interface TopicTotals {
   bytesIn: number
   recordsOut: number
   bytesOut: number
-  /** Partitions of requests that failed. */
+  /** The number of failed partitions in Produce and in Fetch requests. */
   failedProduce: number
   failedFetch: number
 }
 
-/** The API that waits for the answer reports its failure. */
+/** Ignores a rejection, which the API handler that awaits the result reports. */
 const failed = (): void => undefined
 
-/** Totals by topic. */
+/** The traffic counters of all topics. */
 export class TopicCounters {
   readonly byTopic = new Map<TopicId, TopicTotals>()
 
-  /** The same broker, counted. */
+  /** Wraps a broker so that its Produce and Fetch traffic is counted. */
   count(broker: Broker, logger: Logger): Broker {
     return {
       ...broker,
@@ -38,7 +38,7 @@ export class TopicCounters {
     }
   }
 
-  /** Forgets the totals of all other topics. */
+  /** Drops the totals of all topics that are not in `topics`. */
   keepOnly(topics: ReadonlyMap<TopicId, unknown>): void {
     for (const topicId of this.byTopic.keys()) if (!topics.has(topicId)) this.byTopic.delete(topicId)
   }
@@ -82,11 +82,11 @@ export class TopicCounters {
   }
 }
 
-/** The number of records in whole batches; nearly always there is one. */
+/** Returns the number of records in a buffer of whole batches, which nearly always holds a single batch. */
 function recordsOf(batches: Buffer): number {
   const size = batchSizeBytes(batches)
   if (size >= batches.length) return recordCount(batches)
   let count = 0
-  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) count += recordCount(batches.subarray(at))
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) count += recordCount(batches.subarray(position))
   return count
 }
