@@ -1,4 +1,4 @@
-/** A load that remembers what was acknowledged, and holds a log against it afterwards. */
+/** A write load that records which batches were acknowledged, and afterwards verifies a log against them. */
 import { baseOffset, nextOffset, recordCount, storedCrc } from '../../lib/common/record-batch.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import type { Seeded } from '../support/seed.ts'
@@ -7,19 +7,19 @@ import { Wire } from '../support/wire.ts'
 
 interface Acknowledged {
   readonly baseOffset: number
-  /** CRC of the batch from its attributes on: the broker changes only what stands before. */
+  /** Returns the CRC of a batch from its attributes onward. The broker changes only the bytes before them. */
   readonly crc: number
   readonly count: number
 }
 
-/** What one partition was sent. */
+/** The batches that were sent to one partition. */
 interface Written {
   readonly acknowledged: Acknowledged[]
   /** CRCs of everything that was ever sent, acknowledged or not. */
   readonly sent: Set<number>
 }
 
-/** Writers to every partition of one topic, several requests in flight on each connection. */
+/** Writes to every partition of one topic, with several requests in flight on each connection. */
 export class AcknowledgedLoad {
   readonly #topic: string
   readonly #random: Seeded
@@ -43,7 +43,7 @@ export class AcknowledgedLoad {
     for (const wire of wires) wire.close()
   }
 
-  /** Has the writers end after what they have in flight. */
+  /** Stops the writers once their requests in flight have completed. */
   stop(): void {
     this.#stopping = true
   }
@@ -57,7 +57,7 @@ export class AcknowledgedLoad {
       try {
         offset = await writeBatches(wire, this.#topic, partition, batch)
       } catch {
-        return // Killed: whether this batch is there is open, and it was not acknowledged.
+        return // The node was killed. This batch was not acknowledged, so it may or may not be in the log.
       }
       written.acknowledged.push({ baseOffset: offset, crc, count })
       this.acknowledged++
@@ -76,7 +76,7 @@ export class AcknowledgedLoad {
     return { batch, crc: storedCrc(batch), count }
   }
 
-  /** Reads every partition back and says what is wrong: lost, changed, doubled, foreign batches, and holes. */
+  /** Reads every partition back, and reports lost, changed, duplicated and unknown batches, and offset gaps. */
   async complaints(port: number): Promise<string[]> {
     const wire = await Wire.open(port)
     const found: string[] = []
@@ -108,7 +108,7 @@ function compare(name: string, written: Written, batches: readonly Buffer[]): st
     if (batch === undefined)
       found.push(`${name}: acknowledged at ${one.baseOffset} and lost; the log ends at ${expected}`)
     else if (storedCrc(batch) !== one.crc || recordCount(batch) !== one.count)
-      found.push(`${name}: the batch acknowledged at ${one.baseOffset} is another one`)
+      found.push(`${name}: the batch at ${one.baseOffset} is not the acknowledged batch`)
   }
   return found
 }

@@ -1,7 +1,6 @@
 /**
- * The Node clients against a real node: topics, configs, all acks and codecs, offsets, reading back. Reading goes
- * without a consumer group: over the clients' own fetch where they have one. BOOTSTRAP=host:port runs it against any
- * cluster instead.
+ * Tests the Node.js clients against a real node: topics, configs, all acks and codecs, offsets, and reading back. Reads
+ * use no consumer group, but the client's own fetch if it has one. Set BOOTSTRAP=host:port to test another cluster.
  */
 import {
   Admin,
@@ -27,7 +26,7 @@ const suffix = Math.floor(Math.random() * 1e9).toString(36)
 const count = 300
 const text = (buffer: Buffer | null): string | null => buffer?.toString() ?? null
 
-/** kafkajs brings gzip only; the other codecs are plugged in. */
+/** Registers a codec with kafkajs, which includes only gzip. */
 function plugIn(codec: 'snappy' | 'lz4' | 'zstd'): () => object {
   return () => ({
     compress: (encoder: { readonly buffer: Buffer }) => Promise.resolve(compress(codec, encoder.buffer)),
@@ -47,12 +46,12 @@ t.teardown(async () => {
   if (ending !== undefined && ending.code !== 0) throw new Error(`the node ended with ${ending.code ?? ending.signal}`)
 })
 
-/** All records of a partition, over a wire that has no client in between. */
+/** Reads all records of a partition over a raw protocol connection, without a client library. */
 async function records(topic: string, partition = 0): Promise<LogRecord[]> {
   return (await readPartition(wire, topic, partition)).flatMap((batch) => readRecords(batch))
 }
 
-t.test('kafkajs', async (t) => {
+t.test('kafkajs manages topics and configs, and produces with every acks setting and codec', async (t) => {
   const { Kafka, logLevel, CompressionTypes, CompressionCodecs, Partitioners, ConfigResourceTypes: Resources } = kafkajs
   Object.assign(CompressionCodecs, {
     [CompressionTypes.Snappy]: plugIn('snappy'),
@@ -137,7 +136,7 @@ t.test('kafkajs', async (t) => {
   await admin.disconnect()
 })
 
-t.test('@platformatic/kafka', async (t) => {
+t.test('@platformatic/kafka manages topics and configs, and produces and fetches records', async (t) => {
   const options = { clientId: 'test', bootstrapBrokers: [address] }
   const admin = new Admin(options)
   const topic = `plt-${suffix}`

@@ -1,6 +1,6 @@
 /**
- * Clusters of real processes: what was acknowledged survives whatever dies, hangs or loses its data, and the rest goes
- * on. Times are told, not judged.
+ * Tests clusters of real processes. Acknowledged changes survive when nodes crash, hang or lose their data, and the
+ * remaining nodes keep working. Durations are reported but not asserted.
  */
 import t, { type Test } from 'tap'
 import { assertMatch } from '../support/assertions.ts'
@@ -9,7 +9,7 @@ import { until } from '../support/waiting.ts'
 
 const three = await startCluster()
 t.teardown(() => three.end())
-/** Every test begins with all nodes of the cluster, whatever the one before did to them. */
+/** Starts any stopped nodes, so that every test begins with a complete cluster. */
 t.beforeEach(async () => {
   await Promise.all(three.nodes.filter(({ running }) => !running).map((node) => node.start()))
   for (const node of three.nodes)
@@ -19,7 +19,7 @@ t.beforeEach(async () => {
 const isCreated = (creation: Creation): creation is { readonly topicId: string } => 'topicId' in creation
 const ms = (since: number): number => Math.round(performance.now() - since)
 
-/** Every node that runs knows exactly these topics, among others, under these ids. */
+/** Asserts that every running node knows the acknowledged topics under the same ids. */
 async function haveAll(
   t: Test,
   nodes: readonly ClusterNode[],
@@ -36,10 +36,7 @@ async function haveAll(
   }
 }
 
-/**
- * Creates topics one after the other through living nodes, and asks again under a new name when that fails, until told
- * to stop.
- */
+/** Creates topics sequentially through live nodes until it is stopped. After a failure it retries with a new name. */
 class CreationLoad {
   readonly acknowledged = new Map<string, string>()
   readonly gaps: number[] = []
@@ -83,7 +80,7 @@ class CreationLoad {
   }
 }
 
-t.test('a topic that is created on any node is on all, under one id', async (t) => {
+t.test('a topic that is created through any node appears on all nodes with the same id', async (t) => {
   const ids = new Map<string, string>()
   for (const node of three.nodes) {
     const creation = await node.create(`by-${node.id}`, 5000, 3, 3)
@@ -106,7 +103,7 @@ t.test('a topic that is created on any node is on all, under one id', async (t) 
   )
 })
 
-t.test('the active controller is killed, and killed again, while topics are created', async (t) => {
+t.test('topic creation continues while the active controller is killed repeatedly', async (t) => {
   const load = new CreationLoad(three.nodes, 'k')
   for (let round = 0; round < 2; round++) {
     await load.more(5)
@@ -128,7 +125,7 @@ t.test('the active controller is killed, and killed again, while topics are crea
   await haveAll(t, three.nodes, load.acknowledged)
 })
 
-t.test('the active controller hangs', async (t) => {
+t.test('a hung active controller is replaced and fenced, and rejoins when it resumes', async (t) => {
   const { controller } = three
   const others = three.nodes.filter((node) => node !== controller)
   const load = new CreationLoad(others, 'h')
@@ -144,7 +141,7 @@ t.test('the active controller hangs', async (t) => {
   await haveAll(t, three.nodes, load.acknowledged)
 })
 
-t.test('two of three are killed: an error names them; with one back, the cluster works again', async (t) => {
+t.test('with two of three nodes killed the error lists them, and the cluster recovers when one returns', async (t) => {
   const [one, two, three_] = three.nodes as [ClusterNode, ClusterNode, ClusterNode]
   const before = await one.create('before')
   t.ok(isCreated(before))
@@ -164,7 +161,7 @@ t.test('two of three are killed: an error names them; with one back, the cluster
   t.ok((await two.topics()).has('before'))
 })
 
-t.test('all are killed at once under load: what was acknowledged is there', async (t) => {
+t.test('acknowledged topics survive when all nodes are killed at the same time under load', async (t) => {
   const load = new CreationLoad(three.nodes, 'a')
   await load.more(30)
   const stopped = load.stop()
@@ -184,14 +181,14 @@ t.test('a node that lost its directory comes back as a new replica and votes', a
   await lost.wipe()
   await lost.start()
   await haveAll(t, [lost], await three.node(lost.id === 1 ? 2 : 1).topics())
-  // Now it counts: without one of the other two there is a majority only with its vote.
+  // The new vote counts: with one of the other two nodes down, a majority requires it.
   const [gone, left] = three.nodes.filter((node) => node !== lost) as [ClusterNode, ClusterNode]
   await until('it has joined', () => lost.log.includes('"change":"addVoter"'))
   await gone.kill()
   t.ok(isCreated(await left.create('after-the-loss', 10_000)))
 })
 
-t.test('a broker is killed: what it led has no leader until it returns', async (t) => {
+t.test('the partitions of a killed broker without other replicas have no leader until it returns', async (t) => {
   const { controller } = three
   const lost = three.nodes.find((node) => node !== controller) as ClusterNode
   t.ok(isCreated(await controller.create('led', 5000, 1, 6)))
@@ -211,10 +208,10 @@ t.test('a broker is killed: what it led has no leader until it returns', async (
   const stopping = performance.now()
   t.strictSame(await lost.stop(), { code: 0, signal: null })
   t.comment(`stopped in ${ms(stopping)} ms`)
-  t.notOk((await leaders()).includes(lost.id), 'a broker that stops takes its leave first')
+  t.notOk((await leaders()).includes(lost.id), 'a broker that shuts down gracefully is fenced before it exits')
 })
 
-t.test('dedicated controllers and brokers', async (t) => {
+t.test('a cluster with dedicated controllers and brokers survives a controller failover', async (t) => {
   const five = await startCluster({ roles: ['controller', 'controller', 'controller', 'broker', 'broker'] })
   t.teardown(() => five.end())
   const [four, last] = [five.node(4), five.node(5)]

@@ -1,7 +1,6 @@
 /**
- * Bits flipped in the database files of a stopped node: it refuses to start and says why, or answers errors for what is
- * damaged, or has the bytes from somewhere sound; it never serves wrong bytes and never a log that is shorter in the
- * middle.
+ * Flips bits in the files of a stopped node. The node must refuse to start with an explanation, respond with errors for
+ * the corrupt data, or be unaffected. It must never serve wrong bytes or a log with missing records in the middle.
  */
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -20,12 +19,12 @@ const batchCount = 300
 
 interface Sound {
   readonly dataDir: string
-  /** CRC by base offset. */
+  /** The CRC of each batch, keyed by base offset. */
   readonly crcs: ReadonlyMap<number, number>
   readonly end: number
   /**
-   * Killed without a chance to write down where its logs end: a flipped bit at the very end then looks like a write
-   * that was cut off.
+   * True if the node was killed before it could record where its logs end. A flipped bit at the very end then looks
+   * like a torn write.
    */
   readonly killed: boolean
 }
@@ -54,7 +53,7 @@ async function writeSoundLog(random: Seeded, ending: 'kill' | 'stop'): Promise<S
   }
 }
 
-/** Flips one bit of one file of the store and says where. */
+/** Flips one bit in one file of the store, and returns its location. */
 async function flip(dataDir: string, random: Seeded): Promise<string> {
   const entries = await readdir(dataDir, { recursive: true, withFileTypes: true })
   const files = entries
@@ -76,7 +75,7 @@ async function flip(dataDir: string, random: Seeded): Promise<string> {
   }
 }
 
-/** What a damaged node did, or what it did wrong. */
+/** How a node reacted to the corruption. */
 type Outcome = 'refused' | 'sound' | 'error' | 'cut off at the end' | `WRONG: ${string}`
 
 async function look(sound: Sound, dataDir: string): Promise<Outcome> {
@@ -94,7 +93,7 @@ async function look(sound: Sound, dataDir: string): Promise<Outcome> {
     wire.close()
     return outcome
   } catch (error) {
-    // A node that stops itself on finding damage is as good as one that refuses.
+    // A node that exits when it detects corruption is as acceptable as one that refuses to start.
     if (node.child.ending() !== undefined) return 'refused'
     return `WRONG: ${String(error)}`
   } finally {
@@ -131,7 +130,7 @@ async function read(sound: Sound, wire: Wire): Promise<Outcome> {
 
 t.setTimeout(480_000)
 for (const ending of ['stop', 'kill'] as const) {
-  t.test(`damage is found, never served (after ${ending})`, async (t) => {
+  t.test(`corruption is detected and never served (after ${ending})`, async (t) => {
     const random = seeded(chooseSeed())
     const sound = await writeSoundLog(random, ending)
     t.teardown(() => removeFolder(sound.dataDir))

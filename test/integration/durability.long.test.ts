@@ -1,6 +1,6 @@
 /**
- * What was acknowledged by three replicas survives whatever happens to all of them at once: SIGKILL, again and again,
- * at both levels of durability; and the loss of power, which takes what was not synced.
+ * Records that three replicas have acknowledged survive simultaneous failures of all three: repeated SIGKILL at both
+ * durability levels, and power loss, which discards unsynced data.
  */
 import { resolve } from 'node:path'
 import t, { type Test } from 'tap'
@@ -34,7 +34,7 @@ function brokersOf({ nodes }: ClusterProcesses): readonly ClusterNode[] {
   return nodes.filter(({ roles }) => roles.includes('broker'))
 }
 
-/** Three brokers, a topic on all of them with two replicas that must be in sync, and a load on it that runs. */
+/** A cluster of three brokers with a fully replicated topic (min.insync.replicas=2) and a running load. */
 async function begin(t: Test, options: ClusterOptions): Promise<Trial> {
   const random = seeded(chooseSeed())
   const cluster = await startCluster({ ...options, set: { 'min.insync.replicas': '2', ...options.set } })
@@ -64,7 +64,7 @@ async function inSync(cluster: ClusterProcesses): Promise<readonly PartitionSigh
   return seen
 }
 
-/** SIGKILL for all of them in the same moment. */
+/** Sends SIGKILL to all nodes at the same time. */
 async function killAll({ nodes }: ClusterProcesses): Promise<void> {
   for (const node of nodes) node.signal('SIGKILL')
   await Promise.all(nodes.map((node) => node.kill()))
@@ -75,7 +75,7 @@ async function startAll(nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.ready()))
 }
 
-/** Ends the load, and holds all replicas against what was acknowledged. */
+/** Stops the load, and verifies all replicas against the acknowledged records. */
 async function judge(t: Test, { cluster, load }: Trial): Promise<void> {
   await load.settle()
   await inSync(cluster)
@@ -94,7 +94,7 @@ for (const [level, set] of [
   ['in the page cache', {}],
   ['flushed', flushed],
 ] as const) {
-  t.test(`all are killed at once under load, ${roundCount} times, acknowledged ${level}`, async (t) => {
+  t.test(`no acknowledged record is lost when all nodes are killed under load ${roundCount} times (acknowledged ${level})`, async (t) => {
     const trial = await begin(t, { set })
     const { cluster, load, random } = trial
     for (let round = 0; round < roundCount; round++) {
@@ -108,7 +108,7 @@ for (const [level, set] of [
 }
 
 for (const set of [flushed, { 'log.flush.interval.messages': '1' }])
-  t.test(`all lose power at once under load, ${roundCount} times, with ${Object.keys(set).join()}`, async (t) => {
+  t.test(`no acknowledged record is lost when all nodes lose power under load ${roundCount} times (${Object.keys(set).join()})`, async (t) => {
     const trial = await begin(t, { set, program: poweredNode })
     const { cluster, load, random } = trial
     for (let round = 0; round < roundCount; round++) {
@@ -127,7 +127,7 @@ for (const set of [flushed, { 'log.flush.interval.messages': '1' }])
     await judge(t, trial)
   })
 
-t.test(`one after the other loses power under load, ${roundCount} times, acknowledged in the page cache`, async (t) => {
+t.test(`no acknowledged record is lost when nodes lose power one at a time, ${roundCount} times, without fsync before acks`, async (t) => {
   const trial = await begin(t, { program: poweredNode })
   const { cluster, load, random } = trial
   for (let round = 0; round < roundCount; round++) {
@@ -147,7 +147,7 @@ t.test(`one after the other loses power under load, ${roundCount} times, acknowl
   await judge(t, trial)
 })
 
-t.test('who lost power while the others went on is not eligible, though it was in sync to the last', async (t) => {
+t.test('a replica that lost power is not eligible to lead, although it was in sync until then', async (t) => {
   const trial = await begin(t, { program: poweredNode, roles: ['controller', 'broker', 'broker', 'broker'] })
   const { cluster, load, random } = trial
   const [first, second, last] = brokersOf(cluster) as [ClusterNode, ClusterNode, ClusterNode]
@@ -160,7 +160,7 @@ t.test('who lost power while the others went on is not eligible, though it was i
   await first.kill()
   await inSyncAre(second.id, last.id)
   await load.more(200)
-  // Under load, since the journal may be synced at any moment, even the last one.
+  // Lose power under load, because an idle journal may be synced at any moment.
   await second.kill()
   while ((await losePower(second.dataDir, 'nothing', random)) === 0) {
     await second.start()
@@ -187,8 +187,8 @@ t.test('who lost power while the others went on is not eligible, though it was i
   await judge(t, trial)
 })
 
-t.test('all lose power at once: only the last records are lost, and "samsa explain" says so', async (t) => {
-  // The journal may be synced at any moment, even the last one: then nothing is lost, and it is tried again.
+t.test('when all nodes lose power together, only the last records are lost and "samsa explain" reports it', async (t) => {
+  // The journal may have been synced just before the power loss. Nothing is lost then, so the test retries.
   for (let lost = 0; lost === 0;) {
     const { cluster, load, random } = await begin(t, { program: poweredNode })
     await load.more(1000)
@@ -212,7 +212,7 @@ t.test('all lose power at once: only the last records are lost, and "samsa expla
   }
 })
 
-t.test('one node alone loses power: its topics with flush.messages=1 are whole, others are not', async (t) => {
+t.test('when a single node loses power, only topics with flush.messages=1 keep all records', async (t) => {
   const cluster = await startCluster({ roles: ['broker,controller'], program: poweredNode })
   t.teardown(() => cluster.end())
   const [node] = cluster.nodes as [ClusterNode]
@@ -227,6 +227,6 @@ t.test('one node alone loses power: its topics with flush.messages=1 are whole, 
   const read = async (name: string): Promise<string> =>
     (await runCommand(['consume', name, '--from', 'beginning', '--exit-at-end', ...at])).stdout
   t.equal(await read('flushed'), '1\n2\n3\n')
-  // The last one was written behind every flush.
+  // The last record was written after the last flush.
   assertExcludes(t, await read('cached'), '3')
 })

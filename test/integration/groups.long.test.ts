@@ -1,6 +1,6 @@
 /**
- * Groups on three real nodes whose coordinators are killed: what was committed never goes back, and members stay where
- * they were.
+ * Tests groups on three real nodes whose coordinators are killed. Committed offsets never regress, and members keep
+ * their generation.
  */
 import t from 'tap'
 import { errorName, type ErrorName } from '../../lib/common/errors.ts'
@@ -18,14 +18,14 @@ import { until } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 
 const topic = 'read'
-/** What clients take as a reason to look for the coordinator, and to ask it again. */
+/** The errors after which clients look up the coordinator again and retry. */
 const passing: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_COORDINATOR',
   'COORDINATOR_NOT_AVAILABLE',
   'COORDINATOR_LOAD_IN_PROGRESS',
 ])
 
-/** A client of one group: asks its coordinator, wherever it is. */
+/** A client of one group, which sends its requests to the current coordinator. */
 class GroupClient {
   readonly groupId: string
   readonly #cluster: ClusterProcesses
@@ -46,14 +46,14 @@ class GroupClient {
           ).request(findCoordinator, 2, { key: this.groupId, keyType: 0 })
           if (errorCode === 0) return this.#cluster.node(nodeId)
         } catch {
-          // It has just been killed: the next one.
+          // This node has just been killed, so try the next one.
         }
       }
       return undefined
     })
   }
 
-  /** Asks until the answer is neither a broken connection nor that another one coordinates. */
+  /** Retries a request until it reaches the coordinator. */
   async request<A extends ApiSchema>(
     api: A,
     version: number,
@@ -66,7 +66,7 @@ class GroupClient {
         const answer = await this.#wire.request(api, version, value)
         if (!passing.has(errorName(errorOf(answer) ?? 0))) return answer
       } catch {
-        // The connection went with the node.
+        // The connection was closed when the node was killed.
       }
       this.close()
       return undefined
@@ -103,10 +103,7 @@ class GroupClient {
   }
 }
 
-/**
- * Commits one offset after the other until it is told to stop, and looks now and then whether what it committed is
- * still there.
- */
+/** Commits increasing offsets until it is stopped, and periodically checks that its last commit is still there. */
 class Committer extends GroupClient {
   acknowledged = 0
   attempted = 0
@@ -119,7 +116,7 @@ class Committer extends GroupClient {
       if (error === 'NONE') this.acknowledged = this.attempted
       else this.wrong.push(`commit ${this.attempted}: ${error}`)
       if (this.attempted % 7 === 0) await this.check()
-      // A rate: commits without a pause would be a load test of two cores. Nothing is concluded from it.
+      // This delay only limits the commit rate, so that the test does not saturate the CPU.
       await new Promise((resolve) => setTimeout(resolve, 5))
     }
   }
@@ -134,7 +131,7 @@ class Committer extends GroupClient {
   }
 }
 
-/** A member of a classic group that is alone in it. */
+/** Joins a classic group as its only member. */
 async function soleMember(client: GroupClient): Promise<{ readonly memberId: string; readonly generationId: number }> {
   const { groupId } = client
   const protocols = [{ name: 'range', metadata: Buffer.from([0, 1, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff]) }]
@@ -166,7 +163,7 @@ async function soleMember(client: GroupClient): Promise<{ readonly memberId: str
   return { memberId, generationId }
 }
 
-t.test('coordinators are killed, one after another and all at once', { timeout: 480_000 }, async (t) => {
+t.test('committed offsets and members survive when coordinators are killed one at a time and all together', { timeout: 480_000 }, async (t) => {
   const cluster = await startCluster({
     set: { 'offsets.topic.num.partitions': '6', 'group.initial.rebalance.delay.ms': '0', 'min.insync.replicas': '2' },
   })
@@ -220,14 +217,14 @@ t.test('coordinators are killed, one after another and all at once', { timeout: 
   for (const client of [...committers, member]) client.close()
 })
 
-t.test('the topic of the groups gets the replicas that it lacks while they commit', { timeout: 480_000 }, async (t) => {
+t.test('the offsets topic gains its missing replicas while groups are committing', { timeout: 480_000 }, async (t) => {
   const cluster = await startCluster({ set: { 'offsets.topic.replication.factor': '3', 'min.insync.replicas': '2' } })
   t.teardown(() => cluster.end())
   const [first] = cluster.nodes
   if (first === undefined) throw new Error('there are no nodes')
   const wire = await first.wire()
   await first.create(topic, 10_000, 3)
-  // As releases before left it that found one broker.
+  // Create the topic as earlier releases did when only one broker was alive.
   const configs = [
     { name: 'cleanup.policy', value: 'compact' },
     { name: 'samsa.raise.replicas', value: 'false' },

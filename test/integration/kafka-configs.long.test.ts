@@ -1,4 +1,4 @@
-/** Nodes start with the files that people bring from Kafka: no format step, and no setting without a word. */
+/** Nodes start from Kafka's config files without a format step, and report every setting that they do not support. */
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { assertExcludes, assertMatch } from '../support/assertions.ts'
@@ -44,7 +44,7 @@ const leadership = /.*"msg":"(won|following|resigned|lost)[^"]* leader /s
 const brokersOf = async (node: ClusterNode): Promise<readonly number[]> =>
   (await node.metadata()).brokers.map(({ nodeId }) => nodeId).sort()
 
-t.test('controller.quorum.voters: all listed voters found a cluster, and a wiped one joins it again', async (t) => {
+t.test('controller.quorum.voters: the listed voters bootstrap a cluster together, and a wiped voter rejoins it', async (t) => {
   const nodes = await configured(t, 3, (node, all) => ({
     ...server(node),
     'controller.quorum.voters': all.map(({ id, peerPort }) => `${id}@localhost:${peerPort}`).join(),
@@ -70,12 +70,12 @@ t.test('controller.quorum.voters: all listed voters found a cluster, and a wiped
   await third.start()
   await second.ready()
   t.equal((await second.metadata()).clusterId, clusterId, 'no second cluster')
-  await until('it votes again', () => second.log.includes('request to change the voters is done'))
+  await until('it votes again', () => second.log.includes('request to change the voters succeeded'))
   await first.stop()
   assertMatch(t, await second.create('after', 20_000), { topicId: /./ }, 'the new vote counts')
 })
 
-t.test('controller.quorum.bootstrap.servers: a first node founds a cluster, and brokers join it', async (t) => {
+t.test('controller.quorum.bootstrap.servers: the first node bootstraps a cluster, and brokers join it', async (t) => {
   const [first, broker] = (await configured(t, 2, (node, [one]) => {
     const lines = { ...server(node), 'controller.quorum.bootstrap.servers': `localhost:${one?.peerPort}` }
     return node.id === 1
@@ -90,7 +90,7 @@ t.test('controller.quorum.bootstrap.servers: a first node founds a cluster, and 
   await until('both are brokers', async () => (await brokersOf(first)).length === 2)
 })
 
-t.test('a refused setting stops only a new node', async (t) => {
+t.test('a rejected setting stops a new node, but only causes a warning on an existing node', async (t) => {
   const policy = 'create.topic.policy.class.name=a.Policy'
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))

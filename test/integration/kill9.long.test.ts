@@ -1,4 +1,4 @@
-/** SIGKILL under load, restart, again and again: whatever was acknowledged is there, unchanged, at its offset. */
+/** Repeatedly kills a node with SIGKILL under load. Every acknowledged batch must survive unchanged at its offset. */
 import t from 'tap'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { chooseSeed, rounds, seeded } from '../support/seed.ts'
@@ -10,7 +10,7 @@ import { AcknowledgedLoad } from './acknowledged-load.ts'
 const roundCount = rounds(5)
 
 t.setTimeout(60_000 + roundCount * 20_000)
-t.test(`acknowledged records survive ${roundCount} times kill -9`, async (t) => {
+t.test(`acknowledged records survive ${roundCount} rounds of kill -9`, async (t) => {
   const random = seeded(chooseSeed())
   const dataDir = await temporaryFolder()
   let node = await startNodeProcess({ dataDir })
@@ -35,7 +35,7 @@ t.test(`acknowledged records survive ${roundCount} times kill -9`, async (t) => 
     if (complaints.length > 0) return
   }
   const ending = await node.stop()
-  t.equal(ending.code, 0, 'it stops in good order')
+  t.equal(ending.code, 0, 'the node shuts down gracefully')
   node = await node.restart()
   t.strictSame((await load.complaints(node.port)).slice(0, 20), [], 'and all is there after a clean stop')
 })

@@ -1,6 +1,6 @@
 /**
- * Nodes whose disks are lost or damaged while three replicas are written to: nothing acknowledged is lost, nothing
- * wrong is served, and who came back empty does not count.
+ * Tests nodes whose disks are lost or corrupted while a replicated topic is being written. No acknowledged record is
+ * lost, no wrong data is served, and a replica that returns empty is not considered in sync.
  */
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -35,7 +35,7 @@ async function inSync(cluster: ClusterProcesses, leader?: number): Promise<void>
   })
 }
 
-/** Where the log of a replica ends, also if it does not lead: as debugging clients ask. */
+/** Returns the log end offset of a replica, even a follower, by querying it as a debugging client. */
 async function logEnd(node: ClusterNode): Promise<number> {
   const { topics } = await (
     await node.wire()
@@ -66,7 +66,7 @@ async function underLoad(
 }
 
 t.setTimeout(480_000)
-t.test('the disk of a leader is lost under load: it comes back empty, and counts when it has caught up', async (t) => {
+t.test('a leader that loses its disk under load returns empty, and rejoins the ISR only after it has caught up', async (t) => {
   const random = seeded(chooseSeed())
   const { cluster, load } = await underLoad(t, random, { set: { 'min.insync.replicas': '2' } })
   await load.more(2000)
@@ -166,7 +166,7 @@ async function countUnserved(t: Test, node: ClusterNode, sound: readonly Buffer[
   return unserved
 }
 
-t.test('bits flip on the disk of a leader: nothing wrong is served, and the node repairs its log', async (t) => {
+t.test('a leader with flipped bits on its disk serves no wrong data and repairs its log', async (t) => {
   const random = seeded(chooseSeed())
   const { cluster, load } = await underLoad(
     t,
@@ -201,7 +201,7 @@ t.test('bits flip on the disk of a leader: nothing wrong is served, and the node
 })
 
 t.test(
-  'bits flip in what a follower wrote last: it starts and is filled again, or says why it does not start',
+  'a follower with flipped bits in its last writes repairs its log, or explains why it cannot start',
   async (t) => {
     const random = seeded(chooseSeed())
     const { cluster, load } = await underLoad(t, random, { set: { 'min.insync.replicas': '2' } })

@@ -1,6 +1,6 @@
 /**
- * The tarball of `npm pack`, installed elsewhere: the program starts from there, a node of it takes connections, and a
- * test suite can import clusters.
+ * Installs the tarball of `npm pack` in another project, and checks that the CLI starts, a node accepts connections,
+ * and a test suite can import the cluster library.
  */
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
@@ -13,7 +13,7 @@ import { installing as env, isOffline, packSamsa } from '../support/packed.ts'
 import { pageSection } from '../support/pages.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 
-/** Has an error on purpose: without declarations, everything would fit. */
+/** A user's TypeScript file. It has a deliberate type error, because without declarations everything would compile. */
 const typedUse = `
 import { type Cluster, createCluster } from 'samsa/testing'
 await using cluster: Cluster = await createCluster({ nodes: 3, topics: { orders: { partitions: 6 } } })
@@ -22,7 +22,7 @@ const brokers: string[] = cluster.brokers
 await cluster.chaos('kiss', brokers[0])
 `
 
-/** A user's test: three nodes in its process, and records in and out, compressed by the binaries of packages. */
+/** A user's test, which runs three in-process nodes and sends compressed records through the native codec packages. */
 const userTest = `
 import { Consumer, Producer } from 'samsa'
 import { createCluster } from 'samsa/testing'
@@ -44,7 +44,7 @@ console.log(cluster.brokers.length, 'nodes:', ...values)
 /** Package managers other than npm, in the versions that are tested. */
 const managers = { pnpm: '12.30.1', yarn: '1.22.22', '@yarnpkg/cli-dist': '4.18.1' }
 
-/** What people type, by manager, and files of the project. */
+/** The install commands and project files for each package manager. */
 const ways: readonly {
   readonly name: string
   readonly command: readonly string[]
@@ -75,7 +75,7 @@ const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 const { tarball, files } = await packSamsa(folder)
 
-t.test('the package has what users need, and nothing else', async (t) => {
+t.test('the package contains the files that users need, and no others', async (t) => {
   for (const path of ['dist/bin/samsa.js', 'dist/LICENSES.txt', 'LICENSE', 'llms.txt']) t.ok(files.includes(path), path)
   t.strictSame(
     files.filter((path) => /^(lib|test|raft|storage|dist-test|node_modules)\/|\.map$/.test(path)),
@@ -90,7 +90,7 @@ t.test('the package has what users need, and nothing else', async (t) => {
   t.end()
 })
 
-t.test('npm installs it', async (t) => {
+t.test('the package works after npm install', async (t) => {
   const elsewhere = join(folder, 'elsewhere')
   await mkdir(elsewhere)
   await writeFile(join(elsewhere, 'package.json'), '{ "name": "elsewhere", "private": true }')

@@ -1,6 +1,6 @@
 /**
- * `samsa node start --config FILE`, on a machine of its own that can lose its power: `losePower` says what is left of
- * its data directory then.
+ * Runs `samsa node start --config FILE` on a simulated machine that can lose power. `losePower` determines what is left
+ * of its data directory then.
  */
 import { mkdir, readFile } from 'node:fs/promises'
 import { parseProperties } from '../../lib/config/parse.ts'
@@ -33,7 +33,7 @@ try {
     onFailure: end,
     flushesBeforeAck: config['log.flush.before.ack'],
     bootId: () => Promise.resolve(boot),
-    // Little memory, so that tables, checkpoints and new logs come into play.
+    // Use small buffers, so that the test exercises LevelDB tables, checkpoints and new files.
     journalFileBytes: 256 << 10,
     index: { writeBufferBytes: 64 << 10 },
     checkpointBytes: 256 << 10,

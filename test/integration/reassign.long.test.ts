@@ -1,7 +1,7 @@
 /**
- * Replicas move while producers write and wait for all in-sync replicas: one replica becomes three and two, a
- * reassignment is taken back, a broker is drained and stopped. Nothing acknowledged is lost, doubled or moved. Real
- * processes, and the real commands. Times are told, not judged.
+ * Reassigns replicas while producers write with acks=all, using real processes and the real commands. The replication
+ * factor goes from one to three to two, a reassignment is cancelled, and a broker is drained and stopped. No
+ * acknowledged record may be lost, duplicated or moved. Durations are reported but not asserted.
  */
 import t from 'tap'
 import { Cluster } from '../../lib/client/cluster.ts'
@@ -19,10 +19,10 @@ t.setTimeout(480_000)
 
 const partitions = [0, 1]
 const valueBytes = 1000
-/** Enough that a throttled copy is caught in the act. */
+/** Enough records that a throttled copy is still in progress when the test looks at it. */
 const recordsBefore = 20_000
 
-/** Writers that remember what was acknowledged, and where. */
+/** Producers that record the offset of each acknowledged record. */
 class Load {
   readonly #cluster: Cluster
   readonly #producer: Producer
@@ -74,14 +74,14 @@ class Load {
     this.#longest = Math.max(this.#longest, performance.now() - begun)
   }
 
-  /** The longest that a record took since the last call. */
+  /** Returns the highest produce latency since the last call. */
   takeLongest(): number {
     const longest = Math.round(this.#longest)
     this.#longest = 0
     return longest
   }
 
-  /** Waits for more acknowledgements: the partitions take records. */
+  /** Waits for more acknowledgements, which shows that the partitions accept writes. */
   async more(): Promise<void> {
     const before = this.count
     await until('records are acknowledged', () => this.count > before + 200)
@@ -92,7 +92,7 @@ class Load {
     await this.#writers
   }
 
-  /** Reads everything back; what is not as it was acknowledged. */
+  /** Reads everything back, and returns the differences from what was acknowledged. */
   async complaints(): Promise<string[]> {
     const ends = await listOffsets(
       this.#cluster,
@@ -136,7 +136,7 @@ function run(on: ClusterProcesses, text: string): ReturnType<typeof runCommand> 
   return runCommand([...text.split(' '), '--bootstrap', bootstrap])
 }
 
-/** A command that must work. */
+/** Runs a command, and fails if it does not succeed. */
 async function command(on: ClusterProcesses, text: string): Promise<string> {
   const { code, stdout, stderr } = await run(on, text)
   if (code !== 0) throw new Error(`samsa ${text}: ${String(code)}\n${stdout}${stderr}`)
@@ -161,7 +161,7 @@ async function described(on: ClusterProcesses): Promise<TopicDescription> {
   return topic
 }
 
-t.test('one replica, three, two, a broker less, under load', async (t) => {
+t.test('no acknowledged record is lost while replicas are added and removed and a broker is drained under load', async (t) => {
   const four = await startCluster({
     roles: ['broker,controller', 'broker,controller', 'broker,controller', 'broker'],
     set: { 'min.insync.replicas': '2' },
@@ -247,7 +247,7 @@ t.test('one replica, three, two, a broker less, under load', async (t) => {
   )
   await phase('two replicas')
 
-  // The broker that is drained leads something, or it would be no test.
+  // Drain a broker that leads a partition, so that the test covers a leadership change.
   const drained = two[0]?.leader ?? 0
   await command(four, `reassign execute --drain ${drained} --wait 60`)
   const after = (await described(four)).partitionList

@@ -1,6 +1,6 @@
 /**
- * What clients see of the replicas of a partition on three real nodes: who answers them, whom they are sent to, what
- * they are told when some are gone.
+ * Tests how clients see the replicas of a partition on three real nodes: which replica serves them, where they are
+ * redirected, and which errors they get when replicas are down.
  */
 import t, { type Test } from 'tap'
 import { errorName } from '../../lib/common/errors.ts'
@@ -19,7 +19,7 @@ import { assertMatch } from '../support/assertions.ts'
 import { type ClusterNode, type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
 
-/** A topic of one partition on all three nodes, and who leads it. */
+/** A topic with one partition on all three nodes, and its leader. */
 interface Topic {
   readonly name: string
   readonly id: string
@@ -107,7 +107,7 @@ async function startRacks(t: Test): Promise<ClusterProcesses> {
   return cluster
 }
 
-t.test('every replica answers what it may, and says who leads where it may not', async (t) => {
+t.test('followers serve the requests that they may, and redirect clients to the leader otherwise', async (t) => {
   const cluster = await startRacks(t)
   const topic = await createTopic(cluster, 'a', 2)
   const { leader, followers } = topic
@@ -206,7 +206,7 @@ t.test('too few replicas in sync: writes fail, and former members of the ISR may
   if (first === undefined || second === undefined) throw new Error('three nodes have two followers')
   t.equal(await write(leader, topic), 0)
   await first.kill()
-  // What came before the leader knew is in its log and waits; what comes after is refused.
+  // A write that arrives before the leader learns of the failures waits in its log. Later writes are rejected.
   const results: (string | number)[] = []
   await until('a write is refused', async () => {
     results.push(await write(leader, topic, {}, 500))

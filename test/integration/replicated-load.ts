@@ -1,6 +1,6 @@
 /**
- * Idempotent producers with acks=all that go on through whatever happens to the nodes, and remember what was
- * acknowledged; afterwards the replicas are held against that.
+ * Idempotent producers with acks=all that keep writing through node failures and record what was acknowledged. The
+ * replicas are verified against those records afterwards.
  */
 import { Cluster } from '../../lib/client/cluster.ts'
 import { ClientError } from '../../lib/client/errors.ts'
@@ -16,21 +16,24 @@ import type { Seeded } from '../support/seed.ts'
 import { readPartition } from '../support/topics.ts'
 import { until } from '../support/waiting.ts'
 
-/** Records of a partition that wait for their answers. */
+/** The maximum number of records in flight per partition. */
 const mostUnanswered = 60
-/** Between answers and new records while nobody waits for `more`: at full speed, waits for nodes would cost minutes. */
+/**
+ * The delay between a response and the next records while no test waits for `more`. At full speed, waiting for nodes
+ * would take minutes.
+ */
 const calmMs = 50
 
 interface Lane {
   readonly partition: number
   /** CRC of every value that was ever sent, by its number. */
   readonly sent: number[]
-  /** Offset by number. */
+  /** The offset of each acknowledged record, keyed by its number. */
   readonly acknowledged: Map<number, number>
   unanswered: number
 }
 
-/** One partition as the metadata of a node has it. */
+/** One partition according to a node's metadata. */
 export interface PartitionSight {
   readonly leader: number
   readonly isr: readonly number[]
@@ -60,7 +63,7 @@ export class ReplicatedLoad {
   #sending = false
   /** How many acknowledged records a test waits for. */
   #goal = 0
-  /** What failed for good, a line each. */
+  /** A description of each permanent failure. */
   readonly failed: string[] = []
   /** Records that were acknowledged. */
   acknowledged = 0
@@ -103,7 +106,7 @@ export class ReplicatedLoad {
     for (const lane of this.#lanes) this.#fill(lane)
   }
 
-  /** Sends nothing new; answers still come. */
+  /** Stops sending new records. Responses to earlier records still arrive. */
   pause(): void {
     this.#sending = false
   }
@@ -115,7 +118,7 @@ export class ReplicatedLoad {
     await until(`${goal} records acknowledged (${this.failed.slice(0, 5).join('; ')})`, () => this.acknowledged >= goal)
   }
 
-  /** Writes no more, and waits until every record has its answer. */
+  /** Stops writing, and waits until every record has a response. */
   async settle(): Promise<void> {
     this.pause()
     await until('every record is answered', () => this.#lanes.every(({ unanswered }) => unanswered === 0))
@@ -155,8 +158,8 @@ export class ReplicatedLoad {
   }
 
   /**
-   * Reads every replica on these nodes, and says what is wrong: lost, changed, doubled, out of order, foreign, or not
-   * the same on two of them. Waits until each knows that all of it is committed.
+   * Reads every replica on these nodes, and reports records that are lost, changed, duplicated, out of order, unknown
+   * or different between replicas. It first waits until each replica knows that everything is committed.
    */
   async complaints(nodes: readonly ClusterNode[]): Promise<string[]> {
     const found: string[] = []
@@ -175,7 +178,7 @@ export class ReplicatedLoad {
     return found
   }
 
-  /** Records that were acknowledged and are not at their offset, of all partitions, as `node` has them. */
+  /** Returns the acknowledged records that `node` does not have at their offset, across all partitions. */
   async lost(node: ClusterNode): Promise<number> {
     let lost = 0
     for (const lane of this.#lanes) {

@@ -1,7 +1,6 @@
 /**
- * Space really comes back: a node takes many times what its topics may keep, by retention and by compaction, while a
- * watcher adds up what is in its directory. What the disk holds beyond the topics is LevelDB's: memtables and their
- * logs, what was deleted and is not compacted away yet.
+ * Checks that disk space is really freed. A node receives many times more data than its topics may keep, under
+ * retention and under compaction, while a watcher measures its directory.
  */
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -24,8 +23,8 @@ import { Wire } from '../support/wire.ts'
 
 const mb = 1_000_000
 /**
- * What LevelDB may hold beyond what is kept, in a test that goes on for seconds: checkpoints are taken every 32 MB, and
- * space comes back after 16 more.
+ * The space that the store may use beyond the retained data in a short test, because space is freed only after a
+ * checkpoint, which happens every 32 MB.
  */
 const slackBytes = 150 * mb
 const loadBytes = 300 * mb
@@ -35,7 +34,7 @@ const segmentBytes = 1_048_576
 
 t.setTimeout(480_000)
 
-/** Bytes of the files in a folder. One that goes meanwhile has none. */
+/** Returns the total size of the files in a folder. A file that is deleted in the meantime counts as 0. */
 async function bytesIn(folder: string): Promise<number> {
   let sum = 0
   for (const entry of await readdir(folder, { withFileTypes: true, recursive: true })) {
@@ -48,13 +47,13 @@ async function bytesIn(folder: string): Promise<number> {
   return sum
 }
 
-/** Adds up the folder again and again until `stop`, which answers with the most there was. */
+/** Measures the folder repeatedly until `stop`, which returns the largest size seen. */
 function watch(folder: string): { stop(): Promise<number> } {
   let [most, stopped] = [0, false]
   const watching = (async () => {
     while (!stopped) {
       most = Math.max(most, await bytesIn(folder))
-      // A rate, as the folder is read off the same disk: nothing is concluded from the pause.
+      // This delay only limits the sampling rate, because the measurement competes for the same disk.
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
     return most
@@ -67,7 +66,7 @@ function watch(folder: string): { stop(): Promise<number> } {
   }
 }
 
-/** A node that looks after its logs five times a second, and a topic on it. */
+/** Starts a node that runs retention and compaction five times a second, and creates a topic on it. */
 async function nodeWith(
   t: Test,
   configs: Readonly<Record<string, string>>,
@@ -120,7 +119,7 @@ async function write(client: Cluster, bytes: number, key: (i: number) => string)
   if (failures.length > 0) throw failures[0]
 }
 
-/** What a reader from the start of a partition's log to its end is given. */
+/** The records that a consumer gets when it reads a partition from start to end. */
 interface Held {
   readonly start: Offset
   readonly end: Offset
@@ -130,7 +129,7 @@ interface Held {
   readonly last: ReadonlyMap<string, string>
 }
 
-/** Undefined when the log's start was raised before it was read. */
+/** Reads a whole partition. Returns undefined if the log start was raised during the read. */
 async function held(client: Cluster, { port }: NodeProcess, partition: number): Promise<Held | undefined> {
   const { id: topicId } = await client.topic('t')
   const [{ offset: start } = { offset: -1 }] = await listOffsets(
@@ -183,7 +182,7 @@ async function held(client: Cluster, { port }: NodeProcess, partition: number): 
   return { start, end: at, records, bytes, last }
 }
 
-/** Both partitions, once there is no more of them than `mostBytes`. */
+/** Waits until each of the two partitions holds at most `mostBytes`, and returns their contents. */
 async function heldAtMost(mostBytes: number, client: Cluster, node: NodeProcess): Promise<readonly Held[]> {
   return Promise.all(
     [0, 1].map((partition) =>
@@ -195,12 +194,12 @@ async function heldAtMost(mostBytes: number, client: Cluster, node: NodeProcess)
   )
 }
 
-/** Waits until the disk has got back what retention or compaction gave up. */
+/** Waits until the disk space of the removed records has been freed. */
 async function spaceBack(dataDir: string): Promise<void> {
   await until('the space comes back', async () => (await bytesIn(dataDir)) < restBytes)
 }
 
-t.test('retention.bytes bounds what the disk holds, under load and after it', async (t) => {
+t.test('retention.bytes bounds the disk usage during and after a load', async (t) => {
   const { node, client, dataDir } = await nodeWith(t, { 'retention.bytes': String(retentionBytes) })
   const watcher = watch(dataDir)
   await write(client, loadBytes, (i) => `k${i}`)
@@ -219,7 +218,7 @@ t.test('retention.bytes bounds what the disk holds, under load and after it', as
   }
 })
 
-t.test('compaction gives back what it takes away, and keeps the last value of every key', async (t) => {
+t.test('compaction frees the space of removed records, and keeps the last value of every key', async (t) => {
   const { node, client, dataDir } = await nodeWith(t, {
     'cleanup.policy': 'compact',
     'min.cleanable.dirty.ratio': '0.1',

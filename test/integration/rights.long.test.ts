@@ -1,6 +1,6 @@
 /**
- * Directories and files that a node may not use: the message names what is in the way, whose it is and what to do, and
- * never calls it damage.
+ * Tests directories and files that a node is not permitted to use. The error message gives the path, its owner and the
+ * remedy, and never reports corruption.
  */
 import { chmod, chown, copyFile, mkdir, readdir, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -10,7 +10,7 @@ import { runChild } from '../support/children.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { nodeArguments, program, removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 
-/** Root may do everything: its nodes run as another user here. */
+/** Root bypasses permissions, so under root the nodes run as another user. */
 const isRoot = process.getuid?.() === 0
 const uid = isRoot ? 65_534 : (process.getuid?.() ?? 0)
 
@@ -32,7 +32,7 @@ async function refusal(t: Test, dataDir: string, more: readonly string[] = []): 
   return stderr
 }
 
-/** Takes the user's rights away; gives them back at the end of the test, so that the folder can be removed. */
+/** Removes the user's permissions. They are restored at the end of the test, so that the folder can be deleted. */
 async function lock(t: Test, path: string, mode: number, given: number): Promise<void> {
   if (isRoot) await chown(path, 0, 0)
   await chmod(path, mode)
@@ -51,7 +51,7 @@ async function folderOf(t: Test): Promise<string> {
   return folder
 }
 
-t.test('a fresh directory that belongs to somebody else', async (t) => {
+t.test('a new directory that belongs to another user is reported with its owner and a remedy', async (t) => {
   const folder = await folderOf(t)
   const data = join(folder, 'data')
   await mkdir(data)
@@ -66,7 +66,7 @@ t.test('a fresh directory that belongs to somebody else', async (t) => {
   assertExcludes(t, below, /chown -R/, 'what lies above the data directory is not given away')
 })
 
-t.test("any file or folder of a store that is not the node's own", async (t) => {
+t.test('every file or folder of a store that the node cannot access is reported by its path', async (t) => {
   const folder = await folderOf(t)
   const data = join(folder, 'data')
   await mkdir(data)
@@ -89,7 +89,7 @@ t.test("any file or folder of a store that is not the node's own", async (t) => 
   }
 })
 
-t.test('paths that lead nowhere', async (t) => {
+t.test('an unusable data directory path is explained', async (t) => {
   const folder = await folderOf(t)
   await writeFile(join(folder, 'file'), '')
   assertMatch(t, await refusal(t, join(folder, 'file')), /file is not a directory, or its path leads through a file/)
@@ -98,7 +98,7 @@ t.test('paths that lead nowhere', async (t) => {
   assertMatch(t, await refusal(t, join(folder, 'a'.repeat(300))), /longer than its file system allows/)
 })
 
-t.test('a config file that may not be read', async (t) => {
+t.test('an unreadable config file is reported with its owner', async (t) => {
   const folder = await folderOf(t)
   const config = join(folder, 'node.properties')
   await copyFile(resolve('package.json'), config)
@@ -110,7 +110,7 @@ t.test('a config file that may not be read', async (t) => {
   )
 })
 
-t.test('a cluster of another user', async (t) => {
+t.test('a cluster directory of another user is reported with its owner', async (t) => {
   const folder = await folderOf(t)
   const dir = join(folder, 'cluster')
   await mkdir(dir)

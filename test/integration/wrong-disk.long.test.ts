@@ -1,4 +1,4 @@
-/** Mistakes of operators with data directories, on real processes: no acknowledged record may be lost. */
+/** Tests operator mistakes with data directories on real processes. No acknowledged record may be lost. */
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -139,7 +139,7 @@ t.test('a cluster starts from backups that were taken one node at a time', async
   t.strictSame(await consume(), numbers(1, 50))
 })
 
-t.test('an empty directory with the old --initial-voters does not pass for the old node', async (t) => {
+t.test('an empty directory with the old --initial-voters is not mistaken for the old node', async (t) => {
   const clusterId = systemRandom.uuid()
   let initialVoters
   const { nodes, configure, consume, inSync } = await threeNodes(

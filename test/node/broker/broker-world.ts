@@ -44,7 +44,7 @@ export interface WorldOptions {
   /** Whether retention and compaction run, once a minute. */
   readonly cleanup?: boolean
   readonly logger?: Logger
-  /** The coordinators of transactions; without them, transactional requests are refused. */
+  /** The transaction coordinators. Without them, transactional requests are rejected. */
   readonly participation?: Participation
 }
 
@@ -57,7 +57,7 @@ const everyMinute: CleanupOptions = {
 
 type Listener = (delta: MetadataDelta, image: MetadataImage) => void
 
-/** Brokers have ids from 1. */
+/** The simulated cluster. Broker ids start at 1. */
 export class World implements MemoryNetwork {
   readonly clock = new HeldClock()
   readonly logs = new Map<NodeId, HeldLogs>()
@@ -69,7 +69,7 @@ export class World implements MemoryNetwork {
   readonly resignations: { readonly id: NodeId; readonly isWritable: boolean }[] = []
   /** Brokers whose session has expired by the clock, before they were notified. */
   readonly sessionsOver = new Set<NodeId>()
-  /** While set, the controller does not answer. */
+  /** While this is set, the controller does not respond. */
   controllerDown = false
   image: MetadataImage = emptyImage
   readonly configs = new Map<string, LogConfig>()
@@ -153,7 +153,7 @@ export class World implements MemoryNetwork {
     await turns()
   }
 
-  /** Ends the process at once; the controller does not notice before `fence`. */
+  /** Kills the process. The controller does not notice until `fence` is called. */
   kill(id: NodeId, what: 'killed' | 'powerLost' = 'killed'): void {
     this.replicators.get(id)?.stop()
     this.replicators.delete(id)
@@ -163,7 +163,7 @@ export class World implements MemoryNetwork {
     if (process !== undefined) process.lives = false
     const broker = this.brokers.get(id)
     this.brokers.delete(id)
-    // The object lives on, but on logs that the next process does not use.
+    // The old broker object stays alive, but on logs that the next process does not use.
     const logs = this.logs.get(id)
     if (broker === undefined || logs === undefined) return
     logs.die(what)
@@ -246,7 +246,7 @@ export class World implements MemoryNetwork {
     this.change(topicPartition, { leader, leaderEpoch: this.partition(topicPartition).leaderEpoch + 1, ...change })
   }
 
-  /** The node gets no metadata until `hears`. */
+  /** Withholds metadata from the node until `hears` is called. */
   deafen(id: NodeId): void {
     this.#deaf.set(id, this.image)
   }

@@ -99,7 +99,7 @@ async function runConsumer(
   }
 }
 
-t.test('concurrent producers and consumers', async (t) => {
+t.test('concurrent producers and consumers see every acknowledged record once and in order', async (t) => {
   const seed = chooseSeed()
   for (let round = 0; round < 30; round++) {
     const random = seeded(seed + round)

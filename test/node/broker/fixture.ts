@@ -37,7 +37,7 @@ import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '
 import type { LogStore } from '../../../storage/types.ts'
 import { HeldLogs } from './held-logs.ts'
 
-/** A clock that stands still until `advance`. */
+/** A clock that advances only when the test calls `advance`. */
 export class HeldClock implements Clock {
   #now = 1_700_000_000_000
   #pending: { readonly at: number; readonly callback: () => void }[] = []
@@ -84,9 +84,9 @@ export class TestQuorum implements Quorum {
   blocks = 0
   /** All requested ISR changes. */
   readonly isrChanges: IsrChange[] = []
-  /** While set, ISR changes fail with it. */
+  /** While this is set, ISR changes fail with this error. */
   isrFailure: ItemError | undefined
-  /** While set, all requests fail with it. */
+  /** While this is set, all requests fail with this error. */
   refusal: Error | undefined
 
   async request<R extends ControllerRequest>(request: R): Promise<ControllerResponse<R>> {
@@ -201,7 +201,7 @@ export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}):
   }
 }
 
-/** Ports for a partition of node 1 without other nodes. */
+/** Creates the dependencies for a partition on node 1 in a cluster without other nodes. */
 export function lonePorts(clock: Clock, logs: LogStore): PartitionPorts {
   const nothing = (): void => undefined
   return {
@@ -222,7 +222,7 @@ export function lonePorts(clock: Clock, logs: LogStore): PartitionPorts {
   }
 }
 
-/** For failures that no test expects. */
+/** Rethrows a failure that no test expects. */
 export const raise = (error: Error): never => {
   throw error
 }
@@ -292,7 +292,7 @@ export const plainConfig: LogConfig = {
   deleteRetentionMs: 24 * 3600 * 1000,
 }
 
-/** A broker and everything around it. */
+/** A broker and its test doubles. */
 export interface Fixture<Logs extends LogStore> {
   readonly broker: NodeBroker
   readonly logs: Logs
@@ -328,7 +328,7 @@ export interface FixtureOptions {
   readonly flushBeforeAck?: boolean
   readonly maxSectionBytes?: number
   readonly rackAware?: boolean
-  /** The coordinators of transactions; without them, transactional batches are refused. */
+  /** The transaction coordinators. Without them, transactional batches are rejected. */
   readonly participation?: Participation
   readonly verifiesTransactions?: () => boolean
   /** Other nodes, for requests about transactions. */

@@ -1,6 +1,6 @@
 /**
- * Records of the offsets topic as bytes: what Kafka 4.3.1 wrote, what is written here, what is not understood, and what
- * is damaged.
+ * Tests the encoding of records in the offsets topic: bytes from Kafka 4.3.1, round trips, unknown types and corrupt
+ * records.
  */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
@@ -80,7 +80,7 @@ function consumer(value: Partial<ConsumerMember>): CoordinatorRecord {
 /** Written by Kafka 4.3.1's own classes. */
 const golden: readonly {
   readonly name: string
-  /** Whether these bytes come out again: not where Kafka once wrote, or could write, otherwise. */
+  /** Whether encoding the record must reproduce these bytes. It need not for older or alternative encodings. */
   readonly isWrittenSo: boolean
   readonly key: string
   readonly value: string | null
@@ -274,7 +274,7 @@ function bytes(hex: string | null): Buffer | null {
   return hex === null ? null : Buffer.from(hex, 'hex')
 }
 
-t.test('what Kafka wrote is read, and written the same way', async (t) => {
+t.test('records written by Kafka are decoded, and encoded to the same bytes', async (t) => {
   for (const { name, isWrittenSo, key, value, record } of golden) {
     const read = decodeRecord(bytes(key), bytes(value))
     t.equal(read.kind, 'record', name)
@@ -292,7 +292,7 @@ t.test('what Kafka wrote is read, and written the same way', async (t) => {
   }
 })
 
-t.test('nothing that was read points into the bytes that it came from', async (t) => {
+t.test('decoded records do not share memory with their input', async (t) => {
   for (const name of ['group-v3', 'consumer-member-classic']) {
     const found = golden.find((each) => each.name === name)
     const value = bytes(found?.value ?? null)
@@ -303,7 +303,7 @@ t.test('nothing that was read points into the bytes that it came from', async (t
   }
 })
 
-t.test('a kind that is not known is told apart from damage', async (t) => {
+t.test('an unknown record type is distinguished from a corrupt record', async (t) => {
   t.strictSame(
     decodeRecord(bytes('000b000167'), bytes('000000000003000000000000000000')),
     { kind: 'other', type: 11 },
@@ -330,7 +330,7 @@ t.test('a kind that is not known is told apart from damage', async (t) => {
   })
 })
 
-t.test('mutated bytes are read or reported, and never throw', async (t) => {
+t.test('mutated bytes are decoded or reported as corrupt, and never throw', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const counts = { record: 0, other: 0, damaged: 0 }
@@ -347,7 +347,7 @@ t.test('mutated bytes are read or reported, and never throw', async (t) => {
   t.ok(counts.record > 1000 && counts.damaged > 1000 && counts.other > 10, 'all three happened')
 })
 
-t.test('what no record has room for is found in the request', async (t) => {
+t.test('strings that are too long for a record are detected in the request', async (t) => {
   const join = (protocolType: string) =>
     ({
       kind: 'joinGroup',
@@ -390,7 +390,7 @@ t.test('what no record has room for is found in the request', async (t) => {
   )
 })
 
-t.test('what members of classic groups say in bytes', async (t) => {
+t.test('the subscriptions and assignments of classic group members are decoded and encoded', async (t) => {
   const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex')
   const plain = { version: 0, topics: ['a'], userData: null, ownedPartitions: [], generationId: -1, rackId: null }
   const owned = { ...plain, ownedPartitions: [{ topic: 'a', partitions: [0, 3] }] }

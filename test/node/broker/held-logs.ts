@@ -25,7 +25,7 @@ interface Write {
   readonly endOffset: Offset
 }
 
-/** One per node. */
+/** The log store of one node. */
 export class HeldLogs implements LogStore {
   state: StoreState = 'open'
   isStalled = false

@@ -41,7 +41,7 @@ class Producer {
     this.#random = random
   }
 
-  /** Handles an answer: retries, or continues with the next batch. */
+  /** Handles a response by retrying or by continuing with the next batch. */
   step(): void {
     const pending = this.#pending
     if (pending === undefined) return this.#send()
@@ -108,7 +108,7 @@ class Consumers {
   }
 }
 
-/** One fault, or the end of one. */
+/** Injects or heals one random fault. */
 async function disturb(w: World, tp: TopicPartition, random: Seeded, flushBeforeAck: boolean): Promise<void> {
   const node = random.pick(nodes)
   const alive = w.brokers.has(node)
@@ -227,7 +227,7 @@ function judge(
     if (values.get(offset) !== value) throw new Error(`${value} was seen at ${offset}, where ${values.get(offset)} is`)
 }
 
-t.test('histories', async (t) => {
+t.test('all replicas keep every acknowledged record once and in order under random faults', async (t) => {
   const seed = chooseSeed()
   const roundCount = rounds(25)
   for (let round = 0; round < roundCount; round++) {

@@ -1,5 +1,6 @@
 /**
- * A broker follows the metadata: it opens and deletes logs, changes roles and configs. Also producer ids and shutdown.
+ * Tests how a broker follows the metadata by opening and deleting logs and changing roles and configs. It also covers
+ * producer ids and shutdown.
  */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
@@ -59,7 +60,7 @@ t.test('requests for a new topic wait until its log is open', async (t) => {
   t.equal(clock.timers, 1, 'the only timer is that of producer expiry')
 })
 
-t.test('deleted topics', async (t) => {
+t.test('deleting a topic deletes its logs once they are idle', async (t) => {
   const { topic, produce, fetch, quorum, logs } = await heldBroker()
   const a = await topic('a', 2)
   await produce(a, batchOf(1))
@@ -87,7 +88,7 @@ t.test('deleted topics', async (t) => {
   t.strictSame(logs.partitions(), [])
 })
 
-t.test('an added partition, and a replica that moves to another node', async (t) => {
+t.test('an added partition is opened, and a replica that moves to another node is deleted', async (t) => {
   const { topic, produce, quorum, logs } = await heldBroker()
   const a = await topic('a', 1)
   assertMatch(t, await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
@@ -99,7 +100,7 @@ t.test('an added partition, and a replica that moves to another node', async (t)
   t.strictSame(logs.partitions(), [])
 })
 
-t.test('waits for replicas end with the leadership', async (t) => {
+t.test('waits for replication fail when the leadership ends', async (t) => {
   const { topic, produce, quorum, logs } = await heldBroker()
   const replicas = { replicas: [1, 2], isr: [1, 2] }
   const a = await topic('a', 1, {}, replicas)
@@ -116,7 +117,7 @@ t.test('waits for replicas end with the leadership', async (t) => {
   assertMatch(t, await writing, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'appended in an earlier leader epoch')
 })
 
-t.test('configs take effect at once', async (t) => {
+t.test('config changes take effect immediately', async (t) => {
   const { topic, produce, quorum, configs } = await heldBroker()
   const a = await topic('a')
   const b = await topic('b')
@@ -191,7 +192,7 @@ t.test('close ends waits and timers, and finishes writes', async (t) => {
   assertMatch(t, await produce(a, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
-t.test('a write that throws midway leaves the log in doubt, which ends the node', async (t) => {
+t.test('a write that throws midway stops the node, because the log is in doubt', async (t) => {
   const failures: string[] = []
   const { topic, produce, logs } = await heldBroker({ onFailure: ({ message }) => void failures.push(message) })
   const a = await topic('a')

@@ -52,7 +52,7 @@ async function valuesOf({ fetch }: Fixture<LogStore>, tp: TopicPartition): Promi
 }
 
 for (const kind of ['memory', 'disk'] as const) {
-  t.test(`produce and fetch, ${kind}`, async (t) => {
+  t.test(`produced records and producer state survive a restart (${kind})`, async (t) => {
     const directory = kind === 'memory' ? undefined : await mkdtemp(join(tmpdir(), 'samsa-broker-'))
     const quorum = new TestQuorum()
     let store = await open(directory)

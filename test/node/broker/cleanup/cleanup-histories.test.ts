@@ -28,7 +28,7 @@ const codecs = ['none', 'none', 'lz4', 'gzip'] as const
 
 interface WrittenRecord {
   readonly key: string
-  /** null for a tombstone. */
+  /** The value, or null for a tombstone. */
   readonly value: string | null
   readonly timestamp: number
 }
@@ -40,7 +40,7 @@ class History {
   readonly sequences = new Map<number, number>()
   /** The end offset and next sequence after each batch, by producer. */
   readonly #sent = new Map<number, { readonly end: number; readonly next: number }[]>()
-  /** A separate source, so that older seeds keep their histories; undefined: no bursts. */
+  /** A separate random source for bursts, so that older seeds keep their histories. Undefined disables bursts. */
   readonly #bursts: Seeded | undefined
   /** When each tombstone first survived a round. */
   readonly horizons = new Map<number, number>()
@@ -336,7 +336,7 @@ function keepAlive(t: Test): void {
   t.teardown(() => clearInterval(alive))
 }
 
-t.test('compaction keeps the last record of every key, and no others in the clean part', async (t) => {
+t.test('compaction keeps the last record of every key, and removes all other records from the cleaned range', async (t) => {
   await loadCodecs()
   keepAlive(t)
   const first = chooseSeed()

@@ -40,7 +40,7 @@ const unbounded: RetentionLimits = {
   lastWritten: () => now,
 }
 
-t.test('retention', async (t) => {
+t.test('retention deletes whole segments by age and size, below the high watermark', async (t) => {
   const three = segments([100, 3000], [100, 2000], [50, 1000])
   const table: readonly (readonly [string, LogSegment[], Partial<RetentionLimits>, number | undefined])[] = [
     ['nothing without bounds', three, {}, undefined],
@@ -91,7 +91,7 @@ t.test('retention', async (t) => {
   }
 })
 
-t.test('cleaning plans', async (t) => {
+t.test('the cleaning plan covers the dirty segments that may be compacted', async (t) => {
   const log: CompactedLog = {
     segments: segments([100, 4000], [100, 3000], [100, 2000], [100, 1000]),
     cleanedTo: 0,
@@ -124,7 +124,7 @@ t.test('cleaning plans', async (t) => {
   t.equal(planCleaning({ ...log, segments: segments([100, 4000]) }, now), undefined, 'only the active segment')
 })
 
-t.test('the offset map', async (t) => {
+t.test('the offset map returns the last offset of each key within its memory limit', async (t) => {
   const map = new OffsetMap(minMapBytes, new KeyHash(random))
   const key = (i: number) => Buffer.from(`key ${i}`)
   const model = new Map<number, number>()
@@ -203,7 +203,7 @@ const recordsOf = (batch: Buffer | undefined) =>
       `${offset} ${timestamp - now} ${key} ${value} ${headers.map((h) => `${h.value}`)}`,
   )
 
-t.test('cleaning a batch', async (t) => {
+t.test('cleaning a batch keeps the last record of each key and expires tombstones', async (t) => {
   await loadCodecs()
   for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
     const batch = abac({ codec, producerId: 9, producerEpoch: 2, baseSequence: 40 })
@@ -265,7 +265,7 @@ t.test('cleaning a batch', async (t) => {
   t.strictSame(recordsOf(stamped), ['101 3000 b 2 1', '103 3000 c null 3'], 'LogAppendTime stays')
 })
 
-t.test('empty batches and transaction markers', async (t) => {
+t.test('empty batches and transaction markers are kept only as long as they are needed', async (t) => {
   const empty = clean(
     abac({ producerId: 9, producerEpoch: 2, baseSequence: 40, codec: 'gzip' }),
     rules({ a: 200, b: 200, c: 200 }, { keepsEmpty: () => true }),

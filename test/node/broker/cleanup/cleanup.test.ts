@@ -60,7 +60,7 @@ t.test('the leader deletes old records, and its followers adopt the log start', 
   t.equal(w.log(1, forever).logStartOffset, 0, 'no limits, no deletion')
 })
 
-t.test('segments without timestamps end after segment.ms, too', async (t) => {
+t.test('segments without timestamps are also rolled after segment.ms', async (t) => {
   const w = await world(1, { cleanup: true })
   const tp = await w.topic('t', { retentionMs: 20 * minute, segmentMs: 10 * minute })
   for (let i = 0; i < 50; i++) {
@@ -203,7 +203,7 @@ t.test('a broker without recent metadata keeps tombstones', async (t) => {
   await passes(w, 'node 3 has the tombstone', () => !content(w, 3, tp).includes('0 gone value'))
 })
 
-t.test('the clean end of a truncated log is not above its end', async (t) => {
+t.test('a truncation lowers the cleaned offset to the new log end', async (t) => {
   const w = await world(3, { cleanup: true })
   const tp = await w.topic('c', { compacted: true, deletes: false, segmentBytes: 150 })
   for (let i = 0; i < 10; i++) await w.produce(1, tp, record('k', `${i}`))
@@ -214,7 +214,7 @@ t.test('the clean end of a truncated log is not above its end', async (t) => {
   t.ok(w.log(1, tp).cleanedTo <= w.log(1, tp).logEndOffset, 'clean end')
 })
 
-t.test('uncommitted records do not come back in a gap that compaction left between epochs', async (t) => {
+t.test('uncommitted records do not reappear in a gap that compaction left between epochs', async (t) => {
   const w = await world(3, { cleanup: true })
   const tp = await w.topic('c', { compacted: true, deletes: false, segmentBytes: 150, minCleanableDirtyRatio: 0.01 })
   for (let i = 0; i < 4; i++) await w.produce(1, tp, record(`old${i}`, `${i}`))

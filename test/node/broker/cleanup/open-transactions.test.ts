@@ -19,7 +19,7 @@ for (const [outcome, survivor] of [
   ['abort', 'committed'],
   ['commit', 'pending'],
 ] as const) {
-  t.test(`the committed value of a key stays until the ${outcome} of a transaction that overwrites it`, async (t) => {
+  t.test(`the committed value of a key is kept until the ${outcome} of a transaction that overwrites it`, async (t) => {
     const w = await world(3, { cleanup: true, participation })
     // Each batch gets a segment of its own.
     const config = { compacted: true, deletes: false, segmentBytes: 100, minCleanableDirtyRatio: 0 }

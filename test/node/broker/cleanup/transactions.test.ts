@@ -1,6 +1,6 @@
 /**
- * Compaction of transactions over the real store: a read_committed consumer finds the last committed value of every
- * key, before and after each round, and no transaction is left open in a copy of the log.
+ * Tests the compaction of transactions over the real store. A read_committed consumer must find the last committed
+ * value of every key before and after each round, and no transaction may be left open in a copy of the log.
  */
 import t from 'tap'
 import * as recordBatch from '../../../../lib/common/record-batch.ts'
@@ -29,7 +29,7 @@ function stableEnd(log: PartitionLog): number {
   return lastStableOffset(log, log.logEndOffset)
 }
 
-/** The last values that a consumer sees, which handles aborted transactions as Kafka's do. */
+/** Returns the last values that a consumer sees if it skips aborted transactions as Kafka's consumers do. */
 async function consumed(log: PartitionLog, from = 0): Promise<Map<string, string>> {
   const values = new Map<string, string>()
   const to = stableEnd(log)
@@ -162,7 +162,7 @@ class History {
   }
 }
 
-t.test('consumers see the same before and after', async (t) => {
+t.test('read_committed consumers see the same values before and after compaction', async (t) => {
   await loadCodecs()
   // Timers of the clock do not keep the process alive.
   const alive = setInterval(() => undefined, 1000)

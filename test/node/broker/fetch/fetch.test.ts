@@ -49,7 +49,7 @@ function fetchMany(
 }
 
 for (const cached of [true, false]) {
-  t.test(`reading ${cached ? 'from memory' : 'from disk'}`, async (t) => {
+  t.test(`fetches that read ${cached ? 'from memory' : 'from disk'}`, async (t) => {
     const f = await heldBroker()
     const { topic, produce, fetch, logs } = f
     logs.cached = cached
@@ -57,7 +57,7 @@ for (const cached of [true, false]) {
     for (let i = 0; i < 5; i++) await produce(a, batchOf(2))
     const size = batchOf(2).length
 
-    await t.test('offsets', async (t) => {
+    await t.test('a fetch returns whole batches from the requested offset, or an error for an invalid offset', async (t) => {
       assertMatch(t, await fetch(a, 0), {
         error: 'NONE',
         highWatermark: 10,
@@ -87,7 +87,7 @@ for (const cached of [true, false]) {
       )
     })
 
-    await t.test('limits', async (t) => {
+    await t.test('a fetch respects its size limits, but returns at least one batch', async (t) => {
       t.strictSame(bases(await fetch(a, 0, { partitionMaxBytes: 1 })), [0], 'at least one batch')
       t.strictSame(bases(await fetch(a, 0, { maxBytes: 1 })), [0])
       t.strictSame(bases(await fetch(a, 0, { maxBytes: 0, partitionMaxBytes: 0 })), [0])
@@ -98,7 +98,7 @@ for (const cached of [true, false]) {
       })
     })
 
-    await t.test('limits over several partitions, in the order of the request', async (t) => {
+    await t.test('the size limit is shared by the partitions in request order', async (t) => {
       const b = await topic('b')
       for (let i = 0; i < 5; i++) await produce(b, batchOf(2))
       const answer = async (...args: Parameters<typeof fetchMany>): Promise<number[]> =>
@@ -186,7 +186,7 @@ t.test('records are returned only once they are stored', async (t) => {
   assertMatch(t, await fetch(a, 0), { highWatermark: 2, records: { length: 2 } })
 })
 
-t.test('leader epochs', async (t) => {
+t.test("a fetch validates the client's leader epoch and reports divergence", async (t) => {
   const { topic, produce, fetch, broker, quorum } = await heldBroker()
   const a = await topic('a')
   assertMatch(t, await fetch(a, 0, { currentLeaderEpoch: 3 }), { error: 'NONE' })

@@ -7,7 +7,7 @@ import { startCpuTime } from '../../../support/cpu-time.ts'
 
 const never = new AbortController().signal
 
-t.test('a fetch of a thousand idle partitions is cheap, and waits cost nothing', async (t) => {
+t.test('a fetch of a thousand idle partitions is cheap, and costs nothing while it waits', async (t) => {
   const f = await heldBroker()
   const { topic, broker, clock, produce } = f
   const first = await topic('many', 1000)

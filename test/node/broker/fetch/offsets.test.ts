@@ -4,7 +4,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchWith, someTime } from '../batches.ts'
 import { heldBroker } from '../fixture.ts'
 
-t.test('special timestamps', async (t) => {
+t.test('ListOffsets resolves the special timestamps', async (t) => {
   const { topic, produce, broker } = await heldBroker()
   const a = await topic('a')
   const empty = await topic('empty')
@@ -36,7 +36,7 @@ t.test('special timestamps', async (t) => {
   })
 })
 
-t.test('by timestamp: the exact record, in batches of every codec', async (t) => {
+t.test('ListOffsets finds the exact record for a timestamp in batches of every codec', async (t) => {
   const value = Buffer.from('v')
   for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
     const { topic, produce, broker } = await heldBroker()
@@ -69,7 +69,7 @@ t.test('by timestamp: the exact record, in batches of every codec', async (t) =>
   }
 })
 
-t.test('by timestamp with LogAppendTime', async (t) => {
+t.test('ListOffsets uses the append time in a LogAppendTime topic', async (t) => {
   const { topic, produce, broker, clock } = await heldBroker()
   const l = await topic('l', 1, { timestamps: 'LogAppendTime' })
   for (let i = 0; i < 3; i++) {
@@ -98,7 +98,7 @@ t.test('records above the high watermark are not found', async (t) => {
   assertMatch(t, await broker.listOffset(a, someTime + 5, -1, 'readUncommitted'), { offset: 1 })
 })
 
-t.test('deleting records', async (t) => {
+t.test('DeleteRecords raises the log start', async (t) => {
   const { topic, produce, fetch, broker } = await heldBroker()
   const a = await topic('a')
   for (let i = 0; i < 3; i++) await produce(a, batchOf(1))
@@ -133,7 +133,7 @@ t.test('producer state survives the deletion of records', async (t) => {
   assertMatch(t, await produce(a, batch()), { error: 'NONE', baseOffset: 0 })
 })
 
-t.test('sizes of replicas', async (t) => {
+t.test('the broker reports the size of each replica', async (t) => {
   const { topic, produce, broker } = await heldBroker()
   const a = await topic('a', 2)
   await produce(a, batchOf(2))

@@ -1,4 +1,4 @@
-/** When records of groups are appended, and what happens if they are not. */
+/** Tests when group records are appended, and what happens if the append fails. */
 import t from 'tap'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
@@ -6,7 +6,7 @@ import { recordCount } from '../../../../lib/common/record-batch.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
 
-t.test('responses wait until nothing that they say can be undone', async (t) => {
+t.test('a response waits until all state that it reveals is committed', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   w.cut(1, 2)
@@ -79,7 +79,7 @@ t.test('without enough in-sync replicas or disk space only reads are served, and
   t.equal(await commit(w, 1, 'g', 5), 'NONE')
 })
 
-t.test('a commit before the disk is full, but not appended yet, fails and has no effect', async (t) => {
+t.test('a commit that is accepted but not yet appended when the disk fills up fails and has no effect', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   const written = watched(commit(w, 1, 'g', 2))
@@ -146,7 +146,7 @@ t.test('requests during the replication of a batch share the next one, after at 
   t.equal(w.log(1, log).batches.length, 4, 'the next batch waits 10 ms at most')
 })
 
-t.test('a commit that does not fit into a batch fails alone', async (t) => {
+t.test('a commit that does not fit into a batch fails without affecting other requests', async (t) => {
   const { w, log } = await groupsWorld({ maxMessageBytes: 2000 })
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   const before = commit(w, 1, 'h', 2)

@@ -46,7 +46,7 @@ t.test('a new coordinator has the committed offsets; other brokers reject reques
   t.equal(await committed(w, 2, 'g'), 'NOT_COORDINATOR', 'the old coordinator has resigned')
 })
 
-t.test('a coordinator without contact to the controller rejects requests until it has contact again', async (t) => {
+t.test('a coordinator that has lost contact with the controller rejects requests until contact is restored', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   t.equal(await join(w, 1, 'm'), 'NONE')
@@ -132,7 +132,7 @@ t.test('a failed load is retried, and records of another writer cause a reload',
   t.equal(await committed(w, 2, 'g'), 'COORDINATOR_NOT_AVAILABLE', 'an invalid record makes the load fail')
 })
 
-t.test('a request that fails inside the coordinator may have changed it: it is loaded again', async (t) => {
+t.test('a shard is reloaded after a request throws inside the coordinator', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 7), 'NONE')
   const impossible: Caller = {

@@ -13,7 +13,7 @@ t.test('a broker logs when it loads and unloads groups, and when a rebalance end
     },
   }
   const { w, log } = await groupsWorld({}, { logger })
-  t.strictSame(lines, [], 'loading an empty partition is no news')
+  t.strictSame(lines, [], 'loading an empty partition is not logged')
   t.equal(await join(w, 1, 'g'), 'NONE')
   assertMatch(t, lines.splice(0), [/^group rebalanced \{"groupId":"g","epoch":1,"members":1,"ms":\d+\}$/])
   w.lead(log, 2)

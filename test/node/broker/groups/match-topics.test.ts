@@ -68,7 +68,7 @@ t.test('patterns match whole names, in RE2 syntax', (t) => {
   t.end()
 })
 
-t.test('invalid patterns get a reason', (t) => {
+t.test('an invalid pattern is rejected with a reason', (t) => {
   const match = createMatchTopics()
   const flaws = {
     'a[': 'missing closing ]',
@@ -126,7 +126,7 @@ t.test('expensive patterns are rejected before they are compiled', (t) => {
   t.end()
 })
 
-t.test('the estimated size is at least the real one', (t) => {
+t.test('the estimated program size is not far below the real size', (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   let compared = 0
@@ -147,7 +147,7 @@ t.test('the estimated size is at least the real one', (t) => {
   t.end()
 })
 
-t.test('slow matches are split', (t) => {
+t.test('a slow match is split across several calls', (t) => {
   let nowMs = 0
   const match = createMatchTopics(() => nowMs++)
   const names = Array.from({ length: 100 }, (_, at) => `n${at}`)
@@ -167,7 +167,7 @@ t.test('slow matches are split', (t) => {
   t.end()
 })
 
-t.test('matching is linear, also for patterns that backtrack elsewhere', (t) => {
+t.test('matching takes linear time, even for patterns that make other engines backtrack', (t) => {
   const match = createMatchTopics()
   const names = Array.from({ length: 5000 }, (_, at) => `${'a'.repeat(200)}${at}`)
   for (const pattern of ['(a+)+$', '(a|aa)+b', '(.*)*x', '([a-z]+\\d?)*y', '(a?){200}a{200}z']) {

@@ -40,7 +40,7 @@ t.test('groups of many partitions that expire together are deleted over several 
   await f.topic(offsetsTopic, partitions)
   await turns(20)
   for (const groupId of groupIds) assertMatch(t, await commit(f, groupId), { errors: ['NONE'] })
-  // After a suspension of the process, all cleanups start anew.
+  // A suspension of the process restarts all cleanup timers.
   f.clock.advance(plainGroups.offsetsRetentionMs + day)
   await turns(20)
   t.equal((await groupsOf(f)).length, partitions)

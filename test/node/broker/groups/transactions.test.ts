@@ -1,4 +1,4 @@
-/** Offsets in transactions: when they are visible, and what becomes of them when their coordinator changes. */
+/** Tests transactional offset commits: when they become visible, and what happens when their coordinator changes. */
 import t from 'tap'
 import type { Participation } from '../../../../lib/node/broker/transactions/types.ts'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
@@ -8,7 +8,7 @@ import type { World } from '../broker-world.ts'
 import type { HeldLogs } from '../held-logs.ts'
 import { commit, committed, groupsWorld, advance, request, settled, watched } from './groups-world.ts'
 
-/** Notes the questions, and answers all of them alike. */
+/** A transaction coordinator that records its requests and gives all of them the same response. */
 class Coordinator implements Participation {
   readonly asked: string[] = []
   error: ErrorName = 'NONE'
@@ -131,7 +131,7 @@ t.test('the partition is part of the transaction before its first offsets', asyn
   t.equal(await committed(w, 1, 'g'), 2)
 })
 
-t.test('the transaction is looked at only for groups that are coordinated here', async (t) => {
+t.test('a transaction is joined only for groups that this broker coordinates', async (t) => {
   const coordinator = new Coordinator()
   const { w } = await groupsWorld({}, { participation: coordinator })
   t.equal(await pend(w, 2, 1), 'NOT_COORDINATOR')
@@ -139,7 +139,7 @@ t.test('the transaction is looked at only for groups that are coordinated here',
   t.strictSame(coordinator.asked, [])
 })
 
-t.test('offsets of an older producer epoch are refused, and the groups continue', async (t) => {
+t.test('offsets from an older producer epoch are rejected without affecting the groups', async (t) => {
   const { w } = await groupsWorld({}, { participation: new Coordinator() })
   t.equal(await pend(w, 1, 1, 5, 3), 'NONE')
   t.equal(await pend(w, 1, 2, 5, 2), 'INVALID_PRODUCER_EPOCH')

@@ -6,7 +6,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize, withSection } from '../batches.ts'
 import { heldBroker, turns } from '../fixture.ts'
 
-t.test('decompression bombs are refused for every codec', async (t) => {
+t.test('decompression bombs are rejected for every codec', async (t) => {
   const { topic, produce } = await heldBroker({ maxSectionBytes: 1_000_000 })
   const a = await topic('a')
   for (const codec of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
@@ -15,7 +15,7 @@ t.test('decompression bombs are refused for every codec', async (t) => {
   }
 })
 
-t.test('a request with much work leaves turns of the event loop to others, and order is kept', async (t) => {
+t.test('an expensive request yields to the event loop and keeps the append order', async (t) => {
   const { topic, broker, produce, logs, clock } = await heldBroker()
   const a = await topic('a', 20)
   let now = 0
@@ -44,13 +44,13 @@ t.test('max.message.bytes raises the limit for decompressed records', async (t) 
 })
 
 t.test(
-  'max.decompressed.message.bytes counts single records of compressed batches, without their length',
+  'max.decompressed.message.bytes applies to each record of a compressed batch, excluding its length prefix',
   async (t) => {
     const { topic, produce } = await heldBroker()
     const a = await topic('a', 1, { maxRecordBytes: 100 })
     const batch = (codec: 'none' | 'gzip', bytes: number): Buffer =>
       buildBatch([{ value: Buffer.alloc(10) }, { value: Buffer.alloc(bytes) }], { codec })
-    // The largest that Kafka 4.4 takes.
+    // This is the largest record that Kafka 4.4 accepts.
     assertMatch(t, await produce(a, batch('gzip', 93)), { error: 'NONE' })
     assertMatch(t, await produce(a, batch('gzip', 94)), { error: 'INVALID_RECORD', message: /more than 100 bytes/ })
     assertMatch(t, await produce(a, batch('none', 94)), { error: 'NONE' })

@@ -1,4 +1,4 @@
-/** Answers to valid and invalid batches, as observed with Apache Kafka. */
+/** Tests the responses to valid and invalid batches, as observed with Apache Kafka. */
 import t from 'tap'
 import * as recordBatch from '../../../../lib/common/record-batch.ts'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
@@ -7,7 +7,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize, batchWith, someTime, edited, withSection } from '../batches.ts'
 import { heldBroker, turns } from '../fixture.ts'
 
-t.test('a batch gets its offset and leader epoch, and the answer has the offset', async (t) => {
+t.test('a batch is assigned its offset and leader epoch, and the response includes the offset', async (t) => {
   const { topic, produce, logs } = await heldBroker()
   const a = await topic('a')
   assertMatch(t, await produce(a, batchOf(2)), {
@@ -25,7 +25,7 @@ t.test('a batch gets its offset and leader epoch, and the answer has the offset'
   t.equal(recordBatch.storedCrc(second as Buffer), recordBatch.computedCrc(second as Buffer))
 })
 
-t.test('invalid batches: the error, and whether the answer has the log start offset', async (t) => {
+t.test('an invalid batch gets the same error and log start offset as from Kafka', async (t) => {
   const { topic, produce, logs } = await heldBroker({ maxSectionBytes: 100_000 })
   const a = await topic('a')
   const small = await topic('small', 1, { maxMessageBytes: 1000 })
@@ -174,7 +174,7 @@ t.test('a topic with a codec recompresses batches', async (t) => {
   )
 })
 
-t.test('acks', async (t) => {
+t.test('invalid acks values are rejected, and every valid value waits for the write', async (t) => {
   const { topic, produce, logs, clock } = await heldBroker()
   const a = await topic('a')
   for (const acks of [2, -2, 77])
@@ -239,7 +239,7 @@ t.test('pipelined requests keep their order, despite slow writes and an opening 
   t.equal(quorum.image.topicsById.size, 2)
 })
 
-t.test('partitions that accept no writes', async (t) => {
+t.test('a partition that cannot accept writes responds with the matching error', async (t) => {
   const { topic, produce } = await heldBroker()
   const a = await topic('a', 2)
   assertMatch(t, await produce({ topicId: 'unknown', partition: 0 }, batchOf(1)), {
@@ -254,7 +254,7 @@ t.test('partitions that accept no writes', async (t) => {
   assertMatch(t, await produce(following, Buffer.alloc(0)), { error: 'INVALID_RECORD' }, 'the batch is checked first')
 })
 
-t.test('min.insync.replicas', async (t) => {
+t.test('acks=all is rejected while the ISR is below min.insync.replicas', async (t) => {
   const { topic, produce } = await heldBroker()
   const one = await topic('one', 1, { minInSyncReplicas: 3 })
   assertMatch(t, await produce(one, batchOf(1)), { error: 'NONE' }, 'capped by the number of replicas')
@@ -263,7 +263,7 @@ t.test('min.insync.replicas', async (t) => {
   assertMatch(t, await produce(lonely, batchOf(1), { acks: 1 }), { error: 'NONE' })
 })
 
-t.test('idempotent producers', async (t) => {
+t.test('idempotent producers get duplicates detected and sequence gaps rejected', async (t) => {
   const { topic, produce, logs } = await heldBroker()
   const a = await topic('a')
   const from = (baseSequence: number, producerEpoch = 0, producerId = 9): Buffer =>
@@ -317,7 +317,7 @@ t.test('idempotent producers', async (t) => {
   t.equal(logs.log(a).logEndOffset, 8)
 })
 
-t.test('transactional batches need an id, and a coordinator', async (t) => {
+t.test('a transactional batch requires a transactional id and a coordinator', async (t) => {
   const { topic, produce } = await heldBroker()
   const a = await topic('a')
   const transactional = (producerId: number): Buffer =>
@@ -334,7 +334,7 @@ t.test('transactional batches need an id, and a coordinator', async (t) => {
   )
 })
 
-t.test('a compacted topic requires keys, and the error lists records without', async (t) => {
+t.test('a compacted topic requires keys, and the error lists the records that have none', async (t) => {
   const { topic, produce } = await heldBroker()
   const c = await topic('c', 1, { compacted: true })
   const [k, v] = [Buffer.from('k'), Buffer.from('v')]
@@ -354,7 +354,7 @@ t.test('a compacted topic requires keys, and the error lists records without', a
   assertMatch(t, await produce(c, batchWith([{ key: Buffer.alloc(0), value: v }])), { error: 'NONE' }, 'an empty key')
 })
 
-t.test('CreateTime: limits for timestamps', async (t) => {
+t.test('a CreateTime topic rejects timestamps outside its limits', async (t) => {
   const { topic, produce, clock, logs } = await heldBroker()
   const now = clock.now()
   const a = await topic('a', 1, { timestampBeforeMaxMs: 1000, timestampAfterMaxMs: 500 })
@@ -391,7 +391,7 @@ t.test('CreateTime: limits for timestamps', async (t) => {
   )
 })
 
-t.test("LogAppendTime: the batch gets the broker's time", async (t) => {
+t.test("a LogAppendTime topic stamps the batch with the broker's time", async (t) => {
   const { topic, produce, clock, logs } = await heldBroker()
   const l = await topic('l', 1, { timestamps: 'LogAppendTime', timestampBeforeMaxMs: 1 })
   for (const codec of ['none', 'zstd'] as const) {
@@ -413,7 +413,7 @@ t.test("LogAppendTime: the batch gets the broker's time", async (t) => {
   t.notOk(recordBatch.isLogAppendTime(logs.log(a).batches[0] as Buffer), 'a CreateTime topic resets the timestamp type')
 })
 
-t.test('an answer has at most a thousand record errors', async (t) => {
+t.test('a response has at most a thousand record errors', async (t) => {
   const { topic, produce } = await heldBroker()
   const c = await topic('c', 1, { compacted: true })
   const answer = await produce(c, batchWith(Array.from({ length: 5000 }, () => ({ value: null }))))

@@ -63,7 +63,7 @@ t.test('a lagging follower leaves the ISR, and rejoins once it has caught up', a
   t.strictSame(contents(w, 3, a), ['0@3', '1@3'])
 })
 
-t.test('below min.insync.replicas nothing is acknowledged, and the high watermark stands still', async (t) => {
+t.test('below min.insync.replicas nothing is acknowledged, and the high watermark does not advance', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   await w.produce(1, a, batchOf(1))
@@ -106,7 +106,7 @@ t.test('a duplicate of an uncommitted batch waits like the original', async (t) 
   for (const { result } of [first, second]) assertMatch(t, result(), { error: 'NONE', baseOffset: 0 })
 })
 
-t.test('with log.flush.before.ack a replica counts after its flush', async (t) => {
+t.test('with log.flush.before.ack a replica acknowledges records only after it has flushed them', async (t) => {
   const w = await world(3, { flushBeforeAck: true })
   const a = await w.topic('a')
   assertMatch(t, await w.produce(1, a, batchOf(1)), { error: 'NONE' })
@@ -134,7 +134,7 @@ t.test('with log.flush.before.ack a replica counts after its flush', async (t) =
   for (const id of [1, 2, 3]) t.equal(w.log(id, a).batches.length, 3)
 })
 
-t.test('a failed write does not count, although the next one gets its offset', async (t) => {
+t.test('a failed write is not acknowledged, although the next write reuses its offset', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   w.logs.get(1)!.held = true

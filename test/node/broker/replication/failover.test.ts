@@ -8,7 +8,7 @@ import { silent, turns, watched } from '../fixture.ts'
 
 const idempotent = (baseSequence: number) => ({ producerId: 7, producerEpoch: 0, baseSequence })
 
-t.test('after a failover acknowledged records remain, and the old leader truncates the others', async (t) => {
+t.test('after a failover, acknowledged records remain and the old leader truncates its unacknowledged records', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   await w.produce(1, a, batchOf(2))
@@ -56,7 +56,7 @@ t.test('a deposed leader acknowledges nothing, and follows once it learns of the
   t.strictSame(contents(w, 1, a), ['0@3', '1@4'])
 })
 
-t.test('a new leader knows idempotent producers: it recognizes duplicates and refuses gaps', async (t) => {
+t.test('a new leader has the producer states, so it detects duplicates and rejects gaps', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   assertMatch(t, await w.produce(1, a, batchOf(2, idempotent(0))), { error: 'NONE', baseOffset: 0 })

@@ -1,4 +1,4 @@
-/** `flush.messages` and `flush.ms`, which limit the acknowledged records that a power loss can take. */
+/** Tests `flush.messages` and `flush.ms`, which limit how many acknowledged records a power loss can destroy. */
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
@@ -26,7 +26,7 @@ t.test('flush.messages limits the acknowledged records that are not flushed', as
   t.equal(logs.flushes, 2)
 })
 
-t.test('flush.ms: one flush for all partitions, in time for the oldest record', async (t) => {
+t.test('flush.ms triggers one flush for all partitions, in time for the oldest record', async (t) => {
   const { topic, produce, logs, clock } = await heldBroker()
   const [plain, a, b] = [
     await topic('plain'),
@@ -56,7 +56,7 @@ t.test('flush.ms: one flush for all partitions, in time for the oldest record', 
   t.equal(logs.flushes, flushes + 1, 'there is nothing to flush')
 })
 
-t.test('both configs can change at any time', async (t) => {
+t.test('flush.messages and flush.ms can be changed at any time', async (t) => {
   const { topic, produce, fetch, logs, clock, quorum, configs } = await heldBroker()
   const a = await topic('a')
   const configure = (change: object): void => {

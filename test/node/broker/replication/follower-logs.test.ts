@@ -60,7 +60,7 @@ t.test('a log that starts inside a batch gets the whole batch', async (t) => {
   assertMatch(t, await w.fetch(3, a, 6), { error: 'NONE', records: { length: 2 } })
 })
 
-t.test('a damaged log is deleted and fetched again, on a leader once it has a successor', async (t) => {
+t.test('a damaged log is emptied and fetched again, but on a leader only once it has a successor', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
@@ -85,7 +85,7 @@ t.test('a damaged log is deleted and fetched again, on a leader once it has a su
   for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@3', '4@3', '6@4'])
 })
 
-t.test('a damaged log in the ISR or ELR is kept until it lags', async (t) => {
+t.test('a damaged log in the ISR or ELR is kept until the replica has left both', async (t) => {
   const w = await world(3, { lagMs: 1000 })
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
@@ -161,7 +161,7 @@ t.test('a follower with a full disk pauses, also before a truncation, and contin
   assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 5 })
 })
 
-t.test('a follower refuses invalid batches', async (t) => {
+t.test('a follower rejects invalid batches and backs off', async (t) => {
   const w = await world(2)
   const a = await w.topic('a')
   const corruptions: readonly ((batch: Buffer) => readonly Buffer[])[] = [

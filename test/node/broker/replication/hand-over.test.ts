@@ -1,4 +1,4 @@
-/** A replica that cannot do its job asks to be replaced, releases its clients, and repairs itself. */
+/** A replica with a corrupt log or a stalled disk resigns, redirects its clients, and repairs itself. */
 import t from 'tap'
 import { batchOf } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
@@ -41,7 +41,7 @@ t.test('a corrupt follower keeps its log until a new partition epoch has it outs
   t.equal(w.log(3, topic).logEndOffset, 0)
 })
 
-t.test('a log that does not open resigns until it is outside the ISR', async (t) => {
+t.test('a replica whose log does not open resigns until it is outside the ISR', async (t) => {
   const w = await world(3)
   const disk = w.logs.get(1) as HeldLogs
   disk.open = () => Promise.reject(new Error('too many open files'))
@@ -56,7 +56,7 @@ t.test('a log that does not open resigns until it is outside the ISR', async (t)
   t.equal(w.resignations.length, 2)
 })
 
-t.test('a leader with a stalled disk sends producers away, unless it is the only replica', async (t) => {
+t.test('a leader with a stalled disk redirects producers, unless it is the only replica', async (t) => {
   const w = await world(3)
   const shared = await w.topic('shared')
   const alone = await w.topic('alone', { minInSyncReplicas: 1 }, { replicas: [1], isr: [1] })

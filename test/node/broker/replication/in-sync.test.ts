@@ -55,7 +55,7 @@ t.test('lagging replicas leave the ISR in one request, and pending writes are ac
   t.equal(quorum.isrChanges.length, 1, 'the leader is alone in the ISR')
 })
 
-t.test('a failed ISR request is retried after a pause', async (t) => {
+t.test('a failed ISR request is retried after a backoff', async (t) => {
   const { topic, produce, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   quorum.refusal = new ApiError('NOT_CONTROLLER')
@@ -72,7 +72,7 @@ t.test('a failed ISR request is retried after a pause', async (t) => {
   assertMatch(t, await waiting, { error: 'NONE', baseOffset: 0 })
 })
 
-t.test('a refused ISR change is requested again after a pause, or with newer metadata', async (t) => {
+t.test('a rejected ISR change is retried after a backoff, or when newer metadata arrives', async (t) => {
   const { topic, produce, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   quorum.isrFailure = { error: 'INVALID_UPDATE_VERSION', message: 'partition epoch 7 is not the newest, 8' }
@@ -202,7 +202,7 @@ t.test('a consumer is sent to an unfenced in-sync replica in its rack (KIP-392)'
 })
 
 t.test(
-  'without contact to the controller, a leader still serves its records, but sends waiting clients away',
+  'without contact with the controller, a leader still serves its records but redirects waiting clients',
   async (t) => {
     const { broker, topic, produce, fetch, clock } = await heldBroker()
     const a = await topic('a', 1, {}, all)

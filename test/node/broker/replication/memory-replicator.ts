@@ -20,7 +20,7 @@ type Records = ReadonlyMap<string, readonly Buffer[]>
 const maxBytes = 10_000
 const maxPartitions = 10
 
-/** One per node. */
+/** The replicator of one node. */
 export class MemoryReplicator implements Replicator {
   readonly #id: NodeId
   readonly #brokerEpoch: BrokerEpoch

@@ -132,7 +132,7 @@ const rows = list(message({ topicId: [1, text], numbers: [2, list(sint64)] }))
 const rowsOfRequest = messageCodec(message({ rows: [6, rows] }))
 const rowsOfResponse = messageCodec(message({ rows: [5, rows] }))
 
-t.test('numbers out of range, incomplete rows and stray batches are refused', async (t) => {
+t.test('numbers out of range, incomplete rows and stray batches are rejected', async (t) => {
   const topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
   const request = (numbers: number[], id = topicId): Payload => ({
     header: rowsOfRequest.encode({ rows: [{ topicId: id, numbers }] }),
@@ -177,7 +177,7 @@ t.test('numbers out of range, incomplete rows and stray batches are refused', as
   refuses(t, () => decodeResponse(response([3, 1, 10, 1, 3, 0, 2, 0, 0])), 'an unknown error')
 })
 
-t.test('random bytes are decoded or refused', async (t) => {
+t.test('random bytes are either decoded or rejected as malformed', async (t) => {
   const random = seeded(seed)
   const sound = encodeRequest(
     {

@@ -115,7 +115,7 @@ t.test('replication continues after a restart of the leader, or of a follower', 
   await until('node 2 counts again', () => again.replicas[2]?.highWatermark === 1 || undefined)
 })
 
-t.test('a node responds to followers once its broker runs, and the quorum always', async (t) => {
+t.test('a node serves followers once its broker is running, and serves the quorum at all times', async (t) => {
   const leader = await startNode(t, 1, 0)
   const other = await startNode(t, 2, leader.port)
   const target = { nodeId: 1, address: `127.0.0.1:${leader.port}` }

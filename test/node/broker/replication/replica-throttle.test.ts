@@ -24,7 +24,7 @@ t.test('a bucket fills at its rate, up to the bytes of one window', async (t) =>
   t.equal(bucket.available(12_500), 500)
 })
 
-t.test('the rate holds over an hour', async (t) => {
+t.test('a bucket keeps to its rate over an hour', async (t) => {
   const bucket = new ByteBucket()
   bucket.configure(10_000, 2000, 0)
   let [now, sent] = [0, 0]
@@ -38,7 +38,7 @@ t.test('the rate holds over an hour', async (t) => {
   t.ok(Math.abs(sent / 36_000_000 - 1) < 0.01, `${sent} bytes`)
 })
 
-t.test('a new rate applies at once, and a rate of 0 stops everything', async (t) => {
+t.test('a new rate applies immediately, and a rate of 0 blocks all traffic', async (t) => {
   const bucket = new ByteBucket()
   bucket.configure(0, 1000, 0)
   t.equal(bucket.available(100_000), 0)
@@ -51,7 +51,7 @@ t.test('a new rate applies at once, and a rate of 0 stops everything', async (t)
   t.equal(bucket.waitMs(100_500), 0)
 })
 
-t.test('a list has partition:broker pairs, or * for all', async (t) => {
+t.test('a throttled replica list contains partition:broker pairs, or * for all replicas', async (t) => {
   const list = parseThrottledReplicas('0:1, 2:3')
   t.strictSame([list.has(0, 1), list.has(2, 3), list.has(0, 3), list.has(1, 1)], [true, true, false, false])
   t.equal(parseThrottledReplicas('*').has(7, 8), true)

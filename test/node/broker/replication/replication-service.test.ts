@@ -17,7 +17,7 @@ const ready = (world: ReplicaWorld, partitions: number, followers: readonly numb
   }
 }
 
-t.test('followers get records, the leader learns their offsets, and they learn the high watermark', async (t) => {
+t.test('followers receive records and the high watermark, and the leader learns their offsets', async (t) => {
   const world = new ReplicaWorld()
   ready(world, 1)
   const leader = world.replica(1)
@@ -88,7 +88,7 @@ t.test('a batch costs one request and one response per follower, and slow writes
   world.close()
 })
 
-t.test('a thousand idle partitions cost two messages per wait', async (t) => {
+t.test('a thousand idle partitions cost two messages per fetch wait', async (t) => {
   const world = new ReplicaWorld()
   ready(world, 1000)
   for (let p = 0; p < 1000; p++) world.replica(1, p).append(numbered(p))
@@ -152,7 +152,7 @@ t.test('replication survives lost messages and closed connections', async (t) =>
   world.close()
 })
 
-t.test('requests to an unreachable leader back off, and resume at once when it is connected', async (t) => {
+t.test('requests to an unreachable leader back off, and resume immediately when it reconnects', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 1, [2])
   await world.clock.pass(10)
@@ -209,7 +209,7 @@ t.test('a lost message is noticed within a second, and a slow leader gets more t
   world.close()
 })
 
-t.test('a new leader is fetched from at once, even if the old one does not respond', async (t) => {
+t.test('a follower fetches from a new leader immediately, even if the old leader does not respond', async (t) => {
   const world = new ReplicaWorld()
   ready(world, 1)
   world.replica(1).append(numbered(0))
@@ -239,7 +239,7 @@ t.test('a new leader is fetched from at once, even if the old one does not respo
   world.close()
 })
 
-t.test('a fetch that arrived before the election counts after it', async (t) => {
+t.test('a fetch that arrived before the election is applied after it', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.configure({})
   world.replica(2).follow(1, 8)
@@ -267,7 +267,7 @@ t.test('a restarted follower or leader opens a new session', async (t) => {
   world.close()
 })
 
-t.test('responses are limited, and partitions take turns', async (t) => {
+t.test('responses are limited in size, and partitions are served in turn', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.settings = { ...world.settings, maxBytes: 10_000, maxPartitionBytes: 4000 }
   ready(world, 20, [2])
@@ -403,7 +403,7 @@ for (const side of ['leader', 'follower'] as const) {
   })
 }
 
-t.test('removing a throttle takes effect at once', async (t) => {
+t.test('removing a throttle takes effect immediately', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.configure(
     { 'leader.replication.throttled.replicas': '*', 'follower.replication.throttled.replicas': '*' },
@@ -424,7 +424,7 @@ t.test('removing a throttle takes effect at once', async (t) => {
   world.close()
 })
 
-t.test('invalid requests are refused and logged', async (t) => {
+t.test('invalid fetch requests are rejected and logged', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 1, [2])
   const from = { nodeId: 2, directoryId: 'directory-2', incarnationId: 'life-2' }

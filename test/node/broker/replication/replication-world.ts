@@ -21,7 +21,7 @@ export const topicName = 'orders'
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
 const epoch = 7
 
-/** What a replica needs of its node. */
+/** The services that a model replica needs from its node. */
 export interface ModelHome {
   readonly clock: Clock
   replicationOf(nodeId: NodeId): ReplicationService
@@ -37,7 +37,10 @@ export class ModelReplica implements Replica {
   role: 'leader' | 'follower' | 'idle' = 'idle'
   leader: NodeId = -1
   readonly log: Buffer[] = []
-  /** A follower stores records at once, after `storeMs`, or while `holdStore` is set, only on `store`. */
+  /**
+   * A follower stores records immediately, or after `storeMs`. While `holdStore` is set, it stores them only on
+   * `store`.
+   */
   stored: Offset = 0
   storeMs = 0
   holdStore = false
@@ -194,7 +197,7 @@ class TurningClock extends SimulatedClock {
   }
 }
 
-/** Messages take `latencyMs`. */
+/** A simulated network in which every message takes `latencyMs`. */
 export class ReplicaWorld implements ModelHome {
   readonly clock = new TurningClock()
   readonly seen: Seen[] = []

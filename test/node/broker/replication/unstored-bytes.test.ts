@@ -2,7 +2,7 @@
 import t from 'tap'
 import { UnstoredBytes } from '../../../../lib/node/broker/replication/unstored-bytes.ts'
 
-t.test('bytes count until they are stored or truncated, or the replica stops fetching', async (t) => {
+t.test('fetched bytes are counted until they are stored or truncated, or the replica stops fetching', async (t) => {
   const unstored = new UnstoredBytes<string>()
   const at = (fetchOffset: number, heldEndOffset: number) => ({
     leaderEpoch: 1,

@@ -1,11 +1,11 @@
-/** The coordinator completes what it has decided, whatever happens to its shard meanwhile. */
+/** The coordinator completes every transaction that it has decided, whatever happens to its shard in the meantime. */
 import t from 'tap'
 import type { TransactionResponse, TransactionRequest } from '../../../../lib/node/coordinator/transactions/requests.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { type Fixture, heldBroker, turns, watched } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
-/** A transaction of partitions of `orders`, before it ends. */
+/** Starts a transaction on partitions of `orders` and leaves it open. */
 async function begun({ broker }: Fixture<HeldLogs>, partitions: readonly number[]) {
   const ask = (request: TransactionRequest): Promise<TransactionResponse> => broker.transactions.handle(request)
   const transactionalId = 'x'
@@ -20,7 +20,7 @@ async function begun({ broker }: Fixture<HeldLogs>, partitions: readonly number[
   }
 }
 
-t.test('a short loss of contact while the decision is replicated does not hold up a transaction', async (t) => {
+t.test('a transaction completes despite a short loss of controller contact while its decision is replicated', async (t) => {
   const f = await heldBroker()
   const { broker, topic, logs, clock } = f
   await topic('orders')
@@ -44,7 +44,7 @@ t.test('a short loss of contact while the decision is replicated does not hold u
   await broker.close()
 })
 
-t.test('a topic that was created again with fewer partitions does not hold up a transaction', async (t) => {
+t.test('a transaction completes although its topic was recreated with fewer partitions', async (t) => {
   const f = await heldBroker()
   await f.topic('orders')
   await f.topic('__transaction_state')
@@ -55,7 +55,7 @@ t.test('a topic that was created again with fewer partitions does not hold up a 
   await f.broker.close()
 })
 
-t.test('many requests may wait until transactions are complete', async (t) => {
+t.test('many requests can wait for transactions to complete', async (t) => {
   const warnings: Error[] = []
   const note = (warning: Error): void => void warnings.push(warning)
   process.on('warning', note)

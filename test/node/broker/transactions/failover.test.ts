@@ -27,7 +27,10 @@ async function end(
   return (await w.brokers.get(id)?.writeMarkers({ ...marker, partitions: [topicPartition] })) ?? []
 }
 
-/** What a read_committed consumer gets from a node: last stable offset, number of batches, aborted transactions. */
+/**
+ * Returns what a read_committed consumer gets from a node: the last stable offset, the number of batches and the
+ * aborted transactions.
+ */
 async function read(w: World, id: NodeId, topicPartition: TopicPartition): Promise<unknown> {
   const result = await w.fetch(id, topicPartition, 0, true, 'readCommitted')
   return [
@@ -37,7 +40,7 @@ async function read(w: World, id: NodeId, topicPartition: TopicPartition): Promi
   ]
 }
 
-t.test('followers serve the same as the leader, also after they started again', async (t) => {
+t.test('followers report the same transaction state as the leader, even after a restart', async (t) => {
   const w = await world(3, { participation })
   const orders = await w.topic('orders')
   await w.produce(1, orders, data(1))
@@ -57,7 +60,7 @@ t.test('followers serve the same as the leader, also after they started again', 
 })
 
 t.test(
-  'a marker that only the old leader had does not count: the new leader still has an open transaction',
+  'a transaction stays open on the new leader if only the old leader had its marker',
   async (t) => {
     const w = await world(3, { participation })
     const orders = await w.topic('orders')

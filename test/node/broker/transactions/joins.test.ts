@@ -1,4 +1,6 @@
-/** Partitions join a transaction before the first batch is appended: order, errors, and markers in between. */
+/**
+ * Tests how partitions join a transaction before its first batch is appended: ordering, errors, and concurrent markers.
+ */
 import t from 'tap'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import type { TopicPartition } from '../../../../lib/common/ids.ts'
@@ -7,7 +9,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { heldBroker, turns, watched } from '../fixture.ts'
 
-/** A coordinator whose answers wait for the test. */
+/** A coordinator that responds only when the test tells it to. */
 class HeldCoordinator implements Participation {
   readonly asked: { readonly partitions: readonly TopicPartition[]; readonly how: string }[] = []
   readonly #answers: ((error: ErrorName) => void)[] = []
@@ -19,7 +21,7 @@ class HeldCoordinator implements Participation {
     })
   }
 
-  /** Answers the oldest question. */
+  /** Responds to the oldest request. */
   async answer(error: ErrorName): Promise<void> {
     this.#answers.shift()?.(error)
     await turns()
@@ -31,7 +33,7 @@ const data = (baseSequence: number, producerEpoch = 0, producerId = 1): Buffer =
 
 const inTransaction = { transactionalId: 'orders' }
 
-t.test('batches of the producer wait in order, others do not', async (t) => {
+t.test("the joining producer's batches wait in order, while other producers are not blocked", async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders', 2)
@@ -53,7 +55,7 @@ t.test('batches of the producer wait in order, others do not', async (t) => {
   await f.broker.close()
 })
 
-t.test('errors are those that clients of each version know', async (t) => {
+t.test('join errors are mapped to errors that each client version understands', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -83,7 +85,7 @@ t.test('errors are those that clients of each version know', async (t) => {
   await f.broker.close()
 })
 
-t.test('after a refusal, later batches do not overtake the first', async (t) => {
+t.test('after a rejected join, later batches do not overtake the first batch', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -100,7 +102,7 @@ t.test('after a refusal, later batches do not overtake the first', async (t) => 
   await f.broker.close()
 })
 
-t.test('a marker between the answer and the append ends the join', async (t) => {
+t.test("a marker between the coordinator's response and the append invalidates the join", async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -119,7 +121,7 @@ t.test('a marker between the answer and the append ends the join', async (t) => 
   await f.broker.close()
 })
 
-t.test('the marker of the last transaction may come while the partition joins the next one', async (t) => {
+t.test('the marker of the previous transaction may arrive while the partition joins the next one', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -142,7 +144,7 @@ t.test('the marker of the last transaction may come while the partition joins th
   await f.broker.close()
 })
 
-t.test('newer clients have partitions added; older ones are only verified, unless that is switched off', async (t) => {
+t.test('partitions are added for newer clients, and only verified for older clients unless verification is disabled', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation, verifiesTransactions: () => false })
   const orders = await f.topic('orders')
@@ -155,7 +157,7 @@ t.test('newer clients have partitions added; older ones are only verified, unles
   await f.broker.close()
 })
 
-t.test('newer producers start each transaction at 0, also where the log does not know them', async (t) => {
+t.test('newer producers must start each transaction at sequence 0, even if the log does not know them', async (t) => {
   const f = await heldBroker({ participation: { join: async () => ['NONE'] } })
   const orders = await f.topic('orders')
   const adding = { ...inTransaction, joinMode: 'add' } as const

@@ -10,7 +10,7 @@ import {
 import { PeerError, type PeerErrorKind } from '../../../../lib/node/rpc/types.ts'
 import { heldBroker, liveBroker } from '../fixture.ts'
 
-t.test('markers name the leader epoch that the sender knows', (t) => {
+t.test('markers include the leader epoch that the sender knows', (t) => {
   const orders = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 3 }
   const request = (leaderEpoch: number): PeerRequest => ({
     kind: 'markers',
@@ -36,7 +36,7 @@ t.test('markers name the leader epoch that the sender knows', (t) => {
   t.end()
 })
 
-t.test('messages that were overtaken are known, also those of a process that has ended since', (t) => {
+t.test('overtaken marker messages are detected, even from a process that has since exited', (t) => {
   const order = new MessageOrder()
   const accepts = (startedMs: number, number: number): boolean => order.accepts({ sender: 1, startedMs, number })
   t.ok(accepts(100, 5))
@@ -47,7 +47,7 @@ t.test('messages that were overtaken are known, also those of a process that has
   t.end()
 })
 
-t.test('transactions can begin once every broker that lives knows them', async (t) => {
+t.test('transactions are available once every live broker supports them', async (t) => {
   let third: PeerErrorKind | undefined = 'failed'
   const { broker, quorum } = await heldBroker({
     askNode: async (nodeId) => {

@@ -1,6 +1,6 @@
 /**
- * What people report of transactions on other clusters and clients: transactions that hang, producers that cannot go
- * on. Each is tried with the public client on three nodes.
+ * Reproduces transaction problems that users have reported with other clusters and clients, such as hanging
+ * transactions and stuck producers. Each runs with the public client on three nodes.
  */
 import t from 'tap'
 import { Admin, Consumer, Producer, text, TransactionError } from '../../../../lib/client/index.ts'
@@ -27,7 +27,7 @@ t.teardown(async () => {
   await cluster.stop()
 })
 
-/** What is left to do after a call has failed: see TransactionError. */
+/** Returns the remedy of the TransactionError with which a call fails. */
 async function remedyOf(call: Promise<unknown>): Promise<unknown> {
   return call.then(
     () => 'none',
@@ -48,14 +48,14 @@ async function start(
   return { topic, producer: next(), next }
 }
 
-/** One record in a transaction. */
+/** Commits one record in a transaction. */
 async function commit(producer: Producer, topic: string, value: string): Promise<void> {
   await using transaction = await producer.beginTransaction()
   await transaction.send(topic, { value })
   await transaction.commit()
 }
 
-/** The committed values of a topic; consumers get to the last one only if nothing before it hangs. */
+/** Reads the committed values of a topic. A consumer reaches the last value only if no earlier transaction hangs. */
 async function committed(topic: string, last: string, from = bootstrapServers): Promise<readonly string[]> {
   await using consumer = new Consumer({
     bootstrapServers: from,
@@ -84,7 +84,7 @@ async function isForgotten(address: string, transactionalId: string): Promise<bo
   return answer.transactionStates[0]?.errorCode === errorCode('TRANSACTIONAL_ID_NOT_FOUND')
 }
 
-t.test('a producer that is too slow hears that nothing is committed, aborts, and goes on', async (t) => {
+t.test('a producer whose transaction timed out learns that nothing was committed, aborts, and continues', async (t) => {
   const { topic, producer } = await start(1, 500)
   const slow = await producer.beginTransaction()
   await slow.send(topic, { value: 'late' })
@@ -96,7 +96,7 @@ t.test('a producer that is too slow hears that nothing is committed, aborts, and
   await producer.close()
 })
 
-t.test('a producer that dies holds up consumers only until its transaction times out', async (t) => {
+t.test('a crashed producer blocks consumers only until its transaction times out', async (t) => {
   const { topic, producer, next } = await start(1, 500)
   const left = await producer.beginTransaction()
   await left.send(topic, { value: 'left' })
@@ -107,7 +107,7 @@ t.test('a producer that dies holds up consumers only until its transaction times
   await Promise.all([producer.close(), successor.close()])
 })
 
-t.test('a producer whose id was forgotten, as after an idle week, says that it must be replaced', async (t) => {
+t.test('a producer whose transactional id has expired reports that it must be replaced', async (t) => {
   const small = await createCluster({
     topics: { orders: { partitions: 1 } },
     set: {
@@ -119,7 +119,7 @@ t.test('a producer whose id was forgotten, as after an idle week, says that it m
   const idle = new Producer(options)
   await commit(idle, 'orders', 'first')
   await until('the id is forgotten', () => isForgotten(small.bootstrap, 'idle'))
-  // Going on could repeat what a successor has done, which is forgotten too.
+  // Continuing could repeat the work of a successor, whose state has expired too.
   await assertRejects(t, commit(idle, 'orders', 'late'), { code: 'INVALID_PRODUCER_ID_MAPPING' })
   t.equal(await remedyOf(idle.beginTransaction()), 'close')
   const successor = new Producer(options)
@@ -129,7 +129,7 @@ t.test('a producer whose id was forgotten, as after an idle week, says that it m
   await small.stop()
 })
 
-t.test('transactions go on while coordinators and leaders change', async (t) => {
+t.test('transactions continue while coordinators and leaders change', async (t) => {
   const { topic, producer } = await start(3)
   for (const id of ['1', '2', '3']) {
     const transaction = await producer.beginTransaction()
@@ -146,7 +146,7 @@ t.test('transactions go on while coordinators and leaders change', async (t) => 
   await producer.close()
 })
 
-t.test('transactions without records end like others', async (t) => {
+t.test('a transaction without records can be committed and aborted', async (t) => {
   const { topic, producer } = await start()
   for (const value of ['a', 'b', 'c']) {
     await (await producer.beginTransaction()).commit()
@@ -158,7 +158,7 @@ t.test('transactions without records end like others', async (t) => {
   await producer.close()
 })
 
-t.test('a topic that is deleted in a transaction does not hold up its end', async (t) => {
+t.test('a transaction can end although one of its topics was deleted', async (t) => {
   const { topic, producer } = await start()
   const { topic: deleted, producer: unused } = await start()
   const transaction = await producer.beginTransaction()
@@ -171,7 +171,7 @@ t.test('a topic that is deleted in a transaction does not hold up its end', asyn
   await Promise.all([producer.close(), unused.close()])
 })
 
-t.test('offsets of a member that its group has removed end the transaction, not the producer', async (t) => {
+t.test('committing offsets for a removed group member fails the transaction, but not the producer', async (t) => {
   const { topic, producer } = await start()
   const transaction = await producer.beginTransaction()
   await transaction.send(topic, { value: 'stale' })

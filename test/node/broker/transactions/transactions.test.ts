@@ -63,7 +63,7 @@ t.test('consumers read up to the oldest open transaction, and learn what was abo
   await f.broker.close()
 })
 
-t.test('consumers that wait are woken when a transaction ends', async (t) => {
+t.test('waiting consumers are woken when a transaction ends', async (t) => {
   const f = await heldBroker({ participation: willing })
   const orders = await f.topic('orders')
   await f.produce(orders, data(1, 0, 0, 5), inTransaction)
@@ -78,7 +78,7 @@ t.test('consumers that wait are woken when a transaction ends', async (t) => {
   await f.broker.close()
 })
 
-t.test('markers of old producers and coordinators are refused', async (t) => {
+t.test('markers from fenced producers and coordinators are rejected', async (t) => {
   const f = await heldBroker({ participation: willing })
   const orders = await f.topic('orders')
   await f.produce(orders, data(1, 0, 3), inTransaction)
