@@ -2,7 +2,7 @@
  * One replica of the metadata log: Raft as KRaft does it, with followers that fetch. It does no I/O. Messages, ticks
  * and completed writes go in; `ready()` returns the messages to send and the write to perform.
  *
- * The driver (lib/node/quorum) calls `ready()` after every other call, sends its messages at once, performs its write
+ * The driver (lib/node/quorum) calls `ready()` after every other call, sends its messages immediately, performs its write
  * durably and in order, and then calls `persisted`. During a write `ready()` may return more messages, but no second
  * write. Messages that depend on a write (a vote, anything in a new epoch, the fetch that acknowledges new entries) are
  * held back until `persisted`.

@@ -1,6 +1,6 @@
 /**
- * What scripts cannot test of the core: options, addresses of messages, the contract of `ready` and `persisted`, and
- * the transitions between roles.
+ * Tests the parts of the Raft core that scripts cannot: options, message addressing, the contract of `ready` and
+ * `persisted`, and role transitions.
  */
 import { readFileSync } from 'node:fs'
 import { test } from 'tap'

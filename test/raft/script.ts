@@ -1,6 +1,6 @@
 /**
- * Runs the scripts in test/raft/scripts: blocks of commands, `----`, and their output. Messages are delivered, and time
- * passes, only by commands, which test/raft/scripts/README.md describes.
+ * Runs the scripts in test/raft/scripts. A script consists of blocks of commands, `----`, and the expected output.
+ * Messages are delivered and time advances only on command. test/raft/scripts/README.md describes the commands.
  */
 import type { Message } from '../../raft/messages.ts'
 import type { RaftOptions } from '../../raft/options.ts'
@@ -27,7 +27,7 @@ const defaults: RaftOptions = {
   bootstrap: [],
 }
 
-/** A cluster that commands control. */
+/** A cluster controlled by script commands. */
 export class ScriptCluster {
   #nodes = new Map<number, SimulatedNode>()
   #flying: InFlight[] = []

@@ -1,4 +1,4 @@
-/** Checks the rules between replicas, after every event on a node. docs/testing.md has the numbered rules. */
+/** Checks the invariants between replicas after every event on a node. docs/testing.md lists them by number. */
 import type { Epoch, Offset } from '../../lib/common/ids.ts'
 import type { Destination, Message } from '../../raft/messages.ts'
 import { replicaName, sameReplica, type ReplicaKey } from '../../raft/replica.ts'
@@ -21,7 +21,7 @@ interface Seen {
 /** Counts of events that must occur sometimes for the simulation to be meaningful. */
 export type Marks = Map<string, number>
 
-/** One per simulated cluster. */
+/** Checks one simulated cluster. */
 export class Checker {
   readonly committed = new Committed()
   readonly marks: Marks = new Map()
@@ -42,7 +42,7 @@ export class Checker {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1)
   }
 
-  /** A replica has lost its data, or a part of it. */
+  /** Records that a replica has lost some or all of its data. */
   lost(key: ReplicaKey): void {
     this.#lossy.add(replicaName(key))
   }
@@ -100,7 +100,7 @@ export class Checker {
     if (result.highWatermark <= role.epochStartOffset)
       throw new Violation(
         'R12',
-        `leader ${node.id} shows ${result.highWatermark} before an entry of its epoch is committed`,
+        `leader ${node.id} exposes ${result.highWatermark} before an entry of its epoch is committed`,
       )
   }
 
@@ -120,7 +120,7 @@ export class Checker {
     if (highWatermark < seen.highWatermark)
       throw new Violation(
         'R10',
-        `high watermark of node ${node.id} goes back from ${seen.highWatermark} to ${highWatermark}`,
+        `high watermark of node ${node.id} decreases from ${seen.highWatermark} to ${highWatermark}`,
       )
     if (highWatermark > seen.highWatermark) {
       if (role.kind === 'leader' && seen.role === 'leader') this.#commits(node)

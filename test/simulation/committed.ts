@@ -25,8 +25,8 @@ export class Committed {
   }
 
   /**
-   * A replica's high watermark rose from `from` to `to` in epoch `by`. The entries between are new, or must be the same
-   * as on the other replicas.
+   * Called when a replica's high watermark advanced from `from` to `to` in epoch `by`. The entries in between are
+   * either newly committed or must match those of the other replicas.
    */
   advance(id: number, by: Epoch, log: Log, from: Offset, to: Offset): void {
     if (to > this.endOffset && by > (this.#by.at(-1)?.epoch ?? 0)) this.#by.push({ epoch: by, from: this.endOffset })

@@ -182,7 +182,7 @@ export class Faults {
     const other = this.#random.pick(kind === 'addVoter' && strangers.length > 0 ? strangers : this.#world.nodes)
     this.#world.operate(leader, kind, () => {
       const { raft } = leader
-      // A paused node would carry out the operation later, but there must be none after the faults have stopped.
+      // A paused node would execute the operation later, but no operation may run after the faults have stopped.
       if (raft === undefined || this.#stopped) return
       const done = this.#operation(kind, raft, other)
       if (done) this.#world.checker.mark(kind)

@@ -1,6 +1,6 @@
 /**
- * Liveness after the faults: a random core of nodes with a majority is repaired, all others stay faulty. Within a
- * limited time the core must elect a leader, commit an entry, and catch up completely.
+ * Checks liveness after the faults. A random majority of the nodes (the "core") is repaired, and all others stay
+ * faulty. Within a time limit the core must elect a leader, commit an entry, and catch up completely.
  */
 import type { Position } from '../../raft/epochs.ts'
 import { Log } from '../../raft/log.ts'
@@ -62,8 +62,8 @@ function hasConverged(
 }
 
 /**
- * Draws nodes that are a majority of every voter set in use, also by nodes outside the core, whose last messages may
- * still arrive.
+ * Picks random nodes that form a majority of every voter set in use. That includes the voter sets of nodes outside the
+ * core, whose last messages may still arrive.
  */
 function drawCore(world: World, random: SeededRandom): SimulatedNode[] | undefined {
   let core = [...world.nodes]

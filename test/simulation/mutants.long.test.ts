@@ -1,4 +1,4 @@
-/** The simulator notices every mutant of the core, with its known seed or one of the first thousands. */
+/** Checks that the simulator detects every mutant of the core, with its known seed or one of the first few thousand. */
 import { test } from 'tap'
 import { loadSimulator } from './mutate.ts'
 import { mutants } from './mutants.ts'

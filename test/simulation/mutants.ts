@@ -1,19 +1,19 @@
 /**
- * Bugs that the simulator must notice, each a small change of the core's text. They are applied while the core is
- * bundled. The test fails if a text to change is not found exactly once.
+ * Bugs that the simulator must detect. Each is a small source edit, applied while the core is bundled. The test fails
+ * unless the text to replace occurs exactly once.
  */
 
-/** One bug. */
+/** One planted bug. */
 export interface Mutant {
   readonly name: string
   /** What is wrong, and where the bug occurred. */
   readonly about: string
   readonly edits: readonly Edit[]
-  /** The first seed that notices it. */
+  /** The first seed that detects it. */
   readonly killedBy: number
 }
 
-/** A change of one place in a file of raft/. */
+/** One edit to a file in raft/. */
 export interface Edit {
   readonly file: string
   readonly find: string
@@ -417,5 +417,5 @@ const membership: readonly Mutant[] = [
   },
 ]
 
-/** All of them. */
+/** All planted bugs. */
 export const mutants: readonly Mutant[] = [...durability, ...elections, ...replication, ...membership]

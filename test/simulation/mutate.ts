@@ -3,10 +3,10 @@ import { loadMutant } from '../support/mutation.ts'
 import type { Mutant } from './mutants.ts'
 import type { Outcome } from './run.ts'
 
-/** The simulator of run.ts. */
+/** The signature of the simulator in run.ts. */
 export type Simulate = (seed: number, events: number, tracing?: boolean) => Outcome
 
-/** The simulator over a core with this bug. Raises Error when the text to change is not there exactly once. */
+/** Loads the simulator with this bug planted in the core. Throws unless the text to replace occurs exactly once. */
 export async function loadSimulator({ name, edits }: Mutant): Promise<Simulate> {
   const changes = edits.map((edit) => ({ ...edit, file: `raft/${edit.file}` }))
   const { simulate } = (await loadMutant(name, changes, 'test/simulation/run.ts')) as { readonly simulate: Simulate }

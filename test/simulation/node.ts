@@ -6,7 +6,7 @@ import { Raft, type Ready, type Write } from '../../raft/raft.ts'
 import type { ReplicaKey, Voter, VoterSetEntry } from '../../raft/replica.ts'
 import { SimulatedDisk } from './disk.ts'
 
-/** What a node works with. */
+/** The dependencies of a node. */
 export interface NodePorts {
   send(from: SimulatedNode, to: Destination, message: Message): void
   /** A write has started; the simulation calls `finishWrite` when it is done. */
@@ -41,7 +41,7 @@ export class SimulatedNode {
     this.#ports = ports
   }
 
-  /** Its id. */
+  /** The node id. */
   get id(): NodeId {
     return this.self.id
   }
@@ -91,7 +91,7 @@ export class SimulatedNode {
     this.disk.compact({ id, voterSet }, startOffset)
   }
 
-  /** Carries out what the replica returns from `ready`. Returns whether there was anything. */
+  /** Executes what the replica returns from `ready`. Returns whether there was anything to do. */
   drain(): boolean {
     let any = false
     for (;;) {

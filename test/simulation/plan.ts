@@ -43,15 +43,15 @@ export interface Plan {
   readonly writeMean: number
   readonly proposeMean: number
   readonly proposeMost: number
-  /** Mean time between two of a kind; kinds that are absent do not occur. */
+  /** Mean interval between two disturbances of each kind. Kinds that are absent never occur. */
   readonly every: ReadonlyMap<Disturbance, number>
   /** Mean time until a fault is repaired. */
   readonly repairMean: number
-  /** Events of the phase with faults. */
+  /** Number of events in the fault phase. */
   readonly events: number
 }
 
-/** Range of the mean time between two of each kind. */
+/** Range of the mean interval for each kind. */
 const intervals: Readonly<Record<Disturbance, readonly [number, number]>> = {
   crash: [200, 3000],
   powerFailure: [2000, 10000],
@@ -71,7 +71,7 @@ const intervals: Readonly<Record<Disturbance, readonly [number, number]>> = {
   foreign: [300, 3000],
 }
 
-/** Draws a plan. Every sixth has quick changes of leaders on slow disks, which random draws seldom produce. */
+/** Generates a random plan. One in six has rapid leader changes on slow disks, which random choices rarely produce. */
 export function drawPlan(seed: number, events: number): Plan {
   const plan = drawAny(seed, events)
   const random = new SeededRandom(seed, 'churn')

@@ -1,6 +1,6 @@
 /**
- * Seeded randomness. Each name has its own stream, so that another draw for the network does not change what the disks
- * do.
+ * Seeded randomness. Each name has its own stream, so an extra random number for the network does not change what the
+ * disks do.
  */
 
 /** A repeatable stream of random numbers. */

@@ -12,7 +12,7 @@ export interface Outcome {
   readonly seed: number
   /** undefined if all rules held. */
   readonly failure: string | undefined
-  /** Number of the broken rule; 'assert' if a replica's own invariant failed. */
+  /** Number of the violated invariant, or 'assert' if a replica's own assertion failed. */
   readonly rule: string | undefined
   readonly events: number
   /** Simulated time in ticks of ten units. */

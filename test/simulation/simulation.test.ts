@@ -1,4 +1,4 @@
-/** The Raft core in thousands of simulated clusters. All planted bugs are found by these. */
+/** Runs the Raft core in thousands of simulated clusters. These seeds detect all planted bugs. */
 import { readFileSync } from 'node:fs'
 import { test } from 'tap'
 import { chooseSeed, rounds } from '../support/seed.ts'

@@ -20,7 +20,7 @@ interface Environment {
   diskFactor: number
   /** The next write fails, which stops the process. */
   diskFails: boolean
-  /** The node is stopped for good. */
+  /** The node is stopped permanently. */
   retired: boolean
   /** Ticks of the current process, and the tick of the last fetch from each voter while it leads. */
   ticks: number
@@ -120,7 +120,7 @@ export class World {
     this.trace?.push(`${this.now} ${what} ${a === 0 ? '' : a}${b === 0 ? '' : ` ${b}`}`)
   }
 
-  /** Starts a node, unless it is running or stopped for good. */
+  /** Starts a node, unless it is running or permanently stopped. */
   start(node: SimulatedNode): void {
     const around = this.around(node)
     if (node.raft !== undefined || around.retired) return

@@ -1,4 +1,4 @@
-/** Space is freed after checkpoints, also those that overlap with a full disk or a compaction, and nothing is lost. */
+/** Checkpoints free disk space without losing data, even when they overlap with a full disk or a compaction. */
 import t from 'tap'
 import type { Clock } from '../../lib/common/ports.ts'
 import { systemClock } from '../../lib/common/system-ports.ts'
@@ -13,7 +13,7 @@ import { until } from '../support/waiting.ts'
 import { Disk, type Faults, noSpace, reserveOf, sound } from './failing-disk.ts'
 import { appendOne, openTestStore, partition, readAll } from './stores.ts'
 
-/** A full disk is checked often, but the tests begin the checkpoints. */
+/** Free space is polled often, but only the tests start checkpoints. */
 const clock: Clock = {
   ...systemClock,
   after: (delayMs, callback) => systemClock.after(delayMs > 1000 ? 60_000 : Math.min(delayMs, 5), callback),
@@ -26,7 +26,7 @@ interface Held {
   readonly released: Deferred
 }
 
-/** A disk that can be full, and whose index can hold one read and one write. */
+/** A disk that can be full, and whose index can pause one read and one write. */
 class SlowDisk {
   readonly faults: Faults = { ...sound }
   readonly #disk: Disk
@@ -37,7 +37,7 @@ class SlowDisk {
     this.#disk = disk
   }
 
-  /** For the next process; the last one was killed, unless it closed its store. */
+  /** Opens the store for the next process. The previous one counts as killed unless it closed its store. */
   open(): Promise<Store> {
     return openTestStore(undefined, {
       clock,
@@ -70,19 +70,19 @@ class SlowDisk {
     }
   }
 
-  /** Holds reads of this index page until `released` is resolved. */
+  /** Pauses reads of this index page until `released` is resolved. */
   hold(log: number, firstOffset: number): Held {
     this.#heldRead = { key: pageKey(log, firstOffset), begun: deferred(), released: deferred() }
     return this.#heldRead
   }
 
-  /** The disk writes or deletes this key, but the process hears of it only after `released` is resolved. */
+  /** Writes or deletes this key on disk, but delays the completion until `released` is resolved. */
   holdWrite(type: Operation['type'], key: Buffer): Held {
     this.#heldWrite = { type, key, begun: deferred(), released: deferred() }
     return this.#heldWrite
   }
 
-  /** Deletes log 1 and waits until `file`, which had some of it, can be deleted, too. */
+  /** Deletes log 1 and waits until `file`, which held part of it, can be deleted too. */
   async reclaim(store: Store, file: number): Promise<void> {
     const name = (await this.#files())[file]
     await store.logs.delete(partition(1))
@@ -169,7 +169,7 @@ t.test('a checkpoint removes batches below the log start during a compaction', a
   await store.close()
 })
 
-t.test('a damaged log does not keep the space of others', async (t) => {
+t.test('a damaged log does not prevent freeing the space of other logs', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const first = await disk.open()
   const logs = await Promise.all([0, 1, 2].map((n) => first.logs.open(partition(n))))
@@ -208,7 +208,7 @@ t.test('the page below the log start is deleted during a verification and a trun
   await next.close()
 })
 
-t.test('a compacted index page grows after a truncation, while a checkpoint saves it as it was', async (t) => {
+t.test('a compacted index page grows after a truncation, while a checkpoint saves its old state', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const store = await disk.open()
   const log = await store.logs.open(partition(0))

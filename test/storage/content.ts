@@ -1,4 +1,4 @@
-/** Fills a store by every kind of operation. The same seed gives the same content. */
+/** Fills a store using every kind of operation. The same seed produces the same content. */
 import type { Store } from '../../storage/types.ts'
 import { seeded } from '../support/seed.ts'
 import { appendMetadata, appendOne, openTestStore, partition, readAll, small } from './stores.ts'

@@ -133,7 +133,7 @@ t.test('lost files', async (t) => {
       rmSync(copy, { recursive: true })
     }
   }
-  await until('no file of a refused store is open', () => openFiles() <= openBefore)
+  await until('a rejected store leaves no file open', () => openFiles() <= openBefore)
 })
 
 t.test('invalid data directories', async (t) => {

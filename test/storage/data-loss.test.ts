@@ -84,7 +84,7 @@ t.test('a loss is reported at every start until `lossReported`', async (t) => {
   t.ok(await keeps(directory, tuesday))
 })
 
-t.test('a process that is killed before it reported the loss leaves that to the next', async (t) => {
+t.test('a loss is still reported if the process is killed before reporting it', async (t) => {
   const [directory, copy] = [await killed(monday), newDirectory()]
   const store = await opened(directory, tuesday)
   cpSync(directory, copy, { recursive: true, filter: (source) => !source.endsWith('LOCK') })
@@ -92,7 +92,7 @@ t.test('a process that is killed before it reported the loss leaves that to the 
   t.notOk(await keeps(copy, tuesday), 'though the machine has not restarted since')
 })
 
-t.test('a flush at the start does not cover what replaces a torn end', async (t) => {
+t.test('a flush at startup does not cover writes that replace a torn tail', async (t) => {
   const directory = await killed(monday)
   const [file = ''] = readdirSync(join(directory, 'journal'))
   appendFileSync(join(directory, 'journal', file), Buffer.alloc(10_000))

@@ -1,4 +1,4 @@
-/** The names of a new store survive a power loss: a file system keeps a name only once its directory is synced. */
+/** The files of a new store survive a power loss. A directory entry is durable only once its directory is synced. */
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** Uses up the inodes of the small file system `<directory>`, and then wants to reserve space there. */
+/** Exhausts the inodes of the small file system `<directory>`, and then tries to reserve space there. */
 import { strictEqual, throws } from 'node:assert'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'

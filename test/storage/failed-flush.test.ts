@@ -1,6 +1,7 @@
 /**
- * Flushes that fail, restarts, memory that is needed, and power losses, in random order: acknowledged records are
- * there, or the store says that it may lack some. In the page cache, what a failed flush left out looks stored.
+ * Failed flushes, restarts, page cache evictions and power losses in random order. Acknowledged records must survive,
+ * or the store must report possible data loss. Data that a failed flush did not write still looks stored while it is in
+ * the page cache.
  */
 import t from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
@@ -17,11 +18,11 @@ import { appendMetadata, appendOne, immortal, openTestStore, partition, small } 
 const roundCount = rounds(40)
 const logNumbers = [1, 2, 3]
 
-/** What a log must have. */
+/** The expected content of a log. */
 interface Expected {
   /** CRC of each batch by its base offset. */
   readonly crcs: Map<number, number>
-  /** Everything below is acknowledged. */
+  /** All offsets below this one are acknowledged. */
   acknowledged: number
 }
 
@@ -143,12 +144,12 @@ async function contentOf(log: PartitionLog, to: number): Promise<readonly (reado
   return batches.map((batch) => [baseOffset(batch), storedCrc(batch)] as const)
 }
 
-/** Compares a store that was just opened. Throws if acknowledged records are missing, and the store denies it. */
+/** Checks a store that was just opened. Throws if acknowledged records are missing and the store reports no loss. */
 async function check(machine: Machine, store: Store, mayLoseLogs: boolean): Promise<void> {
   const { flushesBeforeAck, disk } = machine
   if (!store.keptLogs && (flushesBeforeAck || !mayLoseLogs)) throw new Error('it says that it lost something')
   if (store.metadata.endOffset < machine.metadataEnd) throw new Error('the metadata log is shorter')
-  // From now on, all that the store has is served, and must last.
+  // From now on, everything in the store is served to clients, so it must survive.
   disk.evict(1)
   for (const [number, known] of machine.logs) {
     const log = await store.logs.open(partition(number))
@@ -158,13 +159,13 @@ async function check(machine: Machine, store: Store, mayLoseLogs: boolean): Prom
       throw new Error(`log ${number} ends at ${end}, but ${known.acknowledged} was acknowledged`)
     for (const offset of known.crcs.keys()) if (offset >= end) known.crcs.delete(offset)
     if (JSON.stringify(await contentOf(log, end)) !== JSON.stringify([...known.crcs]))
-      throw new Error(`log ${number} has other batches`)
+      throw new Error(`log ${number} has different batches`)
     known.acknowledged = end
   }
   await store.lossReported()
 }
 
-/** One history. Returns what went wrong, if anything. */
+/** Runs one random history. Returns what went wrong, if anything. */
 async function historyOf(seed: number, seen: Map<string, number>): Promise<string | undefined> {
   const random = seeded(seed)
   const machine = new Machine(random, immortal(await openMemory()))
@@ -192,7 +193,7 @@ async function historyOf(seed: number, seen: Map<string, number>): Promise<strin
     }
     count(machine.hasFailed ? 'failed write' : 'kill')
     machine.kill()
-    // Its last flush may still end.
+    // Its last flush may still complete.
     await new Promise<void>((resolve) => setTimeout(resolve, 1))
     disk.isFailing &&= machine.hasFailed && random.below(4) === 0
     const pause = random.pick(disk.hasLostPages && !machine.hasFailed ? pausesAfterUnknownFailure : pauses)
@@ -216,7 +217,7 @@ t.test('no flush succeeds after a failed one', async (t) => {
   await store.close()
 })
 
-t.test('a start that fails leaves a mark for the next', async (t) => {
+t.test('a failed startup leaves a marker for the next one', async (t) => {
   const machine = new Machine(seeded(3), immortal(await openMemory()), false)
   const { disk } = machine
   const log = await (await machine.open()).logs.open(partition(1))
@@ -233,7 +234,7 @@ t.test('a start that fails leaves a mark for the next', async (t) => {
   t.notOk((await store.logs.open(partition(1))).isDamaged, 'shorter, as after a power loss')
 })
 
-t.test('a start on a full disk, which has no space for copies', async (t) => {
+t.test('starts on a full disk that has no space for copies', async (t) => {
   const machine = new Machine(seeded(1), immortal(await openMemory()))
   const { disk } = machine
   await appendOne(await (await machine.open()).logs.open(partition(1)))
@@ -261,10 +262,10 @@ t.test(`${roundCount} histories`, async (t) => {
     if (fault !== undefined) t.fail(`${fault}: ${repeatRoundCommand(seed)}`)
   }
   t.comment(JSON.stringify([...seen]))
-  t.ok(roundCount < 20 || seen.size === 8, 'everything has happened')
+  t.ok(roundCount < 20 || seen.size === 8, 'every kind of event occurred')
 })
 
-t.test('a store that trusts the page cache is found out', async (t) => {
+t.test('detects a store that trusts the page cache', async (t) => {
   t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
   const faults: string[] = []
   for (let seed = first; seed < first + roundCount; seed++) {

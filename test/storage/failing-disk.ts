@@ -1,4 +1,4 @@
-/** A disk in memory that fails on command, and outlives the processes using it. */
+/** An in-memory disk that fails on command and survives the processes that use it. */
 import type { Clock } from '../../lib/common/ports.ts'
 import { systemClock } from '../../lib/common/system-ports.ts'
 import { type Database, openMemory, type Operation } from '../../storage/database.ts'
@@ -13,7 +13,7 @@ import { immortal, openTestStore } from './stores.ts'
 export interface Faults {
   write: StorageError | undefined
   sync: StorageError | undefined
-  /** The failed write reaches the disk all the same, which may happen. */
+  /** The failed write still reaches the disk, which can happen on real disks. */
   writeAnyway: boolean
 }
 
@@ -59,7 +59,7 @@ export function failingFolder(folder: FileFolder, faults: Faults): FileFolder {
   )
 }
 
-/** Counts down the writes of a process; after the last one it is dead. */
+/** Counts down the remaining writes of a process. The process dies after the last one. */
 export interface Process {
   writesLeft: number
 }
@@ -81,7 +81,7 @@ export function mortal(database: Database, process: Process): Database {
   }
 }
 
-/** As `mortal`, for files. */
+/** Like `mortal`, but for files. */
 export function mortalFolder(folder: FileFolder, process: Process): FileFolder {
   const mortalFiles = (files: FileFolder): FileFolder =>
     wrapFolder(files, (file) =>
@@ -92,7 +92,7 @@ export function mortalFolder(folder: FileFolder, process: Process): FileFolder {
       }),
     )
   const own = mortalFiles(folder)
-  // What a dead process creates is on no disk.
+  // Files that a dead process creates never reach the disk.
   const nowhere = mortalFiles(new MemoryFolder())
   return {
     ...own,
@@ -116,7 +116,7 @@ export class Disk {
     return new Disk(immortal(await openMemory()))
   }
 
-  /** For a process that takes the place of the last one. */
+  /** Opens the index for a new process, which replaces the previous one. */
   async openIndex(faults: Faults = sound, process: Process = { writesLeft: Infinity }): Promise<Database> {
     await this.#opened?.close()
     this.#opened = failing(this.index, faults)
@@ -131,16 +131,16 @@ export class Disk {
 export const sound: Faults = { write: undefined, sync: undefined, writeAnyway: false }
 export const noSpace = new StorageError('full', 'no space left on the device')
 
-/** A reserve on a disk that has space or not. */
+/** A space reserve that succeeds only while `hasSpace` returns true. */
 export function reserveOf(hasSpace: () => boolean): SpaceReserve {
   const there = async (): Promise<boolean> => hasSpace()
   return { hold: there, release: there }
 }
 
-/** Does not wait for long. */
+/** A clock that shortens all delays. */
 const quick: Clock = { ...systemClock, after: (delayMs, callback) => systemClock.after(Math.min(delayMs, 2), callback) }
 
-/** A store on one disk, which may be full, in one process after the other. */
+/** A store on a disk that may be full, opened by one process after another. */
 export class MortalStore {
   readonly faults = { journal: { ...sound }, index: { ...sound } }
   readonly #disk: Disk

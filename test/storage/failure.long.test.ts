@@ -169,14 +169,14 @@ async function fullDisk(t: Test, which: 'journal' | 'index', writeAnyway: boolea
 
 for (const which of ['journal', 'index'] as const) {
   for (const writeAnyway of [false, true]) {
-    t.test(`a full disk under ${which}${writeAnyway ? ', where the failed write is stored after all' : ''}`, (t) =>
+    t.test(`a full disk under ${which}${writeAnyway ? ', where the failed write still reaches the disk' : ''}`, (t) =>
       fullDisk(t, which, writeAnyway),
     )
   }
 }
 
 t.test(
-  'what is appended after a full disk is there after a kill, also in a log that lost much to it and was quiet since',
+  'appends after a full disk survive a kill, even in a log that lost many batches and has been idle since',
   async (t) => {
     const faults: Faults = { write: undefined, sync: undefined, writeAnyway: false }
     const disk = await Disk.make()
@@ -327,7 +327,7 @@ t.test('any other failed write, and a failed sync, stop the store', async (t) =>
     t.equal(store.logs.state, 'failed')
     faults.write = undefined
     faults.sync = undefined
-    await assertRejects(t, appendOne(log), { message: /Input\/output error/ }, 'all writes are refused')
+    await assertRejects(t, appendOne(log), { message: /Input\/output error/ }, 'all writes are rejected')
     await assertRejects(t, appendMetadata(store, [{ epoch: 1, bytes: Buffer.alloc(1) }]), {
       message: /Input\/output error/,
     })

@@ -92,7 +92,7 @@ for (const [state, content] of Object.entries(stores)) {
   })
 }
 
-/** Fails all writes after the first `count`, as a process that was killed does none. */
+/** Fails all writes after the first `count`, to simulate a killed process. */
 function writing(count: number, index: Database): Database {
   let left = count
   return {

@@ -1,6 +1,6 @@
 /**
- * Fills the small file system `<directory>` with a log and deletes it: everything but appends must still work, and
- * appends too after the deletion.
+ * Fills the small file system `<directory>` with a log, then deletes the log. Everything except appends must work on
+ * the full disk, and appends must work again after the deletion.
  */
 import { strictEqual } from 'node:assert'
 import { existsSync } from 'node:fs'

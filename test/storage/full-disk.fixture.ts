@@ -79,7 +79,7 @@ async function live(directory: string, random: Seeded, known: Acknowledged): Pro
   // At least one: its store may need space to open.
   await writes(1 + random.below(300))
   for (let moments = 1 + random.below(6); moments > 0 && ending === undefined; moments--) {
-    // Sometimes only background writes meet the full disk.
+    // Sometimes only background writes hit the full disk.
     if (random.below(2) === 0) writer.stdin.write('quiet\n')
     await pause(random.below(100))
     fill()

@@ -1,4 +1,4 @@
-/** LevelDB on real file systems that are sometimes full, of bytes or of inodes: no acknowledged write may be lost. */
+/** LevelDB on real file systems that intermittently run out of bytes or inodes. No acknowledged write may be lost. */
 import { spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import t from 'tap'
@@ -19,7 +19,7 @@ const mount = (options: string, directory: string, command: string): string[] =>
 const probe = spawnSync('unshare', mount('size=1m', temporaryDirectory(), 'true'))
 const skip = probe.status === 0 ? false : 'cannot mount a file system'
 
-t.test('deleting a log makes space on a full disk', { skip }, async (t) => {
+t.test('deleting a log frees space on a full disk', { skip }, async (t) => {
   const directory = temporaryDirectory()
   const run = `exec "${process.execPath}" "${resolve('dist-test/storage/full-disk-deletion.fixture.js')}" "${directory}"`
   const child = await startChild('unshare', mount('size=100m', directory, run))

@@ -1,6 +1,6 @@
 /**
- * Compares a store that may be damaged with its content: it must return correct data or an error, and never be silently
- * shorter.
+ * Compares a possibly damaged store with its expected content. It must return correct data or an error, and never be
+ * silently shorter.
  */
 import { type Store, StorageError } from '../../storage/types.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
@@ -48,7 +48,7 @@ async function inspectOpen(store: Store, content: Content): Promise<Outcome> {
     ? content.metadata.slice(0, store.metadata.endOffset)
     : content.metadata
   if (entries.map((entry) => Buffer.from(entry.bytes).toString()).join() !== expectedEntries.join())
-    throw new Error('another metadata log')
+    throw new Error('the metadata log differs')
   for (const [n, expected] of content.logs.entries()) {
     const log = await store.logs.open(partition(n)).catch(report)
     if (log === undefined) continue
@@ -70,7 +70,7 @@ async function inspectOpen(store: Store, content: Content): Promise<Outcome> {
       (error: unknown) => (report(error), true),
     )
     if (!refused && log.logEndOffset !== expected.end + 1)
-      throw new Error(`log ${n} ends at ${log.logEndOffset} instead of ${expected.end + 1}, and takes appends`)
+      throw new Error(`log ${n} ends at ${log.logEndOffset} instead of ${expected.end + 1}, and accepts appends`)
     if (!refused && log.logStartOffset !== expected.start)
       throw new Error(`log ${n} starts at ${log.logStartOffset} instead of ${expected.start}`)
   }

@@ -1,4 +1,4 @@
-/** A sync of the journal covers every write that ended before it, and the name of every new file. */
+/** A journal sync covers every write that completed before it, and the directory entry of every new file. */
 import t from 'tap'
 import { systemClock } from '../../lib/common/system-ports.ts'
 import { deferred } from '../../storage/deferred.ts'
@@ -13,7 +13,7 @@ const entry: Entry = { kind: entryKind.roll, log: 1, offset: 0, epoch: 0, value:
 const openJournal = (folder: FileFolder, fileBytes: number): Promise<Journal> =>
   Journal.open({ folder, clock: systemClock, fileBytes, bootId: undefined })
 
-/** A journal on a disk that loses unsynced pages and file names with the power. */
+/** A journal on a disk that loses unsynced pages and directory entries in a power loss. */
 async function volatileJournal(fileBytes: number) {
   const disk = new CachedDisk(seeded(1))
   let syncedNames: readonly string[] = []

@@ -115,7 +115,7 @@ class Twin {
       ])()
     if (random.below(2) === 0) await this.append(log, model)
     if (!(await replaced)) {
-      if (!spoils) t.fail(`what lies from ${from} to ${to} was not replaced`)
+      if (!spoils) t.fail(`the range from ${from} to ${to} was not replaced`)
       return
     }
     const above = model.batches.filter((batch) => batch.base >= to)
@@ -162,16 +162,16 @@ class Twin {
       t.fail(`segments of ${n} do not cover it: ${JSON.stringify(segments)}`)
     for (const [i, segment] of segments.entries()) {
       if (i > 0 && segment.baseOffset !== segments[i - 1]?.endOffset)
-        t.fail(`segments of ${n} do not continue one another: ${JSON.stringify(segments)}`)
+        t.fail(`segments of ${n} are not contiguous: ${JSON.stringify(segments)}`)
       const inside = model.batches.filter((batch) => batch.end > segment.baseOffset && batch.base < segment.endOffset)
       const [bytes, most] = [
         inside.reduce((sum, batch) => sum + batch.bytes.length, 0),
         Math.max(-1, ...inside.map((batch) => batch.timestamp)),
       ]
-      if (segment.sizeBytes !== bytes) t.fail(`a segment of ${n} says ${segment.sizeBytes} bytes and has ${bytes}`)
+      if (segment.sizeBytes !== bytes) t.fail(`a segment of ${n} reports ${segment.sizeBytes} bytes but has ${bytes}`)
       // The first segment may include records below the log start.
       if (i > 0 ? segment.maxTimestamp !== most : segment.maxTimestamp < most)
-        t.fail(`a segment of ${n} says ${segment.maxTimestamp} where ${most} is the largest timestamp`)
+        t.fail(`a segment of ${n} reports ${segment.maxTimestamp}, but its largest timestamp is ${most}`)
     }
     if (log.cleanedTo !== Math.max(model.start, model.cleanedTo))
       t.fail(`${n} is cleaned to ${log.cleanedTo}, not ${model.cleanedTo}`)
@@ -292,11 +292,11 @@ async function history(
   return twin.replacements
 }
 
-t.test('in memory', async () => {
+t.test('matches the model in memory', async () => {
   await history(seeded(seed), async (old) => old ?? openTestStore(undefined, small), 400)
 })
 
-t.test('on disk, with restarts', async (t) => {
+t.test('matches the model on disk, with restarts', async (t) => {
   let replacements = 0
   for (let round = 0; round < 2; round++) {
     const directory = temporaryDirectory()

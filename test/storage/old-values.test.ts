@@ -1,6 +1,6 @@
 /**
- * LevelDB 1.20 gives old values and deleted keys back if it compacts beside a snapshot that is older than a value. The
- * order of reads and writes keeps it from that.
+ * LevelDB 1.20 resurrects old values and deleted keys if it compacts while a snapshot older than the value is open.
+ * Samsa orders reads and writes to prevent that.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -43,16 +43,21 @@ const put = (key: string, bytes: number, fill = 0): Operation => ({
 })
 
 const deletedKey = Buffer.from('k')
-/** Fills a memtable, so that the next write makes a table of it. */
+/** Fills a memtable, so that the next write flushes it to a table. */
 const memtable = put('a', 1 << 20)
 
-/** Waits until LevelDB has compacted that many times since it was opened. Four tables in level 0 make it do so. */
+/**
+ * Waits until LevelDB has compacted that many times since it was opened. Four tables in level 0 trigger a compaction.
+ */
 async function compacted(directory: string, times: number): Promise<void> {
   const log = join(directory, 'LOG')
   await until('a compaction', () => readFileSync(log, 'utf8').split('compacted to: ').length > times)
 }
 
-/** Writes versions of a key, and deletes it. Beside an older snapshot all remain, in several files of a level. */
+/**
+ * Writes several versions of a key, then deletes it. While an older snapshot is open, all versions are kept, in several
+ * files of one level.
+ */
 async function writeVersions(directory: string, write: Write): Promise<void> {
   for (let n = 0; n < 5; n++) {
     const versions = Array.from({ length: 4 }, () => put('k', 1 << 18))
@@ -78,7 +83,7 @@ t.test('a key that is deleted during a scan stays deleted', async (t) => {
   t.equal(database.getSync(deletedKey)?.length, undefined)
 })
 
-/** A database without Samsa's order of reads and writes. Calls `run` beside an open iterator. */
+/** Opens a database without Samsa's ordering of reads and writes. Calls `run` while an iterator is open. */
 async function besideIterator(
   directory: string,
   writeBufferSize: number,
@@ -105,7 +110,7 @@ t.test('a key that an older version has left in two files stays deleted', async 
   t.equal(database.getSync(deletedKey)?.length, undefined)
 })
 
-t.test('a value that fell back with an older version is the newest again', async (t) => {
+t.test('repairs a value that reverted to an old version under an earlier release', async (t) => {
   const directory = temporaryDirectory()
   const key = Buffer.from('k')
   const fill = (name: string, version: number): Operation[] => [
@@ -125,7 +130,7 @@ t.test('a value that fell back with an older version is the newest again', async
   t.equal(database.getSync(key)?.[0], 13)
 })
 
-t.test('a node starts with the newest manifest, even if `get` finds one that fell back', async (t) => {
+t.test('a node starts with the newest manifest, even if `get` returns an old one', async (t) => {
   const index = await openMemory()
   const writer = new IndexWriter(index, emptyManifest, 1 << 20, (error) => t.fail(error.message))
   await writer.commit([])
@@ -138,7 +143,7 @@ t.test('a node starts with the newest manifest, even if `get` finds one that fel
   t.equal((await readManifest(fallenBack, 'memory'))?.commit, 2)
 })
 
-t.test('a write waits for the reads that began before the end of the write before it', async (t) => {
+t.test('a write waits for reads that began before the previous write completed', async (t) => {
   const order = new SnapshotOrder()
   const steps: string[] = []
   const begin = (kind: 'read' | 'write', name: string): Deferred => {
@@ -175,7 +180,7 @@ t.test('a write waits for the reads that began before the end of the write befor
   t.strictSame(steps, ['third write'])
 })
 
-/** Counts with keys from 0, in one of Samsa's stores. */
+/** Counters with numeric keys from 0, in one of Samsa's stores. */
 interface Counts {
   write(counts: ReadonlyMap<number, number>): Promise<void>
   read(keys: readonly number[]): Promise<readonly number[]>
@@ -188,7 +193,7 @@ const padding = ' '.repeat(250)
 
 const valueOf = (count: number): Buffer => Buffer.from(`${count}${padding}`)
 
-/** Counts up, and compares, while slow scans follow each other. Half of the writes go to a few keys. */
+/** Increments and checks counters while slow scans run back to back. Half of the writes go to a few hot keys. */
 async function countBesideScans(t: Test, { write, read, scan }: Counts): Promise<void> {
   const writes = rounds(20_000)
   const scanMs = rounds(500)
@@ -219,7 +224,7 @@ async function countBesideScans(t: Test, { write, read, scan }: Counts): Promise
     const keys = Array.from({ length: 200 }, (_, n) => (n < 50 ? hotKey(n) : random.below(keyCount)))
     for (const [n, found] of (await read(keys)).entries()) {
       const expected = counts[keys[n] as number]
-      if (found !== expected) wrong.push(`${found}, written was ${expected}; after ${written} writes`)
+      if (found !== expected) wrong.push(`found ${found}, expected ${expected}, after ${written} writes`)
     }
     compared += keys.length
   }

@@ -1,4 +1,6 @@
-/** A disk that stands still at times: writes must not block the event loop, which serves what needs no disk. */
+/**
+ * On a disk that stalls at times, writes must not block the event loop, which still serves requests that need no disk.
+ */
 import t from 'tap'
 import type { Clock } from '../../lib/common/ports.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/journal/folder.ts'
@@ -6,7 +8,7 @@ import type { PartitionLog, Store } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
 
-/** Counts syncs, and notes which writes may block the event loop. Each takes `takesMs`. */
+/** Counts syncs, and records which writes may block the event loop. Each takes `takesMs`. */
 class Disk {
   readonly time = new SimulatedClock()
   takesMs = 0
@@ -48,7 +50,7 @@ class Disk {
   }
 }
 
-t.test('each write is synced within a second, before the system writes its own journal', async (t) => {
+t.test('each write is synced within a second, before the file system commits its own journal', async (t) => {
   const disk = new Disk()
   const { store, log } = await disk.open()
   await store.logs.flush()
@@ -64,7 +66,7 @@ t.test('each write is synced within a second, before the system writes its own j
   await store.close()
 })
 
-t.test('after the disk stood still, helper threads write', async (t) => {
+t.test('writes move to the thread pool after a disk stall', async (t) => {
   for (const act of ['write', 'sync'] as const) {
     const disk = new Disk()
     const { store, log } = await disk.open()

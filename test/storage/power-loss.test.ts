@@ -1,4 +1,7 @@
-/** Random power losses: flushed data must survive, and each log must have a beginning of the rest, or be damaged. */
+/**
+ * Random power losses. Flushed data must survive, and each log must keep a prefix of its unflushed data or be marked as
+ * damaged.
+ */
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'

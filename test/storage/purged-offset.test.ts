@@ -1,4 +1,4 @@
-/** A log remembers below which offset compaction may have removed tombstones and transaction markers. */
+/** A log stores the offset below which compaction may have removed tombstones and transaction markers. */
 import { join } from 'node:path'
 import t from 'tap'
 import * as recordBatch from '../../lib/common/record-batch.ts'

@@ -1,4 +1,4 @@
-/** Reads of batches from the journal: those of several logs share reads, and get what a read of each alone would. */
+/** Journal reads for several logs are coalesced, and return the same batches as separate reads. */
 import t from 'tap'
 import { headerBytes } from '../../storage/journal/entry.ts'
 import { changedFile, MemoryFolder } from '../../storage/journal/folder.ts'
@@ -47,12 +47,12 @@ function somePlaces(random: Seeded): BatchPlace[] {
   return places
 }
 
-t.test('reads that begin together', async (t) => {
+t.test('concurrent reads return the right batches', async (t) => {
   for (let i = 0, seed = chooseSeed(); i < 20; i++, seed++) {
     const random = seeded(seed)
     const { batches, expected } = journal(random)
     const readers = Array.from({ length: 1 + random.below(4) }, () => somePlaces(random))
-    // Some read what another one reads.
+    // Some readers request the same batches as another reader.
     if (random.below(2) === 0) readers.push([...random.pick(readers)])
     const found = await Promise.all(readers.map((places) => batches.read(places)))
     const isRight = readers.every((places, r) =>
@@ -62,7 +62,7 @@ t.test('reads that begin together', async (t) => {
   }
 })
 
-t.test('logs that lie between each other take one read', async (t) => {
+t.test('interleaved logs share one read', async (t) => {
   const { batches, reads } = journal(seeded(1))
   const places = Array.from({ length: 40 }, (_, i) => place(i * 9000, 8900))
   const [even, odd] = [0, 1].map((rest) => places.filter((_, i) => i % 2 === rest)) as [BatchPlace[], BatchPlace[]]

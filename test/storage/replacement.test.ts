@@ -1,6 +1,6 @@
 /**
- * Replacements, as in compaction, with a crash at every write: the range has all old or all new batches, other batches
- * do not change, and no garbage is left. If the disk fails instead, the node ends.
+ * Range replacement, as used by compaction, with a crash at every write. The range must have either all old or all new
+ * batches, other batches must not change, and no garbage may be left. If the disk fails instead, the node stops.
  */
 import t, { type Test } from 'tap'
 import { baseOffset, nextOffset } from '../../lib/common/record-batch.ts'
@@ -104,8 +104,8 @@ t.test('a crash at every write of a replacement', async (t) => {
       .then(() => (ended = true))
     await Promise.race([run, until('the process is dead', () => ended || process.writesLeft < 0)])
     crashes++
-    // The second process takes the first one's place, and is killed at once; the third shows that the second left
-    // nothing half done.
+    // The second process replaces the first and is killed immediately. The third checks that the second left nothing
+    // half done.
     const second = await openOn(disk, { writesLeft: 1e9 })
     const log = await second.logs.open(partition(1))
     checkRange(t, await contentOf(log), states, `crash ${writes}`)
@@ -127,7 +127,7 @@ t.test('a crash at every write of a replacement', async (t) => {
   t.ok(crashes > 20, `${crashes} crashes`)
 })
 
-t.test('a disk that fails at any write or sync of a replacement ends the node', async (t) => {
+t.test('a disk failure at any write or sync of a replacement stops the node', async (t) => {
   let failures = 0
   for (let calls = 15; ; calls++) {
     let callsLeft = calls
@@ -162,7 +162,7 @@ t.test('a disk that fails at any write or sync of a replacement ends the node', 
       () => (isDone = true),
       () => undefined,
     )
-    await until(`the run ends, or the node, after ${calls} calls`, () => (callsLeft < 0 ? hasEnded : isDone))
+    await until(`the replacement completes or the node stops, after ${calls} calls`, () => (callsLeft < 0 ? hasEnded : isDone))
     if (!hasEnded) callsLeft = Infinity
     await store.close()
     if (!hasEnded) break

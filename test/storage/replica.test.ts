@@ -1,6 +1,6 @@
 /**
- * What replication needs of logs: high watermarks that survive a restart, logs that begin inside a batch, and producers
- * after a truncation.
+ * The log features that replication needs: high watermarks that survive a restart, logs that start inside a batch, and
+ * producer state after a truncation.
  */
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -129,7 +129,7 @@ t.test('an empty log may begin inside its first batch', async (t) => {
 })
 
 t.test('a log that a truncation emptied may begin inside its first batch', async (t) => {
-  // The new leader's batches may have other bounds.
+  // The new leader's batches may have different boundaries.
   for (const base of [1, 0]) {
     const directory = temporaryDirectory()
     const store = await openTestStore(directory, small)
@@ -277,7 +277,7 @@ t.test('a truncation removes producers that are known only from below the log st
   await store.close()
 })
 
-t.test('a log that misses what was stored says so, until it is emptied', async (t) => {
+t.test('a log with missing batches reports the loss until it is emptied', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory, small)
   let log = await store.logs.open(a)

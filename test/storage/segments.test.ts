@@ -1,4 +1,4 @@
-/** Segments roll by the rule of Kafka, have the right sizes, and survive a restart. */
+/** Segments roll by Kafka's rules, have the right sizes, and survive a restart. */
 import t from 'tap'
 import { Segments } from '../../storage/log/segments.ts'
 import type { PartitionLog } from '../../storage/types.ts'
@@ -100,7 +100,7 @@ t.test('segments after a replacement', async (t) => {
   await store.close()
 })
 
-t.test('segment.ms counts from the first timestamp that there is', (t) => {
+t.test('segment.ms counts from the first batch with a timestamp', (t) => {
   const segments = new Segments(0)
   const limits = { segmentBytes: 1e9, segmentMs: 1000 }
   segments.add(100, -1)

@@ -1,4 +1,6 @@
-/** Leader epochs and producers of a log: Kafka's rules, and that they come back after a restart and a truncation. */
+/**
+ * Leader epochs and producer state of a log follow Kafka's rules, and are restored after a restart and a truncation.
+ */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
@@ -11,7 +13,7 @@ import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { appendMetadata, appendOne, openTestStore, partition, small, temporaryDirectory } from './stores.ts'
 
-t.test('leader epochs', async (t) => {
+t.test('tracks leader epochs', async (t) => {
   const epochs = new LeaderEpochs()
   t.equal(epochs.latest, undefined)
   t.equal(epochs.endOffsetFor(3, 0), undefined)
@@ -19,9 +21,9 @@ t.test('leader epochs', async (t) => {
   t.notOk(epochs.assign(1, 5))
   t.ok(epochs.assign(4, 10))
   t.ok(epochs.assign(5, 20))
-  t.strictSame(epochs.endOffsetFor(0, 30), undefined, 'all epochs are above')
+  t.strictSame(epochs.endOffsetFor(0, 30), undefined, 'all epochs are higher')
   t.strictSame(epochs.endOffsetFor(1, 30), { epoch: 1, endOffset: 10 })
-  t.strictSame(epochs.endOffsetFor(3, 30), { epoch: 1, endOffset: 10 }, 'the largest that is not above')
+  t.strictSame(epochs.endOffsetFor(3, 30), { epoch: 1, endOffset: 10 }, 'the largest epoch that is not higher')
   t.strictSame(epochs.endOffsetFor(5, 30), { epoch: 5, endOffset: 30 })
   t.strictSame(epochs.endOffsetFor(9, 30), { epoch: 5, endOffset: 30 })
   t.ok(epochs.assign(7, 30))
@@ -75,9 +77,9 @@ t.test('leader epochs with a gap between them', async (t) => {
 const at = (base: number, sequence: number, more: object = {}): Buffer =>
   tinyBatch({ base, sequence, producerId: 9, producerEpoch: 2, ...more })
 
-t.test('producers', async (t) => {
+t.test('validates producer sequences and epochs', async (t) => {
   const states = new ProducerStates()
-  t.equal(states.check(at(0, 17)).kind, 'next', 'an unknown producer starts anywhere')
+  t.equal(states.check(at(0, 17)).kind, 'next', 'an unknown producer may start at any sequence')
   for (let i = 0; i < 7; i++) states.update(at(i * 2, 17 + i * 2, { count: 2, timestamp: 100 + i }))
   assertMatch(t, states.check(at(14, 29, { count: 2 })), {
     kind: 'duplicate',
@@ -87,7 +89,7 @@ t.test('producers', async (t) => {
     t,
     states.check(at(14, 21, { count: 2 })),
     { kind: 'duplicate', batch: { firstOffset: 4 } },
-    'the fifth back',
+    'the fifth most recent batch',
   )
   t.strictSame(
     states.check(at(14, 19, { count: 2 })),
@@ -97,7 +99,7 @@ t.test('producers', async (t) => {
   t.strictSame(
     states.check(at(14, 29, { count: 1 })),
     { kind: 'outOfOrder', expected: 31, got: 29 },
-    'the same start, another end',
+    'the same first sequence, but a different last one',
   )
   t.strictSame(states.check(at(14, 32)), { kind: 'outOfOrder', expected: 31, got: 32 })
   t.equal(states.check(at(14, 31)).kind, 'next')
@@ -117,7 +119,7 @@ t.test('producers', async (t) => {
     t,
     states.get(10)?.batches[0],
     { firstSequence: 0x7ffffffe, lastSequence: 0 },
-    'wraps behind the last number',
+    'wraps after the maximum sequence number',
   )
   t.equal(states.check(at(17, 1, { producerId: 10 })).kind, 'next')
   states.update(at(17, 0x7fffffff, { producerId: 11 }))
@@ -252,7 +254,7 @@ t.test('metadata: a store that still deletes entries below the log start closes 
   await next.close()
 })
 
-/** Opens the index of a closed store by itself. */
+/** Opens only the index of a closed store. */
 async function tamper(directory: string, change: (index: Database) => Promise<void>): Promise<void> {
   const index = await openLevel(join(directory, 'index'), false, levelSizes)
   await change(index)

@@ -37,8 +37,8 @@ export function temporaryDirectory(): string {
 }
 
 /**
- * Copies a store as a killed process would leave it. The store may change and delete files in the background, so this
- * repeats until it did not. `copyMore` copies what else belongs to that moment.
+ * Copies a store as a killed process would leave it. The store may change and delete files in the background, so the
+ * copy is retried until nothing changed during it. `copyMore` copies any other files that must be consistent with it.
  */
 export function copyRunningStore(directory: string, copy: string, copyMore: () => void = () => undefined): void {
   const listing = (): string => {
@@ -62,7 +62,7 @@ export function copyRunningStore(directory: string, copy: string, copyMore: () =
   }
 }
 
-/** Small files, so that there are several of them, and checkpoints, with little data. */
+/** Small journal files, so that little data produces several files and checkpoints. */
 export const small: Partial<StoreOptions> = {
   tailCacheBytes: 64 << 10,
   journalFileBytes: 128 << 10,

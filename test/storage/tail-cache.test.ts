@@ -1,4 +1,4 @@
-/** The cache of the newest batches keeps those of logs that are read, and gives back the memory of all others. */
+/** The tail cache keeps the newest batches of logs that are being read, and releases the memory of all others. */
 import { setImmediate } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
@@ -9,7 +9,7 @@ import { CachedTail, TailCache } from '../../storage/log/tail-cache.ts'
 import { chooseSeed } from '../support/seed.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
 
-t.test('evicted batches leave the memory', async (t) => {
+t.test('evicted batches are garbage collected', async (t) => {
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as () => void
   const size = 40_000
@@ -47,12 +47,12 @@ t.test('a log that is not read leaves the cache to others', async (t) => {
     read.noteRead()
     append(unread, offset)
   }
-  t.equal(read.firstOffset, 20, 'the one that is read has all of the cache')
+  t.equal(read.firstOffset, 20, 'the log that is read gets the whole cache')
   t.equal(unread.firstOffset, undefined)
 
   for (const offset of [30, 31]) cache.add(unread, offset, offset + 1, position++, Buffer.alloc(size))
   unread.stored(31)
-  t.equal(unread.firstOffset, 31, 'what is not stored yet stays')
+  t.equal(unread.firstOffset, 31, 'batches that are not stored yet stay cached')
   unread.noteRead()
   append(unread, 32)
   t.equal(unread.firstOffset, 32, 'after a read, new batches stay again')
@@ -101,7 +101,7 @@ t.test('stored batches never exceed the limit, in any order of appends, reads an
   t.doesNotThrow(() => fc.assert(property, { seed: chooseSeed() }))
 })
 
-t.test('batches count with the requests that they keep in memory', async (t) => {
+t.test('the size of a batch includes the request buffer that it keeps in memory', async (t) => {
   const [batchBytes, requestBytes] = [40_000, 1_000_000]
   const cache = new TailCache(3 * requestBytes)
   const tail = new CachedTail()

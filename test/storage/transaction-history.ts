@@ -18,13 +18,13 @@ interface Batch {
   readonly producer: number
   readonly kind: 'data' | 'commit' | 'abort'
   bytes: Buffer
-  /** Of a marker: start of its transaction, and of the oldest one that was open after it. */
+  /** For a marker: the start of its transaction, and of the oldest transaction still open after it. */
   readonly ends?: { readonly first: number; readonly stable: number }
 }
 
 const producers = 4
 
-/** One log, through whatever can happen to it. */
+/** Applies random operations to one log and its model. */
 export class History {
   readonly #random: Seeded
   readonly #mortal: MortalStore
@@ -115,7 +115,7 @@ export class History {
     this.log.transactions.replicated(this.#highWatermark)
   }
 
-  /** Below the high watermark only as far as nothing was compacted. */
+  /** Truncates below the high watermark only where nothing was compacted. */
   #truncate(isUnclean = this.#random.below(5) === 0): Promise<void> {
     const low = isUnclean ? Math.max(this.#start, this.#compactedAt) : this.#highWatermark
     const done = this.log.truncateTo(low + this.#random.below(this.#end - low + 1))
@@ -123,7 +123,7 @@ export class History {
     return done
   }
 
-  /** The log has become shorter. */
+  /** Updates the model after the log has become shorter. */
   #forgetTail(): void {
     this.#end = this.log.logEndOffset
     this.#batches = this.#batches.filter(({ base }) => base < this.#end)
@@ -157,8 +157,8 @@ export class History {
   }
 
   /**
-   * Like the cleaner, leaves the last batch of each producer without records rather than not at all, and a marker as
-   * long as anything is left of its transaction.
+   * Like the cleaner, keeps the last batch of each producer as an empty batch, and keeps a marker while any records of
+   * its transaction remain.
    */
   #cleaned(inside: readonly Batch[]): readonly Batch[] {
     const left: Batch[] = []
@@ -209,7 +209,7 @@ export class History {
     return open
   }
 
-  /** The last stable offset, if `firstOf` tells where a transaction begins. */
+  /** The last stable offset, given `firstOf`, which returns the first offset of a transaction. */
   #stableOffset(firstOf = (_producer: number, first: number) => first): number {
     const unreplicated = this.#batches
       .filter(({ base, ends }) => ends !== undefined && base >= this.#highWatermark)
@@ -219,8 +219,8 @@ export class History {
   }
 
   /**
-   * First offset of what is left of a transaction; Infinity if nothing is. After a truncation, the log may not know
-   * what was below its start.
+   * First offset of the remaining records of a transaction, or Infinity if none remain. After a truncation, the log may
+   * not know what was below its start.
    */
   #firstLeft(producer: number, first: number): number {
     const left = this.#batches.find(

@@ -1,4 +1,4 @@
-/** Transactions in a log. Planted bugs show that random histories find them. */
+/** Transaction state of a log. Planted bugs show that the random histories detect errors. */
 import { join } from 'node:path'
 import t from 'tap'
 import { buildMarker } from '../../lib/common/transaction-marker.ts'
@@ -16,12 +16,12 @@ import { History } from './transaction-history.ts'
 t.setTimeout(90_000)
 const seed = chooseSeed()
 
-t.test('are those of a plain model', async (t) => {
+t.test('transaction state matches a simple model', async (t) => {
   for (let round = 0; round < 3; round++) await History.run(seeded(seed + round))
   t.pass()
 })
 
-t.test('a truncation does not open transactions again whose marker was compacted away', async (t) => {
+t.test('a truncation does not reopen transactions whose marker was removed by compaction', async (t) => {
   const store = await openTestStore(undefined)
   const log = await store.logs.open(partition(1))
   const marker = buildMarker({ producerId: 7, producerEpoch: 0, coordinatorEpoch: 1, outcome: 'abort' }, 1)

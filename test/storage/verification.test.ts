@@ -1,6 +1,6 @@
 /**
- * What a verification finds: every batch and page that is not what was stored, with its offsets, and nothing in a log
- * that is sound and busy.
+ * Verification reports every corrupt batch and index page with its offsets, and nothing for an intact log that is in
+ * use.
  */
 import { closeSync, openSync, readdirSync, truncateSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -60,7 +60,7 @@ async function faultsOf({ store }: Opened): Promise<readonly LogFault[]> {
   return faults
 }
 
-t.test('an intact log, also during appends and compaction', async (t) => {
+t.test('reports nothing for an intact log, even during appends and compaction', async (t) => {
   const it = await opened()
   t.strictSame(await faultsOf(it), [])
   const log = await it.store.logs.open(partition(1))
@@ -80,7 +80,7 @@ t.test('an intact log, also during appends and compaction', async (t) => {
   assertMatch(t, await it.store.logs.verify(partition(9), () => undefined), [{ fault: 'there is no such log' }])
 })
 
-t.test('a batch with a flipped bit, and a missing one', async (t) => {
+t.test('reports a batch with a flipped bit, and a missing batch', async (t) => {
   const it = await opened()
   const path = join(it.journal, readdirSync(it.journal)[0] as string)
   const file = openSync(path, 'r+')
@@ -91,7 +91,7 @@ t.test('a batch with a flipped bit, and a missing one', async (t) => {
   t.strictSame(await faultsOf(it), [{ from: 7, to: 8, fault: 'the checksum does not match' }, ...missing])
 })
 
-t.test('a damaged, a missing and an outdated index page', async (t) => {
+t.test('reports damaged, missing and outdated index pages', async (t) => {
   const it = await opened()
   const { key, value } = await pageAt(it, 128)
   const write = (changed: Buffer): Promise<void> => it.index.write([{ type: 'put', key, value: changed }], true)
@@ -116,7 +116,7 @@ t.test('a damaged, a missing and an outdated index page', async (t) => {
   t.strictSame(await faultsOf(it), [])
 })
 
-t.test('batches that were found missing at startup', async (t) => {
+t.test('reports batches that were found missing at startup', async (t) => {
   const it = await opened()
   await it.store.close()
   await it.index.write([{ type: 'del', key: (await pageAt(it, 128)).key }], true)

@@ -68,11 +68,11 @@ export type FetchResult =
   | {
       readonly kind: 'outOfRange'
       readonly logStartOffset: Offset
+      readonly leader?: LeaderLog
       /**
-       * `missedTombstones` is set if the follower's log is a prefix of the leader's, but compaction has removed
+       * Set if the follower's log is a prefix of the leader's, but compaction has removed
        * tombstones or markers that the follower never received. Deleting the follower's log then loses nothing.
        */
-      readonly leader?: LeaderLog
       readonly missedTombstones?: true
     }
   /** The follower's epoch is out of date; it waits for newer metadata. */

@@ -55,7 +55,7 @@ export class Cluster {
   /** Broker sessions; connected by default. */
   readonly sessions = new Map<number, SessionState>()
 
-  /** The time for the comparison of logs. */
+  /** The current time, used when replica logs are compared. */
   nowMs = 0
   readonly #reports = new LogReports()
 

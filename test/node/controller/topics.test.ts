@@ -21,7 +21,7 @@ t.test('topics are created with default or given numbers', (t) => {
   t.end()
 })
 
-t.test('names', (t) => {
+t.test('validates topic names', (t) => {
   const cluster = three()
   t.strictSame(
     cluster.create([{ name: 'a.b' }, { name: 'x'.repeat(249) }, { name: '__consumer_offsets' }, { name: 'A-z_0.9' }]),
@@ -149,7 +149,7 @@ t.test('topics with explicit assignments', (t) => {
   t.end()
 })
 
-t.test('configs at creation', (t) => {
+t.test('validates configs at creation', (t) => {
   const cluster = three()
   const create = (configs: readonly { name: string; value: string | null }[]): string | undefined =>
     cluster.create([{ name: 'p', configs }], true)[0]
@@ -180,7 +180,7 @@ t.test('configs at creation', (t) => {
   t.end()
 })
 
-t.test('validateOnly changes nothing; valid topics are created beside invalid ones', (t) => {
+t.test('validateOnly changes nothing; an invalid topic does not block the valid ones', (t) => {
   const cluster = three()
   const { records, response } = cluster.decide({
     kind: 'createTopics',
@@ -258,7 +258,7 @@ t.test('colliding names are found among many topics, whatever their number of se
   t.end()
 })
 
-t.test('deletion', (t) => {
+t.test('deletes topics', (t) => {
   const cluster = three()
   cluster.create([{ name: 'a', configs: [{ name: 'retention.ms', value: '1' }] }, { name: 'b' }])
   const id = cluster.image.topicsByName.get('a')?.topicId ?? ''

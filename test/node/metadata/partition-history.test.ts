@@ -207,7 +207,7 @@ t.test('queries are limited by time, offset and number of events', (t) => {
     t,
     at(log.request({ since: 7000 }), 7),
     { leaderEpoch: 7, before: { isr: [2, 3, 1] } },
-    'the earlier state is known all the same',
+    'the earlier state is still known',
   )
   log.entries[3] = { ...(log.entries[3] as LogEntry), timestamp: -1 }
   t.strictSame(kinds(log.request({ since: 7000 }))[0], 'changed@3', 'its time is unknown')

@@ -1,4 +1,4 @@
-/** Random records of all kinds for tests, each valid after the previous ones. */
+/** Generates random metadata records of all kinds. Each is valid after the previous ones. */
 import type { LeaderEpoch } from '../../../lib/common/ids.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'

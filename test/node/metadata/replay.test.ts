@@ -50,7 +50,7 @@ t.test('a group of records advances the end offset by one', (t) => {
   t.end()
 })
 
-t.test("a broker's epoch is the offset of its group, unless the record says one", (t) => {
+t.test("a broker's epoch is the offset of its record group, unless the record specifies one", (t) => {
   const image = after(after(emptyImage, { type: 'noOp' }), registration(1), {
     ...registration(2),
     brokerEpoch: 99,
@@ -71,7 +71,7 @@ t.test("a broker's epoch is the offset of its group, unless the record says one"
     t,
     after(full, registration(1)).brokers.get(1),
     { fenced: true, isDiskFull: false },
-    'a new incarnation starts anew',
+    'a new incarnation starts with fresh state',
   )
   t.notOk(after(unfenced, { type: 'unregisterBroker', brokerId: 1, brokerEpoch: 1 }).brokers.has(1))
   assertThrows(
@@ -82,7 +82,7 @@ t.test("a broker's epoch is the offset of its group, unless the record says one"
   t.end()
 })
 
-t.test('the newest voter set is in force, and snapshots keep its offset', (t) => {
+t.test('the newest voter set applies, and snapshots keep its offset', (t) => {
   const voters = [{ id: 1, directoryId: 'd', address: 'h:1' }]
   const image = after(after(emptyImage, { type: 'noOp' }), { type: 'voters', voters, offset: undefined })
   t.strictSame(emptyImage.voters, { offset: -1, voters: [] })
@@ -94,7 +94,7 @@ t.test('the newest voter set is in force, and snapshots keep its offset', (t) =>
   t.end()
 })
 
-t.test("a partition's epochs rise with its changes", (t) => {
+t.test("a partition's epochs increase with its changes", (t) => {
   const before = after(emptyImage, ...topic('a'))
   const change = { ...noChange, topicId: 'id-a', partition: 0 }
   const shrunk = after(before, { ...change, isr: [1] })
@@ -117,7 +117,7 @@ t.test("a partition's epochs rise with its changes", (t) => {
     'omitted fields stay the same',
   )
   assertThrows(t, () => after(before, { ...change, partition: 1 }), /has no partition 1/)
-  assertThrows(t, () => after(before, topic('a')[1] as MetadataRecord), /out of turn/)
+  assertThrows(t, () => after(before, topic('a')[1] as MetadataRecord), /out of order/)
   assertThrows(t, () => after(before, ...topic('a', 'other')), /there already/)
   t.end()
 })

@@ -1,4 +1,6 @@
-/** Random ACLs, credentials and quotas for tests. The names are few, so that changes meet. */
+/**
+ * Random ACLs, credentials and quotas for tests. There are few distinct names, so changes often affect the same entry.
+ */
 import {
   type Acl,
   type AclFilter,
@@ -15,7 +17,7 @@ import type { Seeded } from '../../support/seed.ts'
 const namesOf = <K extends string>(codes: Readonly<Record<K, number>>): readonly K[] => Object.keys(codes) as K[]
 const names = ['a', 'ab', '*'] as const
 
-/** An ACL. */
+/** Generates a random ACL. */
 export function randomAcl(random: Seeded): Acl {
   return {
     resourceType: random.pick(namesOf(resourceTypeCodes)),
@@ -28,7 +30,7 @@ export function randomAcl(random: Seeded): Acl {
   }
 }
 
-/** A filter with some fields. */
+/** Generates an ACL filter with a random subset of fields. */
 export function randomFilter(random: Seeded): AclFilter {
   const acl = randomAcl(random)
   const maybe = <T>(value: T): T | undefined => (random.below(3) === 0 ? value : undefined)
@@ -43,7 +45,7 @@ export function randomFilter(random: Seeded): AclFilter {
   }
 }
 
-/** A credential. */
+/** Generates a random SCRAM credential. */
 export function randomCredential(random: Seeded): ScramCredential {
   const key = (): string => random.bytes(4).toString('base64')
   return {
@@ -84,7 +86,7 @@ export function randomSecurityRecord(image: SecurityImage, random: Seeded): Secu
   ])
 }
 
-/** A request. */
+/** Generates a random security request. */
 export function randomSecurityRequest(random: Seeded): SecurityRequest {
   const list = <T>(of: () => T): T[] => Array.from({ length: random.below(3) }, of)
   const { user, mechanism } = randomCredential(random)

@@ -205,7 +205,7 @@ t.test('a node does not report voters as unreachable that it never connected to'
   )
 })
 
-t.test('no attempt begins when the time of a request is over', async (t) => {
+t.test("no new attempt starts after the request's deadline", async (t) => {
   const {
     world,
     leader,

@@ -1,4 +1,4 @@
-/** New kinds of records wait until every node reads them. */
+/** New kinds of records are not written until every node can read them. */
 import t from 'tap'
 import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { entryVersionOf } from '../../../lib/node/metadata/entry-version.ts'
@@ -32,7 +32,7 @@ const peer = (nodeId: number, metadataVersion?: number) => ({
   metadataVersion,
 })
 
-t.test('an ACL needs all nodes to be connected and upgraded', (t) => {
+t.test('an ACL requires all nodes to be connected and upgraded', (t) => {
   const versions = new NodeVersions(1)
   const image = after(emptyImage, broker(1), broker(2), broker(3))
   const version = entryVersionOf([acl])
@@ -42,8 +42,8 @@ t.test('an ACL needs all nodes to be connected and upgraded', (t) => {
   versions.connected(peer(2, version))
   refused(/node 3 is not connected/)
   versions.connected(peer(3))
-  refused(/release of node 3 does not know/)
-  t.doesNotThrow(() => versions.require(entryVersionOf([broker(4)]), image), 'other records need nothing')
+  refused(/release of node 3 does not support/)
+  t.doesNotThrow(() => versions.require(entryVersionOf([broker(4)]), image), 'other records have no such requirement')
   versions.disconnected(3)
   versions.connected(peer(3, version))
   t.doesNotThrow(() => versions.require(version, image))
@@ -67,9 +67,9 @@ t.test('a broker without transactions is not admitted to a cluster with transact
     for (const id of [2, 4])
       assertThrows(t, () => versions.admit(id, cluster), {
         error: 'UNSUPPORTED_VERSION',
-        message: containing(`node ${id} does not know`),
+        message: containing(`Node ${id} runs a release that does not support transactions`),
       })
-    t.doesNotThrow(() => versions.admit(3, cluster), 'it is at work, and has to be fenced first')
+    t.doesNotThrow(() => versions.admit(3, cluster), 'it is active, so it must be fenced first')
     t.doesNotThrow(() => versions.admit(1, cluster), 'this node')
   }
   versions.connected(peer(2, metadataEntryVersion))

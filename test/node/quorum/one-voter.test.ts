@@ -127,7 +127,7 @@ t.test('a failed write stops the node: pending requests have unknown outcomes, a
   const before = quorum.image
   store.failures.push(new Error('no such disk'))
   const waiting = [quorum.request(create('a'), 200), quorum.request(create('b'), 200)]
-  const errors = await world.done('all are refused', Promise.all(waiting.map(refusal)))
+  const errors = await world.done('all are rejected', Promise.all(waiting.map(refusal)))
   for (const one of errors) assertMatch(t, one, /^REQUEST_TIMED_OUT.*may or may not/)
   t.strictSame(
     world.failures.map(({ message }) => message),
@@ -155,7 +155,7 @@ t.test('requests beyond the limit of pending ones are rejected immediately', asy
   const errors = await world.done('all are answered', Promise.all(all))
   t.strictSame(
     errors.filter((one) => one !== 'none'),
-    ['NOT_CONTROLLER: 1000 requests wait for the active controller already'],
+    ['NOT_CONTROLLER: 1000 requests are already waiting for the active controller'],
   )
 })
 

@@ -176,7 +176,7 @@ t.test('unknown formats of later releases are errors', (t) => {
     ['a field of a record', later([0x08, 1, 0x12, 4, 0x5a, 2, 0x78, 1])],
     ['a record without a kind', later([0x08, 1, 0x12, 0])],
     ['a kind of resource', later([0x08, 1, 0x12, 4, 0x42, 2, 0x08, 9])],
-    ['a cut entry', encodeRecords(examples).subarray(0, 40)],
+    ['a truncated entry', encodeRecords(examples).subarray(0, 40)],
     ['noise', Uint8Array.from({ length: 50 }, (_, i) => (i * 37) & 0xff)],
     [
       'an id above 2⁵³',

@@ -119,7 +119,7 @@ t.test('a replica does not replay entries again that it has proposed', async (t)
   assertMatch(t, proposed, { kind: 'appended', baseOffset: 1 })
   await finish(world, 'replayed', leader.replayed(2).done)
   t.equal(leader.image, made.image, 'the same object')
-  assertThrows(t, () => leader.propose([{ bytes, replayed: made }]), { message: /made for another offset/ })
+  assertThrows(t, () => leader.propose([{ bytes, replayed: made }]), { message: /prepared for another offset/ })
 })
 
 t.test('all replicas restart from their disks', async (t) => {
@@ -240,7 +240,7 @@ t.test('a replica with lost entries does not vote until it has fetched them agai
   await world.start(hurt)
   await world.start(third)
   await world.clock.pass(5000)
-  t.equal(world.activeLeader(), undefined, 'it neither votes nor stands for election')
+  t.equal(world.activeLeader(), undefined, 'it neither votes nor becomes a candidate')
   assertMatch(t, world.replica(hurt).status(), { isRecovering: true })
   t.equal(world.node(hurt).disk.quorumState?.recovering, true)
   await world.start(led)

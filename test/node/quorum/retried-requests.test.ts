@@ -55,7 +55,7 @@ for (const request of requests)
     t.end()
   })
 
-t.test('what the first attempt did not do still fails', (t) => {
+t.test('a retry still fails for changes that the first attempt did not make', (t) => {
   const on = cluster()
   on.do(reassign(null))
   const before = on.image

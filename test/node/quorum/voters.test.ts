@@ -58,7 +58,7 @@ t.test('a quorum grows from one voter to five and shrinks to three while topics 
   t.strictSame(world.failures, [])
 })
 
-t.test("changes that cannot be made are refused with Kafka's errors", async (t) => {
+t.test("invalid voter changes are rejected with Kafka's errors", async (t) => {
   const world = new QuorumWorld(seed)
   await world.form(3)
   const leader = await world.leader()

@@ -1,4 +1,4 @@
-/** Checks the rules between replicas. Their names are those in docs/testing.md. */
+/** Checks the invariants between replicas. Their names match docs/testing.md. */
 import { assert } from '../../../lib/common/assert.ts'
 import { maximalIsr } from '../../../lib/node/replication/isr.ts'
 import type { Assignment, Effect } from '../../../lib/node/replication/state.ts'
@@ -7,12 +7,12 @@ import type { ModelController } from './controller.ts'
 import type { Entry, ModelLog } from './model-log.ts'
 import type { ModelNode } from './node.ts'
 
-/** The minimum ISR size, which replicas being added do not raise. */
+/** The minimum ISR size. Replicas that are being added do not increase it. */
 function floorOf({ options }: ModelNode, { replicas, addingReplicas = [] }: Assignment): number {
   return Math.min(options.minInSyncReplicas, replicas.length - addingReplicas.length)
 }
 
-/** One per partition. */
+/** Checks the invariants of one partition. */
 export class Checker {
   readonly #p: number
   readonly #controller: ModelController
@@ -91,7 +91,7 @@ export class Checker {
       this.#undecided = false
       this.#forgive(log.logStartOffset, log.durable(node.options.flushMessages === 1))
     }
-    // A late leader may already have successors, which acknowledged more.
+    // A leader that starts late may already have successors, which have acknowledged more records.
     this.#expectPrefix('P1', `node ${node.id}, which leads epoch ${epoch},`, log.logStartOffset, log.entries, epoch)
   }
 
@@ -117,7 +117,7 @@ export class Checker {
     const key = `${node.id}@${node.brokerEpoch}/${epoch}`
     const before = this.#highWatermarks.get(key) ?? -1
     if (highWatermark < before)
-      throw new Violation('P7', `high watermark of node ${node.id} goes back from ${before} to ${highWatermark}`)
+      throw new Violation('P7', `high watermark of node ${node.id} decreases from ${before} to ${highWatermark}`)
     this.#highWatermarks.set(key, highWatermark)
     if (epoch < this.#uncleanEpoch) return
     for (let offset = log.logStartOffset; offset < highWatermark; offset++) {
@@ -179,7 +179,7 @@ export class Checker {
     const maximal = maximalIsr(role.isr)
     const missing = [...isr, ...this.#controller.eligible(this.#p)].filter((id) => !maximal.includes(id))
     if (missing.length > 0)
-      throw new Violation('P4', `node ${touched.id} does not count on ${missing.join()}, which may be elected`)
+      throw new Violation('P4', `node ${touched.id} does not wait for ${missing.join()}, which may be elected`)
   }
 
   /** P6: logs with the same epoch at an offset are equal up to there. */
@@ -195,12 +195,12 @@ export class Checker {
         const [a, b] = [log.at(offset), theirs.at(offset)]
         if (a?.epoch === b?.epoch) agreed = true
         if (agreed && a !== b)
-          throw new Violation('P6', `nodes ${touched.id} and ${other.id} differ at ${offset} and agree behind it`)
+          throw new Violation('P6', `nodes ${touched.id} and ${other.id} differ at ${offset} but match after it`)
       }
     }
     log.entries.forEach((entry, i) => {
       if (entry.epoch < (log.entries[i - 1]?.epoch ?? 0))
-        throw new Violation('P15', `epochs of node ${touched.id} go back`)
+        throw new Violation('P15', `epochs in the log of node ${touched.id} decrease`)
     })
   }
 

@@ -135,7 +135,7 @@ export class Controller implements ModelController {
     )
       return 'INELIGIBLE_REPLICA'
     this.#next()
-    // An unchanged ISR raises the partition epoch, too, which voids older requests.
+    // An unchanged ISR also increments the partition epoch, which invalidates older requests.
     this.change(p, { isr: known.replicas.filter((id) => ids.includes(id)) })
     return 'NONE'
   }
@@ -146,7 +146,7 @@ export class Controller implements ModelController {
     return true
   }
 
-  /** Takes effect at once. */
+  /** Takes effect immediately. */
   reassign(p: number, replicas: readonly number[]): void {
     this.#next()
     const isr = this.partition(p).isr.filter((id) => replicas.includes(id))

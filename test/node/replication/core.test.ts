@@ -212,7 +212,7 @@ void test('impossible offsets of a follower do not count', (t) => {
   t.end()
 })
 
-void test('a session names only changed partitions', (t) => {
+void test('a fetch session lists only changed partitions', (t) => {
   const follower = new FetchSessionHandler<string>(1)
   const leader = new ReplicaFetchSession<string>()
   const records = (endOffset: number): FetchResult => ({

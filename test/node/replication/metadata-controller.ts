@@ -20,7 +20,7 @@ import type { ControllerImage, Loss, ModelController } from './controller.ts'
 const topicId = 'topic'
 const name = 'topic'
 
-/** Each log entry makes an image. `elected` is called for every election. */
+/** Each log entry produces an image. `elected` is called for every election. */
 export class MetadataController implements ModelController {
   readonly images: ControllerImage[] = []
   readonly #inputs: DecisionInputs
@@ -160,7 +160,7 @@ export class MetadataController implements ModelController {
     )
   }
 
-  /** Starts, changes or (with null) cancels a reassignment; refused requests have no effect. */
+  /** Starts, changes or (with null) cancels a reassignment. Rejected requests have no effect. */
   reassign(p: number, replicas: readonly number[] | null): void {
     this.#do({
       kind: 'alterPartitionReassignments',

@@ -1,6 +1,6 @@
 /**
- * The simulator notices every mutant of the core, with its known seed or one of the first thousands. MEASURE=1 searches
- * for the seeds again, and prints them with the rules that the mutants break.
+ * Checks that the simulator detects every mutant of the core, with its known seed or one of the first few thousand.
+ * MEASURE=1 searches for the seeds again, and prints them with the invariants that the mutants violate.
  */
 import { test } from 'tap'
 import { loadSimulator } from './mutate.ts'

@@ -1,20 +1,20 @@
 /**
- * Bugs that the simulator must notice, each a small change of the core's text. They are applied while the core is
- * bundled. The test fails if a text to change is not found exactly once.
+ * Bugs that the simulator must detect. Each is a small source edit, applied while the core is bundled. The test fails
+ * unless the text to replace occurs exactly once.
  */
 
-/** One bug. */
+/** One planted bug. */
 export interface Mutant {
   readonly name: string
   /** What is wrong, and where the bug occurred. */
   readonly about: string
-  /** File of lib/replication. */
+  /** The file to edit, relative to lib/replication. */
   readonly file: string
   /** Texts that occur once, and their replacements. */
   readonly edits: readonly (readonly [find: string, replace: string])[]
   /** The rule that a replica joins the ISR only with a flushed log start hides this bug, and is removed too. */
   readonly joinsWithAnyStart?: true
-  /** The first seed that notices it. */
+  /** The first seed that detects it. */
   readonly killedBy: number
 }
 

@@ -3,10 +3,10 @@ import { loadMutant } from '../../support/mutation.ts'
 import type { Mutant } from './mutants.ts'
 import type { Outcome } from './run.ts'
 
-/** The simulator of run.ts. */
+/** The signature of the simulator in run.ts. */
 export type Simulate = (seed: number, steps: number) => Outcome
 
-/** The simulator over a core with this bug. Raises Error when the text to change is not there exactly once. */
+/** Loads the simulator with this bug planted in the core. Throws unless the text to replace occurs exactly once. */
 export async function loadSimulator({ name, file, edits, joinsWithAnyStart }: Mutant): Promise<Simulate> {
   const changes = edits.map(([find, replace]) => ({ file: `lib/node/replication/${file}`, find, replace }))
   if (joinsWithAnyStart === true) {

@@ -1,4 +1,4 @@
-/** A model of a broker, which carries out the effects of the replication core. */
+/** A model of a broker, which executes the effects of the replication core. */
 import { FetchSessionHandler } from '../../../lib/node/replication/fetch-session-handler.ts'
 import type { FlushMark } from '../../../lib/node/replication/flushed-end.ts'
 import type { FetchResponse, SessionResponse, SessionRequest } from '../../../lib/node/replication/fetch-messages.ts'
@@ -23,7 +23,7 @@ export type Message =
 /** The controller's node id. */
 export const controllerId = 0
 
-/** What a node works with. */
+/** The dependencies of a node. */
 export interface NodePorts {
   send(from: number, to: number, message: Message): void
   effect(node: ModelNode, p: number, effect: Effect): void
@@ -35,7 +35,7 @@ interface Flush {
   readonly images: ReadonlyMap<number, ModelLog['disk']>
 }
 
-/** A process, and its disk, which outlives it. */
+/** A simulated process and its disk. The disk survives restarts. */
 export class ModelNode {
   readonly id: number
   readonly options: ReplicationOptions
@@ -49,10 +49,10 @@ export class ModelNode {
   /** Requests in flight. */
   readonly inFlight: { readonly to: number; readonly request: SessionRequest<number> }[] = []
   readonly flushes: Flush[] = []
-  /** Partitions with an ISR change to request. */
+  /** Partitions that need to request an ISR change. */
   readonly wanting = new Set<number>()
   isUp = false
-  /** Lost data that the controller does not know of. */
+  /** Data loss that the controller does not know about yet. */
   loss: Loss
   brokerEpoch = -1
   /** Number of replayed images. */
@@ -82,7 +82,7 @@ export class ModelNode {
     this.inFlight.length = this.flushes.length = 0
   }
 
-  /** Replays metadata up to `image`, the `count`th. */
+  /** Replays metadata up to `image`, which is image number `count`. */
   replay(image: ControllerImage, count: number): void {
     this.seen = count
     image.partitions.forEach((assignment, p) => {
@@ -138,7 +138,7 @@ export class ModelNode {
     return true
   }
 
-  /** Whether a log start has risen, which is flushed whatever the configs say. */
+  /** Whether a log start offset has advanced. That requires a flush, regardless of the flush configs. */
   get hasUnflushedStart(): boolean {
     return [...this.replicas.values()].some((replica) => replica.hasUnflushedStart)
   }
@@ -249,7 +249,7 @@ export class ModelNode {
     this.wanting.clear()
   }
 
-  /** Carries out effects, in order. */
+  /** Executes effects in order. */
   do(p: number, effects: readonly Effect[], records: readonly Entry[] = []): void {
     const [log, replica] = [this.logs.get(p), this.replicas.get(p)]
     if (log === undefined || replica === undefined) return

@@ -12,7 +12,7 @@ export interface Outcome {
   readonly seed: number
   /** undefined if all rules held. */
   readonly failure: string | undefined
-  /** Name of the broken rule; 'assert' if a replica's own invariant failed. */
+  /** Name of the violated invariant, or 'assert' if a replica's own assertion failed. */
   readonly rule: string | undefined
   readonly events: number
   readonly hash: number
@@ -26,8 +26,8 @@ const partitionOf = (random: SeededRandom, world: World): number => random.below
 
 function crash(random: SeededRandom, world: World, node: ModelNode): string | undefined {
   if (!node.isUp) return undefined
-  // Without flushes a power loss takes acknowledged records. Only the real controller can handle that; with the simple
-  // one, only processes die.
+  // Without flushes, a power loss destroys acknowledged records. Only the real controller can handle that, so runs with
+  // the simple controller only kill processes.
   const { hasElr, replication } = world.options
   const flushed = (hasElr || replication.flushMessages === 1) && random.chance(0.5)
   if (flushed && replication.flushMessages > 1) node.loss ??= 'some'
@@ -62,7 +62,7 @@ function elect(random: SeededRandom, world: World): string | undefined {
   if (others.length === 0) return undefined
   const chosen = random.pick(others)
   world.controller.elect(p, chosen, true)
-  return `${p} goes from ${leader} to ${chosen}`
+  return `${p} moves from ${leader} to ${chosen}`
 }
 
 function electUnclean(random: SeededRandom, world: World): string | undefined {
@@ -72,7 +72,7 @@ function electUnclean(random: SeededRandom, world: World): string | undefined {
   if (leader !== -1 || live.length === 0) return undefined
   const chosen = random.pick(live)
   if (world.controller.elect(p, chosen, false)) world.checkers[p]?.uncleanElection()
-  return `${p} goes to ${chosen}, whatever it holds`
+  return `${p} moves to ${chosen}, regardless of its log`
 }
 
 function reassign(random: SeededRandom, world: World): string | undefined {
@@ -82,7 +82,7 @@ function reassign(random: SeededRandom, world: World): string | undefined {
   const missing = all.filter((id) => !replicas.includes(id))
   if (missing.length > 0) {
     world.controller.reassign(p, [...replicas, ...missing])
-    return `${p} comes back to ${missing.join()}`
+    return `${p} is added back to ${missing.join()}`
   }
   const going = replicas.filter((id) => id !== leader && !(isr.length === 1 && isr[0] === id))
   if (leader === -1 || going.length === 0) return undefined
@@ -109,7 +109,7 @@ function move(random: SeededRandom, world: World): string | undefined {
   world.controller.reassign(p, target)
   if (world.controller.images.length > before) world.checkers[p]?.mark(target === null ? 'cancelled' : 'moved')
   const { replicas, addingReplicas = [] } = world.controller.partition(p)
-  return `${p} is to be on ${target?.join() ?? 'those that it had'}: ${replicas.join()}, of which ${addingReplicas.join() || 'none'} come`
+  return `${p} is reassigned to ${target?.join() ?? 'its original replicas'}: ${replicas.join()}, adding ${addingReplicas.join() || 'none'}`
 }
 
 type Events = Readonly<Record<string, { readonly weight: number; readonly fault: boolean; readonly happen: Event }>>

@@ -7,7 +7,7 @@ import { World, type InFlight } from './world.ts'
 
 const p = 0
 
-/** A cluster that commands control. */
+/** A cluster controlled by script commands. */
 export class ScriptWorld {
   #world = new World({
     nodes: 1,
@@ -148,7 +148,7 @@ export class ScriptWorld {
     node.logs.set(p, new ModelLog({ start, entries, keptEpoch: undefined }))
   }
 
-  /** What needs no command: disk writes, new metadata, requests to the controller. */
+  /** Runs everything that needs no command: disk writes, new metadata, and requests to the controller. */
   #goOn(): void {
     const world = this.#world
     for (let again = true; again;) {

@@ -31,7 +31,7 @@ const sometimes = [
   'lost by an unclean election',
 ]
 
-void test('seeds at which bugs of this core showed', (t) => {
+void test('seeds that exposed bugs in the core', (t) => {
   for (const line of readFileSync('test/node/replication/seeds.txt', 'utf8').split('\n')) {
     const seed = Number.parseInt(line, 10)
     if (!Number.isNaN(seed)) t.equal(simulate(seed, steps).failure, undefined, line)
@@ -39,7 +39,7 @@ void test('seeds at which bugs of this core showed', (t) => {
   t.end()
 })
 
-void test('one seed is one run', (t) => {
+void test('a seed always produces the same run', (t) => {
   for (let seed = from; seed < from + 20; seed++)
     t.equal(simulate(seed, steps).hash, simulate(seed, steps).hash, `seed ${seed}`)
   t.end()

@@ -57,7 +57,7 @@ export class World {
       isr: ids,
     }))
     const elected = (p: number, how: ElectionKind): void => {
-      // What the others hold may be more.
+      // The other replicas may have more records than the new leader.
       if (how === 'unclean' || how === 'lastKnown') this.checkers[p]?.uncleanElection()
       this.checkers[p]?.mark(`elected ${how}`)
     }

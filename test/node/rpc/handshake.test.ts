@@ -41,18 +41,18 @@ t.test("a hello has the peer's identity", (t) => {
     history: undefined,
     peer: { nodeId: 7, directoryId: uuid('e'), incarnationId: uuid('j'), metadataVersion: metadataEntryVersion },
   })
-  t.equal(hello({}, 0).wantedNodeId, 0, 'node 0 may be wanted')
+  t.equal(hello({}, 0).wantedNodeId, 0, 'the expected node id may be 0')
   t.equal(hello().wantedNodeId, undefined)
   t.end()
 })
 
-t.test('results of handshakes', (t) => {
+t.test('accepts or rejects handshakes', (t) => {
   const table: readonly [title: string, said: Hello, wanted: number | undefined, verdict: object | RegExp][] = [
     ['another node of the cluster', hello(), undefined, { version: 1 }],
-    ['the one that was wanted', hello(), 2, { version: 1 }],
-    ['it wanted this one', hello({}, 1), undefined, { version: 1 }],
+    ['the expected node', hello(), 2, { version: 1 }],
+    ['the peer expected this node', hello({}, 1), undefined, { version: 1 }],
     [
-      'a later release that still speaks this version',
+      'a later release that still supports this version',
       hello({}, 1, { oldest: 1, newest: 4 }),
       undefined,
       { version: 1 },
@@ -64,8 +64,8 @@ t.test('results of handshakes', (t) => {
       /version .*1 to 1 \(release 0\.1\.0\), node 2 2 to 4 \(release 3\.0\.0\)/,
     ],
     ['another cluster', hello({ clusterId: uuid('x') }), undefined, /cluster .*cluster c{22}, node 2 to cluster x{22}/],
-    ['it wanted another one', hello({}, 5), undefined, /node .*is node 1, not node 5/],
-    ['another one was wanted', hello(), 3, /node .*is node 2, not node 3/],
+    ['the peer expected another node', hello({}, 5), undefined, /node .*is node 1, not node 5/],
+    ['this node expected another peer', hello(), 3, /node .*is node 2, not node 3/],
     ['the node itself', hello(local, 1), undefined, /self .*itself/],
     [
       'another directory with the same node id',
@@ -83,7 +83,7 @@ t.test('results of handshakes', (t) => {
   t.end()
 })
 
-t.test('invalid hellos', (t) => {
+t.test('rejects invalid hellos', (t) => {
   for (const as of [
     { nodeId: -1 },
     { clusterId: 'short' },

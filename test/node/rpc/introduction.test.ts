@@ -1,4 +1,4 @@
-/** Introductions: before and after a node knows its cluster, and beside ordinary connections. */
+/** Introduction requests, before and after a node knows its cluster, and alongside ordinary connections. */
 import t from 'tap'
 import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
 import { askIntroduction, type Introduction } from '../../../lib/node/rpc/introduction.ts'
@@ -16,7 +16,7 @@ const own: Introduction = {
 }
 const ask = (port: number): Promise<Introduction | undefined> => askIntroduction(`127.0.0.1:${port}`, 1000, systemClock)
 
-t.test('a node introduces itself before and after it serves', async (t) => {
+t.test('a node introduces itself before and after serve()', async (t) => {
   const peers = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
   t.teardown(() => peers.cut())
   const port = await peers.listen('127.0.0.1', 0)
@@ -41,14 +41,14 @@ t.test('a node introduces itself before and after it serves', async (t) => {
   )
   await first.next('hello')
   await second.greet(3)
-  t.strictSame(connected, [2, 3], 'early connections work, whenever their first message comes')
+  t.strictSame(connected, [2, 3], 'early connections work regardless of when their first message arrives')
   t.notOk(first.closed || second.closed)
   const formatted = { ...own, clusterId: testCluster, isFormatted: true }
   peers.introduce(() => formatted)
   t.strictSame(await ask(port), formatted)
 })
 
-t.test('connections that were left before the node serves do not keep others out', async (t) => {
+t.test('connections abandoned before serve() do not block new ones', async (t) => {
   const ports = { clock: systemClock, random: systemRandom, logger: silentLogger }
   const peers = createPeers({ maxPendingHandshakes: 2, handshakeTimeoutMs: 100 }, ports)
   t.teardown(() => peers.cut())
@@ -59,10 +59,10 @@ t.test('connections that were left before the node serves do not keep others out
     left.socket.end()
   }
   peers.introduce(() => own)
-  t.strictSame(await until('there is room', () => ask(port)), own)
+  t.strictSame(await until('a connection slot is free', () => ask(port)), own)
 })
 
-t.test('no answer', async (t) => {
+t.test('fails if there is no response', async (t) => {
   const { port, peers } = await startPeer(t.teardown)
   t.equal(await ask(port), undefined, 'the node does not introduce itself, like those of earlier releases')
   peers.cut()

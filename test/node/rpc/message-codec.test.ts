@@ -1,4 +1,4 @@
-/** Codecs made from tables write and read the same bytes as protobufjs with the same fields. */
+/** Table-driven codecs write and read the same bytes as protobufjs with the same fields. */
 import protobuf from 'protobufjs'
 import t from 'tap'
 import {
@@ -69,7 +69,7 @@ function randomValue({ shape, isOptional }: Type, random: Seeded): unknown {
   }
 }
 
-/** The same message in protobuf's own language. */
+/** The same message as a .proto definition. */
 function protoOf(shape: Shape, name: string): string {
   if (shape.kind !== 'message') throw new Error(shape.kind)
   const fields = Object.entries(shape.fields).map(([field, entry]) => {
@@ -101,7 +101,7 @@ t.test('random messages are encoded as by protobufjs', async (t) => {
   }
 })
 
-t.test('what is omitted, boxed, mapped to words and codes', async (t) => {
+t.test('handles omitted fields, boxed values and enum codes', async (t) => {
   const type = message({
     word: [1, wordOf('on', 'off')],
     code: [2, codeOf({ red: 1, green: 2 })],
@@ -126,7 +126,7 @@ t.test('what is omitted, boxed, mapped to words and codes', async (t) => {
   refuses(hex(codec.encode({ ...plain, port: 65536 })), /port 65536/)
   refuses(hex(codec.encode({ ...plain, word: 'or' as 'on' })), /one of on, off/)
   refuses(`${sound}1009`, /unknown code 9/)
-  t.equal(codec.decode(Buffer.from(`${sound}1809`, 'hex')).maybeCode, undefined, 'a later code of an optional field')
+  t.equal(codec.decode(Buffer.from(`${sound}1809`, 'hex')).maybeCode, undefined, 'an unknown enum code in an optional field')
   refuses(`${sound}5a050a`, /longer than its message/)
   refuses(`${sound}5a020a05`, /invalid protobuf/)
   refuses(`${sound}5a020a056161616161`, /longer than its message/)
@@ -136,7 +136,7 @@ t.test('what is omitted, boxed, mapped to words and codes', async (t) => {
   assertThrows(t, () => messageCodec(type, 'refuse').decode(later), { message: /unknown field 100/ })
 })
 
-t.test('numbers that are not packed are read too', async (t) => {
+t.test('decodes repeated numbers that are not packed', async (t) => {
   t.strictSame(messageCodec(message({ ids: [1, list(uint32)] })).decode(Buffer.from('080108020a020304', 'hex')), {
     ids: [1, 2, 3, 4],
   })

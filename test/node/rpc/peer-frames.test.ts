@@ -1,4 +1,4 @@
-/** Frames between nodes are read as they were written, and inconsistent lengths are found. */
+/** Frames between nodes survive a round trip, and inconsistent lengths are detected. */
 import t from 'tap'
 import { BadFrameError, FrameSplitter } from '../../../lib/common/frame-splitter.ts'
 import { decodeFrame, encodeFrame, frameKinds, frameSize, maxAttachments } from '../../../lib/node/rpc/peer-frames.ts'
@@ -8,7 +8,7 @@ import { chooseSeed, seeded } from '../../support/seed.ts'
 
 const bytesOf = (pieces: readonly Uint8Array[]): Buffer => Buffer.concat(pieces)
 
-t.test('frames are read as they were written', (t) => {
+t.test('frames survive a round trip', (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   for (let round = 0; round < 300; round++) {
@@ -35,14 +35,14 @@ t.test('frames are read as they were written', (t) => {
   t.end()
 })
 
-t.test('large attachments are neither copied on writing nor on reading', (t) => {
+t.test('large attachments are not copied on write or read', (t) => {
   const large = Buffer.alloc(5000, 1)
   const pieces = encodeFrame(frameKinds.message, 'raft', 0, {
     header: Buffer.from('h'),
     attachments: [Buffer.from('a'), large, Buffer.from('b'), large],
   })
   t.equal(pieces.filter((piece) => piece === large).length, 2, 'not copied')
-  t.equal(pieces.length, 4, 'what is small goes together')
+  t.equal(pieces.length, 4, 'small parts are combined')
   const frame = bytesOf(pieces)
   t.equal(frame.length, 4 + frame.readInt32BE(0))
   const read = decodeFrame(frame.subarray(4))
@@ -76,10 +76,10 @@ t.test('inconsistent lengths are rejected', (t) => {
     'a length over the limit': changed((frame) => frame.writeInt32BE(1001, 0)),
     'a frame shorter than its fixed part': changed((frame) => frame.writeInt32BE(15, 0)),
     'a header beyond the frame': changed((frame) => frame.writeUInt32BE(0xffffffff, 12)),
-    'as many attachments as a number can say': changed((frame) => frame.writeUInt32BE(0xffffffff, 16)),
+    'the maximum attachment count': changed((frame) => frame.writeUInt32BE(0xffffffff, 16)),
     'an attachment beyond the frame': changed((frame) => frame.writeUInt32BE(4, 24)),
-    'bytes behind the last attachment': changed((frame) => frame.writeUInt32BE(2, 24)),
-    'an attachment less': changed((frame) => frame.writeUInt32BE(1, 16)),
+    'bytes after the last attachment': changed((frame) => frame.writeUInt32BE(2, 24)),
+    'one attachment too few': changed((frame) => frame.writeUInt32BE(1, 16)),
   }
   for (const [title, bytes] of Object.entries(cases)) {
     assertThrows(t, () => new FrameSplitter(1000).push(bytes).map(decodeFrame), BadFrameError, title)

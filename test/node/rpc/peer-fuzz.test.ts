@@ -1,4 +1,4 @@
-/** Invalid bytes must not stop a node, block its other connections, or stay in its memory. */
+/** Invalid input must not crash a node, block its other connections, or leak memory. */
 import t from 'tap'
 import { encodeFrame, frameKinds } from '../../../lib/node/rpc/peer-frames.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
@@ -8,7 +8,7 @@ import { RawPeer } from './raw-peer.ts'
 
 const wantedFrames = 25_000
 
-/** A frame as a node might send it, with content that none would. */
+/** A well-formed frame with invalid content. */
 function oddFrame(random: Seeded): Buffer {
   const kind = random.pick([
     frameKinds.message,
@@ -27,7 +27,7 @@ function oddFrame(random: Seeded): Buffer {
   return frame
 }
 
-/** The same, broken: cut short, a byte or a length changed, or nothing but noise. */
+/** A corrupt frame: truncated, with a changed byte or length, or random bytes. */
 function brokenFrame(random: Seeded): Buffer {
   const frame = oddFrame(random)
   switch (random.below(5)) {
@@ -50,7 +50,7 @@ function brokenFrame(random: Seeded): Buffer {
   }
 }
 
-t.test('noise', async (t) => {
+t.test('survives random input', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const one = await startPeer((close) => t.teardown(close), { nodeId: 1 })
@@ -79,12 +79,12 @@ t.test('noise', async (t) => {
       ) || t.bailout('the node is gone')
     }
   }
-  await until('all have gone', () => [3, 4, 5, 6, 7].every((id) => !one.peers.isConnected(id)))
+  await until('all connections are closed', () => [3, 4, 5, 6, 7].every((id) => !one.peers.isConnected(id)))
   t.comment(
     `${sent} frames over ${connections} connections, ${((memory() - begunMemory) / 2 ** 20).toFixed(1)} MiB more held`,
   )
-  t.ok(memory() - begunMemory < 100 * 2 ** 20, 'nothing of it is kept')
-  t.strictSame(two.events, ['connected 1'], 'the other node has noticed nothing')
+  t.ok(memory() - begunMemory < 100 * 2 ** 20, 'no memory is leaked')
+  t.strictSame(two.events, ['connected 1'], 'the other node is unaffected')
   t.strictSame(one.warnings, [])
 })
 

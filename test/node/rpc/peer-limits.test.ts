@@ -31,7 +31,7 @@ t.test('connections without a hello are closed, and do not block others for long
     silent.map(({ closed }) => closed),
     [false, false, true],
   )
-  await until('the others have had their time', () => silent.every(({ closed }) => closed))
+  await until('the others have timed out', () => silent.every(({ closed }) => closed))
   t.equal(await request(two, one, 'x'), 'x')
 })
 
@@ -62,14 +62,14 @@ t.test('a frame over the limit closes the connection', async (t) => {
   const one = await start(t, 1, { limits: { maxFrameBytes: 50_000 } })
   const raw = await openRaw(t, one)
   await raw.greet()
-  raw.request(1, 'as large as may be', Buffer.alloc(49_000))
+  raw.request(1, 'a frame of the maximum size', Buffer.alloc(49_000))
   t.equal((await raw.next('response')).payload.attachments[0]?.length, 49_000)
   raw.request(2, 'too large', Buffer.alloc(51_000))
   await raw.whenClosed()
   assertMatch(t, one.reasons[0], /invalid frame: frame of \d+ bytes exceeds the limit of 50000/)
 })
 
-t.test('limits of connections, per node and in total', async (t) => {
+t.test('limits connections per node and in total', async (t) => {
   const one = await start(t, 1, { limits: { maxConnections: 6 } })
   const incarnationId = 'IIIIIIIIIIIIIIIIIIIIII'
   const same: RawPeer[] = []
@@ -83,7 +83,7 @@ t.test('limits of connections, per node and in total', async (t) => {
   t.strictSame(
     same.map(({ closed }) => closed),
     [true, false, false, false, false],
-    'the oldest goes',
+    'the oldest is closed',
   )
   one.peers.send({ nodeId: 8, address: undefined }, 'raft', text('message'))
   one.peers.request({ nodeId: 8, address: undefined }, 'raft', text('request'), 10).catch(() => undefined)
@@ -116,8 +116,8 @@ t.test('a peer that does not read gets no requests, and messages are dropped', a
   busy = await one.peers.request(target, 'raft', text('x'), 100).then(textOf, (error: PeerError) => error.kind)
   t.equal(busy, 'busy')
   raw.socket.resume()
-  await until('what was kept', () => raw.frames.length > 5)
-  const asked = await until('it may be asked again', async () => {
+  await until('the buffered messages arrive', () => raw.frames.length > 5)
+  const asked = await until('requests work again', async () => {
     const kind = await one.peers.request(target, 'raft', text('x'), 10).then(textOf, (error: PeerError) => error.kind)
     return kind === 'timeout'
   })
@@ -126,9 +126,9 @@ t.test('a peer that does not read gets no requests, and messages are dropped', a
   t.strictSame(
     messages,
     messages.map((_, i) => i),
-    'the first, whole and in order',
+    'the first messages arrive, complete and in order',
   )
-  t.ok(messages.length < 60, `${messages.length} of 100: what the system's buffers take and 3 MB`)
+  t.ok(messages.length < 60, `${messages.length} of 100: the socket buffers plus 3 MB`)
 })
 
 t.test('a peer that sends requests without reading is disconnected', async (t) => {
@@ -138,7 +138,7 @@ t.test('a peer that sends requests without reading is disconnected', async (t) =
   raw.socket.pause()
   const large = Buffer.alloc(100_000)
   let asked = 0
-  await until('it is cut off', () => {
+  await until('it is disconnected', () => {
     for (let i = 0; i < 50 && raw.socket.writableLength < 5_000_000; i++)
       raw.request(++asked, 'x', asked < 200 ? large : Buffer.alloc(0))
     return one.events.includes('disconnected 9')
@@ -146,13 +146,13 @@ t.test('a peer that sends requests without reading is disconnected', async (t) =
   assertMatch(t, one.reasons[0], /the peer does not read responses/)
 })
 
-t.test('requests in flight', async (t) => {
+t.test('limits requests in flight', async (t) => {
   const limits = { maxRequests: 3, maxRequestBytes: 100_000 }
   const one = await start(t, 1, { limits })
   const answers: ((answer: Payload) => void)[] = []
   const two = await start(t, 2, { limits, respond: () => new Promise((done) => answers.push(done)) })
   const asked = [1, 2, 3].map(() => request(one, two, 'x'))
-  await until('all are there', () => answers.length === 3)
+  await until('all have arrived', () => answers.length === 3)
   await assertRejects(
     t,
     one.peers.request(two.target, 'raft', text('one more'), 5000),
@@ -165,14 +165,14 @@ t.test('requests in flight', async (t) => {
   t.strictSame(
     [(await raw.next('error')).correlationId, (await raw.next('error')).correlationId],
     [4, 5],
-    'each connection has its own',
+    'the limit is per connection',
   )
   for (const answer of answers.splice(0)) answer(text('done'))
   t.strictSame(await Promise.all(asked), ['done', 'done', 'done'])
   await until('they are answered', () => raw.frames.length === 3)
   raw.request(6, 'large', Buffer.alloc(200_000))
   raw.request(7, 'small')
-  t.equal((await raw.next('error')).correlationId, 7, 'a single large one is taken, nothing beside it')
+  t.equal((await raw.next('error')).correlationId, 7, 'a single large request is accepted, but no second one')
   t.strictSame(two.events, ['connected 1', 'connected 9'])
 })
 
@@ -211,7 +211,7 @@ t.test('faults: an isolated node is disconnected until it is healed', async (t) 
   t.equal(await request(one, two, 'x', 300), 'unreachable')
   t.equal(await request(two, one, 'x', 300), 'unreachable')
   faults.sends = faults.hears = 'pass'
-  await until('it is back', async () => (await request(two, one, 'x', 300)) === 'x')
+  await until('it has reconnected', async () => (await request(two, one, 'x', 300)) === 'x')
   t.equal(await request(one, two, 'x'), 'x')
 })
 
@@ -249,7 +249,7 @@ t.test('faults: a delayed hello also delays later frames', async (t) => {
   const faults = new Faults()
   faults.hears = { delayMs: 80 }
   const [one, two] = [await start(t, 1, { faults }), await start(t, 2)]
-  // The other side takes the connection for made as soon as it has answered the hello, and sends what it has.
+  // The other side considers the connection established once it has answered the hello, and sends its queued frames.
   for (let i = 0; i < 3; i++) two.peers.send({ nodeId: 1, address: undefined }, 'raft', text('too early'))
   const answer = request(one, two, 'first')
   await until('two sees one', () => two.events.includes('connected 1'))
@@ -279,7 +279,7 @@ t.test('faults: dropped frames do not keep a connection alive', async (t) => {
   const [one, two] = [await start(t, 1, { faults, limits: { pingAfterMs: 50, closeAfterMs: 200 } }), await start(t, 2)]
   t.equal(await request(one, two, 'x'), 'x')
   faults.hears = 'drop'
-  await until('one has given two up', () => {
+  await until('node 1 has disconnected from node 2', () => {
     two.peers.send(one.target, 'raft', text('unheard'))
     return one.events.includes('disconnected 2')
   })
@@ -303,6 +303,6 @@ t.test('faults: retries succeed if every tenth frame is lost, without duplicates
       outcomes.set(said.split(' ')[0] ?? '', (outcomes.get(said.split(' ')[0] ?? '') ?? 0) + 1)
     }
   }
-  t.equal(outcomes.get('request'), 200, 'an response always belongs to its request')
+  t.equal(outcomes.get('request'), 200, 'a response always matches its request')
   t.ok((outcomes.get('timeout') ?? 0) > 5, [...outcomes].join(' '))
 })

@@ -1,4 +1,4 @@
-/** Peers on loopback that record events and respond as the test says. */
+/** Test peers on loopback that record events and respond as the test specifies. */
 import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
 import type { Clock, Logger } from '../../../lib/common/ports.ts'
 import { type PeerTlsOptions, TlsTransport } from '../../../lib/node/rpc/tls-transport.ts'
@@ -16,14 +16,14 @@ export const silentLogger: Logger = {
   child: () => silentLogger,
 }
 
-/** A log that keeps warnings and errors. */
+/** A logger that collects warnings and errors. */
 export function keepingLogger(lines: string[]): Logger {
   const keep = (fields: object, message: string): void => void lines.push(`${message} ${JSON.stringify(fields)}`)
   const logger: Logger = { ...silentLogger, warn: keep, error: keep, fatal: keep, child: () => logger }
   return logger
 }
 
-/** How a node of a test differs from the usual one. */
+/** Overrides for a test peer. */
 export interface PeerNodeOptions {
   /** By default, plain TCP. */
   readonly tls?: PeerTlsOptions | undefined
@@ -38,34 +38,34 @@ export interface PeerNodeOptions {
   readonly message?: (payload: Payload) => void
 }
 
-/** The cluster of nodes that name none. */
+/** The default cluster id. */
 export const testCluster = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** A node of a test. */
+/** A peer started by a test. */
 export interface TestPeer {
   readonly peers: PeerNode
   readonly local: LocalPeer
   readonly port: number
-  /** As others reach it. */
+  /** The target that other peers use to reach it. */
   readonly target: PeerTarget
   /** The calls of its handlers, in order: "connected 2", "disconnected 2", "raft from 2: text". */
   readonly events: string[]
-  /** The reasons beside `disconnected`. */
+  /** The reason for each `disconnected` call. */
   readonly reasons: string[]
   readonly warnings: string[]
 }
 
-/** Payload of a text. */
+/** Builds a payload from a string. */
 export function text(header: string, ...attachments: Uint8Array[]): Payload {
   return { header: Buffer.from(header), attachments }
 }
 
-/** Text of a payload. */
+/** Decodes a payload as a string. */
 export function textOf(payload: Payload): string {
   return Buffer.from(payload.header).toString()
 }
 
-/** A node that listens and serves. */
+/** Starts a peer that listens and serves. */
 export async function startPeer(
   teardown: (close: () => void) => void,
   options: PeerNodeOptions = {},

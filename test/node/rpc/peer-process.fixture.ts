@@ -1,8 +1,8 @@
 /**
- * A node of peers as a process of its own, for tests that kill it and for measurements. It echoes: the answer to a
- * request has the request's attachments, or as many bytes as its header asks for ("bytes 1048576"), or none comes
- * ("wait"). Arguments: cluster id, node id. Prints its port; "cpu" on its input prints its microseconds of processor
- * time.
+ * Runs a peer in its own process, for benchmarks and for tests that kill it. It echoes the attachments of each request.
+ * If the header is "bytes N" it responds with N bytes, and if it is "wait" it never responds.
+ *
+ * Arguments: cluster id, node id. Prints its port. Writing "cpu" to its stdin prints its CPU time in microseconds.
  */
 import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
 import { createPeers } from '../../../lib/node/rpc/peers.ts'

@@ -1,6 +1,6 @@
 /**
- * What peer connections cost, between two processes on loopback: `npm run build:test && node
- * dist-test/node/rpc/peers.bench.js`. Processor time is that of both processes together.
+ * Benchmarks peer connections between two processes on loopback. CPU time is the sum of both processes.
+ * Run with `npm run build:test && node dist-test/node/rpc/peers.bench.js`.
  */
 import { performance } from 'node:perf_hooks'
 import { resolve } from 'node:path'
@@ -33,7 +33,7 @@ peers.serve(
 )
 const target = { nodeId: 2, address: `127.0.0.1:${port}` }
 
-/** Seconds of processor time of both processes. */
+/** The CPU time of both processes, in seconds. */
 async function cpuSeconds(): Promise<{ readonly here: number; readonly there: number }> {
   const lines = child.stdout().split('\n').length
   child.process.stdin?.write('cpu\n')
@@ -66,7 +66,7 @@ async function measure(
   console.log(`${title}: ${seconds.toFixed(2)} s, ${split}${speed}${rate}${note ?? ''}`)
 }
 
-/** Asks `count` times, `depth` at a time. */
+/** Sends `count` requests, `depth` at a time. */
 async function send(count: number, depth: number, header: string, ...attachments: Uint8Array[]): Promise<number[]> {
   const times: number[] = []
   let left = count
@@ -104,7 +104,7 @@ await measure('requests answered with 64 KiB, 4 at a time', async () => {
 })
 await measure('one-way messages of 1 MiB', async () => {
   const before = Number(textOf(await peers.request(target, 'raft', text('received'), 10_000)))
-  // A request behind every 8 messages keeps what waits to be sent below the bound.
+  // Waiting for a request after every 8 messages keeps the send buffer below its limit.
   for (let i = 0; i < 3000; i += 8) {
     for (let j = 0; j < 8; j++) peers.send(target, 'raft', text('', mebibyte))
     await peers.request(target, 'raft', text('received'), 10_000)

@@ -51,7 +51,7 @@ t.test('one connection carries messages and requests in both directions', async 
   t.ok(one.peers.isConnected(2) && two.peers.isConnected(1) && !one.peers.isConnected(3))
 })
 
-t.test('requests use a connection made by this node, once there is one', async (t) => {
+t.test('requests use an outgoing connection once there is one', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   const accepted = await openRaw(t, one)
   accepted.hello(two.local)
@@ -87,21 +87,21 @@ t.test('only the newest messages are queued for a connection', async (t) => {
   )
 })
 
-t.test('both connect at the same time', async (t) => {
+t.test('both nodes connect at the same time', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   t.strictSame(await Promise.all([send(one, two.target, 'a'), send(two, one.target, 'b')]), ['a', 'b'])
   t.strictSame(await Promise.all([send(one, two.target, 'c'), send(two, one.target, 'd')]), ['c', 'd'])
   t.strictSame(
     [one.events, two.events],
     [['connected 2'], ['connected 1']],
-    'told once, however many connections there are',
+    'notified once, regardless of the number of connections',
   )
   one.peers.cut()
-  await until('it is noticed', () => two.events.length > 1)
+  await until('the disconnect is detected', () => two.events.length > 1)
   t.strictSame(two.events, ['connected 1', 'disconnected 1'])
 })
 
-t.test('a negative id stands for the node at an address', async (t) => {
+t.test('a negative id refers to whichever node is at an address', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   const bootstrap = { ...two.target, nodeId: -3 }
   one.peers.send(bootstrap, 'raft', text('first'))
@@ -110,13 +110,13 @@ t.test('a negative id stands for the node at an address', async (t) => {
   t.equal(await send(one, { nodeId: 2, address: undefined }, 'by its real id'), 'by its real id')
   t.strictSame(two.events, ['connected 1', 'raft from 1: first'])
   two.peers.cut()
-  await until('it is noticed', () => one.events.length === 3)
+  await until('the disconnect is detected', () => one.events.length === 3)
   t.strictSame(one.events, ['connected 2', 'disconnected 2', 'disconnected -3'])
   t.notOk(one.peers.isConnected(-3))
   assertMatch(t, await send(one, bootstrap, 'nobody', 500), /^unreachable: node -3 at /)
 })
 
-t.test('a name with two addresses: each gets a fair time, and failures name both', async (t) => {
+t.test('a host name with two addresses: each gets a share of the timeout, and errors list both', async (t) => {
   const [one, two] = [await start(t, 1, { limits: { connectTimeoutMs: 10_000 } }), await start(t, 2)]
   const unused = await freePort()
   resolveBoth(t, keepBusy)
@@ -152,7 +152,7 @@ t.test('failed requests have a reason', async (t) => {
   )
   assertMatch(t, await send(one, two.target, 'late', 50), /^timeout: no response from node 2 within/)
   for (const answer of late) answer()
-  t.equal(await send(one, two.target, 'after'), 'after', 'a late response does no harm')
+  t.equal(await send(one, two.target, 'after'), 'after', 'a late response is ignored')
   const { port } = await start(t, 3)
   assertMatch(
     t,
@@ -164,7 +164,7 @@ t.test('failed requests have a reason', async (t) => {
     await send(one, { nodeId: 4, address: 'nonsense' }, 'x'),
     /^unreachable: node 4 at nonsense: invalid address "nonsense"/,
   )
-  assertMatch(t, await send(one, one.target, 'x'), /^unreachable: no connection to itself/)
+  assertMatch(t, await send(one, one.target, 'x'), /^unreachable: a node cannot connect to itself/)
   assertMatch(
     t,
     await send(one, { nodeId: 5, address: `127.0.0.1:${await freePort()}` }, 'x'),
@@ -201,7 +201,7 @@ t.test('failed handshakes are logged once by both sides', async (t) => {
     await send(one, { nodeId: -1, address: one.target.address }, 'x'),
     /^refused: .*has connected to itself/,
   )
-  t.equal(one.warnings.length, 2, 'the list of bootstrap servers has this node as well: not worth a warning')
+  t.equal(one.warnings.length, 2, 'the bootstrap servers may include this node, so there is no warning')
 })
 
 t.test('nodes of different releases use their common version', async (t) => {
@@ -220,7 +220,7 @@ t.test('nodes of different releases use their common version', async (t) => {
   )
   await muchLater.whenClosed()
   later.write(3, undefined, 0, text('a service of a later release'))
-  later.write(4, undefined, 2, text('a request of it'))
+  later.write(4, undefined, 2, text('a request to that service'))
   assertMatch(t, textOf((await later.next('error')).payload), /no service 0/)
   t.strictSame(one.events, ['connected 8'])
 })
@@ -303,7 +303,7 @@ t.test('early connections wait for serve()', async (t) => {
   await assertRejects(t, start(t, 3, { port }), { code: 'EADDRINUSE' })
 })
 
-t.test('a killed process is detected at once, a hung one by its silence', async (t) => {
+t.test('a killed process is detected immediately, and a hung one by timeout', async (t) => {
   const one = await start(t, 1, { limits: { pingAfterMs: 100, closeAfterMs: 1200 } })
   const fixture = resolve('dist-test/node/rpc/peer-process.fixture.js')
   const open = async (nodeId: number): Promise<{ readonly target: PeerTarget; kill(signal: NodeJS.Signals): void }> => {
@@ -317,7 +317,7 @@ t.test('a killed process is detected at once, a hung one by its silence', async 
     await send(one, node.target, 'x')
     const asked = send(one, node.target, 'wait', 20_000)
     node.kill(signal)
-    await until('it is noticed', () => one.events.includes(`disconnected ${nodeId}`))
+    await until('the disconnect is detected', () => one.events.includes(`disconnected ${nodeId}`))
     assertMatch(t, await asked, /^closed: /)
     return one.reasons.at(-1)
   }
@@ -325,12 +325,12 @@ t.test('a killed process is detected at once, a hung one by its silence', async 
     t,
     await noticed('SIGKILL', 2),
     /connection (closed|failed)|the peer closed the connection/,
-    'by the end of the connection, not by silence',
+    'by the closed connection, not by timeout',
   )
   assertMatch(t, await noticed('SIGSTOP', 3), /nothing received for/, 'by silence')
 })
 
-t.test('a silent connection is kept alive', async (t) => {
+t.test('an idle connection is kept alive', async (t) => {
   const limits = { pingAfterMs: 50, closeAfterMs: 400 }
   const [one, two] = [await start(t, 1, { limits }), await start(t, 2, { limits })]
   await send(one, two.target, 'x')
@@ -342,11 +342,11 @@ t.test('a silent connection is kept alive', async (t) => {
   t.strictSame(
     [one.events.filter((event) => event.endsWith(' 2')), two.events],
     [['connected 2'], ['connected 1']],
-    'two nodes that answer pings stay together',
+    'two nodes that answer pings stay connected',
   )
 })
 
-t.test('a suspension of this process does not close connections', async (t) => {
+t.test('suspending this process does not close connections', async (t) => {
   let ahead = 0
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + ahead }
   const [one, two] = [await start(t, 1, { clock, limits: { pingAfterMs: 100, closeAfterMs: 1000 } }), await start(t, 2)]
@@ -359,7 +359,7 @@ t.test('a suspension of this process does not close connections', async (t) => {
   t.notOk(one.events.includes('disconnected 2'))
 })
 
-t.test('reconnecting has backoff, except after a long connection', async (t) => {
+t.test('reconnects with backoff, except after a long-lived connection', async (t) => {
   let [accepted, probes] = [0, 0]
   const server: Server = createServer((socket) => {
     accepted++
@@ -369,7 +369,10 @@ t.test('reconnecting has backoff, except after a long connection', async (t) => 
     server.listen(0, '127.0.0.1', () => done((server.address() as { port: number }).port)),
   )
   t.teardown(() => server.close())
-  /** The attempts of node 1 so far: connections are accepted in order, so one more shows that all before it were. */
+  /**
+   * Counts the attempts of node 1. Connections are accepted in order, so once a probe connection is accepted, all
+   * earlier ones have been counted.
+   */
   const attempts = async (): Promise<number> => {
     probes++
     await new Promise((done) => connect({ host: '127.0.0.1', port }).resume().once('close', done))
@@ -395,9 +398,9 @@ t.test('reconnecting has backoff, except after a long connection', async (t) => 
   t.equal(await send(one, target, 'x'), 'x')
   await clock.pass(1050)
   two.peers.cut()
-  await until('it is noticed', () => !one.peers.isConnected(2))
+  await until('the disconnect is detected', () => !one.peers.isConnected(2))
   const three = await start(t, 2, { port })
-  t.equal(await within('at once, as no time passes', send(one, three.target, 'x')), 'x')
+  t.equal(await within('immediately, without advancing the clock', send(one, three.target, 'x')), 'x')
 })
 
 t.test('a connection without a hello in response times out', async (t) => {

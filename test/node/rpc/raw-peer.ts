@@ -9,7 +9,7 @@ import type { Payload, PeerService } from '../../../lib/node/rpc/types.ts'
 import { until } from '../../support/waiting.ts'
 import { testCluster, text } from './peer-nodes.ts'
 
-/** A socket that speaks frames, right or wrong. */
+/** A socket that sends valid and invalid frames. */
 export class RawPeer {
   readonly socket: Socket
   readonly frames: PeerFrame[] = []
@@ -57,7 +57,7 @@ export class RawPeer {
     })
   }
 
-  /** Says hello and waits until it is answered. */
+  /** Sends a hello and waits for the response. */
   async greet(nodeId = 9): Promise<void> {
     this.hello({ nodeId })
     await this.next('hello')

@@ -1,4 +1,4 @@
-/** TLS between nodes: who cannot prove that it is one gets no answer. */
+/** TLS between nodes: a peer without a valid node certificate gets no response. */
 import { readFileSync } from 'node:fs'
 import t, { type Test } from 'tap'
 import type { PeerError } from '../../../lib/node/rpc/types.ts'
@@ -8,7 +8,7 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
 
-/** TLS with the certificate in `file`, by `authority`. */
+/** TLS options with the certificate in `file`, signed by `authority`. */
 function tls(file: string, authority: Authority, options: Partial<PeerTlsOptions> = {}): PeerTlsOptions {
   const own = readFileSync(file)
   const keys = { key: own, cert: own, ca: readFileSync(authority.path) }
@@ -29,7 +29,7 @@ const start = (t: Test, nodeId: number, options: PeerTlsOptions | undefined, por
 const ask = (from: TestPeer, to: TestPeer, timeoutMs = 3000): Promise<string> =>
   from.peers.request(to.target, 'controller', text('hello'), timeoutMs).then(textOf, (error: PeerError) => error.kind)
 
-t.test('nodes know each other by their certificates', { skip: withoutOpenssl }, async (t) => {
+t.test('nodes authenticate each other by certificate', { skip: withoutOpenssl }, async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const [own, foreign] = [await Authority.create(folder, 'own'), await Authority.create(folder, 'foreign')]
@@ -38,7 +38,7 @@ t.test('nodes know each other by their certificates', { skip: withoutOpenssl }, 
   t.equal(await ask(await start(t, 2, tls(certificate, own)), one), 'hello')
   const strangers: Readonly<Record<string, PeerTlsOptions | undefined>> = {
     'without TLS': undefined,
-    'from another authority': tls(await foreign.sign('/O=cluster/CN=node', 'foreign-node'), own),
+    'from another CA': tls(await foreign.sign('/O=cluster/CN=node', 'foreign-node'), own),
     'of a user': tls(await own.sign('/O=cluster/CN=app', 'app'), own),
     'that has expired': tls(await own.sign('/O=cluster/CN=node', 'old', { end: '20210101000000Z' }), own),
   }
@@ -51,19 +51,19 @@ t.test('nodes know each other by their certificates', { skip: withoutOpenssl }, 
   t.strictSame(
     one.events.filter((event) => !event.startsWith('disconnected')),
     ['connected 2'],
-    'nobody else was heard',
+    'no other peer got a message through',
   )
   const named = tls(await own.sign('/O=cluster/CN=second', 'second'), own, { nodes: ['User:O=cluster\nCN=node'] })
   const other = await start(t, 4, named)
   const knows = await start(t, 5, tls(certificate, own, { nodes: ['User:O=cluster\nCN=second'] }))
-  t.equal(await ask(other, knows), 'hello', 'nodes with other subjects are named')
+  t.equal(await ask(other, knows), 'hello', 'nodes with other subjects can be listed')
   const forClients = await own.sign('/O=cluster/CN=admin', 'admin', { purposes: 'clientAuth' })
   const admin = await start(t, 6, tls(forClients, own, { nodes: ['User:O=cluster\nCN=node'] }))
   const trusts = await start(t, 7, tls(certificate, own, { nodes: ['User:O=cluster\nCN=admin'] }))
-  t.not(await ask(admin, trusts, 300), 'hello', 'the certificate of a client is no node')
+  t.not(await ask(admin, trusts, 300), 'hello', 'a client certificate is not accepted as a node')
 })
 
-t.test('a cluster moves to TLS one node at a time', { skip: withoutOpenssl }, async (t) => {
+t.test('a cluster migrates to TLS one node at a time', { skip: withoutOpenssl }, async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const authority = await Authority.create(folder)
@@ -81,7 +81,7 @@ t.test('a cluster moves to TLS one node at a time', { skip: withoutOpenssl }, as
   ] as const)
     t.equal(await ask(from, to), 'hello', `${from.local.nodeId} to ${to.local.nodeId}`)
   const next = await start(t, 4, both)
-  await until('it finds out that the other has no TLS', async () => (await ask(next, plain)) === 'hello')
+  await until('it detects that the peer does not use TLS', async () => (await ask(next, plain)) === 'hello')
   t.not(await ask(plain, moved, 300), 'hello')
 
   const { nodeId, directoryId, clusterId } = plain.local
@@ -90,7 +90,7 @@ t.test('a cluster moves to TLS one node at a time', { skip: withoutOpenssl }, as
   const newcomer = await start(t, 5, both)
   for (const { target, local } of [plain, moved])
     t.strictSame(
-      await until('a new node hears of the cluster', () => newcomer.peers.askIntroduction(target.address ?? '', 3000)),
+      await until('a new node discovers the cluster', () => newcomer.peers.askIntroduction(target.address ?? '', 3000)),
       introduction,
       `from node ${local.nodeId}`,
     )

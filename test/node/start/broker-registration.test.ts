@@ -1,6 +1,7 @@
 /**
- * What a broker reports of its logs and its disk, and when it is in contact with the controller: for a session timeout
- * after sending the last answered heartbeat, but never with a full disk.
+ * What a broker reports about its logs and its disk, and when it counts as in contact with the controller. Contact
+ * lasts for one session timeout after the last answered heartbeat was sent. A broker with a full disk is never in
+ * contact.
  */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
@@ -13,7 +14,7 @@ import { StorageError, type StoreState } from '../../../storage/types.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { HeldClock, turns } from '../broker/fixture.ts'
 
-/** A broker whose controller answers as the test says. */
+/** A broker whose controller responds as the test specifies. */
 function testBroker() {
   const clock = new HeldClock()
   const contactLost: boolean[] = []
@@ -170,7 +171,7 @@ t.test('the session expires by the clock, before its timer fires', async (t) => 
   broker.stop()
 })
 
-t.test('answers that are late or say that the broker is fenced do not restore contact', async (t) => {
+t.test('responses that are late or report the broker as fenced do not restore contact', async (t) => {
   const { broker, controller, contactLost, advance, start } = testBroker()
   await start()
   controller.isFenced = true
@@ -186,7 +187,7 @@ t.test('answers that are late or say that the broker is fenced do not restore co
   broker.stop()
 })
 
-t.test('a full disk means no contact, though heartbeats are answered', async (t) => {
+t.test('a full disk means no contact, even though heartbeats succeed', async (t) => {
   const { broker, store, contactLost, advance, start } = testBroker()
   await start()
   store.logs.state = 'full'
@@ -201,7 +202,7 @@ t.test('a full disk means no contact, though heartbeats are answered', async (t)
   t.strictSame(contactLost, [true, false], 'no more calls after stop')
 })
 
-t.test('a stalled disk is reported in heartbeats, and sends waiting clients to other brokers', async (t) => {
+t.test('a stalled disk is reported in heartbeats, and redirects waiting clients to other brokers', async (t) => {
   const { broker, disk, requests, contactLost, start, advance } = testBroker()
   const lastReport = (): boolean | undefined =>
     requests.flatMap((request) => (request.kind === 'brokerHeartbeat' ? request.isDiskFull : [])).at(-1)

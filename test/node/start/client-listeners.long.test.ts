@@ -1,4 +1,4 @@
-/** Limits on connections in the config file and set at run time, and a node that may open few files. */
+/** Connection limits from the config file and from dynamic configs, and a node with a low file descriptor limit. */
 import { connect, type Socket } from 'node:net'
 import t, { type Test } from 'tap'
 import { maxClientSockets } from '../../../lib/node/start/client-listeners.ts'
@@ -15,7 +15,10 @@ import { Wire } from '../../support/wire.ts'
 
 t.setTimeout(120_000)
 
-/** How many of 6 new connections are served, closed, and wait, once `answered` of them no longer wait. */
+/**
+ * Opens 6 connections and waits until `answered` of them are served or closed. Returns how many are served, closed and
+ * waiting.
+ */
 async function outcomes(port: number, answered = 6): Promise<string> {
   const wires = await Promise.all(Array.from({ length: 6 }, () => Wire.open(port)))
   const results = { served: 0, closed: 0 }
@@ -31,7 +34,7 @@ async function outcomes(port: number, answered = 6): Promise<string> {
   return text
 }
 
-t.test('limits of the file, the cluster and the broker', async (t) => {
+t.test('applies limits from the config file, the cluster and the broker', async (t) => {
   const node = await testNode(t, { 'max.connections.per.ip': '4' })
   t.equal(await outcomes(node.port), '4 served, 2 closed, 0 wait')
 
@@ -74,10 +77,10 @@ t.test('limits of the file, the cluster and the broker', async (t) => {
   const begun = performance.now()
   assertMatch(t, await outcomes(node.port, 3), /, 0 closed,/)
   // The first two may come at the end of one second and the start of the next.
-  t.ok(performance.now() - begun >= 1000, 'the third connection has waited for its second')
+  t.ok(performance.now() - begun >= 1000, 'the third connection is delayed by the rate limit')
 
   const invalid = errorCode('INVALID_CONFIG')
-  t.equal(await set('', { 'max.connections.per.ip': '0' }), invalid, 'nobody could change it back')
+  t.equal(await set('', { 'max.connections.per.ip': '0' }), invalid, 'nobody could connect to change it back')
   t.equal(await set('', { 'max.connections': '0' }), invalid)
   t.equal(await set('', { 'max.connections.per.ip.overrides': '10.0.0.1' }), invalid)
   await testNode(t, { 'max.connections.per.ip': '0', 'max.connections.per.ip.overrides': '127.0.0.1:5' })
@@ -85,7 +88,7 @@ t.test('limits of the file, the cluster and the broker', async (t) => {
 })
 
 const skip = process.platform === 'win32' && 'no limit on open files'
-t.test('idle clients leave a node its file descriptors, and give way to others', { skip }, async (t) => {
+t.test("idle clients cannot exhaust a node's file descriptors, and are evicted for new clients", { skip }, async (t) => {
   const dataDir = await temporaryFolder()
   t.teardown(() => removeFolder(dataDir))
   const port = await freePort()
@@ -96,17 +99,17 @@ t.test('idle clients leave a node its file descriptors, and give way to others',
   const limit = maxClientSockets(300)
   const idle = await idleClients(t, port, 320)
   await until('those above the limit are closed', () => idle.filter(({ destroyed }) => destroyed).length >= 320 - limit)
-  // Clients give way to others once they were idle for 5 s; until then, the command tries again.
+  // Clients are evicted once they have been idle for 5 s. Until then, the command retries.
   const bootstrap = ['--bootstrap', `127.0.0.1:${port}`, '--timeout', '60']
   assertMatch(t, await samsa(['topic', 'create', 'orders', '--partitions', '20', ...bootstrap]), { code: 0 })
   assertMatch(t, await samsa(['produce', 'orders', ...bootstrap], { input: 'a\n'.repeat(1000) }), { code: 0 })
   assertExcludes(t, node.stdout(), /EMFILE|Too many open files/i)
-  t.ok(idle.filter(({ destroyed }) => !destroyed).length >= limit - 10, 'only a few had to go')
+  t.ok(idle.filter(({ destroyed }) => !destroyed).length >= limit - 10, 'only a few were evicted')
   node.process.kill('SIGTERM')
   t.strictSame(await node.ended, { code: 0, signal: null })
 })
 
-/** One after the other: a full backlog would drop some, which their clients would not notice. */
+/** Connect sequentially: a full backlog would drop connections without the clients noticing. */
 async function idleClients(t: Test, port: number, count: number): Promise<readonly Socket[]> {
   const sockets: Socket[] = []
   t.teardown(() => sockets.forEach((socket) => socket.destroy()))

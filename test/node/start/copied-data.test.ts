@@ -1,4 +1,4 @@
-/** A copied data directory has the addresses of its own nodes, and not those of the original's pages. */
+/** A copied data directory stores the addresses of its own nodes, and not the original's HTTP addresses. */
 import t from 'tap'
 import { separateStore } from '../../../lib/node/start/copied-data.ts'
 import { silentLogger } from '../../../lib/node/start/logger.ts'
@@ -8,7 +8,7 @@ import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import { openStore } from '../../../storage/open.ts'
 import { testNode } from '../server/node.ts'
 
-t.test('addresses after a copy', async (t) => {
+t.test('rewrites the addresses in a copy', async (t) => {
   const original = new MemoryDisk()
   const node = await testNode(t, { 'samsa.http.listener': 'http://127.0.0.1:0' }, { storage: original })
   await node.stop()

@@ -42,7 +42,7 @@ t.test('without faults everything passes', async (t) => {
   )
 })
 
-t.test('links: which peers, which direction, and several faults together', async (t) => {
+t.test('link faults apply by peer and direction, and can be combined', async (t) => {
   const faults = made({ kind: 'cut', peers: [2, 3], direction: 'in' }, { kind: 'cut', peers: [3], direction: 'out' })
   t.strictSame(
     [links(faults, 2), links(faults, 3), links(faults, 4), links(faults, undefined)],
@@ -167,7 +167,7 @@ async function asker(t: Test, configs: Parameters<typeof testNode>[1]) {
   return { node, wire, request }
 }
 
-t.test('faults are refused unless chaos.enabled is true', async (t) => {
+t.test('faults are rejected unless chaos.enabled is true', async (t) => {
   const { request, wire } = await asker(t, {})
   for (const answer of [await request(), await request([{ kind: 'diskFull' }])]) {
     assertMatch(t, answer, {
@@ -214,7 +214,7 @@ t.test('one invalid fault rejects the whole request', async (t) => {
   assertMatch(t, await request(), { errorCode: 0, faults: [] })
 })
 
-t.test('a node with a full disk refuses writes and serves reads; slow disks and clock skew take effect', async (t) => {
+t.test('a node with a full disk rejects writes and serves reads; slow disks and clock skew take effect', async (t) => {
   const { request, node, wire } = await asker(t, { 'chaos.enabled': 'true' })
   await createTopic(wire, 't', 1)
   const write = (): Promise<ErrorName | number> =>
@@ -238,7 +238,7 @@ t.test('a node with a full disk refuses writes and serves reads; slow disks and 
     const result = await write()
     return result === errorCode('KAFKA_STORAGE_ERROR') ? undefined : result
   })
-  t.equal(offset, 1, 'refused records were not stored')
+  t.equal(offset, 1, 'rejected records were not stored')
 
   await request([{ kind: 'diskSlow', delayMs: 120 }])
   const begun = performance.now()

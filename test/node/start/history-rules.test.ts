@@ -20,7 +20,7 @@ t.test('a run that another node has seen is unknown to an older copy and to an e
   t.end()
 })
 
-t.test('a node that was away for many restarts does not accuse the directory', (t) => {
+t.test('a node that was offline for many restarts does not report the directory as outdated', (t) => {
   const history = afterRuns(...Array.from({ length: 100 }, (_, index) => `run ${index + 1}`))
   t.equal(history.recentRuns.length, 32)
   t.strictSame(
@@ -31,7 +31,7 @@ t.test('a node that was away for many restarts does not accuse the directory', (
   t.end()
 })
 
-t.test('a directory that has caught up is not accused again for the runs that it missed', (t) => {
+t.test('a directory that has caught up is not reported as outdated again for the runs that it missed', (t) => {
   const history = withRun(supersede(afterRuns('a', 'restored'), 2), 'next')
   t.equal(isUnknownRun(history, run(5, 'a later run of the lost directory')), false)
   t.equal(isUnknownRun(history, run(history.runNumber, 'a clone')), true)

@@ -1,6 +1,6 @@
 /**
- * The identity of a data directory: formatted for a first voter of a new cluster, for a node that joins one, or for a
- * single-node cluster. Mismatches are refused.
+ * The identity of a data directory: formatted for an initial voter of a new cluster, for a node that joins one, or for
+ * a single-node cluster. Mismatches are rejected.
  */
 import t from 'tap'
 import type { NodeId } from '../../../lib/common/ids.ts'
@@ -34,7 +34,7 @@ const wanted: WantedIdentity = {
 type Network = Map<string, () => Introduction>
 
 const portsOf = (network: Network = new Map(), address = '', isStopped = (): boolean => false): FoundingPorts => ({
-  // Unlike those of a node, its timers keep the process alive.
+  // Unlike a node's timers, these keep the process alive.
   clock: {
     ...systemClock,
     after: (delayMs, callback) => {
@@ -66,13 +66,13 @@ async function refusal(changes: Partial<WantedIdentity>): Promise<string> {
   )
 }
 
-t.test('fresh directories', async (t) => {
+t.test('formats empty directories', async (t) => {
   const store = await freshStore()
   const first = await establishIdentity(store, { ...wanted, initialVoters: voters }, portsOf())
   t.strictSame(
     first,
     { clusterId, nodeId: 2, directoryId: voters[1]?.directoryId, initialVoters: voters },
-    'a first voter has the directory id of the voter list',
+    'an initial voter takes its directory id from the voter list',
   )
   t.strictSame(
     await establishIdentity(store, { ...wanted, initialVoters: [], bootstrap: ['h:1'] }, portsOf()),
@@ -91,7 +91,7 @@ t.test('fresh directories', async (t) => {
   t.strictSame(broker.initialVoters, [], 'a broker finds the voters at its bootstrap addresses')
 })
 
-t.test('mismatches', async (t) => {
+t.test('rejects a directory that does not match the config', async (t) => {
   assertMatch(
     t,
     await refusal({ clusterId: undefined, initialVoters: voters }),
@@ -113,7 +113,7 @@ t.test('controller.quorum.voters', (t) => {
   t.end()
 })
 
-t.test('listed voters found a cluster together', async (t) => {
+t.test('the listed voters bootstrap a cluster together', async (t) => {
   const network: Network = new Map()
   const listed = voters.map(({ id, address }) => ({ id, address }))
   const bootstrap = listed.map(({ address }) => address)
@@ -165,7 +165,7 @@ t.test('listed voters found a cluster together', async (t) => {
   await assertRejects(t, other, { name: 'StartError', message: /belong to cluster .* but this node is configured for/ })
 })
 
-t.test('a voter that stopped before its directory was formatted is still one of the first voters', async (t) => {
+t.test('a voter that stopped before its directory was formatted is still one of the initial voters', async (t) => {
   const network: Network = new Map()
   const store = await freshStore()
   const directoryId = voters[1]?.directoryId ?? ''
@@ -190,7 +190,7 @@ t.test('controller.quorum.bootstrap.servers without cluster.id', async (t) => {
   const network: Network = new Map()
   const changes = { ...wanted, clusterId: undefined, bootstrap: ['a:1'] }
   const alone = await establishIdentity(await freshStore(), changes, portsOf(network, 'a:1'))
-  t.equal(alone.initialVoters[0]?.id, 2, 'a controller that finds only itself founds a cluster')
+  t.equal(alone.initialVoters[0]?.id, 2, 'a controller that finds only itself bootstraps a cluster')
   network.set('a:1', () => ({ ...alone, isFormatted: true, voters: alone.initialVoters }))
   const joined = await establishIdentity(await freshStore(), { ...changes, nodeId: 3 }, portsOf(network, 'b:1'))
   assertMatch(t, joined, { clusterId: alone.clusterId, initialVoters: [] }, 'another node joins it')
@@ -211,5 +211,5 @@ t.test('a node can be stopped while it waits for its cluster', async (t) => {
     stop: stop.signal,
   })
   setImmediate(() => stop.abort())
-  await assertRejects(t, starting, { name: 'StartError', message: /stopped while it started/ })
+  await assertRejects(t, starting, { name: 'StartError', message: /stopped while it was starting/ })
 })

@@ -14,7 +14,7 @@ import type { Wire } from '../../support/wire.ts'
 
 type Settings = Partial<Record<BrokerConfigName, string>>
 
-/** A controller of its own; gives how to start a broker beside it. */
+/** Starts a dedicated controller. Returns a function that starts a broker in its cluster. */
 async function controller(t: Test, settings: Settings) {
   const address = `127.0.0.1:${await freePort()}`
   const [clusterId, directoryId] = [systemRandom.uuid(), systemRandom.uuid()]
@@ -42,7 +42,7 @@ async function controller(t: Test, settings: Settings) {
 const request = async (wire: Wire): Promise<string> =>
   errorName((await wire.request(findCoordinator, 2, { key: 'g', keyType: 0 })).errorCode ?? 0)
 
-/** Replicas that all partitions have and that are in sync; undefined where they differ. */
+/** The number of in-sync replicas that every partition has, or undefined if the partitions differ. */
 async function replicas(wire: Wire): Promise<number | undefined> {
   const { topics } = await wire.request(metadata, 12, { topics: null })
   const counts = new Set(
@@ -53,7 +53,7 @@ async function replicas(wire: Wire): Promise<number | undefined> {
   return counts.size === 1 ? [...counts][0] : undefined
 }
 
-t.test('a number of replicas that was set is waited for, and the log says once what is missing', async (t) => {
+t.test('waits for enough brokers if the replication factor is configured, and logs that once', async (t) => {
   const warnings: string[] = []
   const logger: Logger = { ...silentLogger, warn: (_, message) => warnings.push(message), child: () => logger }
   const start = await controller(t, { 'offsets.topic.replication.factor': '3', 'offsets.topic.num.partitions': '5' })

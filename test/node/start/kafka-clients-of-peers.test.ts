@@ -1,4 +1,7 @@
-/** Kafka's tools with `--bootstrap-controller`, which reach the listener of the nodes, are told where to go. */
+/**
+ * Kafka's tools connect to the peer listener when given `--bootstrap-controller`. They get an error that explains what
+ * to use instead.
+ */
 import t from 'tap'
 import { errorName } from '../../../lib/common/errors.ts'
 import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
@@ -9,7 +12,7 @@ import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Wire } from '../../support/wire.ts'
 
-t.test('an admin client gets a reason at once', async (t) => {
+t.test('an admin client gets an explanatory error immediately', async (t) => {
   const listener = { name: 'CONTROLLER', host: '127.0.0.1', port: 0 }
   const peers = await bindPeers(listener, [], { clock: systemClock, random: systemRandom, logger: silentLogger })
   t.teardown(() => peers.stop())

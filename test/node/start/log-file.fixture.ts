@@ -1,4 +1,6 @@
-/** Writes a log in the current directory, on a small file system: before it is full, while it is, and afterwards. */
+/**
+ * Writes a log file to the current directory on a small file system: before, while and after the file system is full.
+ */
 import { openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { LogFile } from '../../../lib/node/start/log-file.ts'
 

@@ -9,7 +9,7 @@ import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { noSmallDisk, withOwnMounts } from '../../support/small-disk.ts'
 
-t.test('a full log is rotated, also when others write to it; one older part is kept', async (t) => {
+t.test('rotates a full log, even if other processes write to it, and keeps one old file', async (t) => {
   const dir = await temporaryFolder()
   t.teardown(() => removeFolder(dir))
   const [path, olderPath] = [join(dir, 'a.log'), join(dir, 'a.log.1')]

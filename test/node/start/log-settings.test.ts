@@ -6,7 +6,10 @@ import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { logSettings } from '../../../lib/node/start/settings.ts'
 
-/** How topic `a` flushes: `file` is the node's, `cluster` and `topic` were set at run time. */
+/**
+ * Returns the flush settings of topic `a`. `file` is the node's static config; `cluster` and `topic` are dynamic
+ * configs.
+ */
 function flushing(
   file: Partial<Record<BrokerConfigName, string>>,
   cluster: Readonly<Record<string, string>> = {},
@@ -30,7 +33,7 @@ function flushing(
   return [flushMessages, flushMs]
 }
 
-t.test('flushing: the topic says it, or the cluster, or the file', async (t) => {
+t.test('flush settings come from the topic, then the cluster, then the config file', async (t) => {
   const never = Infinity
   t.strictSame(flushing({}), [never, never])
   t.strictSame(flushing({ 'log.flush.interval.messages': '1000', 'log.flush.interval.ms': '500' }), [1000, 500])

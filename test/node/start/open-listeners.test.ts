@@ -1,4 +1,7 @@
-/** A node names listeners without logins that get around its authorizer, and those that no client can log in to. */
+/**
+ * A node warns about unauthenticated listeners that bypass its authorizer, and about listeners on which no client can
+ * authenticate.
+ */
 import t from 'tap'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import { configOf, resolveConfig } from '../../../lib/config/resolve.ts'
@@ -18,7 +21,7 @@ function warnings(configs: Partial<Record<BrokerConfigName, string>>): readonly 
   return warned
 }
 
-t.test('listeners that get around the authorizer are named', (t) => {
+t.test('warns about listeners that bypass the authorizer', (t) => {
   const http = { 'samsa.http.listener': 'http://0.0.0.0:8080' }
   t.strictSame(warnings(http), [{ listeners: ['CONTROLLER'] }, { listener: 'HTTP' }])
   const encrypted = { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL' }
@@ -28,7 +31,7 @@ t.test('listeners that get around the authorizer are named', (t) => {
   t.end()
 })
 
-t.test('listeners that no client can log in to are named', (t) => {
+t.test('warns about listeners on which no client can authenticate', (t) => {
   const warned = (own: Readonly<Record<string, string>>): readonly object[] => {
     const entries = Object.entries({ listeners: 'SASL_SSL://127.0.0.1:9092,PLAINTEXT://127.0.0.1:9093', ...own })
     const config = resolveConfig(new Map(entries.map(([key, value]) => [key, { value, where: key }])))

@@ -1,5 +1,5 @@
 /**
- * A node is rolled back to a block-level snapshot of its current run, which nothing can tell from a killed process.
+ * A node is rolled back to a block-level snapshot of its current run, which is indistinguishable from a killed process.
  * Only the followers can protect the records that the snapshot is missing.
  */
 import t from 'tap'
@@ -79,7 +79,7 @@ async function rolledBackLeader(t, minInSync) {
   await stop(1)
   disks.set(1, snapshot)
   await start(1)
-  await until('the snapshot leads', () => partition().leader === 1)
+  await until('the rolled-back broker leads', () => partition().leader === 1)
   return { disks, start, stop, write, inSync, values }
 }
 

@@ -1,4 +1,4 @@
-/** A node that is stopped while it starts leaves nothing behind, whichever part was just starting. */
+/** A node that is stopped during startup releases all its resources, regardless of the startup phase. */
 import t from 'tap'
 import type { Logger } from '../../../lib/common/ports.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
@@ -7,7 +7,7 @@ import { startNode } from '../../../lib/node/start/start.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.test('stopped after each phase of the start', async (t) => {
+t.test('can be stopped after each startup phase', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const config = configOf({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dir': folder, 'samsa.disk.reserve.bytes': '0' })
@@ -25,10 +25,10 @@ t.test('stopped after each phase of the start', async (t) => {
     }
     if (last === 'bindPorts') stopSoon()
     const onFailure = (error: Error): void => void problems.push(`${last}: ${error.message}`)
-    // The directory is free again for the next one.
+    // The directory lock has been released.
     await startNode({ config, logger, onFailure, stop: stop.signal }).then(
       (node) => node.stop(),
-      (error: unknown) => assertMatch(t, error, { message: 'the node was stopped while it started.' }, last),
+      (error: unknown) => assertMatch(t, error, { message: 'the node was stopped while it was starting.' }, last),
     )
   }
   t.strictSame(problems, [])

@@ -37,7 +37,7 @@ async function namesIn(directory: string): Promise<(string | null)[]> {
   return names
 }
 
-t.test('topic names', async (t) => {
+t.test('reads topic names', async (t) => {
   const directory = await threeLogs()
   t.strictSame(await namesIn(directory), ['topic-1', 'topic-2', 'topic-3'])
   const sizes = {
@@ -53,5 +53,5 @@ t.test('topic names', async (t) => {
   value[value.length - 1] = (value.at(-1) as number) ^ 1
   await index.write([{ type: 'put', key, value }], true)
   await index.close()
-  t.strictSame(await namesIn(directory), [null, 'topic-1', 'topic-3'], 'entries behind the damage are still used')
+  t.strictSame(await namesIn(directory), [null, 'topic-1', 'topic-3'], 'entries after the damage are still used')
 })

@@ -1,5 +1,5 @@
 /**
- * Metadata answers wait briefly for the fencing of a broker that has disconnected, and list a hung broker a little
+ * Metadata responses wait briefly for a disconnected broker to be fenced, and keep listing a hung broker a little
  * longer.
  */
 import t from 'tap'
@@ -56,7 +56,7 @@ t.test('a wait ends when the disconnected broker is fenced', async (t) => {
   t.equal(suspects.settled(), undefined)
 })
 
-t.test('or when it is unregistered or reconnected, or the node stops', async (t) => {
+t.test('a wait ends when the broker is unregistered or reconnects, or the node stops', async (t) => {
   const ends: readonly ((suspects: SuspectBrokers) => void)[] = [
     (suspects) => suspects.apply(imageWith({ 1: false, 3: false })),
     (suspects) => suspects.connected(2),

@@ -1,6 +1,6 @@
 /**
- * Messages between nodes and entries of the metadata log are encoded as in messages.jsonl, which release 8f688c2 wrote:
- * nodes of several releases run in one cluster, and logs outlive releases.
+ * Checks that peer messages and metadata log entries are still encoded as in messages.jsonl, which release 8f688c2
+ * wrote. Nodes of several releases can run in one cluster, and logs outlive releases.
  */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
@@ -102,5 +102,5 @@ for (const line of readFileSync('test/node/rpc/released/messages.jsonl', 'utf8')
   const name = `${sample.message} ${JSON.stringify(sample.value).slice(0, 80)}`
   t.equal(Buffer.from(encoded).toString('hex'), sample.bytes, `${name} is encoded as before`)
   // JSON has no undefined fields.
-  t.strictSame(JSON.parse(JSON.stringify(decoded)), sample.value, `${name} is read`)
+  t.strictSame(JSON.parse(JSON.stringify(decoded)), sample.value, `${name} is decoded`)
 }
