@@ -168,7 +168,7 @@ t.test('validates configs at creation', (t) => {
       { name: 'retention.ms', value: '1' },
       { name: 'retention.ms', value: '1' },
     ]),
-    /^INVALID_CONFIG: .*given twice/,
+    /^INVALID_CONFIG: .*is specified more than once/,
   )
   t.equal(
     create([{ name: 'min.insync.replicas', value: '3' }]),

@@ -118,7 +118,7 @@ t.test("a partition's epochs increase with its changes", (t) => {
   )
   assertThrows(t, () => after(before, { ...change, partition: 1 }), /has no partition 1/)
   assertThrows(t, () => after(before, topic('a')[1] as MetadataRecord), /out of order/)
-  assertThrows(t, () => after(before, ...topic('a', 'other')), /there already/)
+  assertThrows(t, () => after(before, ...topic('a', 'other')), /already exists/)
   t.end()
 })
 

@@ -74,7 +74,7 @@ t.test("invalid voter changes are rejected with Kafka's errors", async (t) => {
   assertMatch(
     t,
     await send({ kind: 'addVoter', voter: { id: 9, directoryId: 'd', address: 'n9:1' } }),
-    /^REQUEST_TIMED_OUT: .*is it running\?$/,
+    /^REQUEST_TIMED_OUT: .*check that it is running$/,
   )
   assertMatch(t, await send({ kind: 'removeVoter', id: 2, directoryId: 'other' }), /^VOTER_NOT_FOUND/)
   assertMatch(t, await send({ kind: 'transferLeadership', id: 9 }), /^VOTER_NOT_FOUND/)

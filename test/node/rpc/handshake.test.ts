@@ -64,8 +64,8 @@ t.test('accepts or rejects handshakes', (t) => {
       /version .*1 to 1 \(release 0\.1\.0\), node 2 2 to 4 \(release 3\.0\.0\)/,
     ],
     ['another cluster', hello({ clusterId: uuid('x') }), undefined, /cluster .*cluster c{22}, node 2 to cluster x{22}/],
-    ['the peer expected another node', hello({}, 5), undefined, /node .*is node 1, not node 5/],
-    ['this node expected another peer', hello(), 3, /node .*is node 2, not node 3/],
+    ['the peer expected another node', hello({}, 5), undefined, /node .*belongs to node 1, not node 5/],
+    ['this node expected another peer', hello(), 3, /node .*belongs to node 2, not node 3/],
     ['the node itself', hello(local, 1), undefined, /self .*itself/],
     [
       'another directory with the same node id',

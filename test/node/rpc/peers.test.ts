@@ -173,7 +173,7 @@ t.test('failed requests have a reason', async (t) => {
   assertMatch(
     t,
     await send(one, { nodeId: 4, address: `127.0.0.1:${port}` }, 'x'),
-    /^refused: node 4 at .*is node 3, not node 4/,
+    /^refused: node 4 at .*belongs to node 3, not node 4/,
   )
 })
 
