@@ -2,10 +2,10 @@
  * One replica of the metadata log: Raft as KRaft does it, with followers that fetch. It does no I/O. Messages, ticks
  * and completed writes go in; `ready()` returns the messages to send and the write to perform.
  *
- * The driver (lib/node/quorum) calls `ready()` after every other call, sends its messages immediately, performs its write
- * durably and in order, and then calls `persisted`. During a write `ready()` may return more messages, but no second
- * write. Messages that depend on a write (a vote, anything in a new epoch, the fetch that acknowledges new entries) are
- * held back until `persisted`.
+ * The driver (lib/node/quorum) calls `ready()` after every other call, sends its messages immediately, performs its
+ * write durably and in order, and then calls `persisted`. During a write `ready()` may return more messages, but no
+ * second write. Messages that depend on a write (a vote, anything in a new epoch, the fetch that acknowledges new
+ * entries) are held back until `persisted`.
  *
  * The core knows entries by offset and epoch only. The driver keeps the bytes of proposed and fetched entries under
  * that key; a write's `append` says which of them go to disk, since a response may be ignored or overtaken by another

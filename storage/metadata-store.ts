@@ -53,7 +53,8 @@ function intactEntry(key: Buffer, value: Buffer): MetadataEntry | undefined {
 
 function deletions(from: Offset, to: Offset): Operation[] {
   const operations: Operation[] = []
-  for (let offset = from; offset < to; offset++) operations.push({ type: 'del', key: tableKey(table.metadataEntry, offset) })
+  for (let offset = from; offset < to; offset++)
+    operations.push({ type: 'del', key: tableKey(table.metadataEntry, offset) })
   return operations
 }
 
@@ -304,7 +305,10 @@ export class StoredMetadata implements MetadataStore {
       )
       if (error === undefined) continue
       // Read the entries one by one to find the first corrupt entry.
-      while (offset < end && (await this.#corruption(() => this.#read(offset, 1, { ...metadata, end: offset + 1 }))) === undefined)
+      while (
+        offset < end &&
+        (await this.#corruption(() => this.#read(offset, 1, { ...metadata, end: offset + 1 }))) === undefined
+      )
         offset++
       if (offset < end) return { offset: offset, error }
     }

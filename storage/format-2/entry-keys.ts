@@ -11,7 +11,7 @@ import type { KeyRange } from '../database.ts'
 import type { LogNumber } from '../keys.ts'
 import { readLong, writeLong } from '../longs.ts'
 import { entryKind } from '../journal/entry.ts'
-import type { BatchPlace } from '../journal/reading.ts'
+import type { BatchLocation } from '../journal/reading.ts'
 
 /** The sequence number of an entry, starting at 1. */
 export type Sequence = number
@@ -33,7 +33,7 @@ export interface OldEntry {
 const entryKeyBytes = 29
 
 /** Returns the key of a batch. */
-export function batchKey({ position: sequence, log, base, epoch }: BatchPlace): Buffer {
+export function batchKey({ position: sequence, log, base, epoch }: BatchLocation): Buffer {
   const key = Buffer.allocUnsafe(entryKeyBytes)
   writeLong(key, sequence, 0)
   key.writeUInt32BE(log, 8)

@@ -2,7 +2,7 @@
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Database, openLevel } from '../database.ts'
-import type { OlderBatches, BatchPlace } from '../journal/reading.ts'
+import type { OlderBatches, BatchLocation } from '../journal/reading.ts'
 import { batchKey } from './entry-keys.ts'
 
 const sizes = {
@@ -38,11 +38,11 @@ export class OldBatches implements OlderBatches {
     return exists ? new OldBatches(directory, await openLevel(path, false, sizes)) : undefined
   }
 
-  read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]> {
-    return this.database.getMany(places.map(batchKey))
+  read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
+    return this.database.getMany(locations.map(batchKey))
   }
 
-  readSync(location: BatchPlace): Buffer | undefined {
+  readSync(location: BatchLocation): Buffer | undefined {
     return this.database.getSync(batchKey(location))
   }
 

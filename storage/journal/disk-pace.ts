@@ -18,8 +18,8 @@ const afterSlowWriteMs: Millis = 2000
  * The duration, beyond the expected transfer time, that indicates a stall. A disk that stalled is likely to stall
  * again.
  */
-const stillMs: Millis = 250
-const afterStillMs: Millis = 15 * 60_000
+const stallMs: Millis = 250
+const afterStallMs: Millis = 15 * 60_000
 const bytesPerMs = 100_000
 
 /** Measures the writes and fsyncs of a journal, and avoids synchronous writes for a while after a slow one. */
@@ -40,13 +40,13 @@ export class DiskPace {
   /** Records the end of a synchronous write. */
   wrote(began: Millis): void {
     const tookMs = this.#clock.monotonic() - began
-    if (tookMs > stillMs) this.#avoidFor(afterStillMs)
+    if (tookMs > stallMs) this.#avoidFor(afterStallMs)
     else if (tookMs > slowWriteMs) this.#avoidFor(afterSlowWriteMs)
   }
 
   /** Records the end of an fsync that covered `bytes` of data. */
   synced(began: Millis, bytes: number): void {
-    if (this.#clock.monotonic() - began > stillMs + bytes / bytesPerMs) this.#avoidFor(afterStillMs)
+    if (this.#clock.monotonic() - began > stallMs + bytes / bytesPerMs) this.#avoidFor(afterStallMs)
   }
 
   #avoidFor(ms: Millis): void {

@@ -14,7 +14,7 @@ import { type Entry, entryBytes, firstPosition, headerBytes, type Position, writ
 import { FailedWrites } from './failed-writes.ts'
 import type { FileFolder } from './folder.ts'
 import { JournalSync } from './journal-sync.ts'
-import { type OlderBatches, type BatchPlace, type BatchReader, BatchReads } from './reading.ts'
+import { type OlderBatches, type BatchLocation, type BatchReader, BatchReads } from './reading.ts'
 import { fileHeaderBytes, fileName, readFileHeader, type JournalFile, writeFileHeader } from './journal-file.ts'
 
 /** Options of a journal. */
@@ -215,16 +215,16 @@ export class Journal implements BatchReader {
    * Reads batches and returns them in the requested order, with undefined for a missing batch. The caller must verify
    * them.
    */
-  async read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]> {
-    const old = places.filter(({ position }) => position < firstPosition)
-    if (old.length === 0) return this.#reads.read(places)
+  async read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
+    const old = locations.filter(({ position }) => position < firstPosition)
+    if (old.length === 0) return this.#reads.read(locations)
     const oldBatches = [...((await this.#older?.read(old)) ?? [])]
-    const others = [...(await this.#reads.read(places.filter(({ position }) => position >= firstPosition)))]
-    return places.map(({ position }) => (position < firstPosition ? oldBatches : others).shift())
+    const others = [...(await this.#reads.read(locations.filter(({ position }) => position >= firstPosition)))]
+    return locations.map(({ position }) => (position < firstPosition ? oldBatches : others).shift())
   }
 
   /** Reads one batch synchronously, which blocks the event loop. */
-  readSync(location: BatchPlace): Buffer | undefined {
+  readSync(location: BatchLocation): Buffer | undefined {
     const { position, size } = location
     if (position < firstPosition) return this.#older?.readSync(location)
     const info = this.fileOf(position)
@@ -234,7 +234,7 @@ export class Journal implements BatchReader {
   }
 
   /** Whether the file of a batch exists and is long enough. */
-  contains({ position, size }: BatchPlace): boolean {
+  contains({ position, size }: BatchLocation): boolean {
     if (position < firstPosition) return this.#older !== undefined
     const info = this.fileOf(position)
     return info !== undefined && position + entryBytes(size) <= info.end

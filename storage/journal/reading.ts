@@ -7,7 +7,7 @@ import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 
 /** The location of a batch. `log`, `base` and `epoch` are needed to find a batch only in format 2. */
-export interface BatchPlace {
+export interface BatchLocation {
   readonly position: Position
   readonly size: number
   readonly log: LogNumber
@@ -17,12 +17,12 @@ export interface BatchPlace {
 
 /** A synchronous reader of batches, which returns undefined for a missing batch. */
 export interface BatchReader {
-  readSync(place: BatchPlace): Buffer | undefined
+  readSync(location: BatchLocation): Buffer | undefined
 }
 
 /** The batches that a converted store wrote in format 2. Their positions are below `firstPosition`. */
 export interface OlderBatches extends BatchReader {
-  read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]>
+  read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]>
   /** Deletes all batches of format 2. */
   remove(): Promise<void>
   close(): Promise<void>
@@ -39,8 +39,8 @@ const readBatches = 500
 /** A scratch buffer that receives the gaps between batches. Its contents are never used, so all reads can share it. */
 const unused = Buffer.allocUnsafeSlow(gapBytes)
 
-interface Wanted {
-  readonly place: BatchPlace
+interface ReadRequest {
+  readonly location: BatchLocation
   /** The buffer that receives the batch. */
   readonly target: Buffer
   isComplete: boolean
@@ -53,13 +53,13 @@ interface Run {
   readonly from: Position
   to: Position
   readonly parts: Buffer[]
-  readonly wanted: Wanted[]
+  readonly requests: ReadRequest[]
 }
 
 /** The placeholder read of a batch whose file is missing. */
 const noRun = Promise.resolve()
 
-const startOf = ({ position }: BatchPlace): Position => position + headerBytes
+const startOf = ({ position }: BatchLocation): Position => position + headerBytes
 
 /**
  * Reads batches from the journal files. Requests made in the same turn of the event loop share reads, because the
@@ -68,7 +68,7 @@ const startOf = ({ position }: BatchPlace): Position => position + headerBytes
 export class BatchReads {
   readonly #fileOf: (position: Position) => JournalFile | undefined
   readonly #memory = new ReusableMemory()
-  #wanted: Wanted[] = []
+  #requests: ReadRequest[] = []
   #begun: Promise<void> | undefined
 
   constructor(fileOf: (position: Position) => JournalFile | undefined) {
@@ -76,14 +76,14 @@ export class BatchReads {
   }
 
   /** See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer. */
-  async read(places: readonly BatchPlace[]): Promise<readonly (Buffer | undefined)[]> {
-    const memory = this.#memory.take(places.reduce((sum, { size }) => sum + size, 0))
+  async read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
+    const memory = this.#memory.take(locations.reduce((sum, { size }) => sum + size, 0))
     let offset = 0
-    const requests = places.map((location): Wanted => {
+    const requests = locations.map((location): ReadRequest => {
       const target = memory.subarray(offset, (offset += location.size))
-      return { place: location, target, isComplete: false, run: noRun }
+      return { location: location, target, isComplete: false, run: noRun }
     })
-    for (const request of requests) this.#wanted.push(request)
+    for (const request of requests) this.#requests.push(request)
     this.#begun ??= new Promise((resolve) => {
       setImmediate(() => {
         this.#begin()
@@ -96,14 +96,14 @@ export class BatchReads {
   }
 
   #begin(): void {
-    let left = this.#wanted.sort((a, b) => a.place.position - b.place.position)
-    this.#wanted = []
+    let left = this.#requests.sort((a, b) => a.location.position - b.location.position)
+    this.#requests = []
     this.#begun = undefined
     while (left.length > 0) {
       const { runs, repeated } = this.#plan(left)
       for (const run of runs) {
         const reading = readRun(run)
-        for (const request of run.wanted) request.run = reading
+        for (const request of run.requests) request.run = reading
       }
       left = repeated
     }
@@ -113,12 +113,12 @@ export class BatchReads {
    * Groups requests, which must be sorted by position, into reads. Duplicate requests for a batch are returned in
    * `repeated` and need another pass.
    */
-  #plan(requests: readonly Wanted[]): { runs: readonly Run[]; repeated: Wanted[] } {
+  #plan(requests: readonly ReadRequest[]): { runs: readonly Run[]; repeated: ReadRequest[] } {
     const runs: Run[] = []
-    const repeated: Wanted[] = []
+    const repeated: ReadRequest[] = []
     let run: Run | undefined
     for (const request of requests) {
-      const [start, end] = [startOf(request.place), startOf(request.place) + request.place.size]
+      const [start, end] = [startOf(request.location), startOf(request.location) + request.location.size]
       if (run !== undefined && start < run.to) {
         repeated.push(request)
         continue
@@ -128,23 +128,23 @@ export class BatchReads {
         start - run.to <= gapBytes &&
         end <= run.info.end &&
         end - run.from <= readBytes &&
-        run.wanted.length < readBatches
+        run.requests.length < readBatches
       if (run === undefined || !continues) {
-        const info = this.#fileOf(request.place.position)
+        const info = this.#fileOf(request.location.position)
         if (info === undefined) continue
-        run = { info, from: start, to: start, parts: [], wanted: [] }
+        run = { info, from: start, to: start, parts: [], requests: [] }
         runs.push(run)
       }
       if (start > run.to) run.parts.push(unused.subarray(0, start - run.to))
       run.parts.push(request.target)
-      run.wanted.push(request)
+      run.requests.push(request)
       run.to = end
     }
     return { runs, repeated }
   }
 }
 
-async function readRun({ info, from, parts, wanted }: Run): Promise<void> {
+async function readRun({ info, from, parts, requests }: Run): Promise<void> {
   let count: number
   try {
     count = await info.file.read(parts, fileHeaderBytes + from - info.first)
@@ -152,5 +152,5 @@ async function readRun({ info, from, parts, wanted }: Run): Promise<void> {
     throw storageError(error, `reading ${info.name}`)
   }
   const end = Math.min(from + count, info.end)
-  for (const request of wanted) request.isComplete = startOf(request.place) + request.place.size <= end
+  for (const request of requests) request.isComplete = startOf(request.location) + request.location.size <= end
 }

@@ -81,7 +81,7 @@ export async function* scan(
       position += headerBytes + entry.value.length
       continue
     }
-    const { next, provesSync } = await lookAfter(files, position)
+    const { next, provesSync } = await findEntryAfter(files, position)
     const isOfThisBoot = files.findLast(({ first }) => first <= position)?.isOfThisBoot === true
     const isTorn = isOfThisBoot && !hasFailedWrites ? result === 'torn' && next === undefined : !provesSync
     if (isTorn && position >= to) return
@@ -108,7 +108,7 @@ async function entryIn(window: Window, position: Position): Promise<StoredEntry 
 }
 
 /** Finds the next intact entry after a hole, and whether a later entry proves that the hole was synced. */
-async function lookAfter(
+async function findEntryAfter(
   files: readonly JournalFile[],
   hole: Position,
 ): Promise<{ readonly next: StoredEntry | undefined; readonly provesSync: boolean }> {

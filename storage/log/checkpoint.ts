@@ -87,7 +87,10 @@ function saveProducers(state: LogState, operations: Operation[]): Pick<LogCheckp
   const write = [...state.producers.all()]
   operations.push({ type: 'put', key, value: encodeJson(key, write) })
   const isNew = !state.producersAt.includes(snapshotOffset)
-  const kept = [...state.producersAt.filter((offset) => offset >= state.startOffset && offset !== snapshotOffset), snapshotOffset]
+  const kept = [
+    ...state.producersAt.filter((offset) => offset >= state.startOffset && offset !== snapshotOffset),
+    snapshotOffset,
+  ]
   if (kept.length > keptProducerStates) kept.splice(leastUseful(kept, state.startOffset), 1)
   const obsolete = state.producersAt.filter((offset) => !kept.includes(offset))
   state.obsoleteProducers = [...state.obsoleteProducers, ...obsolete]

@@ -6,7 +6,7 @@
 import type { LeaderEpoch, Offset, Timestamp } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
 import type { Position } from '../journal/entry.ts'
-import type { BatchPlace } from '../journal/reading.ts'
+import type { BatchLocation } from '../journal/reading.ts'
 import type { LogNumber } from '../keys.ts'
 
 /** The number of entries in a full page. */
@@ -91,7 +91,7 @@ export class IndexPage {
   }
 
   /** Returns the journal location of the batch at index `i`. */
-  placeOf(log: LogNumber, i: number): BatchPlace {
+  locationOf(log: LogNumber, i: number): BatchLocation {
     return {
       position: this.positions[i] as Position,
       size: this.sizes[i] as number,

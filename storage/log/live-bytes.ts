@@ -33,7 +33,7 @@ export class LiveBytes {
   }
 
   /** Releases a page that was passed to `hold`. */
-  letGo(page: IndexPage): void {
+  release(page: IndexPage): void {
     this.#held.delete(page)
   }
 
@@ -41,7 +41,9 @@ export class LiveBytes {
   uses(file: JournalFile): boolean {
     return (
       this.of(file).size > 0 ||
-      [...this.#held].some((page) => page.positions.some((entryPosition) => this.#journal.fileOf(entryPosition) === file))
+      [...this.#held].some((page) =>
+        page.positions.some((entryPosition) => this.#journal.fileOf(entryPosition) === file),
+      )
     )
   }
 

@@ -5,7 +5,7 @@
 import type { Offset, Timestamp, TopicPartition } from '../../lib/common/ids.ts'
 import { checkBatch } from '../journal/batch-check.ts'
 import type { Journal } from '../journal/journal.ts'
-import type { BatchPlace } from '../journal/reading.ts'
+import type { BatchLocation } from '../journal/reading.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../types.ts'
 import type { IndexPage } from './index-page.ts'
 import { type LogState, unknownEnd } from './log-state.ts'
@@ -29,13 +29,13 @@ export interface LogFiles {
   readonly stalls: StallDetector
 }
 
-interface BatchLocation {
-  readonly place: BatchPlace
+interface LocatedBatch {
+  readonly place: BatchLocation
   readonly end: Offset
 }
 
 interface LocatedBatches {
-  readonly locations: readonly BatchLocation[]
+  readonly locations: readonly LocatedBatch[]
   /** True if the result includes all batches below the `stop` offset of the search. */
   readonly reachedStop: boolean
 }
@@ -122,7 +122,8 @@ export class LogReader {
     const lostFrom = state.lostRanges.find((range) => range.from > from)?.from ?? Infinity
     const cachedFrom = tail.firstOffset ?? Infinity
     const { locations, reachedStop } = await this.#locate(from, Math.min(lostFrom, cachedFrom), limits)
-    const storedBatches = locations.length === 0 ? [] : await this.#files.journal.read(locations.map(({ place }) => place))
+    const storedBatches =
+      locations.length === 0 ? [] : await this.#files.journal.read(locations.map(({ place }) => place))
     const slice = verifiedSlice(state.topicPartition, from, locations, storedBatches)
     if (!reachedStop || slice.batches.length < locations.length) return slice
     if (lostFrom <= cachedFrom) {
@@ -150,7 +151,7 @@ export class LogReader {
   /** Locates the batches for a read that starts at `from`, excluding batches at or above `stop`. */
   async #locate(from: Offset, stop: Offset, limits: ReadLimits): Promise<LocatedBatches> {
     const { state } = this.#log
-    const locations: BatchLocation[] = []
+    const locations: LocatedBatch[] = []
     const end = Math.min(limits.endOffset, stop)
     let sizeBytes = 0
     for await (const page of this.#pagesFrom(from, end, () => -Infinity)) {
@@ -160,7 +161,7 @@ export class LogReader {
         const isFull = sizeBytes + size > limits.maxBytes && !(locations.length === 0 && limits.atLeastOne)
         if (batchEnd > end || isFull) return { locations, reachedStop: false }
         sizeBytes += size
-        locations.push({ place: page.placeOf(state.number, i), end: batchEnd })
+        locations.push({ place: page.locationOf(state.number, i), end: batchEnd })
       }
     }
     return { locations, reachedStop: stop <= limits.endOffset }
@@ -188,7 +189,8 @@ export class LogReader {
     const { startOffset } = this.#log.state
     for await (const page of this.#pagesFrom(startOffset, endOffset, () => timestamp)) {
       const i = page.timestamps.findIndex(
-        (largest, entry) => largest >= timestamp && page.hasRecords(entry) && (page.ends[entry] as Offset) > startOffset,
+        (largest, entry) =>
+          largest >= timestamp && page.hasRecords(entry) && (page.ends[entry] as Offset) > startOffset,
       )
       if (i !== -1) return (page.bases[i] as Offset) < endOffset ? this.#readBatch(page, i) : undefined
     }
@@ -220,7 +222,7 @@ export class LogReader {
 function verifiedSlice(
   topicPartition: TopicPartition,
   from: Offset,
-  locations: readonly BatchLocation[],
+  locations: readonly LocatedBatch[],
   storedBatches: readonly (Buffer | undefined)[],
 ): LogSlice {
   const batches: Buffer[] = []

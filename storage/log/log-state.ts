@@ -280,7 +280,10 @@ export class LogState {
   }
 
   #keepProducers(isKept: (at: Offset) => boolean): void {
-    this.obsoleteProducers = [...this.obsoleteProducers, ...this.producersAt.filter((snapshotOffset) => !isKept(snapshotOffset))]
+    this.obsoleteProducers = [
+      ...this.obsoleteProducers,
+      ...this.producersAt.filter((snapshotOffset) => !isKept(snapshotOffset)),
+    ]
     this.producersAt = this.producersAt.filter(isKept)
   }
 

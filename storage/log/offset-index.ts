@@ -282,18 +282,20 @@ export class OffsetIndex {
     if (!this.#isTailSaved) pages.push(this.#tail)
     const taken = new Set(this.#obsolete)
     const kept = new Set(pages.map((page) => page.firstOffset))
-    const obsolete = this.#obsolete.map((obsoletePage) => obsoletePage.firstOffset).filter((offset) => !kept.has(offset))
+    const obsolete = this.#obsolete
+      .map((obsoletePage) => obsoletePage.firstOffset)
+      .filter((offset) => !kept.has(offset))
     const [tail, count, end] = [this.#tail, this.#tail.count, this.#tail.endOffset]
-    const isAsTaken = (): boolean => tail.count === count && tail.endOffset === end
+    const isTailUnchanged = (): boolean => tail.count === count && tail.endOffset === end
     return {
       pages: pages.map((page) => ({ firstOffset: page.firstOffset, packed: page.pack() })),
       obsolete,
       saved: () => {
         for (const page of pages)
           if (page !== tail && this.#unsaved?.get(page.firstOffset) === page) this.#unsaved?.delete(page.firstOffset)
-        if (this.#tail === tail && isAsTaken()) this.#isTailSaved = true
+        if (this.#tail === tail && isTailUnchanged()) this.#isTailSaved = true
         // The saved tail page has since been closed without gaining an entry, so its saved version is complete.
-        if (this.#tail !== tail && isAsTaken() && this.#unsaved?.get(tail.firstOffset) === tail)
+        if (this.#tail !== tail && isTailUnchanged() && this.#unsaved?.get(tail.firstOffset) === tail)
           this.#unsaved?.delete(tail.firstOffset)
         this.#obsolete = this.#obsolete.filter((obsoletePage) => !taken.has(obsoletePage))
       },

@@ -43,7 +43,7 @@ function replay(state: LogState, from: Offset, pages: PageStore, batches: BatchR
     const page =
       state.index.inMemory(number) ?? pages.readPageSync(state.number, state.index.summaryOf(number).firstOffset)
     for (let i = page.find(from); i < page.count && (page.bases[i] as Offset) < cachedFrom; i++) {
-      const location = page.placeOf(state.number, i)
+      const location = page.locationOf(state.number, i)
       const batch = batches.readSync(location)
       // Recovery has recorded missing batches as lost.
       if (batch === undefined) continue

@@ -39,6 +39,6 @@ export async function recover(source: RecoverySource): Promise<RecoveryResult> {
 function findMissingBatches(journal: Journal, state: LogState, page: IndexPage): void {
   for (let i = 0; i < page.count; i++) {
     const [base, end] = [page.bases[i] as number, page.ends[i] as number]
-    if (end > state.startOffset && !journal.contains(page.placeOf(state.number, i))) addLostRange(state, base, end)
+    if (end > state.startOffset && !journal.contains(page.locationOf(state.number, i))) addLostRange(state, base, end)
   }
 }

@@ -291,7 +291,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
       if (!isStale(range)) await loadPages(state, host.pages, range)
       if (isStale(range) || !this.#swapIn(state, staged)) return false
     } finally {
-      host.live.letGo(staged)
+      host.live.release(staged)
     }
     await host.sync()
     return true
@@ -336,15 +336,15 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     let [end, bytes] = [first, 0]
     for (; end < page.count && isInside(end) && bytes < movedBytes; end++) bytes += page.sizes[end] as number
     if (first === end) return { next: endOffset, bytes: 0 }
-    const places = Array.from({ length: end - first }, (_, i) => page.placeOf(number, first + i))
+    const locations = Array.from({ length: end - first }, (_, i) => page.locationOf(number, first + i))
     const next = page.ends[end - 1] as Offset
-    const storedBatches = await this.#host.journal.read(places)
+    const storedBatches = await this.#host.journal.read(locations)
     const batches = storedBatches.filter(
       (batch, i): batch is Buffer =>
-        batch !== undefined && checkBatch(batch, places[i] as (typeof places)[0]) === undefined,
+        batch !== undefined && checkBatch(batch, locations[i] as (typeof locations)[0]) === undefined,
     )
     // Leave corrupt batches where they are, so that reads report the corruption.
-    if (batches.length < places.length) return { next, bytes: 0 }
+    if (batches.length < locations.length) return { next, bytes: 0 }
     const start = Math.max(page.bases[first] as Offset, startOffset)
     // Batches that were truncated or compacted in the meantime must not come back.
     const hasMoved = await this.#replaceIf(() => generation === this.#generation, start, next, batches)

@@ -87,8 +87,9 @@ async function verifyPage(state: LogState, parts: VerificationParts, offset: Off
   }
   const faults: LogFault[] = []
   const isWhole = inMemory !== undefined || page.endOffset === endOffset
-  const isIt = page.firstOffset === firstOffset && page.count === pageSummary.count && page.bytes === pageSummary.bytes && isWhole
-  if (!isIt) faults.push({ from: firstOffset, to: endOffset, fault: 'the index page is outdated' })
+  const matchesSummary =
+    page.firstOffset === firstOffset && page.count === pageSummary.count && page.bytes === pageSummary.bytes && isWhole
+  if (!matchesSummary) faults.push({ from: firstOffset, to: endOffset, fault: 'the index page is outdated' })
   if (before !== firstOffset)
     faults.push({
       from: before,
@@ -108,7 +109,11 @@ function* orderFaults(page: IndexPage): Generator<LogFault> {
   for (let i = 0; i < page.count; i++) {
     const [base, end, position] = [page.bases[i] as Offset, page.ends[i] as Offset, page.positions[i] as number]
     if (base < previousEnd || end <= base)
-      yield { from: base, to: end, fault: `the index has a batch from ${base} to ${end} after one that ends at ${previousEnd}` }
+      yield {
+        from: base,
+        to: end,
+        fault: `the index has a batch from ${base} to ${end} after one that ends at ${previousEnd}`,
+      }
     if (seen.has(position)) yield { from: base, to: end, fault: `the index has journal entry ${position} twice` }
     seen.add(position)
     previousEnd = end
@@ -129,7 +134,7 @@ async function verifyBatches(
       // Skip batches below the log start, which may already have been deleted.
       if ((page.ends[i] as Offset) > state.startOffset && (page.positions[i] as number) < queue.storedEnd) part.push(i)
     }
-    const stored = await journal.read(part.map((entry) => page.placeOf(state.number, entry)))
+    const stored = await journal.read(part.map((entry) => page.locationOf(state.number, entry)))
     for (const [n, entry] of part.entries()) {
       const fault = batchFault(page, entry, stored[n])
       bytes += stored[n]?.length ?? 0
@@ -141,7 +146,7 @@ async function verifyBatches(
 
 function batchFault(page: IndexPage, i: number, batch: Buffer | undefined): string | undefined {
   if (batch === undefined) return 'the batch is missing'
-  return checkBatch(batch, page.placeOf(0, i))
+  return checkBatch(batch, page.locationOf(0, i))
 }
 
 /** Checks that the index, the segments and the log state agree on the size of the log. */

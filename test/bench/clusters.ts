@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { nodeAllocatorSettings } from '../../lib/node/start/garbage-collection.ts'
+import { nodeAllocatorSettings } from '../../lib/node/start/process/garbage-collection.ts'
 import { runChild } from '../support/children.ts'
 import { startCluster } from '../support/cluster-processes.ts'
 import type { Target } from './target.ts'

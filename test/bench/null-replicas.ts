@@ -1,7 +1,7 @@
 /** Replicas without logs, to measure replication between nodes alone. */
 import type { NodeId, Offset, TopicPartition } from '../../lib/common/ids.ts'
 import { ReplicationService } from '../../lib/node/broker/replication/replication-service.ts'
-import type { Replica, Replicator } from '../../lib/node/broker/replication/replica-ports.ts'
+import type { Replica, Replicator } from '../../lib/node/broker/replication/replicator.ts'
 import { emptyImage } from '../../lib/node/metadata/image.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-ports.ts'
 import type { FetchResponse, FetchPosition, FetchResult } from '../../lib/node/replication/fetch-messages.ts'

@@ -14,8 +14,8 @@ const ofNodes: readonly Change[] = [
   ['quorum/replica-options.ts', 'export const tickMs = 20\n', 'export const tickMs = 400\n'],
   ['quorum/replica-options.ts', 'fetchWaitMs: 400,', 'fetchWaitMs: 2400,'],
   ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
-  ['rpc/ports.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
-  ['rpc/ports.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
+  ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
+  ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
   // Each attempt to connect allocates that, which would keep the garbage collector busy.
   ['rpc/peers.ts', 'readBufferBytes = 256 * 1024\n', 'readBufferBytes = 2048\n'],
   // No config sets these sizes.
@@ -74,8 +74,11 @@ export const usualEdits: readonly Edit[] = [
 /** Lets nodes begin with the release whose sources are in this folder. Raises Error if they are not. */
 export function earlierRelease(folder: string): readonly Edit[] {
   const pathOf = (file: string): string => {
-    // The first releases have fewer levels of folders.
-    const places = [join('node', file), file, join('node', basename(file))].map((path) => resolve(folder, 'lib', path))
+    // The first releases have fewer levels of folders, and some files have been renamed since.
+    const paths = [file, file.replace('rpc/deps.ts', 'rpc/ports.ts')]
+    const places = paths
+      .flatMap((path) => [join('node', path), path, join('node', basename(path))])
+      .map((path) => resolve(folder, 'lib', path))
     const found = places.find((path) => existsSync(path))
     if (found === undefined) throw new Error(`${folder} has no sources of Samsa: ${places[0]} is missing`)
     return found

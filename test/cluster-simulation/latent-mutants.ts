@@ -61,7 +61,7 @@ export const latentMutants: readonly Mutant[] = [
     file: 'storage/journal/journal.ts',
     edits: [
       ['    const writing = info.file.write(', '    info.isSynced = false\n    const writing = info.file.write('],
-      ['may not have included it.\n    info.isSynced = false\n', 'may not have included it.\n'],
+      ['may not have covered the write.\n    info.isSynced = false\n', 'may not have covered the write.\n'],
     ],
   },
   {

@@ -102,8 +102,8 @@ const between: readonly Mutant[] = [
     file: 'lib/node/controller/brokers.ts',
     edits: [
       [
-        "if (state === 'connected' || (state === 'disconnected' && known.directoryId !== directoryId)) {",
-        "if (state === 'connected' || known.directoryId !== directoryId) {",
+        "if (state === 'connected' || (state === 'disconnected' && previous.directoryId !== directoryId)) {",
+        "if (state === 'connected' || previous.directoryId !== directoryId) {",
       ],
     ],
   },
@@ -122,7 +122,7 @@ const between: readonly Mutant[] = [
     name: 'old-producers-restored',
     about: 'a node starts with producers as they were some time before it stopped',
     file: 'storage/log/saved-logs.ts',
-    edits: [['const at = state.producersAt.at(-1)', 'const at = state.producersAt.at(0)']],
+    edits: [['const snapshotOffset = state.producersAt.at(-1)', 'const snapshotOffset = state.producersAt.at(0)']],
   },
   {
     name: 'snapshot-without-configs',

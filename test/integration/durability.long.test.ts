@@ -94,58 +94,67 @@ for (const [level, set] of [
   ['in the page cache', {}],
   ['flushed', flushed],
 ] as const) {
-  t.test(`no acknowledged record is lost when all nodes are killed under load ${roundCount} times (acknowledged ${level})`, async (t) => {
-    const trial = await begin(t, { set })
-    const { cluster, load, random } = trial
-    for (let round = 0; round < roundCount; round++) {
-      await load.more(100 + random.below(1000))
-      await killAll(cluster)
-      await startAll(cluster.nodes)
-    }
-    await load.more(100)
-    await judge(t, trial)
-  })
+  t.test(
+    `no acknowledged record is lost when all nodes are killed under load ${roundCount} times (acknowledged ${level})`,
+    async (t) => {
+      const trial = await begin(t, { set })
+      const { cluster, load, random } = trial
+      for (let round = 0; round < roundCount; round++) {
+        await load.more(100 + random.below(1000))
+        await killAll(cluster)
+        await startAll(cluster.nodes)
+      }
+      await load.more(100)
+      await judge(t, trial)
+    },
+  )
 }
 
 for (const set of [flushed, { 'log.flush.interval.messages': '1' }])
-  t.test(`no acknowledged record is lost when all nodes lose power under load ${roundCount} times (${Object.keys(set).join()})`, async (t) => {
-    const trial = await begin(t, { set, program: poweredNode })
+  t.test(
+    `no acknowledged record is lost when all nodes lose power under load ${roundCount} times (${Object.keys(set).join()})`,
+    async (t) => {
+      const trial = await begin(t, { set, program: poweredNode })
+      const { cluster, load, random } = trial
+      for (let round = 0; round < roundCount; round++) {
+        await load.more(100 + random.below(1000))
+        await killAll(cluster)
+        const survivals = cluster.nodes.map((): Survival =>
+          round === 0 ? 'nothing' : random.pick(['nothing', 'beginning', 'beginning', 'everything']),
+        )
+        const lost = []
+        for (const [at, node] of cluster.nodes.entries())
+          lost.push(await losePower(node.dataDir, survivals[at] as Survival, random))
+        t.comment(`unsynced bytes lost: ${lost.join(', ')}; ${load.acknowledged} records acknowledged`)
+        await startAll(cluster.nodes)
+      }
+      await load.more(100)
+      await judge(t, trial)
+    },
+  )
+
+t.test(
+  `no acknowledged record is lost when nodes lose power one at a time, ${roundCount} times, without fsync before acks`,
+  async (t) => {
+    const trial = await begin(t, { program: poweredNode })
     const { cluster, load, random } = trial
     for (let round = 0; round < roundCount; round++) {
       await load.more(100 + random.below(1000))
-      await killAll(cluster)
-      const survivals = cluster.nodes.map((): Survival =>
-        round === 0 ? 'nothing' : random.pick(['nothing', 'beginning', 'beginning', 'everything']),
+      const leaders = (await inSync(cluster)).map(({ leader }) => leader)
+      const node = cluster.node(random.pick(leaders))
+      await node.kill()
+      const lost = await losePower(
+        node.dataDir,
+        round === 0 ? 'nothing' : random.pick(['beginning', 'scattered']),
+        random,
       )
-      const lost = []
-      for (const [at, node] of cluster.nodes.entries())
-        lost.push(await losePower(node.dataDir, survivals[at] as Survival, random))
-      t.comment(`unsynced bytes lost: ${lost.join(', ')}; ${load.acknowledged} records acknowledged`)
-      await startAll(cluster.nodes)
+      await load.more(100)
+      t.comment(`node ${node.id}, a leader, lost ${lost} unsynced bytes; ${load.acknowledged} records acknowledged`)
+      await node.start()
     }
-    await load.more(100)
     await judge(t, trial)
-  })
-
-t.test(`no acknowledged record is lost when nodes lose power one at a time, ${roundCount} times, without fsync before acks`, async (t) => {
-  const trial = await begin(t, { program: poweredNode })
-  const { cluster, load, random } = trial
-  for (let round = 0; round < roundCount; round++) {
-    await load.more(100 + random.below(1000))
-    const leaders = (await inSync(cluster)).map(({ leader }) => leader)
-    const node = cluster.node(random.pick(leaders))
-    await node.kill()
-    const lost = await losePower(
-      node.dataDir,
-      round === 0 ? 'nothing' : random.pick(['beginning', 'scattered']),
-      random,
-    )
-    await load.more(100)
-    t.comment(`node ${node.id}, a leader, lost ${lost} unsynced bytes; ${load.acknowledged} records acknowledged`)
-    await node.start()
-  }
-  await judge(t, trial)
-})
+  },
+)
 
 t.test('a replica that lost power is not eligible to lead, although it was in sync until then', async (t) => {
   const trial = await begin(t, { program: poweredNode, roles: ['controller', 'broker', 'broker', 'broker'] })
@@ -187,30 +196,33 @@ t.test('a replica that lost power is not eligible to lead, although it was in sy
   await judge(t, trial)
 })
 
-t.test('when all nodes lose power together, only the last records are lost and "samsa explain" reports it', async (t) => {
-  // The journal may have been synced just before the power loss. Nothing is lost then, so the test retries.
-  for (let lost = 0; lost === 0;) {
-    const { cluster, load, random } = await begin(t, { program: poweredNode })
-    await load.more(1000)
-    await killAll(cluster)
-    load.close()
-    for (const node of cluster.nodes) await losePower(node.dataDir, 'nothing', random)
-    await startAll(cluster.nodes)
-    await inSync(cluster)
-    const complaints = await load.complaints(cluster.nodes)
-    t.strictSame(
-      complaints.filter((one) => !/and there is nothing|there is nothing/.test(one)),
-      [],
-      'nothing else is there instead, and the three agree',
-    )
-    const [node] = cluster.nodes as [ClusterNode]
-    lost = await load.lost(node)
-    t.comment(`${lost} of ${load.acknowledged} acknowledged records lost`)
-    const { stdout } = await runCommand(['explain', topic, '--bootstrap', `127.0.0.1:${node.port}`])
-    assertMatch(t, stdout, /has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/)
-    await cluster.end()
-  }
-})
+t.test(
+  'when all nodes lose power together, only the last records are lost and "samsa explain" reports it',
+  async (t) => {
+    // The journal may have been synced just before the power loss. Nothing is lost then, so the test retries.
+    for (let lost = 0; lost === 0;) {
+      const { cluster, load, random } = await begin(t, { program: poweredNode })
+      await load.more(1000)
+      await killAll(cluster)
+      load.close()
+      for (const node of cluster.nodes) await losePower(node.dataDir, 'nothing', random)
+      await startAll(cluster.nodes)
+      await inSync(cluster)
+      const complaints = await load.complaints(cluster.nodes)
+      t.strictSame(
+        complaints.filter((one) => !/and there is nothing|there is nothing/.test(one)),
+        [],
+        'nothing else is there instead, and the three agree',
+      )
+      const [node] = cluster.nodes as [ClusterNode]
+      lost = await load.lost(node)
+      t.comment(`${lost} of ${load.acknowledged} acknowledged records lost`)
+      const { stdout } = await runCommand(['explain', topic, '--bootstrap', `127.0.0.1:${node.port}`])
+      assertMatch(t, stdout, /has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/)
+      await cluster.end()
+    }
+  },
+)
 
 t.test('when a single node loses power, only topics with flush.messages=1 keep all records', async (t) => {
   const cluster = await startCluster({ roles: ['broker,controller'], program: poweredNode })

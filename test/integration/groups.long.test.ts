@@ -163,59 +163,63 @@ async function soleMember(client: GroupClient): Promise<{ readonly memberId: str
   return { memberId, generationId }
 }
 
-t.test('committed offsets and members survive when coordinators are killed one at a time and all together', { timeout: 480_000 }, async (t) => {
-  const cluster = await startCluster({
-    set: { 'offsets.topic.num.partitions': '6', 'group.initial.rebalance.delay.ms': '0', 'min.insync.replicas': '2' },
-  })
-  t.teardown(() => cluster.end())
-  const [first] = cluster.nodes
-  await first?.create(topic, 10_000, 3)
-  const committers = Array.from({ length: 12 }, (_, i) => new Committer(cluster, `group-${i}`))
-  const member = new GroupClient(cluster, 'members')
-  const { memberId, generationId } = await soleMember(member)
-  const coordinators = new Set(await Promise.all(committers.map(async (client) => (await client.coordinator()).id)))
-  t.equal(coordinators.size, 3, 'every node coordinates some of the groups')
+t.test(
+  'committed offsets and members survive when coordinators are killed one at a time and all together',
+  { timeout: 480_000 },
+  async (t) => {
+    const cluster = await startCluster({
+      set: { 'offsets.topic.num.partitions': '6', 'group.initial.rebalance.delay.ms': '0', 'min.insync.replicas': '2' },
+    })
+    t.teardown(() => cluster.end())
+    const [first] = cluster.nodes
+    await first?.create(topic, 10_000, 3)
+    const committers = Array.from({ length: 12 }, (_, i) => new Committer(cluster, `group-${i}`))
+    const member = new GroupClient(cluster, 'members')
+    const { memberId, generationId } = await soleMember(member)
+    const coordinators = new Set(await Promise.all(committers.map(async (client) => (await client.coordinator()).id)))
+    t.equal(coordinators.size, 3, 'every node coordinates some of the groups')
 
-  let stop = false
-  const runs = committers.map((client) => client.run(() => stop))
-  for (let round = 0; round < 3; round++) {
-    const victim = await (round === 0 ? member : (committers[round] as Committer)).coordinator()
-    const before = committers.map(({ acknowledged }) => acknowledged)
-    await victim.kill()
-    await until('everybody has committed again', () =>
-      committers.every(({ acknowledged }, i) => acknowledged > (before[i] as number) + 1),
+    let stop = false
+    const runs = committers.map((client) => client.run(() => stop))
+    for (let round = 0; round < 3; round++) {
+      const victim = await (round === 0 ? member : (committers[round] as Committer)).coordinator()
+      const before = committers.map(({ acknowledged }) => acknowledged)
+      await victim.kill()
+      await until('everybody has committed again', () =>
+        committers.every(({ acknowledged }, i) => acknowledged > (before[i] as number) + 1),
+      )
+      const beat = await member.request(
+        heartbeat,
+        3,
+        { groupId: 'members', generationId, memberId, groupInstanceId: null },
+        ({ errorCode }) => errorCode,
+      )
+      t.equal(errorName(beat.errorCode), 'NONE', 'a member goes on as if nothing had happened')
+      await victim.start()
+      await until('all replicas are in sync again', async () =>
+        (await victim.metadata()).topics.every(({ partitions }) =>
+          partitions.every(({ isrNodes }) => isrNodes.length === 3),
+        ),
+      )
+    }
+    await Promise.all(cluster.nodes.map((node) => node.kill()))
+    await Promise.all(cluster.nodes.map((node) => node.begin()))
+    await Promise.all(cluster.nodes.map((node) => node.ready()))
+    stop = true
+    await Promise.all(runs)
+    for (const client of committers) await client.check()
+    t.strictSame(
+      committers.flatMap(({ wrong }) => wrong),
+      [],
     )
-    const beat = await member.request(
-      heartbeat,
-      3,
-      { groupId: 'members', generationId, memberId, groupInstanceId: null },
-      ({ errorCode }) => errorCode,
+    t.ok(
+      committers.every(({ acknowledged }) => acknowledged > 10),
+      `commits of each: ${committers.map(({ acknowledged }) => acknowledged).join(' ')}`,
     )
-    t.equal(errorName(beat.errorCode), 'NONE', 'a member goes on as if nothing had happened')
-    await victim.start()
-    await until('all replicas are in sync again', async () =>
-      (await victim.metadata()).topics.every(({ partitions }) =>
-        partitions.every(({ isrNodes }) => isrNodes.length === 3),
-      ),
-    )
-  }
-  await Promise.all(cluster.nodes.map((node) => node.kill()))
-  await Promise.all(cluster.nodes.map((node) => node.begin()))
-  await Promise.all(cluster.nodes.map((node) => node.ready()))
-  stop = true
-  await Promise.all(runs)
-  for (const client of committers) await client.check()
-  t.strictSame(
-    committers.flatMap(({ wrong }) => wrong),
-    [],
-  )
-  t.ok(
-    committers.every(({ acknowledged }) => acknowledged > 10),
-    `commits of each: ${committers.map(({ acknowledged }) => acknowledged).join(' ')}`,
-  )
-  t.equal(await member.commit(5, generationId, memberId), 'NONE', 'the member is still in its generation')
-  for (const client of [...committers, member]) client.close()
-})
+    t.equal(await member.commit(5, generationId, memberId), 'NONE', 'the member is still in its generation')
+    for (const client of [...committers, member]) client.close()
+  },
+)
 
 t.test('the offsets topic gains its missing replicas while groups are committing', { timeout: 480_000 }, async (t) => {
   const cluster = await startCluster({ set: { 'offsets.topic.replication.factor': '3', 'min.insync.replicas': '2' } })

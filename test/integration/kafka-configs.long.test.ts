@@ -44,36 +44,39 @@ const leadership = /.*"msg":"(won|following|resigned|lost)[^"]* leader /s
 const brokersOf = async (node: ClusterNode): Promise<readonly number[]> =>
   (await node.metadata()).brokers.map(({ nodeId }) => nodeId).sort()
 
-t.test('controller.quorum.voters: the listed voters bootstrap a cluster together, and a wiped voter rejoins it', async (t) => {
-  const nodes = await configured(t, 3, (node, all) => ({
-    ...server(node),
-    'controller.quorum.voters': all.map(({ id, peerPort }) => `${id}@localhost:${peerPort}`).join(),
-  }))
-  const [first, second, third] = nodes as [ClusterNode, ClusterNode, ClusterNode]
-  await Promise.all([first.begin(), second.begin()])
-  await until('both name the third', () =>
-    [first, second].every(({ log }) => log.includes(`node 3 (localhost:${third.peerPort})`)),
-  )
-  assertExcludes(t, first.log + second.log, /node is ready/)
-  await third.begin()
-  await Promise.all(nodes.map((node) => node.ready()))
-  const { clusterId } = await first.metadata()
-  await until('all are brokers', async () => (await brokersOf(first)).length === 3)
+t.test(
+  'controller.quorum.voters: the listed voters bootstrap a cluster together, and a wiped voter rejoins it',
+  async (t) => {
+    const nodes = await configured(t, 3, (node, all) => ({
+      ...server(node),
+      'controller.quorum.voters': all.map(({ id, peerPort }) => `${id}@localhost:${peerPort}`).join(),
+    }))
+    const [first, second, third] = nodes as [ClusterNode, ClusterNode, ClusterNode]
+    await Promise.all([first.begin(), second.begin()])
+    await until('both name the third', () =>
+      [first, second].every(({ log }) => log.includes(`node 3 (localhost:${third.peerPort})`)),
+    )
+    assertExcludes(t, first.log + second.log, /node is ready/)
+    await third.begin()
+    await Promise.all(nodes.map((node) => node.ready()))
+    const { clusterId } = await first.metadata()
+    await until('all are brokers', async () => (await brokersOf(first)).length === 3)
 
-  await second.kill()
-  await second.wipe()
-  await third.kill()
-  await until('the first one has no leader', () => /resigned|lost/.test(leadership.exec(first.log)?.[1] ?? ''))
-  await second.begin()
-  await until('the wiped voter has found the cluster', () => second.log.includes('waiting for the metadata quorum'))
-  assertExcludes(t, second.log, /node is ready/, 'one voter of three is no quorum: the wiped one does not count')
-  await third.start()
-  await second.ready()
-  t.equal((await second.metadata()).clusterId, clusterId, 'no second cluster')
-  await until('it votes again', () => second.log.includes('request to change the voters succeeded'))
-  await first.stop()
-  assertMatch(t, await second.create('after', 20_000), { topicId: /./ }, 'the new vote counts')
-})
+    await second.kill()
+    await second.wipe()
+    await third.kill()
+    await until('the first one has no leader', () => /resigned|lost/.test(leadership.exec(first.log)?.[1] ?? ''))
+    await second.begin()
+    await until('the wiped voter has found the cluster', () => second.log.includes('waiting for the metadata quorum'))
+    assertExcludes(t, second.log, /node is ready/, 'one voter of three is no quorum: the wiped one does not count')
+    await third.start()
+    await second.ready()
+    t.equal((await second.metadata()).clusterId, clusterId, 'no second cluster')
+    await until('it votes again', () => second.log.includes('request to change the voters succeeded'))
+    await first.stop()
+    assertMatch(t, await second.create('after', 20_000), { topicId: /./ }, 'the new vote counts')
+  },
+)
 
 t.test('controller.quorum.bootstrap.servers: the first node bootstraps a cluster, and brokers join it', async (t) => {
   const [first, broker] = (await configured(t, 2, (node, [one]) => {

@@ -66,35 +66,38 @@ async function underLoad(
 }
 
 t.setTimeout(480_000)
-t.test('a leader that loses its disk under load returns empty, and rejoins the ISR only after it has caught up', async (t) => {
-  const random = seeded(chooseSeed())
-  const { cluster, load } = await underLoad(t, random, { set: { 'min.insync.replicas': '2' } })
-  await load.more(2000)
-  const lost = cluster.node(await leaderOf(cluster))
-  const [other] = cluster.nodes.filter((node) => node !== lost) as [ClusterNode]
-  await lost.kill()
-  await lost.wipe()
-  await lost.begin()
-  let mustHave = 0
-  await until('it is in sync again', async () => {
-    // What is not committed may be on the leader alone.
-    const { highWatermark } = await fetchOnce(await other.wire(), topic, 0, 0, 1)
-    const [sight] = await sightOf(other, topic)
-    if (sight?.isr.includes(lost.id) === true && lost.log.includes('node is ready')) return true
-    mustHave = highWatermark
-    return false
-  })
-  const has = await logEnd(lost)
-  t.ok(has >= mustHave, `when it counts it has ${has} records; when it did not, ${mustHave} were committed`)
-  await load.settle()
-  await inSync(cluster)
-  t.strictSame(load.failed, [])
-  t.strictSame(
-    (await load.complaints(cluster.nodes)).slice(0, 20),
-    [],
-    `${load.acknowledged} acknowledged records are there once, in order, on all three`,
-  )
-})
+t.test(
+  'a leader that loses its disk under load returns empty, and rejoins the ISR only after it has caught up',
+  async (t) => {
+    const random = seeded(chooseSeed())
+    const { cluster, load } = await underLoad(t, random, { set: { 'min.insync.replicas': '2' } })
+    await load.more(2000)
+    const lost = cluster.node(await leaderOf(cluster))
+    const [other] = cluster.nodes.filter((node) => node !== lost) as [ClusterNode]
+    await lost.kill()
+    await lost.wipe()
+    await lost.begin()
+    let mustHave = 0
+    await until('it is in sync again', async () => {
+      // What is not committed may be on the leader alone.
+      const { highWatermark } = await fetchOnce(await other.wire(), topic, 0, 0, 1)
+      const [sight] = await sightOf(other, topic)
+      if (sight?.isr.includes(lost.id) === true && lost.log.includes('node is ready')) return true
+      mustHave = highWatermark
+      return false
+    })
+    const has = await logEnd(lost)
+    t.ok(has >= mustHave, `when it counts it has ${has} records; when it did not, ${mustHave} were committed`)
+    await load.settle()
+    await inSync(cluster)
+    t.strictSame(load.failed, [])
+    t.strictSame(
+      (await load.complaints(cluster.nodes)).slice(0, 20),
+      [],
+      `${load.acknowledged} acknowledged records are there once, in order, on all three`,
+    )
+  },
+)
 
 t.test('the last in-sync replica loses its disk: the best remaining log leads, and the loss is reported', async (t) => {
   const random = seeded(chooseSeed())

@@ -161,106 +161,109 @@ async function described(on: ClusterProcesses): Promise<TopicDescription> {
   return topic
 }
 
-t.test('no acknowledged record is lost while replicas are added and removed and a broker is drained under load', async (t) => {
-  const four = await startCluster({
-    roles: ['broker,controller', 'broker,controller', 'broker,controller', 'broker'],
-    set: { 'min.insync.replicas': '2' },
-  })
-  t.teardown(() => four.end())
-  await command(four, 'topic create t --partitions 2 --replication-factor 1')
-  const client = new Cluster(
-    { bootstrap: four.nodes.map(({ port }) => ({ host: '127.0.0.1', port })) },
-    { connect: connectTcp, clock: systemClock, random: systemRandom },
-  )
-  t.teardown(() => client.close())
-  const load = new Load(client)
-  await load.fill(recordsBefore)
-  load.begin()
-  const phase = async (what: string): Promise<void> => {
-    await load.more()
-    t.comment(`${what}: ${load.takeLongest()} ms for the slowest acknowledgement, ${load.count} records so far`)
-  }
-  await phase('before')
-
-  const waiting = run(four, 'reassign execute --topics t --replication-factor 3 --throttle 200K --wait')
-  const { throttle } = await until('both partitions are on their way', async () => {
-    const status = JSON.parse(await command(four, 'reassign status --keep-throttle --json')) as {
-      reassignments: readonly object[]
-      throttle: number | null
+t.test(
+  'no acknowledged record is lost while replicas are added and removed and a broker is drained under load',
+  async (t) => {
+    const four = await startCluster({
+      roles: ['broker,controller', 'broker,controller', 'broker,controller', 'broker'],
+      set: { 'min.insync.replicas': '2' },
+    })
+    t.teardown(() => four.end())
+    await command(four, 'topic create t --partitions 2 --replication-factor 1')
+    const client = new Cluster(
+      { bootstrap: four.nodes.map(({ port }) => ({ host: '127.0.0.1', port })) },
+      { connect: connectTcp, clock: systemClock, random: systemRandom },
+    )
+    t.teardown(() => client.close())
+    const load = new Load(client)
+    await load.fill(recordsBefore)
+    load.begin()
+    const phase = async (what: string): Promise<void> => {
+      await load.more()
+      t.comment(`${what}: ${load.takeLongest()} ms for the slowest acknowledgement, ${load.count} records so far`)
     }
-    return status.reassignments.length === 2 && status
-  })
-  t.equal(throttle, 200_000)
-  t.strictSame(
-    (await described(four)).partitionList.map(({ replicas, adding, isr }) => [
-      replicas.length,
-      adding.length,
-      isr.length,
-    ]),
-    [
-      [3, 2, 1],
-      [3, 2, 1],
-    ],
-  )
-  await phase('throttled')
-  t.equal(await command(four, 'reassign cancel'), 'Cancelled 2 reassignments.\n')
-  assertMatch(t, await described(four), {
-    configs: {},
-    partitionList: [
-      { replicas: { length: 1 }, adding: [] },
-      { replicas: { length: 1 }, adding: [] },
-    ],
-  })
-  assertMatch(t, JSON.parse(await command(four, 'reassign status --json')), {
-    reassignments: [],
-    throttle: null,
-    throttleRemoved: null,
-  })
-  assertMatch(
-    t,
-    await waiting,
-    { code: 6, stderr: /partition t\/\d \(and 1 other\) does not have the requested replicas/ },
-    'the waiting command ends',
-  )
-  await phase('taken back')
+    await phase('before')
 
-  t.equal(
-    await command(four, 'reassign execute --topics t --replication-factor 3 --wait 60'),
-    'Reassigned 2 partitions.\n',
-  )
-  t.strictSame(
-    (await described(four)).partitionList.map(({ replicas, isr }) => [replicas.length, isr.length]),
-    [
-      [3, 3],
-      [3, 3],
-    ],
-  )
-  await phase('three replicas')
-  await command(four, 'reassign execute --topics t --replication-factor 2 --wait 60')
-  const two = (await described(four)).partitionList
-  t.strictSame(
-    two.map(({ replicas, isr }) => [replicas.length, isr.length]),
-    [
-      [2, 2],
-      [2, 2],
-    ],
-  )
-  await phase('two replicas')
+    const waiting = run(four, 'reassign execute --topics t --replication-factor 3 --throttle 200K --wait')
+    const { throttle } = await until('both partitions are on their way', async () => {
+      const status = JSON.parse(await command(four, 'reassign status --keep-throttle --json')) as {
+        reassignments: readonly object[]
+        throttle: number | null
+      }
+      return status.reassignments.length === 2 && status
+    })
+    t.equal(throttle, 200_000)
+    t.strictSame(
+      (await described(four)).partitionList.map(({ replicas, adding, isr }) => [
+        replicas.length,
+        adding.length,
+        isr.length,
+      ]),
+      [
+        [3, 2, 1],
+        [3, 2, 1],
+      ],
+    )
+    await phase('throttled')
+    t.equal(await command(four, 'reassign cancel'), 'Cancelled 2 reassignments.\n')
+    assertMatch(t, await described(four), {
+      configs: {},
+      partitionList: [
+        { replicas: { length: 1 }, adding: [] },
+        { replicas: { length: 1 }, adding: [] },
+      ],
+    })
+    assertMatch(t, JSON.parse(await command(four, 'reassign status --json')), {
+      reassignments: [],
+      throttle: null,
+      throttleRemoved: null,
+    })
+    assertMatch(
+      t,
+      await waiting,
+      { code: 6, stderr: /partition t\/\d \(and 1 other\) does not have the requested replicas/ },
+      'the waiting command ends',
+    )
+    await phase('taken back')
 
-  // Drain a broker that leads a partition, so that the test covers a leadership change.
-  const drained = two[0]?.leader ?? 0
-  await command(four, `reassign execute --drain ${drained} --wait 60`)
-  const after = (await described(four)).partitionList
-  t.notOk(
-    after.some(({ replicas }) => replicas.includes(drained)),
-    `broker ${drained} has nothing any more: ${JSON.stringify(after)}`,
-  )
-  await phase('drained')
-  assertMatch(t, await four.node(drained).stop(), { code: 0 })
-  await phase('stopped')
+    t.equal(
+      await command(four, 'reassign execute --topics t --replication-factor 3 --wait 60'),
+      'Reassigned 2 partitions.\n',
+    )
+    t.strictSame(
+      (await described(four)).partitionList.map(({ replicas, isr }) => [replicas.length, isr.length]),
+      [
+        [3, 3],
+        [3, 3],
+      ],
+    )
+    await phase('three replicas')
+    await command(four, 'reassign execute --topics t --replication-factor 2 --wait 60')
+    const two = (await described(four)).partitionList
+    t.strictSame(
+      two.map(({ replicas, isr }) => [replicas.length, isr.length]),
+      [
+        [2, 2],
+        [2, 2],
+      ],
+    )
+    await phase('two replicas')
 
-  await load.end()
-  t.strictSame(await load.complaints(), [])
-  t.equal(await command(four, 'topic describe --under-replicated --offline --under-min-isr'), '')
-  t.comment(`${load.count} records acknowledged`)
-})
+    // Drain a broker that leads a partition, so that the test covers a leadership change.
+    const drained = two[0]?.leader ?? 0
+    await command(four, `reassign execute --drain ${drained} --wait 60`)
+    const after = (await described(four)).partitionList
+    t.notOk(
+      after.some(({ replicas }) => replicas.includes(drained)),
+      `broker ${drained} has nothing any more: ${JSON.stringify(after)}`,
+    )
+    await phase('drained')
+    assertMatch(t, await four.node(drained).stop(), { code: 0 })
+    await phase('stopped')
+
+    await load.end()
+    t.strictSame(await load.complaints(), [])
+    t.equal(await command(four, 'topic describe --under-replicated --offline --under-min-isr'), '')
+    t.comment(`${load.count} records acknowledged`)
+  },
+)

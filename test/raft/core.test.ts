@@ -8,7 +8,7 @@ import { deliveryError } from '../../raft/messages.ts'
 import { optionErrors, type RaftOptions } from '../../raft/options.ts'
 import { Raft } from '../../raft/raft.ts'
 import { transitions } from '../../raft/roles.ts'
-import { SimulatedDisk } from '../simulation/disk.ts'
+import { SimulatedDisk } from './simulation/disk.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
 
 const self = { id: 1, directoryId: 'a', address: '' }

@@ -3,7 +3,7 @@ import { unreachable } from '../../lib/common/assert.ts'
 import type { Log } from '../../raft/log.ts'
 import type { Message } from '../../raft/messages.ts'
 import type { VoterSet } from '../../raft/replica.ts'
-import type { SimulatedNode } from '../simulation/node.ts'
+import type { SimulatedNode } from './simulation/node.ts'
 
 /** Role, epoch, high watermark and log of a node. */
 export function describeNode(node: SimulatedNode): string {

@@ -6,7 +6,7 @@ import { majorityOffset } from '../../raft/leader.ts'
 import { clipEntries } from '../../raft/messages.ts'
 import { majority } from '../../raft/replica.ts'
 import { isUpToDate } from '../../raft/voting.ts'
-import { SimulatedDisk } from '../simulation/disk.ts'
+import { SimulatedDisk } from './simulation/disk.ts'
 import { chooseSeed, seeded, type Seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()

@@ -6,8 +6,8 @@ import type { Message } from '../../raft/messages.ts'
 import type { RaftOptions } from '../../raft/options.ts'
 import type { Destination } from '../../raft/messages.ts'
 import type { Voter } from '../../raft/replica.ts'
-import { SimulatedDisk } from '../simulation/disk.ts'
-import { SimulatedNode } from '../simulation/node.ts'
+import { SimulatedDisk } from './simulation/disk.ts'
+import { SimulatedNode } from './simulation/node.ts'
 import { describeMessage, describeNode } from './describe.ts'
 
 interface InFlight {
@@ -165,14 +165,14 @@ export class ScriptCluster {
     const bootstrap = all.map((voter) => voter.id)
     for (const self of all) {
       const disk = new SimulatedDisk(self.id <= voters ? all.slice(0, voters) : [])
-      const ports = {
+      const deps = {
         send: (from: SimulatedNode, to: Destination, message: Message) =>
           void this.#flying.push({ from: from.self, to, message }),
         writing: (writer: SimulatedNode) => {
           if (!this.#held.has(writer.id)) writer.finishWrite()
         },
       }
-      const node = new SimulatedNode(self, { ...options, bootstrap }, disk, { below: () => 0 }, ports)
+      const node = new SimulatedNode(self, { ...options, bootstrap }, disk, { below: () => 0 }, deps)
       this.#nodes.set(self.id, node)
       node.start()
     }

@@ -3,7 +3,7 @@ import t from 'tap'
 import { headerBytes } from '../../storage/journal/entry.ts'
 import { changedFile, MemoryFolder } from '../../storage/journal/folder.ts'
 import { fileHeaderBytes, type JournalFile } from '../../storage/journal/journal-file.ts'
-import { type BatchPlace, BatchReads } from '../../storage/journal/reading.ts'
+import { type BatchLocation, BatchReads } from '../../storage/journal/reading.ts'
 import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'
 
 const fileBytes = 400_000
@@ -26,7 +26,7 @@ function journal(random: Seeded) {
     return { name: String(i), file: counted, first, end, bootId: undefined, isOfThisBoot: true, isSynced: true }
   })
   const batches = new BatchReads((position) => files[Math.floor(position / fileBytes)])
-  const expected = ({ position, size }: BatchPlace): Buffer | undefined => {
+  const expected = ({ position, size }: BatchLocation): Buffer | undefined => {
     const start = position + headerBytes
     const end = files[Math.floor(position / fileBytes)]?.end ?? 0
     return start + size <= end ? bytes.subarray(start, start + size) : undefined
@@ -35,10 +35,10 @@ function journal(random: Seeded) {
 }
 
 const nothing = Buffer.alloc(0)
-const place = (position: number, size: number): BatchPlace => ({ position, size, log: 1, base: 0, epoch: 1 })
+const place = (position: number, size: number): BatchLocation => ({ position, size, log: 1, base: 0, epoch: 1 })
 
-function somePlaces(random: Seeded): BatchPlace[] {
-  const places: BatchPlace[] = []
+function somePlaces(random: Seeded): BatchLocation[] {
+  const places: BatchLocation[] = []
   for (let at = random.below(fileBytes); at < 2 * fileBytes + 10_000 && places.length < 60;) {
     const size = 1 + random.below(random.pick([300, 300, 300, 20_000]))
     places.push(place(at, size))
@@ -65,7 +65,10 @@ t.test('concurrent reads return the right batches', async (t) => {
 t.test('interleaved logs share one read', async (t) => {
   const { batches, reads } = journal(seeded(1))
   const places = Array.from({ length: 40 }, (_, i) => place(i * 9000, 8900))
-  const [even, odd] = [0, 1].map((rest) => places.filter((_, i) => i % 2 === rest)) as [BatchPlace[], BatchPlace[]]
+  const [even, odd] = [0, 1].map((rest) => places.filter((_, i) => i % 2 === rest)) as [
+    BatchLocation[],
+    BatchLocation[],
+  ]
   const [first = []] = await Promise.all([batches.read(even), batches.read(odd)])
   t.equal(reads(), 1)
   t.equal(first[1]?.byteOffset, 8900, 'next to each other in memory')

@@ -162,7 +162,9 @@ t.test('a disk failure at any write or sync of a replacement stops the node', as
       () => (isDone = true),
       () => undefined,
     )
-    await until(`the replacement completes or the node stops, after ${calls} calls`, () => (callsLeft < 0 ? hasEnded : isDone))
+    await until(`the replacement completes or the node stops, after ${calls} calls`, () =>
+      callsLeft < 0 ? hasEnded : isDone,
+    )
     if (!hasEnded) callsLeft = Infinity
     await store.close()
     if (!hasEnded) break

@@ -10,7 +10,7 @@ import { type Child, endWithTest, type Ending, runChild, startChild } from './ch
 import { until } from './waiting.ts'
 import { Wire } from './wire.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
-import { nodeFlags } from '../../lib/node/start/garbage-collection.ts'
+import { nodeFlags } from '../../lib/node/start/process/garbage-collection.ts'
 
 /** The built program. */
 export const program = resolve('dist/bin/samsa.js')

@@ -5,8 +5,8 @@
 
 /** Tools reach a node through the client. Some start one in their process. */
 const nodeStart = [
-  'lib/node/start/copied-data.ts',
-  'lib/node/start/logger.ts',
+  'lib/node/start/disk/copied-data.ts',
+  'lib/node/start/process/logger.ts',
   'lib/node/start/start.ts',
   'lib/node/start/types.ts',
 ]
@@ -64,11 +64,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/metadata',
     'lib/node/coordinator/transactions/requests.ts',
     'lib/node/coordinator/transactions/transaction.ts',
-    'lib/node/coordinator/groups/requests.ts', // what groups are asked and answer; the coordinator itself is behind lib/node/broker
+    'lib/node/coordinator/groups/requests.ts', // group request and response types; the coordinator is behind lib/node/broker
   ],
   'lib/client': ['lib/common', 'lib/protocol'],
   'lib/sql': ['lib/common'],
-  'lib/tools/common': ['lib/common', 'lib/config', 'lib/client', 'lib/node/start/system-refusal.ts'],
+  'lib/tools/common': ['lib/common', 'lib/config', 'lib/client', 'lib/node/start/process/system-refusal.ts'],
   'lib/tools/reassign': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common'],
   'lib/tools/topics-file': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common', 'lib/tools/reassign'],
   'lib/tools/local-cluster': [
@@ -76,8 +76,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/config',
     'lib/client',
     'lib/tools/common',
-    'lib/node/start/garbage-collection.ts', // flags of the processes that it starts
-    'lib/node/start/port-owner.ts',
+    'lib/node/start/process/garbage-collection.ts', // flags of the processes that it starts
+    'lib/node/start/process/port-owner.ts',
     'lib/node/start/types.ts',
   ],
   'lib/tools/chaos': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
@@ -137,7 +137,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/chaos',
     ...nodeStart,
     'lib/node/server/handler.ts', // errors that a test asks for
-    'lib/node/start/quorum-wait.ts',
+    'lib/node/start/membership/quorum-wait.ts',
     'storage/memory-disk.ts',
   ],
   'lib/tools/cli': [
@@ -155,13 +155,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/sql',
     'lib/tools/streams',
     ...nodeStart,
-    'lib/node/start/garbage-collection.ts',
-    'lib/node/start/log-file.ts',
-    'lib/node/start/port-owner.ts',
-    'lib/node/start/stopped-node.ts', // reads the data of one
+    'lib/node/start/process/garbage-collection.ts',
+    'lib/node/start/process/log-file.ts',
+    'lib/node/start/process/port-owner.ts',
+    'lib/node/start/disk/stopped-node.ts', // reads the data directory of a stopped node
     'lib/node/start/disk/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
-    'lib/node/start/system-refusal.ts',
+    'lib/node/start/process/system-refusal.ts',
     'lib/node/http/app-server.ts', // `samsa http` beside any cluster
     'lib/node/http/listener.ts',
     'lib/node/http/types.ts',

@@ -9,7 +9,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload } from '../rpc/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
 import { type CleanupOptions, startCleanup } from './cleanup/cleanup.ts'
-import { fetch, type FetchPorts } from './fetch/fetch.ts'
+import { fetch, type FetchDeps } from './fetch/fetch.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './fetch/offsets.ts'
 import { consumerProtocol } from './groups/consumer-protocol.ts'
@@ -19,10 +19,10 @@ import { LocalReplicas } from './local-replicas.ts'
 import type { LogConfig } from './log-config.ts'
 import { inspectLogs } from './log-inspection.ts'
 import type { MetadataQuorum } from './metadata-quorum.ts'
-import type { ControllerContact, PartitionPorts } from './partition.ts'
+import type { ControllerContact, PartitionDeps } from './partition.ts'
 import { activeProducers } from './produce/active-producers.ts'
 import { AppendPacer } from './produce/append-pacer.ts'
-import { produce, type ProducePorts } from './produce/produce.ts'
+import { produce, type ProduceDeps } from './produce/produce.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
 import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
 import { LogReporter } from './recovery/log-reporter.ts'
@@ -32,7 +32,7 @@ import { Resignations } from './recovery/resignations.ts'
 import { FlushScheduler } from './replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { IsrChanges } from './replication/isr-changes.ts'
-import type { FindReplica, Replicator } from './replication/replica-ports.ts'
+import type { FindReplica, Replicator } from './replication/replicator.ts'
 import { ReplicaTicks } from './replication/replica-ticks.ts'
 import { TransactionJoins } from './transactions/joins.ts'
 import type { Participation, WriteMarkers } from './transactions/types.ts'
@@ -75,7 +75,7 @@ export interface BrokerOptions {
 }
 
 /** Dependencies of a broker. `loadCodecs()` must have resolved, and the quorum's image must be up to date. */
-export interface BrokerPorts {
+export interface BrokerDeps {
   readonly quorum: MetadataQuorum
   readonly recovery: RecoveryQuorum
   readonly logs: LogStore
@@ -114,30 +114,30 @@ export interface NodeBroker extends Broker {
   /** Stops coordinating groups and transactions. Waiting clients are redirected to the new coordinator. */
   stopCoordinating(): void
   /** Handles a transaction request from another broker. Rejects if the request is invalid. */
-  answerNode(payload: Payload): Promise<Payload>
+  handlePeerRequest(payload: Payload): Promise<Payload>
 }
 
 /** Opens the logs of this node's replicas, deletes those of removed ones, and follows the metadata from then on. */
-export async function createBroker(options: BrokerOptions, ports: BrokerPorts): Promise<NodeBroker> {
-  const { quorum, logs, clock, logger } = ports
-  const agingClock = ports.agingClock ?? agingBy(clock)
-  const contact = new Contact(ports.isSessionExpired)
-  const shared = replicaPorts(options, ports, contact, (topicPartition) => replicas.get(topicPartition)?.replica)
-  const replicas: LocalReplicas = localReplicas(options, ports, shared)
-  const reporter = new LogReporter({ ...recoveryDeps(options, ports), partitions: () => replicas.all() })
+export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Promise<NodeBroker> {
+  const { quorum, logs, clock, logger } = deps
+  const agingClock = deps.agingClock ?? agingBy(clock)
+  const contact = new Contact(deps.isSessionExpired)
+  const shared = replicaDeps(options, deps, contact, (topicPartition) => replicas.get(topicPartition)?.replica)
+  const replicas: LocalReplicas = localReplicas(options, deps, shared)
+  const reporter = new LogReporter({ ...recoveryDeps(options, deps), partitions: () => replicas.all() })
   let closed = false
   logs.onFull((full) => {
     if (full || closed) return
     replicas.storeOpened()
     shared.flushes.resume()
   })
-  const participation: Participation = ports.participation ?? { join: (...request) => transactions.join(...request) }
+  const participation: Participation = deps.participation ?? { join: (...request) => transactions.join(...request) }
   const { verifiesTransactions: verifies = () => true } = options
   const joins = new TransactionJoins({ replicas, clock, participation, verifies })
-  const groups = groupCoordinator(options, ports, replicas, joins)
-  const requests = clientRequests(options, ports, replicas, joins)
+  const groups = groupCoordinator(options, deps, replicas, joins)
+  const requests = clientRequests(options, deps, replicas, joins)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
-  const transactions = transactionCoordinator(options, ports, replicas, requests.nextProducerId, write)
+  const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
   const unsubscribe = quorum.subscribe((delta, image) => {
     replicas.apply(delta, image)
     if (delta.topics.size > 0) reporter.schedule()
@@ -166,7 +166,7 @@ export async function createBroker(options: BrokerOptions, ports: BrokerPorts): 
       groups.close()
       transactions.close()
     },
-    answerNode: (payload) => transactions.answerNode(payload),
+    handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),
     close: async () => {
       closed = true
       unsubscribe()
@@ -187,10 +187,10 @@ export async function createBroker(options: BrokerOptions, ports: BrokerPorts): 
 
 function localReplicas(
   { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware }: BrokerOptions,
-  { quorum, recovery, logs, logger }: BrokerPorts,
-  ports: PartitionPorts,
+  { quorum, recovery, logs, logger }: BrokerDeps,
+  deps: PartitionDeps,
 ): LocalReplicas {
-  const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, ports }
+  const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, deps }
   return new LocalReplicas(
     { ...options, provenRemoved: (strays) => provenRemoved(recovery, nodeId, strays) },
     quorum.image,
@@ -220,14 +220,14 @@ class Contact implements ControllerContact {
 }
 
 /** Creates the dependencies that all replicas of the broker share. */
-function replicaPorts(
+function replicaDeps(
   options: BrokerOptions,
-  ports: BrokerPorts,
+  deps: BrokerDeps,
   controllerContact: ControllerContact,
   findReplica: FindReplica,
-): PartitionPorts & { readonly isrChanges: IsrChanges; readonly resignations: Resignations } {
+): PartitionDeps & { readonly isrChanges: IsrChanges; readonly resignations: Resignations } {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
-  const { quorum, logs, clock, logger, onFailure, createReplicator } = ports
+  const { quorum, logs, clock, logger, onFailure, createReplicator } = deps
   return {
     nodeId,
     logs,
@@ -241,14 +241,14 @@ function replicaPorts(
     isrChanges: new IsrChanges(nodeId, brokerEpoch, { quorum, clock, logger }),
     replicator: createReplicator?.(findReplica) ?? noReplicator,
     replication: { lagMs, isrRetryMs },
-    resignations: new Resignations(recoveryDeps(options, ports)),
-    resolveConflict: new LogConflicts(recoveryDeps(options, ports)).resolve,
+    resignations: new Resignations(recoveryDeps(options, deps)),
+    resolveConflict: new LogConflicts(recoveryDeps(options, deps)).resolve,
   }
 }
 
 function recoveryDeps(
   { nodeId, brokerEpoch }: BrokerOptions,
-  { recovery, logs, clock, logger }: BrokerPorts,
+  { recovery, logs, clock, logger }: BrokerDeps,
 ): LogConflictDeps & { readonly clock: Clock } {
   return { brokerId: nodeId, brokerEpoch, quorum: recovery, logs, clock, logger }
 }
@@ -257,20 +257,20 @@ type ClientRequests = Omit<Broker, 'writeMarkers' | 'groups' | 'transactions' | 
 
 function clientRequests(
   options: BrokerOptions,
-  ports: BrokerPorts,
+  deps: BrokerDeps,
   replicas: LocalReplicas,
   joins: TransactionJoins,
 ): ClientRequests {
   const { nodeId, fetchMaxBytes, maxSectionBytes = defaultMaxSectionBytes } = options
-  const { quorum, logs, clock } = ports
+  const { quorum, logs, clock } = deps
   const producerIds = new ProducerIds(quorum, nodeId)
   const pacer = new AppendPacer(clock)
-  const producePorts: ProducePorts = { nodeId, replicas, logs, clock, pacer, maxSectionBytes, joins }
-  const fetchPorts: FetchPorts = { replicas, clock, maxBytes: fetchMaxBytes }
+  const produceDeps: ProduceDeps = { nodeId, replicas, logs, clock, pacer, maxSectionBytes, joins }
+  const fetchDeps: FetchDeps = { replicas, clock, maxBytes: fetchMaxBytes }
   return {
     nodeId,
-    produce: (request) => produce(producePorts, request),
-    fetch: (request, abandoned) => fetch(fetchPorts, request, abandoned),
+    produce: (request) => produce(produceDeps, request),
+    fetch: (request, abandoned) => fetch(fetchDeps, request, abandoned),
     listOffset: (topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower) =>
       listOffset(replicas, topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower),
     activeProducers: (topicPartition) => activeProducers(replicas, topicPartition),
@@ -285,7 +285,7 @@ function clientRequests(
 
 function groupCoordinator(
   { groups }: BrokerOptions,
-  { quorum, logs, clock, logger }: BrokerPorts,
+  { quorum, logs, clock, logger }: BrokerDeps,
   replicas: LocalReplicas,
   joins: TransactionJoins,
 ): GroupCoordinatorService {
@@ -300,7 +300,7 @@ function groupCoordinator(
 
 function transactionCoordinator(
   { nodeId, transactions }: BrokerOptions,
-  { quorum, logs, clock, logger, askNode }: BrokerPorts,
+  { quorum, logs, clock, logger, askNode }: BrokerDeps,
   replicas: LocalReplicas,
   nextProducerId: Broker['nextProducerId'],
   write: WriteMarkers,

@@ -23,7 +23,7 @@ import {
 import type { ClusterView } from '../replication/state.ts'
 import { type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LogConfig } from './log-config.ts'
-import { Partition, type PartitionPorts, type ReplicaChoice } from './partition.ts'
+import { Partition, type PartitionDeps, type ReplicaChoice } from './partition.ts'
 
 /** The options and dependencies of `LocalReplicas`. */
 export interface LocalReplicasOptions {
@@ -31,7 +31,7 @@ export interface LocalReplicasOptions {
   /** Broker epoch of this process. */
   readonly ownBrokerEpoch: BrokerEpoch
   readonly logs: LogStore
-  readonly ports: PartitionPorts
+  readonly deps: PartitionDeps
   /** Whether to send consumers to replicas in their rack. */
   readonly rackAware: boolean
   readonly logger: Logger
@@ -144,7 +144,7 @@ export class LocalReplicas {
           { topicId: topic.topicId, partition: image.partition },
           topic.name,
           config,
-          this.#options.ports,
+          this.#options.deps,
         )
         local[image.partition] = partition
         partition.applyMetadata(image, this.#cluster)
@@ -186,7 +186,7 @@ export class LocalReplicas {
   #drop(partition: Partition, disposal: Disposal): void {
     partition.close()
     this.#unopened.delete(partition)
-    this.#options.ports.highWatermarks.remove(partition)
+    this.#options.deps.highWatermarks.remove(partition)
     const key = partitionKey(partition.topicPartition)
     const deleted = this.#dispose(partition, disposal)
     this.#deletions.set(key, deleted)

@@ -47,7 +47,11 @@ export function inspectLogs(replicas: LocalReplicas, logs: LogStore): LogInspect
       const shared = { logStartOffset, highWatermark, storedEndOffset, logEndOffset, sizeBytes, isDamaged, segments }
       if (offset >= storedEndOffset) return { ...shared, nextOffset: storedEndOffset, batches: [] }
       try {
-        const { batches, nextOffset } = await log.read(offset, { maxBytes, endOffset: storedEndOffset, atLeastOne: true })
+        const { batches, nextOffset } = await log.read(offset, {
+          maxBytes,
+          endOffset: storedEndOffset,
+          atLeastOne: true,
+        })
         return { ...shared, nextOffset: batches.length === 0 ? storedEndOffset : nextOffset, batches }
       } catch (error) {
         return failureOf(error)

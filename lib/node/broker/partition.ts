@@ -17,14 +17,14 @@ import { AckWaits } from './produce/ack-waits.ts'
 import { type Appended, appendAsLeader, appendMarker } from './produce/leader-append.ts'
 import { WriteWaits } from './produce/write-waits.ts'
 import { isDispensable, type LogDefect, type Resignations } from './recovery/resignations.ts'
-import type { ReplicaOwner, ReplicaPorts } from './replication/driver-ports.ts'
+import type { ReplicaOwner, ReplicaDeps } from './replication/driver-deps.ts'
 import type { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { ReplicaDriver } from './replication/replica-driver.ts'
 import { logIsr, logRole } from './replication/role-log.ts'
 import { lastStableOffset } from './transactions/last-stable-offset.ts'
 
 /** The dependencies that all partitions of a node share. */
-export interface PartitionPorts extends ReplicaPorts {
+export interface PartitionDeps extends ReplicaDeps {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
   readonly resignations: Pick<Resignations, 'add'>
@@ -60,7 +60,7 @@ const alreadyReplicated: Promise<ErrorName> = Promise.resolve('NONE')
 export class Partition implements ReplicaOwner {
   readonly topicPartition: TopicPartition
   readonly topicName: string
-  readonly #ports: PartitionPorts
+  readonly #deps: PartitionDeps
   #config: LogConfig
   #state: 'opening' | 'online' | 'offline' | 'closed' = 'opening'
   #replica: ReplicaDriver | undefined
@@ -83,12 +83,12 @@ export class Partition implements ReplicaOwner {
   #reported: Set<string> | undefined
   #lowestTruncation: Offset = Infinity
 
-  constructor(topicPartition: TopicPartition, topicName: string, config: LogConfig, ports: PartitionPorts) {
+  constructor(topicPartition: TopicPartition, topicName: string, config: LogConfig, deps: PartitionDeps) {
     this.topicPartition = topicPartition
     this.topicName = topicName
     this.#config = config
-    this.#ports = ports
-    this.#ackWaits = new AckWaits(ports.clock)
+    this.#deps = deps
+    this.#ackWaits = new AckWaits(deps.clock)
   }
 
   /** Topic and index, such as "orders-0". */
@@ -119,14 +119,14 @@ export class Partition implements ReplicaOwner {
     if (role === 'leader') return true
     if (choice === 'anyReplica') return role === 'follower'
     // A leader whose log never opened is still chosen, so that it responds with a storage error.
-    return role === undefined && this.#image?.leader === this.#ports.nodeId
+    return role === undefined && this.#image?.leader === this.#deps.nodeId
   }
 
   /** Whether another replica may have been elected without this node knowing. */
   get #mayHaveNewLeader(): boolean {
-    if (!this.#ports.controllerContact.isLost || this.#image === undefined) return false
+    if (!this.#deps.controllerContact.isLost || this.#image === undefined) return false
     const { isr, elr } = this.#image
-    return [...isr, ...elr].some((replica) => replica !== this.#ports.nodeId)
+    return [...isr, ...elr].some((replica) => replica !== this.#deps.nodeId)
   }
 
   /** Redirects waiting clients after the contact with the active controller was lost, if there may be a new leader. */
@@ -192,7 +192,7 @@ export class Partition implements ReplicaOwner {
    */
   get isFullyReplicated(): boolean {
     const image = this.#image
-    return !this.#ports.controllerContact.isLost && image !== undefined && image.isr.length === image.replicas.length
+    return !this.#deps.controllerContact.isLost && image !== undefined && image.isr.length === image.replicas.length
   }
 
   /** Bytes of the log; 0 until it is open. */
@@ -234,9 +234,9 @@ export class Partition implements ReplicaOwner {
     if (this.#state === 'closed') return
     log.setSegmentLimits(segmentLimitsOf(this.#config))
     if (log.isDamaged && this.#mayResetLog) return this.#resetLog(log)
-    if (log.isDamaged) this.#ports.resignations.add(this)
-    const highWatermark = this.#ports.logs.savedHighWatermark(this.topicPartition)
-    this.#replica = new ReplicaDriver(this, log, highWatermark, this.#replicationOptions(), this.#ports)
+    if (log.isDamaged) this.#deps.resignations.add(this)
+    const highWatermark = this.#deps.logs.savedHighWatermark(this.topicPartition)
+    this.#replica = new ReplicaDriver(this, log, highWatermark, this.#replicationOptions(), this.#deps)
     this.#resetLastStable()
     this.#state = 'online'
     if (this.#image !== undefined && this.#cluster !== undefined)
@@ -252,16 +252,16 @@ export class Partition implements ReplicaOwner {
     if (this.#state === 'closed' || this.#state === 'opening') return undefined
     if (this.#replica?.log.isDamaged === true) return 'damaged'
     if (this.#isCorrupt) return this.#state === 'online' ? 'unreadable' : 'damaged'
-    return this.#state === 'offline' && this.#ports.logs.state === 'open' ? 'offline' : undefined
+    return this.#state === 'offline' && this.#deps.logs.state === 'open' ? 'offline' : undefined
   }
 
   get #mayResetLog(): boolean {
-    return this.#image !== undefined && isDispensable(this.#image, this.#ports.nodeId)
+    return this.#image !== undefined && isDispensable(this.#image, this.#deps.nodeId)
   }
 
   /** Empties a damaged log, so that the replica fetches everything from the leader again. */
   #resetLog(log: PartitionLog): void {
-    this.#ports.logger.warn(
+    this.#deps.logger.warn(
       { partition: this.name, logStartOffset: log.logStartOffset, logEndOffset: log.logEndOffset },
       'log is damaged: deleting it and fetching it from the leader',
     )
@@ -279,10 +279,10 @@ export class Partition implements ReplicaOwner {
   /** Takes the partition offline because its log cannot be opened or used. Other partitions are not affected. */
   offline(error: unknown): void {
     if (this.#state === 'closed' || this.#state === 'offline') return
-    this.#ports.logger.error({ partition: this.name, err: error }, 'partition is offline: its log cannot be used')
+    this.#deps.logger.error({ partition: this.name, err: error }, 'partition is offline: its log cannot be used')
     this.#end('offline')
     this.#isCorrupt ||= isCorruption(error) && this.#replica !== undefined
-    this.#ports.resignations.add(this)
+    this.#deps.resignations.add(this)
   }
 
   /** Closes the partition because its replica was removed or the node is stopping. */
@@ -322,11 +322,11 @@ export class Partition implements ReplicaOwner {
    */
   report(error: Error, message: string): void {
     this.#isCorrupt ||= isCorruption(error)
-    if (this.#isCorrupt) this.#ports.resignations.add(this)
+    if (this.#isCorrupt) this.#deps.resignations.add(this)
     this.#reported ??= new Set()
     if (this.#reported.has(message)) return
     this.#reported.add(message)
-    this.#ports.logger.error({ partition: this.name, err: error }, message)
+    this.#deps.logger.error({ partition: this.name, err: error }, message)
   }
 
   // Metadata and configs
@@ -346,7 +346,7 @@ export class Partition implements ReplicaOwner {
       this.#resetLog(this.log)
     }
     if (before.leaderEpoch !== image.leaderEpoch) this.#endWaits()
-    else if (this.#replica?.role.kind === 'leader') logIsr(this.#ports.logger, this.name, this.#replica, before, image)
+    else if (this.#replica?.role.kind === 'leader') logIsr(this.#deps.logger, this.name, this.#replica, before, image)
   }
 
   configure(config: LogConfig): void {
@@ -360,7 +360,7 @@ export class Partition implements ReplicaOwner {
 
   #replicationOptions(): ReplicationOptions {
     const { minInSyncReplicas, flushMessages, compacted: isCompacted } = this.#config
-    return { ...this.#ports.replication, minInSyncReplicas, flushMessages, isCompacted }
+    return { ...this.#deps.replication, minInSyncReplicas, flushMessages, isCompacted }
   }
 
   get flushMs(): Millis {
@@ -379,7 +379,7 @@ export class Partition implements ReplicaOwner {
 
   /** Appends a marker, after `servingError` returned NONE. */
   appendMarker(marker: TransactionMarker, transactionVersion: number): Appended {
-    return appendMarker(this.#opened, marker, transactionVersion, this.#ports.clock.now())
+    return appendMarker(this.#opened, marker, transactionVersion, this.#deps.clock.now())
   }
 
   /** Resolves when this replica has stored an append, or with an error as soon as another replica may be the leader. */
@@ -436,7 +436,7 @@ export class Partition implements ReplicaOwner {
     if (error !== 'NONE') return Promise.resolve(error)
     const { role } = this.#opened
     if (role.kind === 'leader' && role.lowWatermark >= offset) return alreadyReplicated
-    this.#deletionWaits ??= new AckWaits(this.#ports.clock)
+    this.#deletionWaits ??= new AckWaits(this.#deps.clock)
     return this.#deletionWaits.add(offset, timeoutMs)
   }
 
@@ -448,9 +448,9 @@ export class Partition implements ReplicaOwner {
     const [before, wasHeldBack] = [this.#notifiedLastStable, this.#isHeldBack]
     this.#notifiedLastStable = this.lastStableOffset
     this.#isHeldBack = this.#notifiedLastStable < to
-    if (!wasHeldBack && !this.#isHeldBack) this.#readers.highWatermarkRaised(to, 'along')
-    else this.#readers.highWatermarkRaised(to, this.#notifiedLastStable > before ? 'otherwise' : 'stayed')
-    this.#ports.highWatermarks.schedule(this)
+    if (!wasHeldBack && !this.#isHeldBack) this.#readers.highWatermarkRaised(to, 'withHighWatermark')
+    else this.#readers.highWatermarkRaised(to, this.#notifiedLastStable > before ? 'advanced' : 'unchanged')
+    this.#deps.highWatermarks.schedule(this)
   }
 
   lowWatermarkRaised(to: Offset): void {
@@ -458,7 +458,7 @@ export class Partition implements ReplicaOwner {
   }
 
   roleChanged(): void {
-    logRole(this.#ports.logger, this.name, this.#opened, this.#image)
+    logRole(this.#deps.logger, this.name, this.#opened, this.#image)
     this.#endWaits()
   }
 
@@ -469,7 +469,7 @@ export class Partition implements ReplicaOwner {
     this.#ackWaits.endAbove('KAFKA_STORAGE_ERROR', logEndOffset)
     this.#readers.truncatedTo(logEndOffset)
     this.#resetLastStable()
-    this.#ports.highWatermarks.schedule(this)
+    this.#deps.highWatermarks.schedule(this)
     this.#readers.changed()
   }
 

@@ -30,6 +30,6 @@ function initialSecurity(config: BrokerConfig): SecurityRecord[] {
  */
 export function activationRecords(image: MetadataImage, config: BrokerConfig): MetadataRecord[] {
   if (image.features.size > 0) return [...unfinishedUpdates(image, config)]
-  const hasFloor = image.configs.get(configKey('broker', ''))?.has('min.insync.replicas') === true
-  return hasFloor ? initialFeatures() : bootstrapRecords(config)
+  const hasMinIsr = image.configs.get(configKey('broker', ''))?.has('min.insync.replicas') === true
+  return hasMinIsr ? initialFeatures() : bootstrapRecords(config)
 }

@@ -33,9 +33,9 @@ export function alterConfigs(
   const results = resources.map((resource) => {
     const { resourceType, resourceName } = resource
     const before: ConfigTexts = image.configs.get(configKey(resourceType, resourceName)) ?? new Map<string, string>()
-    const after = resourceProblem(image, resource) ?? changed(image, resource, before, replace, inputs)
+    const after = validateResource(image, resource) ?? applyChanges(image, resource, before, replace, inputs)
     if (after.failed !== undefined) return { resourceType, resourceName, failed: after.failed }
-    records.push(...differences(resource, before, after.value))
+    records.push(...diffRecords(resource, before, after.value))
     return { resourceType, resourceName, failed: undefined }
   })
   const { before, after } = validateOnly
@@ -48,7 +48,7 @@ export function alterConfigs(
   }
 }
 
-function resourceProblem(
+function validateResource(
   image: MetadataImage,
   { resourceType, resourceName, changes }: ResourceChanges,
 ): { readonly failed: ItemError } | undefined {
@@ -72,7 +72,7 @@ function resourceProblem(
 }
 
 /** Applies and validates the changes of one resource, and returns its resulting configs. */
-function changed(
+function applyChanges(
   image: MetadataImage,
   resource: ResourceChanges,
   before: ConfigTexts,
@@ -84,17 +84,17 @@ function changed(
     const failed = apply(image, resource, change, after, inputs)
     if (failed !== undefined) return { failed }
   }
-  const failed = floorProblem(image, resource, before, replace, after)
+  const failed = validateMinIsrChange(image, resource, before, replace, after)
   if (failed !== undefined) return { failed }
   // Existing configs are not validated again, because an earlier release may have accepted values that are invalid now.
   // This includes the unchanged values that a client repeats when it replaces all configs.
   const set = new Set(replace ? [] : resource.changes.map(({ name }) => name))
   const kept = new Map([...before].filter(([name]) => !set.has(name)))
-  const problem = problemOf(image, resource, kept, after, inputs)
+  const problem = validateConfigs(image, resource, kept, after, inputs)
   return problem === undefined ? { value: after } : failure('INVALID_CONFIG', problem)
 }
 
-function problemOf(
+function validateConfigs(
   image: MetadataImage,
   { resourceType, resourceName }: ResourceChanges,
   kept: ConfigTexts,
@@ -118,7 +118,7 @@ function problemOf(
  * Validates a change of a broker's min.insync.replicas. With ELR, all brokers must use the same value, so only the
  * cluster-wide value may be changed, and it may not be removed.
  */
-function floorProblem(
+function validateMinIsrChange(
   image: MetadataImage,
   { resourceType, resourceName }: ResourceChanges,
   before: ConfigTexts,
@@ -180,7 +180,7 @@ function apply(
   }
 }
 
-function* differences(
+function* diffRecords(
   { resourceType, resourceName }: ResourceChanges,
   before: ConfigTexts,
   after: ConfigTexts,

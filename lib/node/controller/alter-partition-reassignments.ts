@@ -74,7 +74,7 @@ export function decideReassignments(
     const name = `${topic}-${partition}`
     const change = seen.has(name)
       ? failure('INVALID_REQUEST', `Partition ${name} is listed more than once.`)
-      : changeOf(image, requested, allowReplicationFactorChange, inputs)
+      : decideReassignment(image, requested, allowReplicationFactorChange, inputs)
     seen.add(name)
     if (change.failed === undefined && change.value !== undefined) records.push(change.value)
     return { topic, partition, failed: change.failed }
@@ -83,7 +83,7 @@ export function decideReassignments(
 }
 
 /** Returns the record for one reassignment, or undefined if nothing changes. */
-function changeOf(
+function decideReassignment(
   image: MetadataImage,
   { topic: name, partition: index, replicas }: RequestedReassignment,
   allowReplicationFactorChange: boolean,
@@ -106,29 +106,29 @@ function changeOf(
       return failure('NO_REASSIGNMENT_IN_PROGRESS', 'No partition reassignment is in progress.')
     const change = cancelReassignment(partition, mayLead)
     return change === undefined
-      ? failure('INVALID_REPLICA_ASSIGNMENT', lastCopy(name, partition, 'cancelled'))
+      ? failure('INVALID_REPLICA_ASSIGNMENT', dataLossMessage(name, partition, 'cancelled'))
       : { value: record(change, 'reassignmentCancelled') }
   }
   const problem =
     replicaListProblem(image, replicas) ??
-    (allowReplicationFactorChange ? undefined : factorProblem(partition, replicas))
+    (allowReplicationFactorChange ? undefined : validateReplicationFactor(partition, replicas))
   if (problem !== undefined) return { failed: problem }
   const begun = startReassignment(partition, replicas, mayLead)
-  if (begun === undefined) return failure('INVALID_REPLICA_ASSIGNMENT', lastCopy(name, partition, 'changed'))
+  if (begun === undefined) return failure('INVALID_REPLICA_ASSIGNMENT', dataLossMessage(name, partition, 'changed'))
   const after: PartitionImage = { ...partition, ...begun, leader: begun.leader ?? partition.leader }
   const ended = completeReassignment(after, begun.isr, rules.minInSync(name), mayLead)
   const change = ended === undefined ? begun : { ...ended, leader: ended.leader ?? begun.leader }
   return { value: isSame(partition, change) ? undefined : record(change, 'reassignment') }
 }
 
-function factorProblem(partition: PartitionImage, replicas: readonly NodeId[]): ItemError | undefined {
+function validateReplicationFactor(partition: PartitionImage, replicas: readonly NodeId[]): ItemError | undefined {
   const before = originalReplicas(partition).length
   return before === replicas.length
     ? undefined
     : itemError('INVALID_REPLICATION_FACTOR', `The replication factor is changed from ${before} to ${replicas.length}`)
 }
 
-function lastCopy(
+function dataLossMessage(
   topic: string,
   { partition, isr, elr, lastKnownElr, addingReplicas }: PartitionImage,
   action: string,

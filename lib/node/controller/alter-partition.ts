@@ -33,7 +33,7 @@ export function alterPartition(
     const name = `${topicId}/${partition}`
     const failed = seen.has(name)
       ? itemError('INVALID_REQUEST', 'the partition is listed more than once')
-      : refusal(image, rules, brokerId, current, change)
+      : validateIsrChange(image, rules, brokerId, current, change)
     seen.add(name)
     if (failed === undefined && topic !== undefined && current !== undefined) {
       const isr = change.isr.map(({ id }) => id)
@@ -52,7 +52,7 @@ export function alterPartition(
   return { records, atomic: false, response: { partitions: results } }
 }
 
-function refusal(
+function validateIsrChange(
   image: MetadataImage,
   rules: LeaderRules,
   brokerId: NodeId,
@@ -63,7 +63,10 @@ function refusal(
   const { leaderEpoch, partitionEpoch } = change
   const isr = change.isr.map(({ id }) => id)
   if (leaderEpoch < current.leaderEpoch)
-    return itemError('FENCED_LEADER_EPOCH', `leader epoch ${leaderEpoch} is stale; the current epoch is ${current.leaderEpoch}`)
+    return itemError(
+      'FENCED_LEADER_EPOCH',
+      `leader epoch ${leaderEpoch} is stale; the current epoch is ${current.leaderEpoch}`,
+    )
   if (current.leader !== brokerId || leaderEpoch > current.leaderEpoch)
     return itemError('INVALID_REQUEST', `broker ${brokerId} does not lead the partition in epoch ${leaderEpoch}`)
   if (partitionEpoch !== current.partitionEpoch)
@@ -78,7 +81,7 @@ function refusal(
       `in-sync replicas [${isr.join()}] are not among the replicas [${current.replicas.join()}]`,
     )
   const why = change.isr
-    .map((member) => ineligible(image, rules, current, member))
+    .map((member) => ineligibilityReason(image, rules, current, member))
     .find((problem) => problem !== undefined)
   return why === undefined ? undefined : itemError('INELIGIBLE_REPLICA', why)
 }
@@ -87,7 +90,7 @@ function refusal(
  * Returns the reason why a broker may not join the ISR, if any. Current members do not need to be active, because the
  * leader must be able to resend the current ISR.
  */
-function ineligible(
+function ineligibilityReason(
   { brokers }: MetadataImage,
   rules: LeaderRules,
   { isr }: PartitionImage,

@@ -121,14 +121,14 @@ export function brokerHeartbeat(
   })
   if (wantShutDown) {
     if (broker.fenced) return respond([], true, true)
-    const moves = wantFence ? [] : handedOn(image, config, broker)
+    const moves = wantFence ? [] : handoverRecords(image, config, broker)
     return moves.length > 0
       ? respond(moves, false, false)
-      : respond(fenced(image, config, broker, 'shutDown'), true, true)
+      : respond(fencingRecords(image, config, broker, 'shutDown'), true, true)
   }
-  if (wantFence) return respond(broker.fenced ? [] : fenced(image, config, broker, 'asked'), true, false)
+  if (wantFence) return respond(broker.fenced ? [] : fencingRecords(image, config, broker, 'asked'), true, false)
   if (broker.fenced && !isCaughtUp) return respond([], true, false)
-  return respond(lives(image, config, broker, heartbeat.isDiskFull), false, false)
+  return respond(unfencingRecords(image, config, broker, heartbeat.isDiskFull), false, false)
 }
 
 /** Fences a broker whose session has expired, unless it has registered again or is fenced already. */
@@ -138,7 +138,8 @@ export function fenceBroker(
   { config }: DecisionInputs,
 ): Decision<ControllerResponses['fenceBroker']> {
   const broker = image.brokers.get(brokerId)
-  const records = broker?.brokerEpoch === brokerEpoch && !broker.fenced ? fenced(image, config, broker, reason) : []
+  const records =
+    broker?.brokerEpoch === brokerEpoch && !broker.fenced ? fencingRecords(image, config, broker, reason) : []
   return { ...group(records), response: {} }
 }
 
@@ -146,7 +147,7 @@ export function fenceBroker(
  * Returns the records that fence a broker. The partition changes come first, so if the controller fails partway
  * through, the next controller fences the broker again.
  */
-function fenced(
+function fencingRecords(
   image: MetadataImage,
   config: BrokerConfig,
   { brokerId, brokerEpoch }: BrokerImage,
@@ -163,7 +164,7 @@ function fenced(
  * Returns the records that move leadership away from a broker in controlled shutdown, or none if it has nothing to hand
  * over. The broker stays in its ISRs, because it is still alive.
  */
-function handedOn(
+function handoverRecords(
   image: MetadataImage,
   config: BrokerConfig,
   { brokerId, brokerEpoch, isShuttingDown, isDiskFull }: BrokerImage,
@@ -180,7 +181,12 @@ function handedOn(
  * fenced broker must not lead. If the controller fails partway through, the next controller completes the partition
  * changes (`activationRecords`).
  */
-function lives(image: MetadataImage, config: BrokerConfig, broker: BrokerImage, isDiskFull: boolean): MetadataRecord[] {
+function unfencingRecords(
+  image: MetadataImage,
+  config: BrokerConfig,
+  broker: BrokerImage,
+  isDiskFull: boolean,
+): MetadataRecord[] {
   const { brokerId, brokerEpoch } = broker
   const records: MetadataRecord[] = []
   if (broker.isDiskFull !== isDiskFull || broker.isShuttingDown)

@@ -30,7 +30,7 @@ export function createTopics(
   const records: MetadataRecord[] = []
   const parts: number[] = []
   const results: CreatedTopic[] = []
-  const fresh: Fresh = { names: new Set(), ids: new Set() }
+  const fresh: CreatedSoFar = { names: new Set(), ids: new Set() }
   for (const topic of topics) {
     const { name } = topic
     const isRepeated = repeated.has(name)
@@ -41,7 +41,7 @@ export function createTopics(
     }
     const failed = isRepeated
       ? itemError('INVALID_REQUEST', 'Duplicate topic name.')
-      : (identityProblem(image, topic, fresh) ?? configProblem(topic))
+      : (validateNameAndId(image, topic, fresh) ?? validateConfigs(topic))
     const assignments = failed === undefined ? assignmentsOf(image, topic, inputs) : { failed }
     if (assignments.failed !== undefined) {
       results.push({ name, failed: assignments.failed })
@@ -72,7 +72,7 @@ function partitionCount({ partitions, assignments }: TopicToCreate, { config }: 
 }
 
 /** The topics that this request has created so far. */
-interface Fresh {
+interface CreatedSoFar {
   readonly names: Set<string>
   readonly ids: Set<TopicId>
 }
@@ -85,7 +85,11 @@ export function createdBefore(image: MetadataImage, { name, topicId }: TopicToCr
   return { name, topicId, partitions: partitions.length, replicationFactor: partitions[0]?.replicas.length ?? 0 }
 }
 
-function identityProblem(image: MetadataImage, { name, topicId }: TopicToCreate, fresh: Fresh): ItemError | undefined {
+function validateNameAndId(
+  image: MetadataImage,
+  { name, topicId }: TopicToCreate,
+  fresh: CreatedSoFar,
+): ItemError | undefined {
   const problem = topicNameProblem(name)
   if (problem !== undefined) return itemError('INVALID_TOPIC_EXCEPTION', problem)
   if (image.topicsByName.has(name)) return itemError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
@@ -96,7 +100,7 @@ function identityProblem(image: MetadataImage, { name, topicId }: TopicToCreate,
   return itemError('INVALID_REQUEST', `Topic id ${topicId} belongs to another topic.`)
 }
 
-function configProblem({ configs }: TopicToCreate): ItemError | undefined {
+function validateConfigs({ configs }: TopicToCreate): ItemError | undefined {
   const texts = new Map<string, string>()
   for (const { name, value } of configs) {
     if (value === null) return itemError('INVALID_CONFIG', `Null value not supported for topic configs: ${name}`)
@@ -113,7 +117,7 @@ function assignmentsOf(
   inputs: DecisionInputs,
 ): ItemResult<readonly (readonly NodeId[])[]> {
   const { partitions, replicationFactor, assignments } = topic
-  if (assignments.length > 0) return manual(image, topic)
+  if (assignments.length > 0) return manualAssignments(image, topic)
   if (replicationFactor < -1 || replicationFactor === 0)
     return failure(
       'INVALID_REPLICATION_FACTOR',
@@ -131,7 +135,7 @@ function assignmentsOf(
   )
 }
 
-function manual(
+function manualAssignments(
   image: MetadataImage,
   { partitions, replicationFactor, assignments }: TopicToCreate,
 ): ItemResult<readonly (readonly NodeId[])[]> {

@@ -58,10 +58,10 @@ export function clusterMinInSync(value: string): ConfigRecord {
  * Returns the records that set a cluster-wide min.insync.replicas and remove per-broker overrides. Eligible leader
  * replicas require all brokers to use the same value.
  */
-function minInSyncRecords(image: MetadataImage, standard: number): ConfigRecord[] {
+function minInSyncRecords(image: MetadataImage, defaultValue: number): ConfigRecord[] {
   const records: ConfigRecord[] = []
   if (image.configs.get(configKey('broker', ''))?.has(minInSyncConfig) !== true)
-    records.push(clusterMinInSync(String(standard)))
+    records.push(clusterMinInSync(String(defaultValue)))
   for (const brokerId of image.brokers.keys()) {
     const resourceName = String(brokerId)
     if (image.configs.get(configKey('broker', resourceName))?.has(minInSyncConfig) !== true) continue
@@ -96,10 +96,10 @@ export function updateFeatures(
     if (level !== current && !levels.some((record) => record.name === name))
       levels.push({ type: 'featureLevel', name, level })
   }
-  const floors = levels.some(({ name }) => name === 'eligible.leader.replicas.version')
+  const minIsrRecords = levels.some(({ name }) => name === 'eligible.leader.replicas.version')
     ? minInSyncRecords(image, config['min.insync.replicas'])
     : []
-  const records: MetadataRecord[] = [...levels, ...floors]
+  const records: MetadataRecord[] = [...levels, ...minIsrRecords]
   return {
     records: validateOnly ? [] : records,
     atomic: true,

@@ -27,10 +27,10 @@ export interface ChangedBroker {
 
 /** Returns the rules for `image`, with the new state of `changed` already applied. */
 export function leaderRules(image: MetadataImage, config: BrokerConfig, changed?: ChangedBroker): LeaderRules {
-  const ofAll = image.configs.get(configKey('broker', ''))
+  const clusterConfigs = image.configs.get(configKey('broker', ''))
   const setting = (name: 'min.insync.replicas' | 'unclean.leader.election.enable'): ((topic: string) => string) => {
-    const standard = ofAll?.get(name) ?? String(config[name])
-    return (topic) => image.configs.get(configKey('topic', topic))?.get(name) ?? standard
+    const defaultValue = clusterConfigs?.get(name) ?? String(config[name])
+    return (topic) => image.configs.get(configKey('topic', topic))?.get(name) ?? defaultValue
   }
   const [minInSync, isUnclean] = [setting('min.insync.replicas'), setting('unclean.leader.election.enable')]
   return {

@@ -126,12 +126,12 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
   const last = partition.leader === -1 ? partition.lastKnownElr : [partition.leader]
   const lastKnownElr = rules.hasElr ? last.filter((id) => replicas.includes(id) && !isWiped(id)) : noNodes
   const elected = elect(rules, topic, partition, { ...target, replicas }, { isr, elr, lastKnownElr })
-  const floor = minInSyncOf(rules, topic, {
+  const minIsr = minInSyncOf(rules, topic, {
     replicas,
     addingReplicas: target.addingReplicas ?? partition.addingReplicas,
   })
   const eligible = (counted: readonly NodeId[]): readonly NodeId[] =>
-    counted.length >= floor || !rules.hasElr ? noNodes : [...isr, ...elr].filter((id) => !counted.includes(id))
+    counted.length >= minIsr || !rules.hasElr ? noNodes : [...isr, ...elr].filter((id) => !counted.includes(id))
   switch (elected?.election) {
     case undefined:
       return { leader: -1, isr, elr: eligible(isr), lastKnownElr, election: undefined }
@@ -162,7 +162,7 @@ function inSync({ brokerState: stateOf, hasElr }: LeaderRules, members: readonly
   return live.length > 0 || hasElr ? live : members
 }
 
-type Known = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>
+type ReplicaLists = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>
 
 /** Elects a leader: from the ISR, then from the ELR, then the replica with the best log. */
 function elect(
@@ -170,7 +170,7 @@ function elect(
   topic: string,
   { leader }: PartitionImage,
   target: PartitionTarget & { readonly replicas: readonly NodeId[] },
-  { isr, elr, lastKnownElr }: Known,
+  { isr, elr, lastKnownElr }: ReplicaLists,
 ): { readonly leader: NodeId; readonly election: ElectionKind } | undefined {
   const { brokerState: stateOf } = rules
   const isActive = (id: NodeId): boolean => stateOf(id) === 'active'

@@ -25,7 +25,10 @@ export function partitionsToRaise(
   if (!isManagedTopic(name) || image.configs.get(configKey('topic', name))?.get('samsa.raise.replicas') === 'false')
     return []
   return partitions
-    .filter((candidate) => candidate.replicas.length < replicationFactor && candidate.leader !== -1 && !isReassigning(candidate))
+    .filter(
+      (candidate) =>
+        candidate.replicas.length < replicationFactor && candidate.leader !== -1 && !isReassigning(candidate),
+    )
     .map(({ partition }) => partition)
 }
 

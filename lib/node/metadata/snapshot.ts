@@ -35,7 +35,8 @@ export function imageProblems(image: MetadataImage): string[] {
       problems.push(`topic ${topic.name} is not the same by id and by name`)
     if (topic.partitions.length === 0) problems.push(`topic ${topic.name} has no partition`)
     for (const [index, partition] of topic.partitions.entries()) {
-      if (partition.partition !== index) problems.push(`${topic.name}-${index} has partition index ${partition.partition}`)
+      if (partition.partition !== index)
+        problems.push(`${topic.name}-${index} has partition index ${partition.partition}`)
       problems.push(...partitionProblems(partition).map((problem) => `${topic.name}-${index} ${problem}`))
     }
   }

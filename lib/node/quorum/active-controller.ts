@@ -30,7 +30,7 @@ export interface ControllerOptions {
 }
 
 /** Dependencies of the controller. */
-export interface ControllerPorts {
+export interface ControllerDeps {
   readonly replica: MetadataReplica
   readonly clock: Clock
   readonly random: Random
@@ -48,7 +48,7 @@ interface Decided {
 /** The controller of one node. */
 export class ActiveController {
   readonly #options: ControllerOptions
-  readonly #ports: ControllerPorts
+  readonly #deps: ControllerDeps
   readonly #sessions: SessionMonitor
   readonly #quorumRequests: QuorumRequests
   readonly #versions: NodeVersions
@@ -61,10 +61,10 @@ export class ActiveController {
   #balancingTimer: Timer | undefined
   #closed = false
 
-  constructor(options: ControllerOptions, ports: ControllerPorts) {
+  constructor(options: ControllerOptions, deps: ControllerDeps) {
     this.#options = options
-    this.#ports = ports
-    const { replica, clock } = ports
+    this.#deps = deps
+    const { replica, clock } = deps
     const { config, nodeId } = options
     this.#sessions = new SessionMonitor(
       { timeoutMs: config['broker.session.timeout.ms'], graceMs: config['samsa.broker.disconnect.grace.ms'] },
@@ -156,7 +156,7 @@ export class ActiveController {
   /** Decides a request and appends the entries. Throws ApiError. */
   #append<R extends DecidedRequest>(state: UncommittedState, request: R): Decided {
     const { config } = this.#options
-    const { replica, random } = this.#ports
+    const { replica, random } = this.#deps
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
     this.#comparisons.receive(state.image, request)
@@ -180,7 +180,7 @@ export class ActiveController {
 
   /** Logs committed changes of brokers. */
   #logBrokers(records: readonly MetadataRecord[]): void {
-    const { logger, replica } = this.#ports
+    const { logger, replica } = this.#deps
     for (const record of records) {
       if (record.type === 'registerBroker') {
         const { brokerId, rack } = record
@@ -204,7 +204,7 @@ export class ActiveController {
 
   async #committed(endOffset: Offset, epoch: Epoch): Promise<boolean> {
     try {
-      await this.#ports.replica.committed(endOffset, epoch)
+      await this.#deps.replica.committed(endOffset, epoch)
       return true
     } catch (error) {
       if (error instanceof LeadershipLostError) return false
@@ -217,7 +217,7 @@ export class ActiveController {
    */
   #currentState(): UncommittedState | undefined {
     if (this.#state === undefined || this.#closed) return undefined
-    const { isActive, epoch, logEndOffset } = this.#ports.replica.status()
+    const { isActive, epoch, logEndOffset } = this.#deps.replica.status()
     return isActive && epoch === this.#state.epoch && logEndOffset === this.#state.endOffset ? this.#state : undefined
   }
 
@@ -230,7 +230,7 @@ export class ActiveController {
   }
 
   async #catchUp(): Promise<UncommittedState | undefined> {
-    const { replica } = this.#ports
+    const { replica } = this.#deps
     for (;;) {
       const { role, epoch, isActive, logEndOffset } = replica.status()
       if (role !== 'leader' || this.#closed) return undefined
@@ -242,7 +242,7 @@ export class ActiveController {
 
   /** Creates the state from `image`. At the start of a new epoch, this also appends the activation records. */
   #startEpoch(image: MetadataImage, epoch: Epoch): UncommittedState | undefined {
-    const { clock, logger, replica } = this.#ports
+    const { clock, logger, replica } = this.#deps
     const isNew = this.#state?.epoch !== epoch
     const state = new UncommittedState(image, epoch, () => clock.now())
     this.#state = state
@@ -263,7 +263,7 @@ export class ActiveController {
   }
 
   #statusChanged(): void {
-    const { role, epoch } = this.#ports.replica.status()
+    const { role, epoch } = this.#deps.replica.status()
     if (role !== 'leader' || (this.#state !== undefined && this.#state.epoch !== epoch)) this.#deactivate()
     // Broker sessions must start now, not with the first request.
     if (role === 'leader' && this.#state === undefined && !this.#closed)
@@ -272,7 +272,7 @@ export class ActiveController {
 
   #deactivate(): void {
     if (this.#state !== undefined)
-      this.#ports.logger.info({ epoch: this.#state.epoch }, 'this node is no longer the active controller')
+      this.#deps.logger.info({ epoch: this.#state.epoch }, 'this node is no longer the active controller')
     this.#state = undefined
     this.#sessions.end()
     this.#comparisons.end()
@@ -284,7 +284,7 @@ export class ActiveController {
     const { config } = this.#options
     if (!config['auto.leader.rebalance.enable']) return
     this.#balancingTimer?.cancel()
-    this.#balancingTimer = this.#ports.clock.after(config['leader.imbalance.check.interval.seconds'] * 1000, () => {
+    this.#balancingTimer = this.#deps.clock.after(config['leader.imbalance.check.interval.seconds'] * 1000, () => {
       this.#decide({ kind: 'balanceLeaders' }).catch((error: unknown) => this.#logFailure(error))
       if (this.#state !== undefined) this.#scheduleBalancing()
     })
@@ -301,7 +301,7 @@ export class ActiveController {
   }
 
   #logFailure(error: unknown): void {
-    this.#ports.logger.error({ err: error }, 'internal error in the active controller')
+    this.#deps.logger.error({ err: error }, 'internal error in the active controller')
   }
 }
 

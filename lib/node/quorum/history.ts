@@ -14,7 +14,7 @@ import type { HistoryEntry } from './types.ts'
 const pageBytes = 64 << 10
 
 /** Dependencies of the history reader. */
-export interface HistoryPorts {
+export interface HistoryDeps {
   readonly store: MetadataStore
   readonly cache: EntryCache
   readonly pause: Pause
@@ -24,17 +24,17 @@ export interface HistoryPorts {
 }
 
 /** Yields the entries from `from` (or the log start) to the current high watermark. Throws StorageError. */
-export async function* readHistory(ports: HistoryPorts, from: Offset): AsyncGenerator<HistoryEntry> {
-  const { store, pause } = ports
-  const { endOffset } = ports.extent()
+export async function* readHistory(deps: HistoryDeps, from: Offset): AsyncGenerator<HistoryEntry> {
+  const { store, pause } = deps
+  const { endOffset } = deps.extent()
   let offset = from
   for (;;) {
-    offset = Math.max(offset, ports.extent().startOffset)
+    offset = Math.max(offset, deps.extent().startOffset)
     if (offset >= endOffset) return
     const stored = await store.read(offset, pageBytes)
     // A snapshot has moved the log start during the read.
-    if (offset < ports.extent().startOffset) continue
-    const page = entriesAt(ports, offset, Math.min(endOffset, offset + Math.max(1, stored.length)), stored)
+    if (offset < deps.extent().startOffset) continue
+    const page = entriesAt(deps, offset, Math.min(endOffset, offset + Math.max(1, stored.length)), stored)
     if (page.length === 0) return
     for (const entry of page) yield { offset: offset++, epoch: entry.epoch, ...decodeEntry(entry.bytes) }
     await pause()
@@ -46,7 +46,7 @@ export async function* readHistory(ports: HistoryPorts, from: Offset): AsyncGene
  * entry of another epoch at that offset.
  */
 function entriesAt(
-  { cache, epochAt }: HistoryPorts,
+  { cache, epochAt }: HistoryDeps,
   from: Offset,
   to: Offset,
   stored: readonly MetadataEntry[],

@@ -12,7 +12,7 @@ import { tickMs } from './replica-options.ts'
 const fullDiskStallMs: Millis = 2000
 
 /** Dependencies of the log writer. */
-export interface LogWriterPorts {
+export interface LogWriterDeps {
   readonly raft: Raft
   readonly store: MetadataStore
   readonly cache: EntryCache
@@ -27,7 +27,7 @@ export interface LogWriterPorts {
 
 /** The writer of one replica. */
 export class LogWriter {
-  readonly #ports: LogWriterPorts
+  readonly #deps: LogWriterDeps
   /** The state on disk once the queued writes are done. */
   #quorumState: QuorumState
   /** A downloaded snapshot that the core has installed, but that is not on disk yet. */
@@ -36,8 +36,8 @@ export class LogWriter {
   /** Ticks since the core's current write started. */
   #writeTicks: Ticks | undefined
 
-  constructor(ports: LogWriterPorts, quorumState: QuorumState) {
-    this.#ports = ports
+  constructor(deps: LogWriterDeps, quorumState: QuorumState) {
+    this.#deps = deps
     this.#quorumState = quorumState
   }
 
@@ -46,14 +46,14 @@ export class LogWriter {
    * process.
    */
   get isRecovering(): boolean {
-    return this.#quorumState.recovering && this.#ports.raft.status().isRecovering
+    return this.#quorumState.recovering && this.#deps.raft.status().isRecovering
   }
 
   /** The reason why the current write is stalled, or undefined if it is not stalled. */
   get stall(): 'full' | 'slow' | undefined {
     if (this.#writeTicks === undefined) return undefined
-    const isFull = this.#ports.isDiskFull()
-    const limitMs = isFull ? Math.min(this.#ports.stallMs, fullDiskStallMs) : this.#ports.stallMs
+    const isFull = this.#deps.isDiskFull()
+    const limitMs = isFull ? Math.min(this.#deps.stallMs, fullDiskStallMs) : this.#deps.stallMs
     if (this.#writeTicks * tickMs < limitMs) return undefined
     return isFull ? 'full' : 'slow'
   }
@@ -68,7 +68,7 @@ export class LogWriter {
 
   /** Resigns as leader if the disk is stalled, so that another replica can take over. */
   resignIfStalled(): void {
-    const { raft, logger } = this.#ports
+    const { raft, logger } = this.#deps
     if (raft.role.kind !== 'leader' || this.stall === undefined) return
     const stalledMs = (this.#writeTicks ?? 0) * tickMs
     logger.error({ epoch: raft.epoch, stalledMs, reason: this.stall }, 'disk write stalled: resigning as leader')
@@ -82,7 +82,7 @@ export class LogWriter {
 
   /** Performs the write that the core returned with `ready`. */
   write(ready: Ready, write: Write): void {
-    const { store, onPersisted } = this.#ports
+    const { store, onPersisted } = this.#deps
     const storeWrite = this.#toStoreWrite(write)
     const { install } = write
     const downloaded = this.#downloaded?.endOffset === install?.endOffset ? this.#downloaded : undefined
@@ -100,7 +100,7 @@ export class LogWriter {
   /** Clears the `recovering` flag on disk once the log has recovered. */
   saveRecovery(): void {
     if (!this.#quorumState.recovering || this.isRecovering) return
-    const { raft, store, logger } = this.#ports
+    const { raft, store, logger } = this.#deps
     const quorumState = { ...this.#quorumState, recovering: false }
     this.#quorumState = quorumState
     this.#enqueueOrFail(() => store.write({ quorumState, install: undefined, truncateTo: undefined, append: [] }))
@@ -119,14 +119,14 @@ export class LogWriter {
   }
 
   #enqueueOrFail(job: () => Promise<void>): void {
-    this.enqueue(job).catch((error: unknown) => this.#ports.onFailure(error))
+    this.enqueue(job).catch((error: unknown) => this.#deps.onFailure(error))
   }
 
   #toStoreWrite({ hardState, truncateTo, append }: Write): Omit<MetadataWrite, 'install'> {
     const entries: { epoch: Epoch; bytes: Uint8Array }[] = []
     for (let offset = append?.from ?? 0; offset < (append?.to ?? 0); offset++) {
       const epoch = epochOfEntry(append?.epochs ?? [], offset)
-      const entry = this.#ports.cache.get(offset, epoch)
+      const entry = this.#deps.cache.get(offset, epoch)
       assert(entry !== undefined, `the bytes of entry ${offset} of epoch ${epoch} are missing`)
       entries.push({ epoch, bytes: entry.bytes })
     }
@@ -146,7 +146,7 @@ export class LogWriter {
    * saving the snapshot and deleting the log before it.
    */
   async #storedSnapshot(endOffset: Offset): Promise<MetadataSnapshot> {
-    const snapshot = await this.#ports.store.latestSnapshot()
+    const snapshot = await this.#deps.store.latestSnapshot()
     assert(snapshot?.endOffset === endOffset, `the snapshot that ends at ${endOffset} is missing`)
     return snapshot
   }

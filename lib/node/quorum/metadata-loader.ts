@@ -22,7 +22,7 @@ const runsPerSlice = 8
 const pageBytes = 1 << 20
 
 /** Dependencies of the metadata loader. */
-export interface MetadataLoaderPorts {
+export interface MetadataLoaderDeps {
   readonly store: MetadataStore
   readonly cache: EntryCache
   readonly clock: Clock
@@ -40,7 +40,7 @@ interface Waiter {
 
 /** The committed metadata of one replica. */
 export class MetadataLoader {
-  readonly #ports: MetadataLoaderPorts
+  readonly #deps: MetadataLoaderDeps
   readonly #listeners = new Set<{ readonly call: MetadataListener }>()
   #waiters: Waiter[] = []
   #image: MetadataImage
@@ -49,8 +49,8 @@ export class MetadataLoader {
   #page: { readonly from: Offset; readonly entries: readonly MetadataEntry[] } = { from: 0, entries: [] }
   #state: 'idle' | 'running' | 'waiting' | 'closed' = 'idle'
 
-  constructor(ports: MetadataLoaderPorts, image: MetadataImage) {
-    this.#ports = ports
+  constructor(deps: MetadataLoaderDeps, image: MetadataImage) {
+    this.#deps = deps
     this.#image = image
     this.#target = image.endOffset
   }
@@ -76,7 +76,7 @@ export class MetadataLoader {
     if (image.endOffset <= this.#image.endOffset) return
     this.#target = Math.max(this.#target, image.endOffset)
     this.#advance({ image, delta: { ...imageDelta(this.#image, image), isSnapshot: true } })
-    this.#ports.onReplayed(0, 0)
+    this.#deps.onReplayed(0, 0)
   }
 
   /** Resolves when everything below `endOffset` is replayed. */
@@ -102,10 +102,10 @@ export class MetadataLoader {
   #run(): void {
     this.#state = 'running'
     try {
-      const deadline = this.#ports.clock.monotonic() + millisPerSlice
+      const deadline = this.#deps.clock.monotonic() + millisPerSlice
       for (let runs = 0; this.#image.endOffset < this.#target; runs++) {
-        if (runs >= runsPerSlice || this.#ports.clock.monotonic() >= deadline)
-          return this.#resumeWith(() => this.#ports.clock.after(0, () => this.#resume()))
+        if (runs >= runsPerSlice || this.#deps.clock.monotonic() >= deadline)
+          return this.#resumeWith(() => this.#deps.clock.after(0, () => this.#resume()))
         if (!this.#applyOwn() && !this.#applyRun())
           return this.#resumeWith(() => void this.#load(this.#image.endOffset))
         if (this.#isClosed) return
@@ -113,7 +113,7 @@ export class MetadataLoader {
       this.#state = 'idle'
     } catch (error) {
       this.#state = 'closed'
-      this.#ports.onFailure(error)
+      this.#deps.onFailure(error)
     }
   }
 
@@ -135,7 +135,7 @@ export class MetadataLoader {
     let [count, bytes] = [0, 0]
     for (; this.#image.endOffset < this.#target && count < entriesPerRun && bytes < bytesPerRun; count++) {
       const { endOffset } = this.#image
-      const entry = this.#ports.cache.get(endOffset, this.#ports.epochAt(endOffset))
+      const entry = this.#deps.cache.get(endOffset, this.#deps.epochAt(endOffset))
       if (entry?.replayed === undefined) break
       const { replayed } = entry
       assert(
@@ -145,7 +145,7 @@ export class MetadataLoader {
       entry.replayed = undefined
       this.#advance(replayed)
       bytes += entry.bytes.length
-      this.#ports.onReplayed(1, entry.bytes.length)
+      this.#deps.onReplayed(1, entry.bytes.length)
     }
     return count > 0
   }
@@ -159,8 +159,8 @@ export class MetadataLoader {
       offset < this.#target && groups.length < entriesPerRun && bytes < bytesPerRun;
       offset++
     ) {
-      const epoch = this.#ports.epochAt(offset)
-      const cached = this.#ports.cache.get(offset, epoch)
+      const epoch = this.#deps.epochAt(offset)
+      const cached = this.#deps.cache.get(offset, epoch)
       if (cached?.replayed !== undefined) break
       const entry = cached ?? this.#stored(offset, epoch)
       if (entry === undefined) break
@@ -169,7 +169,7 @@ export class MetadataLoader {
     }
     if (groups.length === 0) return false
     this.#advance(replay(this.#image, groups))
-    this.#ports.onReplayed(groups.length, bytes)
+    this.#deps.onReplayed(groups.length, bytes)
     return true
   }
 
@@ -183,10 +183,10 @@ export class MetadataLoader {
 
   async #load(from: Offset): Promise<void> {
     try {
-      const entries = await this.#ports.store.read(from, pageBytes)
+      const entries = await this.#deps.store.read(from, pageBytes)
       if (this.#isClosed) return
       // The entry is missing only if a snapshot was installed during the read.
-      const epoch = this.#ports.epochAt(from)
+      const epoch = this.#deps.epochAt(from)
       assert(
         entries[0]?.epoch === epoch || this.#image.endOffset > from,
         `committed entry ${from} of epoch ${epoch} is missing in the store`,
@@ -194,7 +194,7 @@ export class MetadataLoader {
       this.#page = { from, entries }
       this.#resume()
     } catch (error) {
-      if (!this.#isClosed) this.#ports.onFailure(error)
+      if (!this.#isClosed) this.#deps.onFailure(error)
     }
   }
 

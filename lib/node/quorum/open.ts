@@ -7,7 +7,7 @@ import { type BrokerConfig, explicit } from '../../config/resolve.ts'
 import { ActiveController } from './active-controller.ts'
 import { ClusterQuorum, type NodeQuorum } from './quorum.ts'
 import { openReplica } from './replica.ts'
-import type { ReplicaOptions, ReplicaPorts } from './replica-options.ts'
+import type { ReplicaOptions, ReplicaDeps } from './replica-options.ts'
 import { VoterJoin } from './voter-join.ts'
 
 /** The identity and settings of the node. */
@@ -18,9 +18,9 @@ export interface OpenOptions extends Pick<ReplicaOptions, 'self' | 'clusterId' |
 }
 
 /** Restores the replica and joins the quorum. Throws StorageError, RestoreError and UnknownFormatError. */
-export async function openQuorum(options: OpenOptions, ports: ReplicaPorts): Promise<NodeQuorum> {
+export async function openQuorum(options: OpenOptions, deps: ReplicaDeps): Promise<NodeQuorum> {
   const { self, config, isController, clusterId, initialVoters, bootstrap } = options
-  const { clock, random, logger, peers } = ports
+  const { clock, random, logger, peers } = deps
   const fetchTimeoutMs: Millis = config['controller.quorum.fetch.timeout.ms']
   const replica = await openReplica(
     {
@@ -38,7 +38,7 @@ export async function openQuorum(options: OpenOptions, ports: ReplicaPorts): Pro
       snapshotBytes: config['metadata.log.max.record.bytes.between.snapshots'],
       snapshotIntervalMs: config['metadata.log.max.snapshot.interval.ms'],
     },
-    ports,
+    deps,
   )
   const controller = new ActiveController({ nodeId: self.id, config }, { replica, clock, random, logger })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']

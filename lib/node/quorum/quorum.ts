@@ -35,7 +35,7 @@ export interface QuorumOptions {
 }
 
 /** Dependencies of the quorum. */
-export interface QuorumPorts {
+export interface QuorumDeps {
   readonly replica: MetadataReplica
   readonly controller: ActiveController
   readonly peers: Peers
@@ -105,7 +105,7 @@ interface PendingRequest<R extends ControllerRequest> {
 export class ClusterQuorum implements NodeQuorum {
   readonly handlers: PeerHandlers
   readonly #options: QuorumOptions
-  readonly #ports: QuorumPorts
+  readonly #deps: QuorumDeps
   /** Callbacks that end pending waits when the quorum closes. */
   readonly #waits = new Set<() => void>()
   /**
@@ -117,10 +117,10 @@ export class ClusterQuorum implements NodeQuorum {
   readonly #repeated = new RepeatedRequests()
   #closed = false
 
-  constructor(options: QuorumOptions, ports: QuorumPorts) {
+  constructor(options: QuorumOptions, deps: QuorumDeps) {
     this.#options = options
-    this.#ports = ports
-    const { replica, controller } = ports
+    this.#deps = deps
+    const { replica, controller } = deps
     this.handlers = {
       message: (from, service, payload) => {
         if (service === 'raft') replica.message(from, payload)
@@ -143,41 +143,41 @@ export class ClusterQuorum implements NodeQuorum {
   }
 
   get image(): MetadataImage {
-    return this.#ports.replica.image
+    return this.#deps.replica.image
   }
 
   get leader(): NodeId | undefined {
-    return this.#ports.replica.status().leader?.id
+    return this.#deps.replica.status().leader?.id
   }
 
   get epoch(): Epoch {
-    return this.#ports.replica.status().epoch
+    return this.#deps.replica.status().epoch
   }
 
   get isStalled(): boolean {
-    return this.#ports.replica.stall !== undefined
+    return this.#deps.replica.stall !== undefined
   }
 
   raftStatus(): RaftStatus {
-    return this.#ports.replica.status()
+    return this.#deps.replica.status()
   }
 
   markUnverified(): void {
-    this.#ports.replica.markUnverified()
+    this.#deps.replica.markUnverified()
   }
 
   onStatus(listener: () => void): () => void {
-    return this.#ports.replica.onStatus(listener)
+    return this.#deps.replica.onStatus(listener)
   }
 
   subscribe(listener: MetadataListener): () => void {
-    return this.#ports.replica.subscribe(listener)
+    return this.#deps.replica.subscribe(listener)
   }
 
   status(): LocalQuorumStatus {
-    const { role, isVoter, highWatermark, logEndOffset, voters } = this.#ports.replica.status()
+    const { role, isVoter, highWatermark, logEndOffset, voters } = this.#deps.replica.status()
     const isReachable = (id: NodeId): boolean =>
-      id === this.#options.nodeId || this.#ports.peers.isConnected(id) || !this.#disconnected.has(id)
+      id === this.#options.nodeId || this.#deps.peers.isConnected(id) || !this.#disconnected.has(id)
     return {
       role: role === 'prospective' ? 'candidate' : role === 'follower' && !isVoter ? 'observer' : role,
       isVoter,
@@ -188,7 +188,7 @@ export class ClusterQuorum implements NodeQuorum {
   }
 
   history(from: Offset): AsyncIterable<HistoryEntry> {
-    return this.#ports.replica.history(from)
+    return this.#deps.replica.history(from)
   }
 
   async request<R extends ControllerRequest>(
@@ -197,10 +197,13 @@ export class ClusterQuorum implements NodeQuorum {
   ): Promise<ControllerResponse<R>> {
     if (this.#closed) throw new ApiError('NOT_CONTROLLER', `node ${this.#options.nodeId} is stopping`)
     if (this.#pendingRequests >= maxPendingRequests)
-      throw new ApiError('NOT_CONTROLLER', `${maxPendingRequests} requests are already waiting for the active controller`)
+      throw new ApiError(
+        'NOT_CONTROLLER',
+        `${maxPendingRequests} requests are already waiting for the active controller`,
+      )
     this.#pendingRequests++
     try {
-      const deadline = this.#ports.clock.monotonic() + timeoutMs
+      const deadline = this.#deps.clock.monotonic() + timeoutMs
       return await this.#sendUntilAnswered({
         request,
         earlier: [],
@@ -216,7 +219,7 @@ export class ClusterQuorum implements NodeQuorum {
   }
 
   async resign(timeoutMs: Millis): Promise<void> {
-    const { replica } = this.#ports
+    const { replica } = this.#deps
     if (replica.status().role !== 'leader' || replica.status().voters.length === 1) return
     replica.resign()
     // When the whole cluster stops, the last nodes must not wait for a new leader.
@@ -232,20 +235,20 @@ export class ClusterQuorum implements NodeQuorum {
   async close(): Promise<void> {
     this.#closed = true
     for (const end of [...this.#waits]) end()
-    this.#ports.controller.close()
-    await this.#ports.replica.close()
+    this.#deps.controller.close()
+    await this.#deps.replica.close()
   }
 
   async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<ControllerResponse<R>> {
     let attempts = 0
     for (;;) {
-      const { leader, epoch } = this.#ports.replica.status()
+      const { leader, epoch } = this.#deps.replica.status()
       if (leader === undefined) {
         const hasLeader = await this.#waitForStatus(
           Math.min(this.#remainingMs(pending), stallWaitMs),
           (status) => status.leader !== undefined,
         )
-        if (!hasLeader && (this.#remainingMs(pending) <= 0 || this.#closed || this.#ports.replica.stall !== undefined))
+        if (!hasLeader && (this.#remainingMs(pending) <= 0 || this.#closed || this.#deps.replica.stall !== undefined))
           throw this.#failure(pending)
         continue
       }
@@ -279,11 +282,11 @@ export class ClusterQuorum implements NodeQuorum {
       case 'unknown':
         pending.mayHaveApplied = true
         pending.earlier.push(pending.request)
-        pending.request = requestForRetry(pending.request, this.#ports.random)
+        pending.request = requestForRetry(pending.request, this.#deps.random)
         return undefined
       default:
     }
-    const isShort = pending.request.kind === 'brokerHeartbeat' || this.#ports.replica.stall !== undefined
+    const isShort = pending.request.kind === 'brokerHeartbeat' || this.#deps.replica.stall !== undefined
     await this.#waitForReplay(
       outcome.endOffset,
       isShort ? Math.min(this.#remainingMs(pending), shortReplayMs) : this.#remainingMs(pending),
@@ -303,8 +306,8 @@ export class ClusterQuorum implements NodeQuorum {
     request,
     deadline,
   }: PendingRequest<R>): Promise<AttemptOutcome<R>> {
-    const left = deadline - this.#ports.clock.monotonic()
-    return this.#withTimeout(left, this.#ports.controller.request(request, withMargin(left)))
+    const left = deadline - this.#deps.clock.monotonic()
+    return this.#withTimeout(left, this.#deps.controller.request(request, withMargin(left)))
   }
 
   async #requestFromLeader<R extends ControllerRequest>(
@@ -312,12 +315,12 @@ export class ClusterQuorum implements NodeQuorum {
     leader: { readonly id: NodeId; readonly address: string },
     epoch: Epoch,
   ): Promise<AttemptOutcome<R>> {
-    const { replica } = this.#ports
+    const { replica } = this.#deps
     const left = this.#remainingMs(pending)
     const { kind } = pending.request
     const target = { nodeId: leader.id, address: leader.address === '' ? undefined : leader.address }
     const response = requestWithRetries(
-      this.#ports,
+      this.#deps,
       target,
       { header: encodeRequest(pending.request, withMargin(left), pending.number), attachments: [] },
       left,
@@ -345,18 +348,18 @@ export class ClusterQuorum implements NodeQuorum {
 
   async #withTimeout<T>(limitMs: Millis, work: Promise<T>): Promise<T | { readonly kind: 'unknown' }> {
     return new Promise((resolve, reject) => {
-      const timer = this.#ports.clock.after(Math.max(0, limitMs), () => resolve({ kind: 'unknown' }))
+      const timer = this.#deps.clock.after(Math.max(0, limitMs), () => resolve({ kind: 'unknown' }))
       work.then(resolve, reject).finally(() => timer.cancel())
     })
   }
 
   #remainingMs({ deadline }: { readonly deadline: Millis }): Millis {
-    return Math.max(0, deadline - this.#ports.clock.monotonic())
+    return Math.max(0, deadline - this.#deps.clock.monotonic())
   }
 
   /** Waits up to `limitMs` for a status that satisfies `isWanted`. Resolves with false on timeout. */
   #waitForStatus(limitMs: Millis, isWanted: (status: RaftStatus) => boolean): Promise<boolean> {
-    const { replica, clock } = this.#ports
+    const { replica, clock } = this.#deps
     if (isWanted(replica.status())) return Promise.resolve(true)
     if (this.#closed) return Promise.resolve(false)
     return new Promise((resolve) => {
@@ -380,7 +383,7 @@ export class ClusterQuorum implements NodeQuorum {
    * committed.
    */
   async #waitForReplay(endOffset: number, limitMs: Millis): Promise<void> {
-    const { replica } = this.#ports
+    const { replica } = this.#deps
     if (replica.image.endOffset >= endOffset) return
     const { done, cancel } = replica.replayed(endOffset)
     // `done` rejects only if the replica closes.
@@ -393,8 +396,8 @@ export class ClusterQuorum implements NodeQuorum {
 
   #failure({ mayHaveApplied, why }: PendingRequest<ControllerRequest>): ApiError {
     const { nodeId } = this.#options
-    const { isDiskFull } = this.#ports.replica
-    const stall = this.#closed ? undefined : this.#ports.replica.stall
+    const { isDiskFull } = this.#deps.replica
+    const stall = this.#closed ? undefined : this.#deps.replica.stall
     const disk =
       stall && `the disk of node ${nodeId} ${stall === 'full' ? 'is full' : 'has stalled'}, so no change can be stored`
     const reason = this.#closed
@@ -414,7 +417,7 @@ export class ClusterQuorum implements NodeQuorum {
       request === undefined
         ? unknownKind
         : (this.#rejection(from, request) ??
-          (await this.#repeated.once(from, number, () => this.#ports.controller.request(request, timeoutMs))))
+          (await this.#repeated.once(from, number, () => this.#deps.controller.request(request, timeoutMs))))
     return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
   }
 
@@ -424,7 +427,7 @@ export class ClusterQuorum implements NodeQuorum {
     if (request.kind !== 'removeVoter' || from.nodeId !== request.id || from.directoryId === request.directoryId)
       return undefined
     // The node has lost its directory and wants to replace its previous voter. That voter must have stopped fetching.
-    const { replica } = this.#ports
+    const { replica } = this.#deps
     const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
     return voter === undefined || voter.silentTicks * replica.tickMs >= deadVoterMs
       ? undefined

@@ -36,7 +36,7 @@ export interface DownloadedSnapshot {
 }
 
 /** Dependencies of the Raft receiver. */
-export interface RaftReceiverPorts {
+export interface RaftReceiverDeps {
   readonly raft: Raft
   readonly self: Voter
   readonly clusterId: Uuid
@@ -50,13 +50,13 @@ export interface RaftReceiverPorts {
 
 /** Receives the messages to one replica. */
 export class RaftReceiver {
-  readonly #ports: RaftReceiverPorts
+  readonly #deps: RaftReceiverDeps
   readonly #loggedReasons = new Set<string>()
   #download: SnapshotDownload | undefined
   #isDecoding = false
 
-  constructor(ports: RaftReceiverPorts) {
-    this.#ports = ports
+  constructor(deps: RaftReceiverDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -67,7 +67,7 @@ export class RaftReceiver {
     const from = { id: peer.nodeId, directoryId: peer.directoryId }
     try {
       const { to, message, attached } = decodeMessage(payload)
-      const { clusterId, self } = this.#ports
+      const { clusterId, self } = this.#deps
       if (deliveryError(clusterId, self, { clusterId, to }) !== undefined)
         return this.#logDropped(from, `it is for replica ${to.id}@${to.directoryId ?? '?'}`)
       const contradiction = this.#contradiction(message)
@@ -82,7 +82,7 @@ export class RaftReceiver {
     const key = `${id} ${reason}`
     if (this.#loggedReasons.size >= maxLoggedReasons || this.#loggedReasons.has(key)) return
     this.#loggedReasons.add(key)
-    this.#ports.logger.warn({ nodeId: id, directoryId }, `dropped a raft message: ${reason}`)
+    this.#deps.logger.warn({ nodeId: id, directoryId }, `dropped a raft message: ${reason}`)
   }
 
   /**
@@ -90,7 +90,7 @@ export class RaftReceiver {
    * core.
    */
   #contradiction(message: Message): string | undefined {
-    const { raft, self } = this.#ports
+    const { raft, self } = this.#deps
     const { role, log } = raft
     const named = 'leader' in message ? message.leader : undefined
     if (named !== undefined && named.id !== self.id && message.epoch === raft.epoch) {
@@ -118,12 +118,12 @@ export class RaftReceiver {
     }
     if (message.type === 'fetchSnapshotResponse' && attached.kind === 'chunk')
       this.#addChunk(from, message, attached.bytes, attached.totalBytes)
-    else this.#ports.step(from, message)
+    else this.#deps.step(from, message)
   }
 
   /** Caches fetched entries that extend this log. The core ignores all other entries. */
   #cacheEntries(message: FetchResponse, entries: Entries, bytes: readonly Uint8Array[]): void {
-    const { raft, cache } = this.#ports
+    const { raft, cache } = this.#deps
     if (message.epoch < raft.epoch || entries.from !== raft.log.endOffset) return
     bytes.forEach((entryBytes, i) => {
       const offset = entries.from + i
@@ -132,7 +132,7 @@ export class RaftReceiver {
   }
 
   #addChunk(from: ReplicaKey, message: FetchSnapshotResponse, chunk: Uint8Array, totalBytes: number): void {
-    const { raft, step, onFailure } = this.#ports
+    const { raft, step, onFailure } = this.#deps
     const { snapshot: id, bytePosition, result } = message
     const expected = raft.role.kind === 'follower' ? raft.role.download : undefined
     const isExpected =
@@ -159,7 +159,7 @@ export class RaftReceiver {
 
   /** Decodes the whole snapshot before the core may install it. */
   async #decode(from: ReplicaKey, message: FetchSnapshotResponse, bytes: Uint8Array): Promise<void> {
-    const { pause, step } = this.#ports
+    const { pause, step } = this.#deps
     const { endOffset, epoch } = message.snapshot
     let image: MetadataImage
     try {

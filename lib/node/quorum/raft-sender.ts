@@ -19,7 +19,7 @@ import { bootstrapIndex } from './replica-options.ts'
 import type { Snapshots } from './snapshots.ts'
 
 /** Dependencies of the Raft sender. */
-export interface RaftSenderPorts {
+export interface RaftSenderDeps {
   readonly raft: Raft
   readonly peers: Peers
   readonly store: MetadataStore
@@ -33,10 +33,10 @@ export interface RaftSenderPorts {
 
 /** Sends the messages of one replica. */
 export class RaftSender {
-  readonly #ports: RaftSenderPorts
+  readonly #deps: RaftSenderDeps
 
-  constructor(ports: RaftSenderPorts) {
-    this.#ports = ports
+  constructor(deps: RaftSenderDeps) {
+    this.#deps = deps
   }
 
   send({ to, message }: Envelope): void {
@@ -47,19 +47,19 @@ export class RaftSender {
     ) {
       this.#sendEntries(to, message, message.result.entries)
     } else if (message.type === 'fetchSnapshotResponse' && message.result.kind === 'chunk') {
-      this.#sendPiece(to, message).catch(this.#ports.onFailure)
+      this.#sendPiece(to, message).catch(this.#deps.onFailure)
     } else {
       this.#post(to, message, noAttachment)
     }
   }
 
   #post(to: Destination, message: Message, attached: Attachment): void {
-    this.#ports.peers.send({ nodeId: to.id, address: this.#address(to) }, 'raft', encodeMessage(to, message, attached))
+    this.#deps.peers.send({ nodeId: to.id, address: this.#address(to) }, 'raft', encodeMessage(to, message, attached))
   }
 
   /** Returns the address to connect to. An observer has none, because it connects to this node instead. */
   #address({ id }: Destination): string | undefined {
-    const { raft, bootstrap } = this.#ports
+    const { raft, bootstrap } = this.#deps
     if (id < 0) return bootstrap[bootstrapIndex(id)]
     const { role } = raft
     if (role.kind === 'follower' && role.leader.id === id) return role.leader.address
@@ -69,15 +69,15 @@ export class RaftSender {
   #sendEntries(to: Destination, message: FetchResponse, entries: Entries): void {
     const cached = this.#cached(entries)
     if (cached.length > 0) this.#postEntries(to, message, entries, cached)
-    else this.#sendStored(to, message, entries).catch(this.#ports.onFailure)
+    else this.#sendStored(to, message, entries).catch(this.#deps.onFailure)
   }
 
   #cached(entries: Entries): Uint8Array[] {
     const cached: Uint8Array[] = []
     let size = 0
     for (let offset = entries.from; offset < entries.to; offset++) {
-      const entry = this.#ports.cache.get(offset, epochOfEntry(entries.epochs, offset))
-      if (entry === undefined || (cached.length > 0 && size + entry.bytes.length > this.#ports.maxFetchBytes)) break
+      const entry = this.#deps.cache.get(offset, epochOfEntry(entries.epochs, offset))
+      if (entry === undefined || (cached.length > 0 && size + entry.bytes.length > this.#deps.maxFetchBytes)) break
       cached.push(entry.bytes)
       size += entry.bytes.length
     }
@@ -89,7 +89,7 @@ export class RaftSender {
    * and the follower retries its fetch.
    */
   async #sendStored(to: Destination, message: FetchResponse, entries: Entries): Promise<void> {
-    const stored = await this.#ports.store.read(entries.from, this.#ports.maxFetchBytes)
+    const stored = await this.#deps.store.read(entries.from, this.#deps.maxFetchBytes)
     const bytes: Uint8Array[] = []
     for (const [i, entry] of stored.entries()) {
       const offset = entries.from + i
@@ -106,7 +106,7 @@ export class RaftSender {
   }
 
   async #sendPiece(to: Destination, message: FetchSnapshotResponse): Promise<void> {
-    const piece = await this.#ports.snapshots.chunk(message.snapshot, message.bytePosition)
+    const piece = await this.#deps.snapshots.chunk(message.snapshot, message.bytePosition)
     if (piece === undefined) this.#post(to, { ...message, result: { kind: 'notFound' } }, noAttachment)
     else this.#post(to, message, { kind: 'chunk', ...piece })
   }

@@ -13,7 +13,7 @@ interface Sender {
 }
 
 /** The number of outcomes cached per node. A duplicate arrives before the node has sent this many other requests. */
-const mostRemembered = 1000
+const maxCachedOutcomes = 1000
 
 /** The request deduplication cache of one controller. */
 export class RepeatedRequests {
@@ -35,7 +35,7 @@ export class RepeatedRequests {
     const deciding = decide()
     outcomes.set(number, deciding)
     for (const oldest of outcomes.keys()) {
-      if (outcomes.size <= mostRemembered) break
+      if (outcomes.size <= maxCachedOutcomes) break
       outcomes.delete(oldest)
     }
     const outcome = await deciding

@@ -66,7 +66,7 @@ export interface ReplicaOptions {
 }
 
 /** Dependencies of a replica. */
-export interface ReplicaPorts {
+export interface ReplicaDeps {
   readonly store: MetadataStore
   readonly peers: Peers
   readonly clock: Clock

@@ -21,7 +21,7 @@ import { type LogView, PendingCommits } from './pending-commits.ts'
 import { type DownloadedSnapshot, RaftReceiver } from './raft-receiver.ts'
 import { RaftSender } from './raft-sender.ts'
 import { encodeRecords } from './record-codec.ts'
-import { defaultReplicaTimes, raftOptions, type ReplicaOptions, type ReplicaPorts, tickMs } from './replica-options.ts'
+import { defaultReplicaTimes, raftOptions, type ReplicaOptions, type ReplicaDeps, tickMs } from './replica-options.ts'
 import { LeadershipLostError, type MetadataReplica, type ProposedEntry, type ProposeResult } from './replica-types.ts'
 import { restoreReplica, type RestoredReplica } from './restore.ts'
 import { Snapshots } from './snapshots.ts'
@@ -46,15 +46,15 @@ const startupTickFactor = 5
  * Reads the stored log and starts the replica. Throws StorageError for corruption that other voters cannot repair,
  * RestoreError for an inconsistent log, and UnknownFormatError for data written by a later release.
  */
-export async function openReplica(options: ReplicaOptions, ports: ReplicaPorts): Promise<MetadataReplica> {
-  const restored = await restoreReplica(ports.store, options.self, options.initialVoters)
-  return new Replica(options, ports, restored)
+export async function openReplica(options: ReplicaOptions, deps: ReplicaDeps): Promise<MetadataReplica> {
+  const restored = await restoreReplica(deps.store, options.self, options.initialVoters)
+  return new Replica(options, deps, restored)
 }
 
 class Replica implements MetadataReplica {
   readonly tickMs = tickMs
   readonly #self: Voter
-  readonly #ports: ReplicaPorts
+  readonly #deps: ReplicaDeps
   readonly #checksInvariants: boolean
   readonly #raft: Raft
   readonly #cache: EntryCache
@@ -72,18 +72,18 @@ class Replica implements MetadataReplica {
   #encoded = { epoch: -1, voterSet: -1 }
   #tickedMs: number
   #timer: Timer | undefined
-  readonly #pause = (): Promise<void> => pause(this.#ports.clock, 0)
+  readonly #pause = (): Promise<void> => pause(this.#deps.clock, 0)
 
-  constructor(options: ReplicaOptions, ports: ReplicaPorts, { restored, image, quorumState }: RestoredReplica) {
+  constructor(options: ReplicaOptions, deps: ReplicaDeps, { restored, image, quorumState }: RestoredReplica) {
     const { self, clusterId, maxFetchBytes = defaultFetchBytes } = options
-    const { store, peers, clock, logger, random, isDiskFull = () => false } = ports
+    const { store, peers, clock, logger, random, isDiskFull = () => false } = deps
     const times = { ...defaultReplicaTimes, ...options.times }
     const bootstrap = options.bootstrap.filter((address) => address !== self.address)
     const raft = new Raft(self, raftOptions(times, bootstrap.length), restored, random)
     const cache = new EntryCache(options.cacheBytes ?? defaultCacheBytes)
     const onFailure = (error: unknown): void => this.#fail(error)
     this.#self = self
-    this.#ports = ports
+    this.#deps = deps
     this.#checksInvariants = options.checksInvariants ?? false
     this.#raft = raft
     this.#cache = cache
@@ -117,7 +117,7 @@ class Replica implements MetadataReplica {
   }
 
   #createSnapshots(options: ReplicaOptions, onFailure: (error: unknown) => void): Snapshots {
-    const { store, clock, logger } = this.#ports
+    const { store, clock, logger } = this.#deps
     return new Snapshots(
       {
         afterBytes: options.snapshotBytes ?? defaultSnapshotBytes,
@@ -146,7 +146,7 @@ class Replica implements MetadataReplica {
   }
 
   get isDiskFull(): boolean {
-    return this.#ports.isDiskFull?.() ?? false
+    return this.#deps.isDiskFull?.() ?? false
   }
 
   status(): RaftStatus {
@@ -159,7 +159,7 @@ class Replica implements MetadataReplica {
   }
 
   history(from: Offset): AsyncIterable<HistoryEntry> {
-    const { store } = this.#ports
+    const { store } = this.#deps
     const { log } = this.#raft
     // The store deletes the entries that a snapshot replaces before the core is notified, so check both log starts.
     const extent = (): { startOffset: Offset; endOffset: Offset } => ({
@@ -260,7 +260,7 @@ class Replica implements MetadataReplica {
     if (this.#state !== 'open') return
     this.#state = 'failed'
     this.#stop('the metadata log has failed; a restart shows whether the change took effect')
-    this.#ports.onFailure(error instanceof Error ? error : new Error(String(error)))
+    this.#deps.onFailure(error instanceof Error ? error : new Error(String(error)))
   }
 
   #step(from: ReplicaKey, message: Message, downloaded: DownloadedSnapshot | undefined): void {
@@ -272,7 +272,7 @@ class Replica implements MetadataReplica {
       this.#writer.installed(snapshot)
       this.#loader.install(image)
       const { endOffset, epoch, bytes } = snapshot
-      this.#ports.logger.info(
+      this.#deps.logger.info(
         { endOffset, epoch, bytes: bytes.length, leaderId: from.id },
         'metadata snapshot installed',
       )
@@ -367,7 +367,7 @@ class Replica implements MetadataReplica {
     if (role.kind !== 'leader') return
     const { offset, voters } = log.voterSet
     const { epochStartOffset } = role
-    const now = this.#ports.clock.now()
+    const now = this.#deps.clock.now()
     if (this.#encoded.epoch !== epoch) {
       this.#encoded = { epoch, voterSet: epochStartOffset }
       const bytes = offset === epochStartOffset ? encodeVoters(voters, now) : encodeRecords([{ type: 'noOp' }], now)
@@ -426,11 +426,11 @@ class Replica implements MetadataReplica {
   }
 
   #scheduleTick(): void {
-    if (this.#state === 'open') this.#timer = this.#ports.clock.after(tickMs, () => this.#tick())
+    if (this.#state === 'open') this.#timer = this.#deps.clock.after(tickMs, () => this.#tick())
   }
 
   #tick(): void {
-    const nowMs = this.#ports.clock.monotonic()
+    const nowMs = this.#deps.clock.monotonic()
     const elapsed = Math.floor((nowMs - this.#tickedMs) / tickMs)
     const ticks = Math.min(elapsed, maxTicksAtOnce)
     this.#tickedMs = ticks < elapsed ? nowMs : this.#tickedMs + ticks * tickMs

@@ -124,7 +124,9 @@ function topicsCreated(
   after: MetadataImage,
 ): ControllerResponses['createTopics'] {
   const attempted = earlier.flatMap((request) => (request.kind === 'createTopics' ? request.topics : []))
-  const created = new Map(attempted.flatMap((topic) => createdBefore(after, topic) ?? []).map((result) => [result.name, result]))
+  const created = new Map(
+    attempted.flatMap((topic) => createdBefore(after, topic) ?? []).map((result) => [result.name, result]),
+  )
   return {
     topics: topics.map((topic) =>
       topic.failed?.error === 'TOPIC_ALREADY_EXISTS' ? (created.get(topic.name) ?? topic) : topic,

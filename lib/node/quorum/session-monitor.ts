@@ -13,7 +13,7 @@ import {
 import type { BrokerImage } from '../metadata/image.ts'
 
 /** Dependencies of the session monitor. */
-export interface SessionPorts {
+export interface SessionDeps {
   readonly clock: Clock
   /** Returns the brokers, with all decisions applied. */
   readonly brokers: () => Iterable<BrokerImage>
@@ -24,21 +24,21 @@ export interface SessionPorts {
 /** The session monitor of one node. */
 export class SessionMonitor {
   readonly #limits: SessionLimits
-  readonly #ports: SessionPorts
+  readonly #deps: SessionDeps
   /** Nodes whose last connection has closed. */
   readonly #gone = new Set<NodeId>()
   #sessions: BrokerSessions | undefined
   #timer: Timer | undefined
 
-  constructor(limits: SessionLimits, ports: SessionPorts) {
+  constructor(limits: SessionLimits, deps: SessionDeps) {
     this.#limits = limits
-    this.#ports = ports
+    this.#deps = deps
   }
 
   /** Starts a new session for each broker. The sessions of disconnected brokers expire after the grace period. */
   begin(): void {
-    const now = this.#ports.clock.monotonic()
-    this.#sessions = new BrokerSessions(this.#limits, this.#ports.brokers(), now)
+    const now = this.#deps.clock.monotonic()
+    this.#sessions = new BrokerSessions(this.#limits, this.#deps.brokers(), now)
     for (const nodeId of this.#gone) this.#sessions.disconnected(nodeId, now)
     this.#schedule()
   }
@@ -51,7 +51,7 @@ export class SessionMonitor {
 
   /** Renews a session after a registration or a heartbeat. */
   touch(brokerId: NodeId, brokerEpoch: BrokerEpoch): void {
-    this.#sessions?.touch(brokerId, brokerEpoch, this.#ports.clock.monotonic())
+    this.#sessions?.touch(brokerId, brokerEpoch, this.#deps.clock.monotonic())
   }
 
   /** Removes the session of an unregistered broker. */
@@ -75,7 +75,7 @@ export class SessionMonitor {
     // Negative ids stand for bootstrap addresses whose node id is not known yet.
     if (nodeId < 0) return
     this.#gone.add(nodeId)
-    this.#sessions?.disconnected(nodeId, this.#ports.clock.monotonic())
+    this.#sessions?.disconnected(nodeId, this.#deps.clock.monotonic())
     this.#schedule()
   }
 
@@ -83,17 +83,17 @@ export class SessionMonitor {
   #schedule(): void {
     this.#timer?.cancel()
     if (this.#sessions === undefined) return
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     const now = clock.monotonic()
     const deadline = Math.max(now, Math.min(this.#sessions.deadline() ?? Infinity, now + this.#limits.timeoutMs))
     this.#timer = clock.after(deadline - now, () => this.#check(deadline))
   }
 
   #check(deadline: number): void {
-    const now = this.#ports.clock.monotonic()
+    const now = this.#deps.clock.monotonic()
     // This process was suspended, so heartbeats may be waiting to be read: start new sessions.
     if (now - deadline > this.#limits.timeoutMs / 2) return this.begin()
-    for (const session of this.#sessions?.expired(now) ?? []) this.#ports.fence(session)
+    for (const session of this.#sessions?.expired(now) ?? []) this.#deps.fence(session)
     this.#schedule()
   }
 }

@@ -23,7 +23,7 @@ export interface SnapshotOptions {
 }
 
 /** Dependencies for taking and serving snapshots. */
-export interface SnapshotPorts {
+export interface SnapshotDeps {
   readonly store: MetadataStore
   readonly clock: Clock
   readonly logger: Logger
@@ -41,17 +41,17 @@ export interface SnapshotPorts {
 /** The snapshots of one replica. */
 export class Snapshots {
   readonly #options: SnapshotOptions
-  readonly #ports: SnapshotPorts
+  readonly #deps: SnapshotDeps
   #bytesSince = 0
   #entriesSince = 0
   #lastMs: number
   #taking = false
   #served: { readonly snapshot: MetadataSnapshot; untilMs: number } | undefined
 
-  constructor(options: SnapshotOptions, ports: SnapshotPorts) {
+  constructor(options: SnapshotOptions, deps: SnapshotDeps) {
     this.#options = options
-    this.#ports = ports
-    this.#lastMs = ports.clock.monotonic()
+    this.#deps = deps
+    this.#lastMs = deps.clock.monotonic()
   }
 
   /** Counts replayed entries. */
@@ -62,20 +62,20 @@ export class Snapshots {
 
   /** Takes a snapshot of `image` if one is due. */
   takeIfDue(image: MetadataImage): void {
-    const nowMs = this.#ports.clock.monotonic()
+    const nowMs = this.#deps.clock.monotonic()
     if (this.#served !== undefined && nowMs > this.#served.untilMs) this.#served = undefined
     const { afterMs, afterBytes } = this.#options
     const isTime = afterMs > 0 && this.#entriesSince > 0 && nowMs - this.#lastMs >= afterMs
     if (this.#taking || (this.#bytesSince < afterBytes && !isTime)) return
-    if (this.#ports.mayCompact(image.endOffset) === undefined) return
+    if (this.#deps.mayCompact(image.endOffset) === undefined) return
     this.#taking = true
     this.#bytesSince = this.#entriesSince = 0
     this.#lastMs = nowMs
-    this.#take(image).then(() => void (this.#taking = false), this.#ports.onFailure)
+    this.#take(image).then(() => void (this.#taking = false), this.#deps.onFailure)
   }
 
   async #take(image: MetadataImage): Promise<void> {
-    const { store, pause, inTurn, mayCompact, compacted, logger } = this.#ports
+    const { store, pause, inTurn, mayCompact, compacted, logger } = this.#deps
     const { endOffset, epoch } = image
     const bytes = await encodeSnapshot(image, pause)
     await inTurn(async () => {
@@ -95,9 +95,9 @@ export class Snapshots {
     position: number,
   ): Promise<{ readonly bytes: Uint8Array; readonly totalBytes: number } | undefined> {
     const held = this.#served?.snapshot
-    const snapshot = held !== undefined && isOf(held, id) ? held : await this.#ports.store.latestSnapshot()
+    const snapshot = held !== undefined && isOf(held, id) ? held : await this.#deps.store.latestSnapshot()
     if (snapshot === undefined || !isOf(snapshot, id) || position >= snapshot.bytes.length) return undefined
-    this.#served = { snapshot, untilMs: this.#ports.clock.monotonic() + keptMs }
+    this.#served = { snapshot, untilMs: this.#deps.clock.monotonic() + keptMs }
     return {
       bytes: snapshot.bytes.subarray(position, position + this.#options.chunkBytes),
       totalBytes: snapshot.bytes.length,

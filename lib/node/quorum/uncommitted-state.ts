@@ -32,7 +32,8 @@ type Splits = readonly number[] | 'anywhere'
 
 function* groupsOf(records: readonly MetadataRecord[], splits: Splits): Generator<readonly MetadataRecord[]> {
   if (splits === 'anywhere') {
-    for (let start = 0; start < records.length; start += recordsPerEntry) yield records.slice(start, start + recordsPerEntry)
+    for (let start = 0; start < records.length; start += recordsPerEntry)
+      yield records.slice(start, start + recordsPerEntry)
     return
   }
   let [from, end] = [0, 0]

@@ -38,11 +38,11 @@ export class VoterJoin {
   #closed = false
   #retry: Timer | undefined
 
-  constructor(options: JoinOptions, quorum: NodeQuorum, ports: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(options: JoinOptions, quorum: NodeQuorum, deps: { readonly clock: Clock; readonly logger: Logger }) {
     this.#options = options
     this.#quorum = quorum
-    this.#clock = ports.clock
-    this.#logger = ports.logger
+    this.#clock = deps.clock
+    this.#logger = deps.logger
     this.#unsubscribe = quorum.onStatus(() => this.#check())
     this.#check()
   }

@@ -7,7 +7,7 @@ import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/ports.ts'
 import type { Rejected } from './handshake.ts'
 import type { PeerConnection } from './peer-connection.ts'
-import type { PeerLimits } from './ports.ts'
+import type { PeerLimits } from './deps.ts'
 
 /** The check of one node. */
 export class DuplicateCheck {

@@ -7,7 +7,7 @@ import { codeOf, message, optional, sint32, text, uint32, type ValueOf } from '.
 import { messageCodec } from './message-codec.ts'
 import { metadataEntryVersion } from './metadata-entry.ts'
 import { type PeerHistory, peerHistory } from './peer-history.ts'
-import type { LocalPeer } from './ports.ts'
+import type { LocalPeer } from './deps.ts'
 import type { PeerIdentity } from './types.ts'
 
 interface VersionRange {

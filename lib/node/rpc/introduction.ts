@@ -16,7 +16,7 @@ import { plainTransport, readyEvent } from './transport.ts'
 import type { Payload } from './types.ts'
 
 /** One of the initial voters of a cluster. */
-export interface FirstVoter {
+export interface IntroducedVoter {
   readonly id: NodeId
   readonly directoryId: DirectoryId
   /** The address of the voter's peer listener, as host:port. */
@@ -34,12 +34,12 @@ export interface Introduction {
   readonly clusterId: string | undefined
   readonly isFormatted: boolean
   /** The initial voters. Before the directory is formatted, these are the voters that the node would bootstrap with. */
-  readonly voters: readonly FirstVoter[]
+  readonly voters: readonly IntroducedVoter[]
 }
 
 const maxBytes = 65_536
 
-const firstVoter: Type<FirstVoter> = message({ id: [1, sint32], directoryId: [2, text], address: [3, text] })
+const firstVoter: Type<IntroducedVoter> = message({ id: [1, sint32], directoryId: [2, text], address: [3, text] })
 
 const introduction: Type<Introduction> = mapped(
   message({
@@ -97,7 +97,7 @@ export function askIntroduction(
 }
 
 /** Sends this node's introduction and closes the connection. */
-export function answerIntroduction(socket: Socket, own: Introduction): void {
+export function sendIntroduction(socket: Socket, own: Introduction): void {
   write(socket, { header: introductionCodec.encode(own), attachments: [] })
   socket.end(() => socket.destroy())
 }

@@ -23,7 +23,7 @@ import {
   type Rejected,
   sanitize,
 } from './handshake.ts'
-import { answerIntroduction, type Introduction } from './introduction.ts'
+import { sendIntroduction, type Introduction } from './introduction.ts'
 import {
   decodeFrame,
   emptyPayload,
@@ -35,7 +35,7 @@ import {
   type PeerFrame,
   serviceOf,
 } from './peer-frames.ts'
-import type { LocalPeer, PeerLimits, PeerPorts } from './ports.ts'
+import type { LocalPeer, PeerLimits, PeerDeps } from './deps.ts'
 import { readyEvent } from './transport.ts'
 import { PeerError, type Payload, type PeerHandlers, type PeerIdentity, type PeerService } from './types.ts'
 
@@ -61,7 +61,7 @@ export interface Ending {
 export interface ConnectionOwner {
   readonly local: LocalPeer
   readonly limits: PeerLimits
-  readonly ports: PeerPorts
+  readonly deps: PeerDeps
   readonly handlers: PeerHandlers
   /**
    * Checks a valid hello against the existing connections, and returns the rejection if there is one. Must not throw.
@@ -105,7 +105,7 @@ export class PeerConnection {
   #ended = false
 
   constructor(open: OpenSocket, side: Side, owner: ConnectionOwner) {
-    const { clock, faults } = owner.ports
+    const { clock, faults } = owner.deps
     this.side = side
     this.#splitter = new FrameSplitter(maxHelloBytes, side.kind === 'dialled' ? 'reused' : 'kept')
     const socket = open((chunk) => this.#contain(() => this.#received(chunk)))
@@ -133,7 +133,7 @@ export class PeerConnection {
 
   /** Time since the handshake. */
   get ageMs(): Millis {
-    return this.#readyAt === undefined ? 0 : this.#owner.ports.clock.monotonic() - this.#readyAt
+    return this.#readyAt === undefined ? 0 : this.#owner.deps.clock.monotonic() - this.#readyAt
   }
 
   /** When the last frame arrived, by the monotonic clock. */
@@ -161,7 +161,7 @@ export class PeerConnection {
     }
     return new Promise((resolve, reject) => {
       const id = this.#freeId()
-      const timer = this.#owner.ports.clock.after(timeoutMs, () => {
+      const timer = this.#owner.deps.clock.after(timeoutMs, () => {
         this.#pending.delete(id)
         reject(new PeerError('timeout', `no response from node ${this.#name()} within ${Math.round(timeoutMs)} ms`))
       })
@@ -172,7 +172,7 @@ export class PeerConnection {
 
   /** Pings the peer if the connection is idle, and closes the connection if it stays idle for too long. */
   check(): void {
-    const { clock } = this.#owner.ports
+    const { clock } = this.#owner.deps
     const { pingAfterMs, closeAfterMs } = this.#owner.limits
     const silent = clock.monotonic() - this.#lastReceivedAt
     if (silent >= closeAfterMs) {
@@ -186,7 +186,7 @@ export class PeerConnection {
   }
 
   ping(): void {
-    this.#lastPingAt = this.#owner.ports.clock.monotonic()
+    this.#lastPingAt = this.#owner.deps.clock.monotonic()
     this.#write(frameKinds.ping, undefined, 0, emptyPayload)
   }
 
@@ -207,7 +207,7 @@ export class PeerConnection {
   async finish(graceMs: Millis): Promise<void> {
     if (this.#socket.destroyed) return
     await new Promise<void>((resolve) => {
-      const timer = this.#owner.ports.clock.after(graceMs, resolve)
+      const timer = this.#owner.deps.clock.after(graceMs, resolve)
       this.#socket.once('close', () => {
         timer.cancel()
         resolve()
@@ -233,7 +233,7 @@ export class PeerConnection {
     try {
       call()
     } catch (error) {
-      this.#owner.ports.logger.error(
+      this.#owner.deps.logger.error(
         { peer: this.#peer?.nodeId, remote: this.remote, err: error },
         'closing connection with a node: unexpected error',
       )
@@ -245,7 +245,7 @@ export class PeerConnection {
     if (this.#ended) return
     // With injected faults, activity is recorded per frame instead, so that dropped frames do not keep the connection
     // alive.
-    if (this.#owner.ports.faults === undefined) this.#noteReceived()
+    if (this.#owner.deps.faults === undefined) this.#noteReceived()
     try {
       this.#splitter.split(chunk, this.#takeFrame)
     } catch (error) {
@@ -255,10 +255,10 @@ export class PeerConnection {
   }
 
   readonly #takeFrame = (bytes: Buffer): void => {
-    if (this.#ended || (this.#hello === undefined && this.#answerStranger(bytes))) return
+    if (this.#ended || (this.#hello === undefined && this.#respondToNonPeer(bytes))) return
     const frame = decodeFrame(bytes)
     if (this.#hello === undefined) this.#handleFirst(frame)
-    else if (this.#owner.ports.faults !== undefined) this.#pass(this.#hello.peer, frame)
+    else if (this.#owner.deps.faults !== undefined) this.#pass(this.#hello.peer, frame)
     else if (this.#peer !== undefined) this.#handle(this.#peer, frame)
   }
 
@@ -266,10 +266,10 @@ export class PeerConnection {
    * Responds to a frame from a client that is not a node, and returns whether a response was sent. The handshake
    * timeout still closes the connection unless a hello follows.
    */
-  #answerStranger(bytes: Buffer): boolean {
+  #respondToNonPeer(bytes: Buffer): boolean {
     // A node's frame starts with its kind, which is never 0.
     if (this.side.kind === 'dialled' || bytes[0] !== 0) return false
-    const response = this.#owner.ports.answerStranger?.(bytes)
+    const response = this.#owner.deps.respondToNonPeer?.(bytes)
     for (const piece of response ?? []) this.#socket.write(piece)
     return response !== undefined
   }
@@ -286,7 +286,7 @@ export class PeerConnection {
   }
 
   #noteReceived(): void {
-    this.#lastReceivedAt = this.#owner.ports.clock.monotonic()
+    this.#lastReceivedAt = this.#owner.deps.clock.monotonic()
   }
 
   /** The first frame must be a hello or a rejection. */
@@ -300,7 +300,7 @@ export class PeerConnection {
     const introduction = kind === frameKinds.introduction ? this.#owner.introduction() : undefined
     if (introduction !== undefined) {
       this.#end({ reason: 'the node only asked for an introduction', rejected: undefined })
-      answerIntroduction(this.#socket, introduction)
+      sendIntroduction(this.#socket, introduction)
       return
     }
     const hello = kind === frameKinds.hello && correlationId === helloMagic ? decodeHello(payload.header) : undefined
@@ -310,7 +310,7 @@ export class PeerConnection {
     }
     this.#hello = hello
     // An injected delay of the hello also delays the frames after it, which may be larger.
-    if (this.#owner.ports.faults !== undefined) this.#splitter.limit(this.#owner.limits.maxFrameBytes)
+    if (this.#owner.deps.faults !== undefined) this.#splitter.limit(this.#owner.limits.maxFrameBytes)
     this.#in.pass(hello.peer.nodeId, () =>
       this.#contain(() => {
         if (this.#ended) return
@@ -331,7 +331,7 @@ export class PeerConnection {
     if (rejected !== undefined) return this.reject(rejected)
     this.#peer = hello.peer
     this.#release = hello.release
-    this.#readyAt = this.#owner.ports.clock.monotonic()
+    this.#readyAt = this.#owner.deps.clock.monotonic()
     this.#splitter.limit(limits.maxFrameBytes)
     if (this.side.kind === 'accepted') this.#sendHello()
     if (hello.history !== undefined) local.historyCheck?.connected(hello.peer, hello.history)
@@ -414,7 +414,10 @@ export class PeerConnection {
     void handled().then(
       (response) => done(() => this.#respond(correlationId, response)),
       (error: unknown) => {
-        this.#owner.ports.logger.debug({ peer: peer.nodeId, service: serviceName, err: error }, 'request from a peer failed')
+        this.#owner.deps.logger.debug(
+          { peer: peer.nodeId, service: serviceName, err: error },
+          'request from a peer failed',
+        )
         done(() => this.#respondError(correlationId, { kind: 'failed', reason: messageOf(error) }))
       },
     )
@@ -449,7 +452,7 @@ export class PeerConnection {
   #write(kind: number, service: PeerService | undefined, correlationId: number, payload: Payload): void {
     if (this.#ended) return
     const pieces = encodeFrame(kind, service, correlationId, payload)
-    if (this.#owner.ports.faults === undefined) {
+    if (this.#owner.deps.faults === undefined) {
       this.#writePieces(pieces)
       return
     }

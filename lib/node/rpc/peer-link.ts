@@ -8,13 +8,13 @@ import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Timer } from '../../common/ports.ts'
 import { frameSize } from './peer-frames.ts'
 import type { Ending, PeerConnection } from './peer-connection.ts'
-import type { PeerLimits, PeerPorts } from './ports.ts'
+import type { PeerLimits, PeerDeps } from './deps.ts'
 import { PeerError, type Payload, type PeerService } from './types.ts'
 
 /** The owner of all links. */
 export interface LinkOwner {
   readonly limits: PeerLimits
-  readonly ports: PeerPorts
+  readonly deps: PeerDeps
   /** Starts connecting. The result is reported through the link's `dialled` or `established` method. */
   dial(link: PeerLink, address: string): Dial
   /** Called when the last connection has closed, or connecting has failed. */
@@ -91,7 +91,7 @@ export class PeerLink {
     payload: Payload,
     timeoutMs: Millis,
   ): Promise<Payload> {
-    const { clock } = this.#owner.ports
+    const { clock } = this.#owner.deps
     const startedAt = clock.monotonic()
     const connection = this.#forRequest(address) ?? (await this.#connection(address, timeoutMs))
     return connection.request(service, payload, timeoutMs - (clock.monotonic() - startedAt))
@@ -175,7 +175,7 @@ export class PeerLink {
     if (!this.#dialSoon(address))
       return Promise.reject(new PeerError('unreachable', `no connection with ${who}, and no address to connect to`))
     return new Promise((resolve, reject) => {
-      const timer = this.#owner.ports.clock.after(timeoutMs, () => {
+      const timer = this.#owner.deps.clock.after(timeoutMs, () => {
         this.#requests.delete(request)
         reject(new PeerError('unreachable', `no connection with ${who} within ${Math.round(timeoutMs)} ms`))
       })
@@ -198,7 +198,7 @@ export class PeerLink {
     if (address !== undefined) this.#address = address
     if (this.#address === undefined) return this.#dial !== undefined
     if (this.#dial !== undefined || this.#backoffTimer !== undefined) return true
-    const { clock } = this.#owner.ports
+    const { clock } = this.#owner.deps
     const backoff = this.#notBefore - clock.monotonic()
     if (backoff <= 0) {
       this.#dialNow(this.#address)
@@ -212,9 +212,9 @@ export class PeerLink {
   }
 
   #dialNow(address: string): void {
-    const { limits, ports } = this.#owner
+    const { limits, deps } = this.#owner
     this.#dial = this.#owner.dial(this, address)
-    this.#dialTimer = ports.clock.after(limits.connectTimeoutMs, () =>
+    this.#dialTimer = deps.clock.after(limits.connectTimeoutMs, () =>
       this.#dial?.abandon(`no response within ${limits.connectTimeoutMs} ms`),
     )
   }
@@ -233,13 +233,13 @@ export class PeerLink {
   }
 
   #backOff(failures: number): void {
-    const { limits, ports } = this.#owner
+    const { limits, deps } = this.#owner
     this.#failures = failures
     if (failures === 0) {
       this.#notBefore = 0
       return
     }
     const full = backoffMs(failures, limits.minBackoffMs, limits.maxBackoffMs)
-    this.#notBefore = ports.clock.monotonic() + full / 2 + ports.random.below(Math.ceil(full / 2) + 1)
+    this.#notBefore = deps.clock.monotonic() + full / 2 + deps.random.below(Math.ceil(full / 2) + 1)
   }
 }

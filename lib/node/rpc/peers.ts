@@ -6,10 +6,10 @@ import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Timer } from '../../common/ports.ts'
 import { DuplicateCheck } from './duplicate-check.ts'
 import type { Rejected, RejectionKind } from './handshake.ts'
-import { answerIntroduction, askIntroduction, type Introduction, watchFirstFrame } from './introduction.ts'
+import { sendIntroduction, askIntroduction, type Introduction, watchFirstFrame } from './introduction.ts'
 import { type ConnectionOwner, type Ending, PeerConnection } from './peer-connection.ts'
 import { type Dial, type LinkOwner, PeerLink } from './peer-link.ts'
-import { defaultPeerLimits, type LocalPeer, type PeerLimits, type PeerPorts } from './ports.ts'
+import { defaultPeerLimits, type LocalPeer, type PeerLimits, type PeerDeps } from './deps.ts'
 import { type PeerTransport, plainTransport } from './transport.ts'
 import {
   PeerError,
@@ -58,13 +58,13 @@ const maxLoggedFailures = 1000
 const maxCallingClusters = 4
 
 /** Creates the peers of a node. */
-export function createPeers(limits: Partial<PeerLimits>, ports: PeerPorts): PeerNode {
-  return new PeerConnections({ ...defaultPeerLimits, ...limits }, ports)
+export function createPeers(limits: Partial<PeerLimits>, deps: PeerDeps): PeerNode {
+  return new PeerConnections({ ...defaultPeerLimits, ...limits }, deps)
 }
 
 class PeerConnections implements PeerNode, LinkOwner {
   readonly limits: PeerLimits
-  readonly ports: PeerPorts
+  readonly deps: PeerDeps
   readonly #transport: PeerTransport
   readonly #server: Server
   readonly #duplicates: DuplicateCheck
@@ -84,11 +84,11 @@ class PeerConnections implements PeerNode, LinkOwner {
   #sweptAt: Millis = 0
   #stopped = false
 
-  constructor(limits: PeerLimits, ports: PeerPorts) {
+  constructor(limits: PeerLimits, deps: PeerDeps) {
     this.limits = limits
-    this.ports = ports
-    this.#duplicates = new DuplicateCheck(limits, ports.clock)
-    this.#transport = ports.transport ?? plainTransport
+    this.deps = deps
+    this.#duplicates = new DuplicateCheck(limits, deps.clock)
+    this.#transport = deps.transport ?? plainTransport
     this.#server = createServer({ noDelay: true }, (socket) =>
       this.#transport.accept(socket, (ready) => this.#accept(ready)),
     )
@@ -99,7 +99,7 @@ class PeerConnections implements PeerNode, LinkOwner {
       this.#server.once('error', reject)
       this.#server.listen({ ...(host === '' ? {} : { host }), port }, () => {
         this.#server.removeListener('error', reject)
-        this.#server.on('error', (error) => this.ports.logger.error({ err: error }, 'peer listener failed'))
+        this.#server.on('error', (error) => this.deps.logger.error({ err: error }, 'peer listener failed'))
         resolve((this.#server.address() as AddressInfo).port)
       })
     })
@@ -111,7 +111,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   }
 
   askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined> {
-    return askIntroduction(address, timeoutMs, this.ports.clock, this.#transport)
+    return askIntroduction(address, timeoutMs, this.deps.clock, this.#transport)
   }
 
   callingClusters(): readonly Uuid[] {
@@ -120,11 +120,11 @@ class PeerConnections implements PeerNode, LinkOwner {
 
   serve(local: LocalPeer, handlers: PeerHandlers): void {
     assert(this.#owner === undefined, 'serve() is called once')
-    const { limits, ports } = this
+    const { limits, deps } = this
     this.#owner = {
       local,
       limits,
-      ports,
+      deps,
       handlers,
       rejection: (peer, connection) => this.#rejection(peer, connection),
       ready: (connection) => this.#ready(connection),
@@ -149,7 +149,9 @@ class PeerConnections implements PeerNode, LinkOwner {
       return Promise.reject(
         new PeerError(
           'unreachable',
-          this.#stopped ? 'this node is stopping' : 'a node cannot connect to itself, or to any node before serve() is called',
+          this.#stopped
+            ? 'this node is stopping'
+            : 'a node cannot connect to itself, or to any node before serve() is called',
         ),
       )
     return this.#link(to.nodeId).request(to.address, service, payload, timeoutMs)
@@ -176,7 +178,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     assert(owner !== undefined, 'connections need an identity')
     const parsed = parseAddress(address)
     if (parsed === undefined) {
-      const timer = this.ports.clock.after(0, () =>
+      const timer = this.deps.clock.after(0, () =>
         link.dialled({ reason: `invalid address "${address}"`, rejected: undefined }),
       )
       return { abandon: () => timer.cancel() }
@@ -245,7 +247,7 @@ class PeerConnections implements PeerNode, LinkOwner {
       })
       return
     }
-    const { clock } = this.ports
+    const { clock } = this.deps
     const { handshakeTimeoutMs } = this.limits
     if (this.#owner === undefined) {
       // The other side will have timed out by then, but its close is not noticed while its hello is unread.
@@ -275,7 +277,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     watchFirstFrame(socket, {
       introductionRequested: () => {
         this.#early.delete(socket)
-        answerIntroduction(socket, own())
+        sendIntroduction(socket, own())
       },
       helloReceived: ({ clusterId, wantedNodeId }) => {
         // A new broker with a configured cluster id also connects, but it knows only the address and not the node id.
@@ -310,7 +312,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     const isFirst = link.connections.length === 0
     this.#forgetFailures(peer.nodeId)
     this.#connected.add(connection)
-    this.ports.logger.debug(
+    this.deps.logger.debug(
       { peer: peer.nodeId, remote: connection.remote, side: connection.side.kind, release: connection.release },
       'connected to a node',
     )
@@ -330,7 +332,7 @@ class PeerConnections implements PeerNode, LinkOwner {
       return
     }
     if (!this.#connected.delete(connection) || connection.peer === undefined) return
-    this.ports.logger.debug({ peer: connection.peer.nodeId, reason: ending.reason }, 'disconnected from a node')
+    this.deps.logger.debug({ peer: connection.peer.nodeId, reason: ending.reason }, 'disconnected from a node')
     const { nodeId } = connection.peer
     for (const [alias, real] of this.#realIds) if (real === nodeId) this.#links.get(alias)?.noteClosed(connection.ageMs)
     this.#links.get(nodeId)?.detach(connection, ending)
@@ -339,7 +341,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   /** Schedules the keep-alive check. All connections share one timer. */
   #scheduleSweep(): void {
     if (this.#sweep !== undefined || this.#connected.size === 0 || this.#stopped) return
-    const { clock } = this.ports
+    const { clock } = this.deps
     const period = Math.max(1, Math.min(this.limits.pingAfterMs, this.limits.closeAfterMs) / 2)
     this.#sweptAt = clock.monotonic()
     this.#sweep = clock.after(period, () => {
@@ -371,8 +373,8 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (this.#loggedFailures.size >= maxLoggedFailures) this.#loggedFailures.clear()
     this.#loggedFailures.set(key, nodeId)
     const fields = { ...(nodeId === undefined ? {} : { peer: nodeId }), address, reason }
-    if (deservesWarning(rejected?.kind)) this.ports.logger.warn(fields, 'peer handshake rejected')
-    else this.ports.logger.debug(fields, 'cannot connect to a peer')
+    if (deservesWarning(rejected?.kind)) this.deps.logger.warn(fields, 'peer handshake rejected')
+    else this.deps.logger.debug(fields, 'cannot connect to a peer')
   }
 
   #forgetFailures(nodeId: NodeId): void {

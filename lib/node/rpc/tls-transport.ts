@@ -25,7 +25,7 @@ export interface PeerTlsOptions extends TlsOptions {
   readonly allowsPlaintext: boolean
 }
 
-interface TransportPorts {
+interface TransportDeps {
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -42,19 +42,19 @@ const tlsHandshakeRecord = 22
 /** The TLS transport of one peer listener. */
 export class TlsTransport implements PeerTransport {
   readonly #options: PeerTlsOptions
-  readonly #ports: TransportPorts
+  readonly #deps: TransportDeps
   readonly #acceptor: TlsAcceptor
   readonly #handshakes = new Set<Socket>()
   /** Addresses to try without TLS next time. */
   readonly #plain = new Set<string>()
   readonly #limit = new LogLimit(10)
 
-  constructor(options: PeerTlsOptions, ports: TransportPorts) {
+  constructor(options: PeerTlsOptions, deps: TransportDeps) {
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#acceptor = new TlsAcceptor(
       { ...options, clientCertificate: 'required', principalOf: (subject) => subject },
-      ports,
+      deps,
     )
   }
 
@@ -77,7 +77,7 @@ export class TlsTransport implements PeerTransport {
     const [oldest] = this.#handshakes.size >= maxHandshakes ? this.#handshakes : []
     oldest?.destroy()
     this.#handshakes.add(socket)
-    const timer = this.#ports.clock.after(handshakeMs, () => socket.destroy())
+    const timer = this.#deps.clock.after(handshakeMs, () => socket.destroy())
     const done = (): void => {
       timer.cancel()
       this.#handshakes.delete(socket)
@@ -129,8 +129,8 @@ export class TlsTransport implements PeerTransport {
   }
 
   #refuse(remote: string, reason: string): void {
-    const fields = this.#limit.admit({ remote, reason }, reason, this.#ports.clock.monotonic())
-    if (fields !== undefined) this.#ports.logger.warn(fields, 'no TLS connection with a node')
+    const fields = this.#limit.admit({ remote, reason }, reason, this.#deps.clock.monotonic())
+    if (fields !== undefined) this.#deps.logger.warn(fields, 'no TLS connection with a node')
   }
 }
 

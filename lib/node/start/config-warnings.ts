@@ -34,7 +34,9 @@ export function reportConfig(config: BrokerConfig, logger: Logger): void {
 export function reportOpenListeners(config: BrokerConfig, logger: Logger): void {
   if ((config['authorizer.class.name'] ?? '') === '') return
   const open = listenersOf(config).peer.filter(
-    (candidate) => !isLoopback(candidate) && (!protocolOf(config, candidate.name).tls || config['samsa.peer.plaintext'] === 'allowed'),
+    (candidate) =>
+      !isLoopback(candidate) &&
+      (!protocolOf(config, candidate.name).tls || config['samsa.peer.plaintext'] === 'allowed'),
   )
   if (open.length > 0)
     logger.warn(

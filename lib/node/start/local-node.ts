@@ -13,7 +13,7 @@ import type { MetricFamily } from '../http/metrics/families.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Store } from '../../../storage/types.ts'
-import type { BrokerRegistration } from './broker-registration.ts'
+import type { BrokerRegistration } from './membership/broker-registration.ts'
 import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
 

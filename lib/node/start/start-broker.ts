@@ -5,7 +5,7 @@ import type { Authorizer } from '../authorizer/authorizer.ts'
 import { type BrokerOptions, createBroker, type NodeBroker } from '../broker/broker.ts'
 import type { Broker } from '../broker/types.ts'
 import { peerAddressOf } from '../broker/peer-address.ts'
-import type { FindReplica } from '../broker/replication/replica-ports.ts'
+import type { FindReplica } from '../broker/replication/replicator.ts'
 import { ReplicationService } from '../broker/replication/replication-service.ts'
 import { aclsIgnored } from '../../common/acls.ts'
 import { ApiError } from '../../common/errors.ts'
@@ -21,8 +21,8 @@ import { Dispatcher } from '../server/network/dispatch.ts'
 import { FetchSessions } from '../server/apis/shared/fetch-sessions.ts'
 import { GroupActivity } from '../server/monitoring/group-activity.ts'
 import { type CountChanges, Throttling } from '../server/throttling/throttling.ts'
-import { configuredAuthorizer } from './authorizer.ts'
-import { BrokerRegistration } from './broker-registration.ts'
+import { configuredAuthorizer } from './security/authorizer.ts'
+import { BrokerRegistration } from './membership/broker-registration.ts'
 import {
   cleanupSettings,
   effectiveConfig,
@@ -33,8 +33,8 @@ import {
 } from './settings.ts'
 import { reportMissingUsers } from './config-warnings.ts'
 import type { BrokerContext } from './context.ts'
-import { InternalTopicReplicas } from './internal-topic-replicas.ts'
-import { SuspectBrokers } from './suspect-brokers.ts'
+import { InternalTopicReplicas } from './membership/internal-topic-replicas.ts'
+import { SuspectBrokers } from './membership/suspect-brokers.ts'
 
 /** How long pending requests may take when the node stops. */
 const stopGraceMs: Millis = 5000
@@ -90,7 +90,7 @@ export async function openPartitions(context: BrokerContext, registration: Broke
     isSessionExpired: () => registration.isSessionExpired,
   })
   const broker = await shutdown.opening(opening, (opened) => opened.close())
-  peerRouter.serveTransactions((payload) => broker.answerNode(payload))
+  peerRouter.serveTransactions((payload) => broker.handlePeerRequest(payload))
   shutdown.push(() => peerRouter.serveTransactions(undefined))
   registration.onControllerContact((isLost) => broker.controllerContactChanged(isLost))
   return broker

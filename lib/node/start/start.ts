@@ -13,24 +13,24 @@ import { UnknownFormatError } from '../quorum/record-codec.ts'
 import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import { openStore } from '../../../storage/open.ts'
 import { StorageError, type Store } from '../../../storage/types.ts'
-import { bindListeners } from './client-listeners.ts'
+import { bindListeners } from './listeners/client-listeners.ts'
 import { checkNewNode, reportConfig, reportOpenListeners, reportStoredConfigs } from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
 import { beginRun } from './disk/directory-check.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
-import { originOf } from './founding.ts'
-import { bindHttp } from './http-listener.ts'
-import { establishIdentity, isFormatted } from './identity.ts'
-import { peerTransport } from './listener-security.ts'
+import { originOf } from './membership/cluster-bootstrap.ts'
+import { bindHttp } from './listeners/http-listener.ts'
+import { establishIdentity, isFormatted } from './membership/identity.ts'
+import { peerTransport } from './security/listener-security.ts'
 import { LocalNodeView } from './local-node.ts'
-import { bindPeers } from './peer-listener.ts'
-import { PeerRouter } from './peer-router.ts'
+import { bindPeers } from './listeners/peer-listener.ts'
+import { PeerRouter } from './listeners/peer-router.ts'
 import { systemClock, systemRandom } from '../../common/system-ports.ts'
 import { quorumSettings } from './settings.ts'
-import { awaitQuorum } from './quorum-wait.ts'
+import { awaitQuorum } from './membership/quorum-wait.ts'
 import { ShutdownStack } from './shutdown-stack.ts'
 import { openPartitions, registerBroker, serveClients } from './start-broker.ts'
-import { systemRefusal } from './system-refusal.ts'
+import { systemRefusal } from './process/system-refusal.ts'
 import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
 
 /** How long a stopping active controller waits for its successor. */
@@ -260,7 +260,8 @@ function startError(error: unknown, dataDir: string): Error {
       { cause: error },
     )
   const explanation = systemRefusal(error, dataDir)
-  if (explanation !== undefined) return new StartError(`${explanation.message}\n  ${explanation.advice}`, { cause: error })
+  if (explanation !== undefined)
+    return new StartError(`${explanation.message}\n  ${explanation.advice}`, { cause: error })
   if (error instanceof StorageError || error instanceof UnknownFormatError)
     return new StartError(error.message, { cause: error })
   return error instanceof Error ? error : new Error(String(error))

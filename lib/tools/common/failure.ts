@@ -4,7 +4,7 @@ import { errorCode, type ErrorName, messageOf } from '../../common/errors.ts'
 import { errorText } from '../../client/error-messages.ts'
 import { aclRefusal, AnswerError, ClientError, KafkaError } from '../../client/errors.ts'
 import { nearest } from '../../common/nearest.ts'
-import { systemRefusal } from '../../node/start/system-refusal.ts'
+import { systemRefusal } from '../../node/start/process/system-refusal.ts'
 import { invalidInTopic, visible } from './visible-text.ts'
 
 /** Exit codes, as `--help` documents them. */

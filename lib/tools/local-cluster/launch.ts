@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync, renameSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { nodeAllocatorSettings, nodeFlags } from '../../node/start/garbage-collection.ts'
+import { nodeAllocatorSettings, nodeFlags } from '../../node/start/process/garbage-collection.ts'
 import { configPath, dirFlag, logPath, maxLogBytes, olderLogPath } from './cluster-files.ts'
 import { type ClusterState, type NodeState, withNodes, writeState, writeAtomically } from './cluster-state.ts'
 import { exit, Failure } from '../common/failure.ts'

@@ -1,6 +1,6 @@
 /** Finds free ports on this machine, and the owners of ports in use. */
 import { createServer } from 'node:net'
-import { ownerOfPort } from '../../node/start/port-owner.ts'
+import { ownerOfPort } from '../../node/start/process/port-owner.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { dirFlag } from './cluster-files.ts'
 import { nodeOf } from './processes.ts'

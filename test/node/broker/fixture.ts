@@ -10,7 +10,7 @@ import type { GroupCoordinatorOptions } from '../../../lib/node/broker/groups/gr
 import { FlushScheduler } from '../../../lib/node/broker/replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from '../../../lib/node/broker/replication/high-watermark-checkpoint.ts'
 import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
-import type { PartitionPorts } from '../../../lib/node/broker/partition.ts'
+import type { PartitionDeps } from '../../../lib/node/broker/partition.ts'
 import { ReplicaTicks } from '../../../lib/node/broker/replication/replica-ticks.ts'
 import type { Participation } from '../../../lib/node/broker/transactions/types.ts'
 import type { FetchRequest, FetchResult, ProduceRequest, ProduceResult } from '../../../lib/node/broker/types.ts'
@@ -202,7 +202,7 @@ export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}):
 }
 
 /** Creates the dependencies for a partition on node 1 in a cluster without other nodes. */
-export function lonePorts(clock: Clock, logs: LogStore): PartitionPorts {
+export function loneDeps(clock: Clock, logs: LogStore): PartitionDeps {
   const nothing = (): void => undefined
   return {
     resignations: { add: nothing },

@@ -72,7 +72,7 @@ class History {
     'default.replication.factor': '2',
     'leader.imbalance.per.broker.percentage': '0',
   })
-  readonly #ports: Random
+  readonly #deps: Random
   image: MetadataImage = emptyImage
   /** The image replayed from encoded records. */
   #replica: MetadataImage = emptyImage
@@ -82,7 +82,7 @@ class History {
   constructor(random: Seeded, hasElr: boolean) {
     this.#random = random
     this.#holders = new Holders(this.#config, hasElr)
-    this.#ports = { below: (bound) => random.below(bound), uuid: () => random.bytes(16).toString('base64url') }
+    this.#deps = { below: (bound) => random.below(bound), uuid: () => random.bytes(16).toString('base64url') }
     const levels = [
       ['metadata.version', 28],
       ['eligible.leader.replicas.version', hasElr ? 1 : 0],
@@ -107,7 +107,7 @@ class History {
     this.#holders.beforeDecision(this.image, request)
     const { records, atomic, parts } = decide(this.image, request, {
       config: this.#config,
-      random: this.#ports,
+      random: this.#deps,
       session,
       reportsOf: () => ({ waitedMs: Infinity, logOf: () => undefined }),
     })

@@ -76,7 +76,7 @@ const bugs: Readonly<Record<string, Edit>> = {
   },
   'markers are written again after a reload': {
     file: `${broker}/marker-sender.ts`,
-    find: 'if (known?.isCurrent() === true && known.decidedMs === pending.decidedMs) return',
+    find: 'if (existing?.isCurrent() === true && existing.decidedMs === pending.decidedMs) return',
     replace: '',
   },
   'markers without a response are not retried': {

@@ -131,14 +131,14 @@ t.test('if the disk still has truncated entries, the committed ones come from th
   const names = async (): Promise<readonly string[]> => {
     const store = new SimulatedStore(disk, new SimulatedClock(), () => 0)
     const entries: HistoryEntry[] = []
-    const ports = {
+    const deps = {
       store,
       cache,
       pause: () => Promise.resolve(),
       extent: () => ({ startOffset: 0, endOffset: 3 }),
       epochAt: (offset: number) => (offset === 0 ? 1 : 2),
     }
-    for await (const entry of readHistory(ports, 0)) entries.push(entry)
+    for await (const entry of readHistory(deps, 0)) entries.push(entry)
     return [...settingsIn(entries).values()]
   }
   t.strictSame(await names(), ['a'], 'missing entries are left out')

@@ -48,7 +48,7 @@ const fatal = (error: Error): void => {
 async function start(self: Voter): Promise<void> {
   const directory = join(folder, String(self.id))
   const store = await openStore({ directory, clock: systemClock, logger: silent, onFailure: fatal })
-  const ports = {
+  const deps = {
     store: store.metadata,
     peers: peersOf(self),
     clock: systemClock,
@@ -58,7 +58,7 @@ async function start(self: Voter): Promise<void> {
   }
   const replica = await openReplica(
     { self, clusterId: 'c', initialVoters: voters, bootstrap: [], snapshotBytes: 2 << 20, checksInvariants: true },
-    ports,
+    deps,
   )
   nodes.set(self.id, { replica, store })
 }

@@ -421,7 +421,7 @@ t.test('entries that were truncated after being read ahead are not replayed', as
   const cache = new EntryCache(1 << 20)
   const epochs = [1, 1, 1, 1]
   const failures: unknown[] = []
-  const ports = {
+  const deps = {
     store,
     cache,
     clock: world.clock,
@@ -429,7 +429,7 @@ t.test('entries that were truncated after being read ahead are not replayed', as
     onReplayed: () => undefined,
     onFailure: (error: unknown) => void failures.push(error),
   }
-  const applied = new MetadataLoader(ports, emptyImage)
+  const applied = new MetadataLoader(deps, emptyImage)
   disk.entries = ['a', 'b', 'c', 'd'].map((name) => ({ epoch: 1, bytes: setting(name, 'old') }))
   applied.commitTo(2)
   await applied.whenReplayed(2).done

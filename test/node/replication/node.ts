@@ -24,7 +24,7 @@ export type Message =
 export const controllerId = 0
 
 /** The dependencies of a node. */
-export interface NodePorts {
+export interface NodeDeps {
   send(from: number, to: number, message: Message): void
   effect(node: ModelNode, p: number, effect: Effect): void
 }
@@ -39,7 +39,7 @@ interface Flush {
 export class ModelNode {
   readonly id: number
   readonly options: ReplicationOptions
-  readonly #ports: NodePorts
+  readonly #deps: NodeDeps
   readonly #maxRecords: number
   readonly logs = new Map<number, ModelLog>()
   /** By partition; empty while the process is down. */
@@ -59,11 +59,11 @@ export class ModelNode {
   seen = 0
   now = 0
 
-  constructor(id: number, options: ReplicationOptions, maxRecords: number, ports: NodePorts) {
+  constructor(id: number, options: ReplicationOptions, maxRecords: number, deps: NodeDeps) {
     this.id = id
     this.options = options
     this.#maxRecords = maxRecords
-    this.#ports = ports
+    this.#deps = deps
   }
 
   start(brokerEpoch: number): void {
@@ -202,7 +202,7 @@ export class ModelNode {
     let session = this.serving.get(from)
     if (session === undefined) this.serving.set(from, (session = new ReplicaFetchSession()))
     const { response, positions } = session.receive(request)
-    if (response !== undefined) this.#ports.send(this.id, from, { kind: 'response', response, records: new Map() })
+    if (response !== undefined) this.#deps.send(this.id, from, { kind: 'response', response, records: new Map() })
     for (const { key, position } of positions) {
       const replica = this.replicas.get(key)
       if (replica !== undefined) this.do(key, replica.updateFollower(from, request.brokerEpoch, position, this.now))
@@ -236,7 +236,7 @@ export class ModelNode {
   /** The pending request of a follower expires at the leader. */
   expire(follower: number): void {
     const response = this.serving.get(follower)?.expire()
-    if (response !== undefined) this.#ports.send(this.id, follower, { kind: 'response', response, records: new Map() })
+    if (response !== undefined) this.#deps.send(this.id, follower, { kind: 'response', response, records: new Map() })
   }
 
   /** Sends ISR changes to the controller. */
@@ -244,7 +244,7 @@ export class ModelNode {
     for (const p of this.wanting) {
       const proposal = this.replicas.get(p)?.isrProposal()
       if (proposal !== undefined)
-        this.#ports.send(this.id, controllerId, { kind: 'alter', p, brokerEpoch: this.brokerEpoch, proposal })
+        this.#deps.send(this.id, controllerId, { kind: 'alter', p, brokerEpoch: this.brokerEpoch, proposal })
     }
     this.wanting.clear()
   }
@@ -285,7 +285,7 @@ export class ModelNode {
         case 'lowWatermark':
           break
       }
-      this.#ports.effect(this, p, effect)
+      this.#deps.effect(this, p, effect)
       if (effect.kind === 'truncate' || effect.kind === 'reset') this.do(p, replica.truncated())
     }
   }
@@ -307,12 +307,12 @@ export class ModelNode {
         (p, position) => this.replicas.get(p)?.pendingResponse(follower, session.brokerEpoch, position),
         10,
       )
-      if (response !== undefined) this.#ports.send(this.id, follower, this.#filled(response))
+      if (response !== undefined) this.#deps.send(this.id, follower, this.#filled(response))
     }
     for (const [leader, session] of this.fetching) {
       for (let request = session.nextRequest(); request !== undefined; request = session.nextRequest()) {
         this.inFlight.push({ to: leader, request })
-        this.#ports.send(this.id, leader, { kind: 'fetch', request })
+        this.#deps.send(this.id, leader, { kind: 'fetch', request })
       }
     }
   }

@@ -1,6 +1,6 @@
 /** Runs one seed: first random events and faults, then a time without faults, in which the cluster must recover. */
 import { AssertionError } from '../../../lib/common/assert.ts'
-import { SeededRandom } from '../../simulation/random.ts'
+import { SeededRandom } from '../../raft/simulation/random.ts'
 import { Violation } from '../../support/violation.ts'
 import { MetadataController } from './metadata-controller.ts'
 import { ModelLog } from './model-log.ts'

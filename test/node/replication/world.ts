@@ -44,7 +44,7 @@ export class World {
   constructor(options: WorldOptions) {
     this.options = options
     const ids = Array.from({ length: options.nodes }, (_, i) => i + 1)
-    const ports = {
+    const deps = {
       send: (from: number, to: number, message: Message): void => void this.flying.push({ from, to, message }),
       effect: (node: ModelNode, p: number, effect: Parameters<Checker['effect']>[1]): void =>
         this.checkers[p]?.effect(node, effect),
@@ -64,7 +64,7 @@ export class World {
     this.controller = options.hasElr
       ? new MetadataController(ids, assignments, options.replication.minInSyncReplicas, elected)
       : new Controller(ids, assignments)
-    for (const id of ids) this.nodes.set(id, new ModelNode(id, options.replication, options.maxRecords, ports))
+    for (const id of ids) this.nodes.set(id, new ModelNode(id, options.replication, options.maxRecords, deps))
     this.checkers = assignments.map((_, p) => new Checker(p, this.controller, this.nodes))
     for (const node of this.nodes.values()) {
       node.start(0)

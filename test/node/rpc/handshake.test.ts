@@ -12,7 +12,7 @@ import {
   sanitize,
 } from '../../../lib/node/rpc/handshake.ts'
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
-import type { LocalPeer } from '../../../lib/node/rpc/ports.ts'
+import type { LocalPeer } from '../../../lib/node/rpc/deps.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
 const uuid = (letter: string): string => letter.repeat(22)

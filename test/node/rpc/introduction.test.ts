@@ -49,8 +49,8 @@ t.test('a node introduces itself before and after serve()', async (t) => {
 })
 
 t.test('connections abandoned before serve() do not block new ones', async (t) => {
-  const ports = { clock: systemClock, random: systemRandom, logger: silentLogger }
-  const peers = createPeers({ maxPendingHandshakes: 2, handshakeTimeoutMs: 100 }, ports)
+  const deps = { clock: systemClock, random: systemRandom, logger: silentLogger }
+  const peers = createPeers({ maxPendingHandshakes: 2, handshakeTimeoutMs: 100 }, deps)
   t.teardown(() => peers.cut())
   const port = await peers.listen('127.0.0.1', 0)
   for (const nodeId of [2, 3]) {

@@ -126,7 +126,11 @@ t.test('handles omitted fields, boxed values and enum codes', async (t) => {
   refuses(hex(codec.encode({ ...plain, port: 65536 })), /port 65536/)
   refuses(hex(codec.encode({ ...plain, word: 'or' as 'on' })), /one of on, off/)
   refuses(`${sound}1009`, /unknown code 9/)
-  t.equal(codec.decode(Buffer.from(`${sound}1809`, 'hex')).maybeCode, undefined, 'an unknown enum code in an optional field')
+  t.equal(
+    codec.decode(Buffer.from(`${sound}1809`, 'hex')).maybeCode,
+    undefined,
+    'an unknown enum code in an optional field',
+  )
   refuses(`${sound}5a050a`, /longer than its message/)
   refuses(`${sound}5a020a05`, /invalid protobuf/)
   refuses(`${sound}5a020a056161616161`, /longer than its message/)

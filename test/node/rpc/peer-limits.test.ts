@@ -1,6 +1,6 @@
 /** Limits of peer connections, and injected faults. */
 import t, { type Test } from 'tap'
-import type { FaultDecision, PeerFaults } from '../../../lib/node/rpc/ports.ts'
+import type { FaultDecision, PeerFaults } from '../../../lib/node/rpc/deps.ts'
 import type { PeerError, Payload } from '../../../lib/node/rpc/types.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'

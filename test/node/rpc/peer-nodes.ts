@@ -3,7 +3,7 @@ import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
 import type { Clock, Logger } from '../../../lib/common/ports.ts'
 import { type PeerTlsOptions, TlsTransport } from '../../../lib/node/rpc/tls-transport.ts'
 import { createPeers, type PeerNode } from '../../../lib/node/rpc/peers.ts'
-import type { LocalPeer, PeerFaults, PeerLimits } from '../../../lib/node/rpc/ports.ts'
+import type { LocalPeer, PeerFaults, PeerLimits } from '../../../lib/node/rpc/deps.ts'
 import type { Payload, PeerHandlers, PeerTarget } from '../../../lib/node/rpc/types.ts'
 
 /** Discards all messages. */
@@ -74,14 +74,14 @@ export async function startPeer(
   const warnings: string[] = []
   const events: string[] = []
   const reasons: string[] = []
-  const ports = {
+  const deps = {
     clock,
     random: systemRandom,
     logger: keepingLogger(warnings),
     ...(faults === undefined ? {} : { faults }),
     transport: options.tls && new TlsTransport(options.tls, { clock, logger: keepingLogger(warnings) }),
   }
-  const peers = createPeers(options.limits ?? {}, ports)
+  const peers = createPeers(options.limits ?? {}, deps)
   teardown(() => peers.cut())
   const port = await peers.listen('127.0.0.1', options.port ?? 0)
   const local = {

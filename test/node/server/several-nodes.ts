@@ -21,7 +21,7 @@ import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import type { Logger } from '../../../lib/common/ports.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { systemClock } from '../../../lib/common/system-ports.ts'
 import { encodeRequest } from '../../../lib/protocol/frames.ts'
 import type { ApiSchema, RequestInput, ResponseOf } from '../../../lib/protocol/schema.ts'

@@ -2,7 +2,7 @@
 import t from 'tap'
 import type { Logger } from '../../../lib/common/ports.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { startNode } from '../../../lib/node/start/start.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'

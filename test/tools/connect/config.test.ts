@@ -6,7 +6,7 @@ import { checkConfig, parseConnectorFile, resolveVariables } from '../../../lib/
 import { fileSource } from '../../../lib/tools/connect/connectors/files/source.ts'
 import { loggerWithoutSecrets, restoreSecrets, withoutSecrets } from '../../../lib/tools/connect/secrets.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 

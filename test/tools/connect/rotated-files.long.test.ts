@@ -6,7 +6,7 @@ import { appendFile, copyFile, mkdir, readdir, rename, symlink, truncate, writeF
 import { join } from 'node:path'
 import t from 'tap'
 import { systemClock } from '../../../lib/common/system-ports.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { fileSource } from '../../../lib/tools/connect/connectors/files/source.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import type { SourceCoordinates } from '../../../lib/tools/connect/types.ts'

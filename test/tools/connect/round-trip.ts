@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process'
 import { systemClock } from '../../../lib/common/system-ports.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { makeConverter } from '../../../lib/tools/connect/converters.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'

@@ -4,7 +4,7 @@
  * rejected.
  */
 import { systemClock } from '../../../lib/common/system-ports.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { parseAddress } from '../../../lib/tools/connect/connectors/sql/address.ts'
 import { type Database, openDatabase } from '../../../lib/tools/connect/connectors/sql/database.ts'
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'

@@ -9,7 +9,7 @@ import { type Database, openDatabase } from '../../../lib/tools/connect/connecto
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import type { Data, Schema, Sink, SinkRecord } from '../../../lib/tools/connect/types.ts'
-import { silentLogger } from '../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { systemClock } from '../../../lib/common/system-ports.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'

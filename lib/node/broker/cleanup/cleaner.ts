@@ -27,7 +27,7 @@ export interface CleanerSettings {
 }
 
 /** Dependencies of the cleaner. */
-export interface CleanerPorts {
+export interface CleanerDeps {
   readonly partitions: { all(): Iterable<Partition> }
   readonly clock: Clock
   readonly logger: Logger
@@ -41,7 +41,7 @@ interface DirtyLog extends CleaningPlan {
 
 /** The log cleaner of a broker, which runs in the background until it is closed. */
 export class Cleaner {
-  readonly #ports: CleanerPorts
+  readonly #deps: CleanerDeps
   readonly #hash: KeyHash
   readonly #throttler: Throttler
   /** Replicas with unreadable records, which are skipped until their log is copied again or the node restarts. */
@@ -49,10 +49,10 @@ export class Cleaner {
   readonly #running: Promise<void>
   #closed = false
 
-  constructor(ports: CleanerPorts) {
-    this.#ports = ports
-    this.#hash = new KeyHash(ports.random)
-    this.#throttler = new Throttler(ports.clock, () => ports.settings().bytesPerSecond)
+  constructor(deps: CleanerDeps) {
+    this.#deps = deps
+    this.#hash = new KeyHash(deps.random)
+    this.#throttler = new Throttler(deps.clock, () => deps.settings().bytesPerSecond)
     this.#running = this.#run()
   }
 
@@ -68,14 +68,14 @@ export class Cleaner {
       const dirtyLog = this.#dirtiest()
       const isDone = dirtyLog !== undefined && (await this.#clean(dirtyLog))
       // Back off after an unfinished round too, because an immediate retry would fail again.
-      if (!isDone) await this.#throttler.wait(Math.max(1, this.#ports.settings().backoffMs))
+      if (!isDone) await this.#throttler.wait(Math.max(1, this.#deps.settings().backoffMs))
     }
   }
 
   #dirtiest(): DirtyLog | undefined {
-    const now = this.#ports.clock.now()
+    const now = this.#deps.clock.now()
     let best: DirtyLog | undefined
-    for (const partition of this.#ports.partitions.all()) {
+    for (const partition of this.#deps.partitions.all()) {
       const { config, replica } = partition
       if (!config.compacted || replica === undefined || replica.log.isDamaged || this.#unreadable.has(replica)) continue
       const { log } = replica
@@ -94,7 +94,7 @@ export class Cleaner {
   async #clean(dirtyLog: DirtyLog): Promise<boolean> {
     const { partition } = dirtyLog
     const { replica } = partition
-    const { clock, logger, settings } = this.#ports
+    const { clock, logger, settings } = this.#deps
     const target = this.#target(dirtyLog)
     if (target === undefined || replica === undefined) return false
     const began = clock.monotonic()

@@ -16,17 +16,17 @@ export interface CleanupOptions {
 }
 
 /** Dependencies of retention and compaction. */
-export interface CleanupPorts {
+export interface CleanupDeps {
   readonly partitions: { all(): Iterable<Partition> }
   readonly clock: AgingClock
   readonly logger: Logger
 }
 
 /** Starts retention and compaction, which run until the returned handle is closed. */
-export function startCleanup(options: CleanupOptions, ports: CleanupPorts): { close(): Promise<void> } {
-  const retention = new Retention(options.retentionCheckMs, ports)
+export function startCleanup(options: CleanupOptions, deps: CleanupDeps): { close(): Promise<void> } {
+  const retention = new Retention(options.retentionCheckMs, deps)
   const cleaner = options.compacts
-    ? new Cleaner({ ...ports, random: options.random, settings: options.cleanerSettings })
+    ? new Cleaner({ ...deps, random: options.random, settings: options.cleanerSettings })
     : undefined
   return {
     close: async () => {

@@ -37,7 +37,13 @@ class Table {
     let slot = (b >>> 0) & mask
     while ((offsets[slot] as number) >= 0) {
       const wordIndex = 4 * slot
-      if (words[wordIndex] === a && words[wordIndex + 1] === b && words[wordIndex + 2] === c && words[wordIndex + 3] === d) return slot
+      if (
+        words[wordIndex] === a &&
+        words[wordIndex + 1] === b &&
+        words[wordIndex + 2] === c &&
+        words[wordIndex + 3] === d
+      )
+        return slot
       slot = (slot + 1) & mask
     }
     return slot

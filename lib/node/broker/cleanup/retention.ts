@@ -10,7 +10,7 @@ import type { Partition } from '../partition.ts'
 import { planDeletion } from './retention-rules.ts'
 
 /** Dependencies of retention. */
-export interface RetentionPorts {
+export interface RetentionDeps {
   readonly partitions: { all(): Iterable<Partition> }
   readonly clock: AgingClock
   readonly logger: Logger
@@ -30,7 +30,7 @@ interface Growth {
 
 /** The periodic retention check of a broker. */
 export class Retention {
-  readonly #ports: RetentionPorts
+  readonly #deps: RetentionDeps
   readonly #checkMs: Millis
   /** The observed growth of segments without timestamps, whose age is otherwise unknown. It is lost at a restart. */
   readonly #growth = new WeakMap<PartitionLog, Map<Offset, Growth>>()
@@ -39,14 +39,14 @@ export class Retention {
   #closed = false
 
   /** `checkMs` is `log.retention.check.interval.ms`. */
-  constructor(checkMs: Millis, ports: RetentionPorts) {
-    this.#ports = ports
+  constructor(checkMs: Millis, deps: RetentionDeps) {
+    this.#deps = deps
     this.#checkMs = checkMs
     this.#timer = this.#schedule(Math.min(checkMs, maxFirstCheckMs))
   }
 
   #schedule(delayMs: Millis): Timer {
-    return this.#ports.clock.after(delayMs, () => {
+    return this.#deps.clock.after(delayMs, () => {
       this.#running = this.#checkAll().then(() => {
         if (!this.#closed) this.#timer = this.#schedule(this.#checkMs)
       })
@@ -62,7 +62,7 @@ export class Retention {
 
   async #checkAll(): Promise<void> {
     let checked = 0
-    for (const partition of [...this.#ports.partitions.all()]) {
+    for (const partition of [...this.#deps.partitions.all()]) {
       if (this.#closed) return
       await this.#check(partition)
       if (++checked % partitionsPerTurn === 0) await setImmediate()
@@ -75,7 +75,7 @@ export class Retention {
     if (log === undefined || partition.role !== 'leader' || !config.deletes) return
     const { retentionMs, retentionBytes, segmentMs } = config
     if (retentionMs < 0 && retentionBytes < 0) return
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     const now = clock.past(0)
     const seen = this.#lastSeen(log, now)
     // The log rolls segments by record timestamps. A segment without timestamps is rolled here, by its observed age.
@@ -100,7 +100,7 @@ export class Retention {
       return
     }
     partition.logStartRaised()
-    this.#ports.logger.info(
+    this.#deps.logger.info(
       { partition: partition.name, logStartOffset: to, segmentsBySize: bySize, segmentsByTime: byTime },
       'old records deleted',
     )
@@ -112,7 +112,10 @@ export class Retention {
     for (const { baseOffset, endOffset, maxTimestamp } of log.segments) {
       if (maxTimestamp >= 0) continue
       const growth = before?.get(baseOffset)
-      seen.set(baseOffset, growth?.endOffset === endOffset ? growth : { since: growth?.since ?? now, endOffset, at: now })
+      seen.set(
+        baseOffset,
+        growth?.endOffset === endOffset ? growth : { since: growth?.since ?? now, endOffset, at: now },
+      )
     }
     if (seen.size > 0) this.#growth.set(log, seen)
     else if (before !== undefined) this.#growth.delete(log)

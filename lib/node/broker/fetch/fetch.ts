@@ -9,7 +9,7 @@ import { FetchPass } from './fetch-pass.ts'
 import { waitForBytes } from './fetch-wait.ts'
 
 /** Dependencies of Fetch. */
-export interface FetchPorts {
+export interface FetchDeps {
   readonly replicas: LocalReplicas
   readonly clock: Clock
   /** The maximum size of a response from this broker, unless a single batch is larger. */
@@ -21,17 +21,17 @@ export interface FetchPorts {
  * Rejects only on an internal bug.
  */
 export async function fetch(
-  ports: FetchPorts,
+  deps: FetchDeps,
   request: FetchRequest,
   abandoned: AbortSignal,
 ): Promise<readonly FetchResult[]> {
-  const { clock } = ports
-  const maxBytes = Math.min(request.maxBytes, ports.maxBytes)
+  const { clock } = deps
+  const maxBytes = Math.min(request.maxBytes, deps.maxBytes)
   const minBytes = Math.min(request.minBytes, maxBytes)
   const committedOnly = request.isolation === 'readCommitted'
   let deadline: number | undefined
   for (;;) {
-    const pass = await readAll(ports, request, maxBytes)
+    const pass = await readAll(deps, request, maxBytes)
     if (request.maxWaitMs <= 0 || request.partitions.length === 0) return pass.results
     if (pass.isUrgent || pass.countedBytes >= minBytes) return pass.results
     deadline ??= clock.monotonic() + request.maxWaitMs
@@ -40,12 +40,12 @@ export async function fetch(
     const missingBytes = minBytes - pass.countedBytes
     const end = await waitForBytes(clock, pass.waitable, committedOnly, missingBytes, waitMs, abandoned)
     if (end === 'expiredUnchanged' || end === 'abandoned') return pass.results
-    if (end !== 'changed') return (await readAll(ports, request, maxBytes)).results
+    if (end !== 'changed') return (await readAll(deps, request, maxBytes)).results
   }
 }
 
-async function readAll(ports: FetchPorts, request: FetchRequest, maxBytes: number): Promise<FetchPass> {
-  const { replicas } = ports
+async function readAll(deps: FetchDeps, request: FetchRequest, maxBytes: number): Promise<FetchPass> {
+  const { replicas } = deps
   const pass = new FetchPass(replicas, request, maxBytes)
   for (const part of request.partitions) {
     if (replicas.get(part.topicPartition)?.isOpening === true) await replicas.opened(part.topicPartition)

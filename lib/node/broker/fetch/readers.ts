@@ -18,7 +18,7 @@ export interface ReadListener {
  * How the last stable offset changed when the high watermark advanced: it followed the high watermark, it advanced to a
  * different offset because of a transaction, or it stayed unchanged.
  */
-export type StableMove = 'along' | 'otherwise' | 'stayed'
+export type LsoChange = 'withHighWatermark' | 'advanced' | 'unchanged'
 
 /** The maximum number of appends whose sizes are tracked separately. Further appends are merged into the last one. */
 const maxAppends = 1024
@@ -62,12 +62,12 @@ export class Readers {
   }
 
   /** Notifies the listeners that the high watermark has advanced to `to`. */
-  highWatermarkRaised(to: Offset, lastStable: StableMove): void {
+  highWatermarkRaised(to: Offset, lastStable: LsoChange): void {
     const bytes = this.#takeUpTo(to)
     if (this.#listeners === undefined || this.#listeners.size === 0) return
     for (const listener of this.#listeners) {
-      if (listener.committedOnly && lastStable !== 'along') {
-        if (lastStable === 'otherwise') listener.changed()
+      if (listener.committedOnly && lastStable !== 'withHighWatermark') {
+        if (lastStable === 'advanced') listener.changed()
       } else if (bytes > 0) listener.grown(bytes)
       // The sizes of records appended by an earlier process are unknown.
       else listener.changed()

@@ -38,7 +38,7 @@ export interface GroupCoordinatorOptions {
 }
 
 /** Dependencies of the service. */
-export interface GroupCoordinatorPorts {
+export interface GroupCoordinatorDeps {
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
   readonly logger: Logger
@@ -70,21 +70,21 @@ function joinError(error: ErrorName, { apiVersion }: TxnOffsetCommitRequest): Er
 /** The group coordinator, which lives from the start of the broker until `close`. */
 export class GroupCoordinatorService implements LocalGroupCoordinator {
   readonly #options: GroupCoordinatorOptions
-  readonly #ports: GroupCoordinatorPorts
+  readonly #deps: GroupCoordinatorDeps
   readonly #service: CoordinatorService<GroupShardTypes>
   readonly #topics: ImageTopics
   #image: MetadataImage
 
-  constructor(options: GroupCoordinatorOptions, ports: GroupCoordinatorPorts, image: MetadataImage) {
+  constructor(options: GroupCoordinatorOptions, deps: GroupCoordinatorDeps, image: MetadataImage) {
     const { commitTimeoutMs, appendLingerMs } = options
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#image = image
     this.#topics = new ImageTopics(image)
     this.#service = new CoordinatorService<GroupShardTypes>(
       { topic: offsetsTopic, appendLingerMs },
       {
-        ...ports,
+        ...deps,
         format: groupFormat,
         commitTimeoutMs,
         context: (hasRoomFor) => this.#context(hasRoomFor),
@@ -119,7 +119,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
   }
 
   #context(hasRoomFor: ShardContext['hasRoomFor']): ShardContext {
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     const image = this.#image
     return {
       now: { wallMs: clock.now(), monotonicMs: clock.monotonic() },
@@ -130,7 +130,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
   }
 
   #logRebalance({ ms, ...rebalance }: FinishedRebalance): void {
-    this.#ports.logger.info({ ...rebalance, ms: Math.round(ms) }, 'group rebalanced')
+    this.#deps.logger.info({ ...rebalance, ms: Math.round(ms) }, 'group rebalanced')
   }
 
   async handle<K extends RequestKind>(
@@ -147,7 +147,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
 
   /** Runs a transactional offset commit once the transaction includes the group's partition of the offsets topic. */
   async #inTransaction<R>(request: TxnOffsetCommitRequest, handle: () => Promise<R>): Promise<R> {
-    const { joins } = this.#ports
+    const { joins } = this.#deps
     if (request.groupId === '') throw new ApiError('INVALID_GROUP_ID')
     if (joins === undefined) throw new ApiError('COORDINATOR_NOT_AVAILABLE')
     const topic = this.#image.topicsByName.get(offsetsTopic)

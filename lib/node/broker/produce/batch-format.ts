@@ -4,7 +4,7 @@
  * batch-validation.ts then checks the batch itself.
  */
 import { batchOverheadBytes, batchSizeBytes, currentMagic, magic } from '../../../common/record-batch.ts'
-import { type Refusal, refuse } from './refusal.ts'
+import { type BatchRejection, rejectBatch } from './batch-rejection.ts'
 
 /** Smallest length field in any format: the overhead of a message of magic 0. */
 const minLength = 14
@@ -26,27 +26,27 @@ function formatAt(records: Buffer, position: number): Format {
 }
 
 /** Returns the batch as a view of `records`, or a rejection. */
-export function singleBatch(records: Buffer): Buffer | Refusal {
+export function singleBatch(records: Buffer): Buffer | BatchRejection {
   switch (formatAt(records, 0)) {
     case 'incomplete':
-      return refuse('INVALID_RECORD')
+      return rejectBatch('INVALID_RECORD')
     case 'badLength':
-      return refuse('CORRUPT_MESSAGE', `invalid record batch size: ${batchSizeBytes(records)} bytes`)
+      return rejectBatch('CORRUPT_MESSAGE', `invalid record batch size: ${batchSizeBytes(records)} bytes`)
     case 'badMagic':
-      return refuse('CORRUPT_MESSAGE', `unknown record batch magic: ${magic(records)}`)
+      return rejectBatch('CORRUPT_MESSAGE', `unknown record batch magic: ${magic(records)}`)
     case 'complete':
       break
   }
-  if (magic(records) !== currentMagic) return refuse('INVALID_RECORD')
+  if (magic(records) !== currentMagic) return rejectBatch('INVALID_RECORD')
   const size = batchSizeBytes(records)
   if (size === records.length) return records
   switch (formatAt(records, size)) {
     case 'incomplete':
       return records.subarray(0, size)
     case 'complete':
-      return refuse('INVALID_RECORD')
+      return rejectBatch('INVALID_RECORD')
     case 'badLength':
     case 'badMagic':
-      return refuse('CORRUPT_MESSAGE')
+      return rejectBatch('CORRUPT_MESSAGE')
   }
 }

@@ -16,7 +16,7 @@ import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import { checkStructure, type RecordsStructure } from '../../../protocol/records/structure.ts'
 import type { LogConfig } from '../log-config.ts'
 import { validateRecords } from './record-validation.ts'
-import { type Refusal, refuse, refuseAtLog } from './refusal.ts'
+import { type BatchRejection, rejectBatch, rejectAtLog } from './batch-rejection.ts'
 
 /** A batch that may be appended. */
 export interface ValidBatch {
@@ -41,7 +41,7 @@ export function validateBatch(
   now: Timestamp,
   maxSectionBytes: number,
   partitionName: string,
-): ValidBatch | Refusal {
+): ValidBatch | BatchRejection {
   const headerError = validateHeader(batch, config)
   if (headerError !== undefined) return headerError
   const section = sectionOf(batch, Math.min(Math.max(maxSectionBytes, config.maxMessageBytes), largestSectionBytes))
@@ -49,10 +49,10 @@ export function validateBatch(
   const structure = checkStructure(batch, section)
   if (structure.fault !== 'none') {
     // Kafka does not catch the exception that an invalid length causes, so it responds with UNKNOWN_SERVER_ERROR.
-    return refuseAtLog(structure.fault === 'length' ? 'UNKNOWN_SERVER_ERROR' : 'INVALID_RECORD')
+    return rejectAtLog(structure.fault === 'length' ? 'UNKNOWN_SERVER_ERROR' : 'INVALID_RECORD')
   }
   if (config.maxRecordBytes !== Infinity && hasLargerRecord(batch, section, config.maxRecordBytes))
-    return refuseAtLog('INVALID_RECORD', `a record takes more than ${config.maxRecordBytes} bytes when decompressed`)
+    return rejectAtLog('INVALID_RECORD', `a record takes more than ${config.maxRecordBytes} bytes when decompressed`)
   if (needsRecordValidation(batch, structure, config, now)) {
     const rejection = validateRecords(batch, section, config, now, partitionName)
     if (rejection !== undefined) return rejection
@@ -60,27 +60,27 @@ export function validateBatch(
   return applyTopicConfig(batch, section, structure, config, now)
 }
 
-function validateHeader(batch: Buffer, config: LogConfig): Refusal | undefined {
-  if (recordBatch.baseOffset(batch) !== 0) return refuseAtLog('INVALID_RECORD')
-  if (batch.length > config.maxMessageBytes) return refuse('MESSAGE_TOO_LARGE')
+function validateHeader(batch: Buffer, config: LogConfig): BatchRejection | undefined {
+  if (recordBatch.baseOffset(batch) !== 0) return rejectAtLog('INVALID_RECORD')
+  if (batch.length > config.maxMessageBytes) return rejectBatch('MESSAGE_TOO_LARGE')
   if (batch.length < recordBatch.batchHeaderBytes || recordBatch.storedCrc(batch) !== recordBatch.computedCrc(batch))
-    return refuse('CORRUPT_MESSAGE')
-  if (recordBatch.codecOf(batch) > lastCodec) return refuseAtLog('UNKNOWN_SERVER_ERROR')
+    return rejectBatch('CORRUPT_MESSAGE')
+  if (recordBatch.codecOf(batch) > lastCodec) return rejectAtLog('UNKNOWN_SERVER_ERROR')
   const count = recordBatch.recordCount(batch)
-  if (count <= 0 || recordBatch.lastOffsetDelta(batch) !== count - 1) return refuseAtLog('INVALID_RECORD')
-  if (recordBatch.isControl(batch)) return refuseAtLog('INVALID_RECORD')
-  if (recordBatch.producerId(batch) >= 0 && recordBatch.baseSequence(batch) < 0) return refuseAtLog('INVALID_RECORD')
+  if (count <= 0 || recordBatch.lastOffsetDelta(batch) !== count - 1) return rejectAtLog('INVALID_RECORD')
+  if (recordBatch.isControl(batch)) return rejectAtLog('INVALID_RECORD')
+  if (recordBatch.producerId(batch) >= 0 && recordBatch.baseSequence(batch) < 0) return rejectAtLog('INVALID_RECORD')
   return undefined
 }
 
-function sectionOf(batch: Buffer, maxSectionBytes: number): Buffer | Refusal {
+function sectionOf(batch: Buffer, maxSectionBytes: number): Buffer | BatchRejection {
   try {
     return recordsSection(batch, maxSectionBytes)
   } catch (error) {
     if (!(error instanceof CodecError)) throw error
     if (error.kind === 'tooLarge')
-      return refuseAtLog('MESSAGE_TOO_LARGE', `the records take more than ${maxSectionBytes} bytes when decompressed`)
-    return refuseAtLog('UNKNOWN_SERVER_ERROR')
+      return rejectAtLog('MESSAGE_TOO_LARGE', `the records take more than ${maxSectionBytes} bytes when decompressed`)
+    return rejectAtLog('UNKNOWN_SERVER_ERROR')
   }
 }
 
@@ -114,7 +114,7 @@ function applyTopicConfig(
   structure: RecordsStructure,
   config: LogConfig,
   now: Timestamp,
-): ValidBatch | Refusal {
+): ValidBatch | BatchRejection {
   const appendTime = config.timestamps === 'LogAppendTime'
   // -1 means no timestamp; lower ones are never stored.
   const newest = appendTime ? now : Math.max(-1, recordBatch.baseTimestamp(batch) + structure.maxTimestampDelta)
@@ -127,7 +127,7 @@ function applyTopicConfig(
   let result = batch
   if (codec !== undefined && codec !== codecName(recordBatch.codecOf(batch))) {
     result = recompress(batch, section, codec, config.codecLevel)
-    if (result.length > config.maxMessageBytes) return refuse('MESSAGE_TOO_LARGE')
+    if (result.length > config.maxMessageBytes) return rejectBatch('MESSAGE_TOO_LARGE')
   } else if (changes) {
     recordBatch.rewriteCrc(batch)
   }

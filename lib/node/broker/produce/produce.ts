@@ -9,11 +9,11 @@ import type { ProducePartition, ProduceRequest, ProduceResult } from '../types.t
 import type { AppendPacer } from './append-pacer.ts'
 import { singleBatch } from './batch-format.ts'
 import { validateBatch } from './batch-validation.ts'
-import { type Refusal, refuse, refuseAtLog } from './refusal.ts'
+import { type BatchRejection, rejectBatch, rejectAtLog } from './batch-rejection.ts'
 import { type Append, isTransactionalBatch, produceInTransaction } from './transactional-produce.ts'
 
 /** Dependencies of Produce. */
-export interface ProducePorts {
+export interface ProduceDeps {
   readonly nodeId: NodeId
   readonly replicas: LocalReplicas
   readonly logs: LogStore
@@ -25,26 +25,27 @@ export interface ProducePorts {
 }
 
 /** Returns results in the order of the request's partitions. Rejects only on an internal bug. */
-export async function produce(ports: ProducePorts, request: ProduceRequest): Promise<ProduceResult[]> {
-  const start: Append = (part, check) => ports.pacer.start(() => whenOpened(ports, request, part, check))
+export async function produce(deps: ProduceDeps, request: ProduceRequest): Promise<ProduceResult[]> {
+  const start: Append = (part, check) => deps.pacer.start(() => whenOpened(deps, request, part, check))
   if (!request.partitions.some((part) => isTransactionalBatch(part)))
     return await Promise.all(request.partitions.map((part) => start(part)))
-  const refuseOne = (part: ProducePartition, rejection: Refusal): ProduceResult => refused(part, rejection, undefined)
-  const results = produceInTransaction(request, ports.joins, start, refuseOne)
-  return 'refused' in results ? request.partitions.map((part) => refuseOne(part, results)) : await results
+  const rejectOne = (part: ProducePartition, rejection: BatchRejection): ProduceResult =>
+    refused(part, rejection, undefined)
+  const results = produceInTransaction(request, deps.joins, start, rejectOne)
+  return 'refused' in results ? request.partitions.map((part) => rejectOne(part, results)) : await results
 }
 
 /** Appends once the log is open, which takes a moment for a newly created topic. Waiting requests keep their order. */
 function whenOpened(
-  ports: ProducePorts,
+  deps: ProduceDeps,
   request: ProduceRequest,
   part: ProducePartition,
   check: Parameters<Append>[1],
 ): Promise<ProduceResult> {
-  const partition = ports.replicas.get(part.topicPartition)
-  if (partition?.isOpening !== true) return append(ports, request, part, check)
+  const partition = deps.replicas.get(part.topicPartition)
+  if (partition?.isOpening !== true) return append(deps, request, part, check)
   return new Promise((resolve) => {
-    partition.whenOpened(() => resolve(append(ports, request, part, check)))
+    partition.whenOpened(() => resolve(append(deps, request, part, check)))
   })
 }
 
@@ -53,33 +54,33 @@ function whenOpened(
  * several errors gets the same response as from Kafka. That is why the result of `find` is examined twice.
  */
 async function append(
-  ports: ProducePorts,
+  deps: ProduceDeps,
   request: ProduceRequest,
   part: ProducePartition,
   check: Parameters<Append>[1],
 ): Promise<ProduceResult> {
-  const { nodeId, replicas, logs, clock, maxSectionBytes } = ports
+  const { nodeId, replicas, logs, clock, maxSectionBytes } = deps
   const { acks } = request
   const partition = replicas.find(part.topicPartition, 'leader')
-  if (partition === 'UNKNOWN_TOPIC_OR_PARTITION') return refused(part, refuse(partition), undefined)
+  if (partition === 'UNKNOWN_TOPIC_OR_PARTITION') return refused(part, rejectBatch(partition), undefined)
   const batch = singleBatch(part.records)
   if (!Buffer.isBuffer(batch)) return refused(part, batch, undefined)
-  if (acks < -1 || acks > 1) return refused(part, refuse('INVALID_REQUIRED_ACKS'), undefined)
-  if (typeof partition === 'string') return refused(part, refuse(partition), undefined)
+  if (acks < -1 || acks > 1) return refused(part, rejectBatch('INVALID_REQUIRED_ACKS'), undefined)
+  if (typeof partition === 'string') return refused(part, rejectBatch(partition), undefined)
   if (logs.state !== 'open') {
     const message = logs.state === 'full' ? `the disk of node ${nodeId} is full` : null
-    return refused(part, refuse('KAFKA_STORAGE_ERROR', message), partition)
+    return refused(part, rejectBatch('KAFKA_STORAGE_ERROR', message), partition)
   }
   // A node with a stalled disk hands over its partitions, but cannot store the metadata about their new leaders.
   const ackError = partition.servingError('leader', acks === -1 ? 'acksAll' : logs.isStalled ? 'wait' : 'now')
-  if (ackError === 'NOT_ENOUGH_REPLICAS') return refused(part, refuseAtLog(ackError), partition)
-  if (ackError !== 'NONE') return refused(part, refuse(ackError), undefined)
+  if (ackError === 'NOT_ENOUGH_REPLICAS') return refused(part, rejectAtLog(ackError), partition)
+  if (ackError !== 'NONE') return refused(part, rejectBatch(ackError), undefined)
   const valid = validateBatch(batch, partition.config, clock.now(), maxSectionBytes, partition.name)
   if (valid.refused !== undefined) return refused(part, valid, partition)
   const rejection = check?.()
   if (rejection !== undefined) return refused(part, rejection, partition)
   const appended = partition.append(valid.batch)
-  if (appended.error !== 'NONE') return refused(part, refuseAtLog(appended.error), partition)
+  if (appended.error !== 'NONE') return refused(part, rejectAtLog(appended.error), partition)
   const result: ProduceResult = {
     topicPartition: part.topicPartition,
     error: 'NONE',
@@ -90,7 +91,7 @@ async function append(
     recordErrors: noErrors,
   }
   const stored = await partition.stored(appended)
-  if (stored !== 'NONE') return refused(part, refuse(stored), undefined)
+  if (stored !== 'NONE') return refused(part, rejectBatch(stored), undefined)
   if (acks !== -1) return result
   const error = await partition.replicated(appended.endOffset, appended.leaderEpoch, request.timeoutMs)
   // The batch is in this log and may still be replicated, so the response includes its offset even with an error.
@@ -99,7 +100,7 @@ async function append(
 
 const noErrors: readonly never[] = []
 
-function refused(part: ProducePartition, rejection: Refusal, partition: Partition | undefined): ProduceResult {
+function refused(part: ProducePartition, rejection: BatchRejection, partition: Partition | undefined): ProduceResult {
   return {
     topicPartition: part.topicPartition,
     error: rejection.refused,

@@ -6,7 +6,7 @@ import type { Timestamp } from '../../../common/ids.ts'
 import { isLogAppendTime } from '../../../common/record-batch.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import type { LogConfig } from '../log-config.ts'
-import { type RecordError, type Refusal, refuseAtLog } from './refusal.ts'
+import { type RecordError, type BatchRejection, rejectAtLog } from './batch-rejection.ts'
 
 /** The maximum number of errors in one response, because a batch may have a million invalid records. */
 const maxRecordErrors = 1000
@@ -18,7 +18,7 @@ export function validateRecords(
   config: LogConfig,
   now: Timestamp,
   partitionName: string,
-): Refusal | undefined {
+): BatchRejection | undefined {
   const cursor = new RecordCursor(batch, section)
   // Only a broker may mark a batch with LogAppendTime.
   const isMarked = isLogAppendTime(batch)
@@ -42,8 +42,8 @@ export function validateRecords(
     if (errors.length < maxRecordErrors) errors.push({ batchIndex: cursor.index, message })
   }
   if (count === 0) return undefined
-  if (badTimestamp) return refuseAtLog('INVALID_TIMESTAMP', 'the batch has records with invalid timestamps', errors)
-  return refuseAtLog(
+  if (badTimestamp) return rejectAtLog('INVALID_TIMESTAMP', 'the batch has records with invalid timestamps', errors)
+  return rejectAtLog(
     'INVALID_RECORD',
     `${count} invalid records, the first at index ${errors[0]?.batchIndex}: ${errors[0]?.message}`,
     errors,

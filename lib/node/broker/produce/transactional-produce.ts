@@ -3,10 +3,10 @@ import type { ErrorName } from '../../../common/errors.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import type { FirstBatch, TransactionalProducer, TransactionJoins } from '../transactions/joins.ts'
 import type { ProducePartition, ProduceRequest, ProduceResult } from '../types.ts'
-import { type Refusal, refuse } from './refusal.ts'
+import { type BatchRejection, rejectBatch } from './batch-rejection.ts'
 
 /** Appends a batch, unless `check` rejects it immediately before the append. */
-export type Append = (part: ProducePartition, check?: () => Refusal | undefined) => Promise<ProduceResult>
+export type Append = (part: ProducePartition, check?: () => BatchRejection | undefined) => Promise<ProduceResult>
 
 /** Whether the producer marked the batch as part of a transaction. */
 export function isTransactionalBatch({ records }: ProducePartition): boolean {
@@ -22,13 +22,13 @@ export function produceInTransaction(
   request: ProduceRequest,
   joins: TransactionJoins,
   append: Append,
-  refused: (part: ProducePartition, refusal: Refusal) => ProduceResult,
-): Promise<ProduceResult[]> | Refusal {
+  refused: (part: ProducePartition, refusal: BatchRejection) => ProduceResult,
+): Promise<ProduceResult[]> | BatchRejection {
   const { transactionalId, partitions, joinMode = 'verify' } = request
-  if (transactionalId === null) return refuse('TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
+  if (transactionalId === null) return rejectBatch('TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
   const parts = partitions.filter((part) => isTransactionalBatch(part))
   const producer = soleProducer(transactionalId, parts)
-  if (producer === undefined) return refuse('INVALID_PRODUCER_ID_MAPPING')
+  if (producer === undefined) return rejectBatch('INVALID_PRODUCER_ID_MAPPING')
   if (joinMode === 'verify' && !joins.verifies) return Promise.all(partitions.map((part) => append(part)))
   const batches = parts.map(firstBatch)
   const outcomes = joins.join(producer, batches, joinMode)
@@ -36,10 +36,10 @@ export function produceInTransaction(
     const i = parts.indexOf(part)
     const batch = batches[i]
     if (batch === undefined) return append(part)
-    const check = (): Refusal | undefined => refusalOf(joins.enter(batch, producer), request)
+    const check = (): BatchRejection | undefined => rejectionFor(joins.enter(batch, producer), request)
     const outcome = outcomes[i]
     if (outcome === undefined) return append(part, check)
-    const rejection = refusalOf(await outcome, request)
+    const rejection = rejectionFor(await outcome, request)
     return rejection === undefined ? append(part, check) : refused(part, rejection)
   })
   return Promise.all(results)
@@ -60,16 +60,16 @@ function soleProducer(transactionalId: string, parts: readonly ProducePartition[
 }
 
 /** Maps an error from the transaction coordinator to a rejection that producers of all versions can handle. */
-function refusalOf(error: ErrorName, { joinMode = 'verify', knowsAbortable = false }: ProduceRequest) {
+function rejectionFor(error: ErrorName, { joinMode = 'verify', knowsAbortable = false }: ProduceRequest) {
   switch (error) {
     case 'NONE':
       return undefined
     case 'PRODUCER_FENCED':
-      return refuse('INVALID_PRODUCER_EPOCH')
+      return rejectBatch('INVALID_PRODUCER_EPOCH')
     case 'INVALID_TXN_STATE':
     case 'TRANSACTION_ABORTABLE':
-      if (joinMode === 'add') return refuse(error)
-      return refuse(
+      if (joinMode === 'add') return rejectBatch(error)
+      return rejectBatch(
         knowsAbortable ? 'TRANSACTION_ABORTABLE' : 'INVALID_TXN_STATE',
         'the partition is not part of the transaction',
       )
@@ -80,8 +80,8 @@ function refusalOf(error: ErrorName, { joinMode = 'verify', knowsAbortable = fal
     case 'NETWORK_EXCEPTION':
     case 'REQUEST_TIMED_OUT':
       // Producers of all versions retry on this error, without refreshing their metadata.
-      return refuse('NOT_ENOUGH_REPLICAS', `could not join the transaction: ${error}`)
+      return rejectBatch('NOT_ENOUGH_REPLICAS', `could not join the transaction: ${error}`)
     default:
-      return refuse(error)
+      return rejectBatch(error)
   }
 }

@@ -27,7 +27,8 @@ export function appendFault(
     const end = recordBatch.nextOffset(batch)
     const batchEpoch = recordBatch.partitionLeaderEpoch(batch)
     // An empty log may start inside a batch, which is sent whole.
-    const startsInside = nextOffset === fetchOffset && nextOffset === logStartOffset && base < nextOffset && end > nextOffset
+    const startsInside =
+      nextOffset === fetchOffset && nextOffset === logStartOffset && base < nextOffset && end > nextOffset
     // Compaction leaves gaps, so a batch may begin above the end of the last one.
     if (base < nextOffset && !startsInside) return `batch begins at ${base}, expected at least ${nextOffset}`
     if (batchEpoch < epoch || batchEpoch < 0) return `batch of leader epoch ${batchEpoch} follows one of ${epoch}`

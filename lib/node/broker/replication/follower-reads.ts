@@ -7,7 +7,7 @@ import type { LeaderEpoch, Offset } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/ports.ts'
 import type { FetchPosition } from '../../replication/fetch-messages.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
-import type { Replica } from './replica-ports.ts'
+import type { Replica } from './replicator.ts'
 
 /** A read from disk, usable while the follower is still at its position. */
 interface DiskRead {

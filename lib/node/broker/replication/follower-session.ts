@@ -14,11 +14,11 @@ import {
   type ReceivedRequest,
   type SessionLimits,
 } from './replica-codec.ts'
-import type { FindReplica, Replica } from './replica-ports.ts'
+import type { FindReplica, Replica } from './replicator.ts'
 import type { ByteBucket } from './replica-throttle.ts'
 
 /** Dependencies of a follower session. */
-export interface FollowerPorts {
+export interface FollowerDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly findReplica: FindReplica
@@ -61,7 +61,7 @@ interface PendingRequest {
 /** The leader's session with one follower node. */
 export class FollowerSession {
   readonly #nodeId: NodeId
-  readonly #ports: FollowerPorts
+  readonly #deps: FollowerDeps
   readonly #session = new ReplicaFetchSession<SessionPartition>()
   #partitions = new Map<TopicId, Map<number, SessionPartition>>()
   #partitionCount = 0
@@ -82,9 +82,9 @@ export class FollowerSession {
   /** Partitions whose records did not fit. */
   #postponed: SessionPartition[] = []
 
-  constructor(nodeId: NodeId, ports: FollowerPorts) {
+  constructor(nodeId: NodeId, deps: FollowerDeps) {
     this.#nodeId = nodeId
-    this.#ports = ports
+    this.#deps = deps
     this.#reads = this.#newReads()
   }
 
@@ -101,10 +101,10 @@ export class FollowerSession {
     if (response !== undefined) this.#complete(response)
     for (const key of forgotten) this.#remove(key)
     for (const { key, position } of positions)
-      this.#ports.findReplica(key.topicPartition)?.updateFollower(this.#nodeId, request.brokerEpoch, position)
-    this.#ports.scheduleResponse(this)
+      this.#deps.findReplica(key.topicPartition)?.updateFollower(this.#nodeId, request.brokerEpoch, position)
+    this.#deps.scheduleResponse(this)
     return new Promise((resolve, reject) => {
-      this.#pending = { resolve, reject, expiresAt: this.#ports.clock.monotonic() + this.#limits.maxWaitMs }
+      this.#pending = { resolve, reject, expiresAt: this.#deps.clock.monotonic() + this.#limits.maxWaitMs }
       this.#scheduleExpiry()
     })
   }
@@ -153,7 +153,7 @@ export class FollowerSession {
   }
 
   #newReads(): FollowerReads<SessionPartition> {
-    return new FollowerReads(this.#ports.clock, this.#ports.logger, (key) => this.#wake(key))
+    return new FollowerReads(this.#deps.clock, this.#deps.logger, (key) => this.#wake(key))
   }
 
   // Partitions of the session
@@ -188,14 +188,14 @@ export class FollowerSession {
 
   #wake(key: SessionPartition): void {
     this.#session.wake(key)
-    if (this.#session.hasPendingRequest) this.#ports.scheduleResponse(this)
+    if (this.#session.hasPendingRequest) this.#deps.scheduleResponse(this)
   }
 
   // Building a response
 
   /** Returns the result for one partition, with as many records as fit into the response. */
   readonly #resultFor = (key: SessionPartition, position: FetchPosition): FetchResult | undefined => {
-    const replica = this.#ports.findReplica(key.topicPartition)
+    const replica = this.#deps.findReplica(key.topicPartition)
     // Updating the follower below may wake a partition that is already in this response.
     if (replica === undefined || key.slice !== undefined) return undefined
     const { brokerEpoch } = this.#session
@@ -212,7 +212,7 @@ export class FollowerSession {
   }
 
   #read(key: SessionPartition, replica: Replica, position: FetchPosition, endOffset: Offset): LogSlice | undefined {
-    const { clock, throttle } = this.#ports
+    const { clock, throttle } = this.#deps
     const now = clock.monotonic()
     if (this.#remainingBytes <= 0 || this.#batchCount >= maxBatches) {
       this.#postponed.push(key)
@@ -248,7 +248,7 @@ export class FollowerSession {
 
   #awaitThrottle(key: SessionPartition, waitMs: Millis): void {
     this.#throttled.add(key)
-    this.#throttleTimer ??= this.#ports.clock.after(waitMs, () => {
+    this.#throttleTimer ??= this.#deps.clock.after(waitMs, () => {
       this.#throttleTimer = undefined
       const throttled = this.#throttled
       this.#throttled = new Set()
@@ -269,7 +269,7 @@ export class FollowerSession {
       return undefined
     if (this.#offsetUpdatesDue || position.highWatermark < 0) return { ...result, endOffset: position.fetchOffset }
     this.#offsetUpdates.add(key)
-    this.#offsetUpdateTimer ??= this.#ports.clock.after(offsetUpdateDelayMs, () => {
+    this.#offsetUpdateTimer ??= this.#deps.clock.after(offsetUpdateDelayMs, () => {
       this.#offsetUpdateTimer = undefined
       this.#offsetUpdatesDue = true
       const updates = this.#offsetUpdates
@@ -298,7 +298,7 @@ export class FollowerSession {
    */
   #scheduleExpiry(): void {
     if (this.#expiry !== undefined || this.#pending === undefined) return
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     this.#expiry = clock.after(this.#pending.expiresAt - clock.monotonic(), () => {
       this.#expiry = undefined
       if (this.#pending !== undefined && this.#pending.expiresAt <= clock.monotonic()) {

@@ -13,7 +13,7 @@ export interface PartitionHighWatermark {
 }
 
 /** Dependencies of the high watermark checkpoint. */
-export interface HighWatermarkCheckpointPorts {
+export interface HighWatermarkCheckpointDeps {
   readonly logs: LogStore
   readonly clock: Clock
   readonly logger: Logger
@@ -21,7 +21,7 @@ export interface HighWatermarkCheckpointPorts {
 
 /** The high watermark checkpoint of a node. It writes only the partitions that have changed. */
 export class HighWatermarkCheckpoint {
-  readonly #ports: HighWatermarkCheckpointPorts
+  readonly #deps: HighWatermarkCheckpointDeps
   readonly #intervalMs: Millis
   #changed = new Set<PartitionHighWatermark>()
   #timer: Timer | undefined
@@ -29,16 +29,16 @@ export class HighWatermarkCheckpoint {
   #closed = false
 
   /** `intervalMs` is `replica.high.watermark.checkpoint.interval.ms`. */
-  constructor(intervalMs: Millis, ports: HighWatermarkCheckpointPorts) {
+  constructor(intervalMs: Millis, deps: HighWatermarkCheckpointDeps) {
     this.#intervalMs = intervalMs
-    this.#ports = ports
+    this.#deps = deps
   }
 
   /** Saves the partition's high watermark with the next checkpoint. */
   schedule(partition: PartitionHighWatermark): void {
     this.#changed.add(partition)
     if (this.#timer !== undefined || this.#closed) return
-    this.#timer = this.#ports.clock.after(this.#intervalMs, () => {
+    this.#timer = this.#deps.clock.after(this.#intervalMs, () => {
       this.#timer = undefined
       this.#saving = this.#saving.then(() => this.#save())
     })
@@ -61,12 +61,12 @@ export class HighWatermarkCheckpoint {
     const changed = this.#changed
     this.#changed = new Set()
     try {
-      await this.#ports.logs.saveHighWatermarks(
+      await this.#deps.logs.saveHighWatermarks(
         [...changed].map(({ topicPartition, highWatermark }) => ({ topicPartition, highWatermark })),
       )
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
-      this.#ports.logger.debug({ err: error }, 'could not save high watermarks')
+      this.#deps.logger.debug({ err: error }, 'could not save high watermarks')
       for (const partition of changed) this.schedule(partition)
     }
   }

@@ -16,7 +16,7 @@ export interface IsrSource {
 }
 
 /** Dependencies of `IsrChanges`. */
-export interface IsrChangesPorts {
+export interface IsrChangesDeps {
   readonly quorum: MetadataQuorum
   readonly clock: Clock
   readonly logger: Logger
@@ -29,16 +29,16 @@ const retryMs: Millis = 50
 export class IsrChanges {
   readonly #nodeId: NodeId
   readonly #brokerEpoch: BrokerEpoch
-  readonly #ports: IsrChangesPorts
+  readonly #deps: IsrChangesDeps
   #waiting = new Set<IsrSource>()
   #running = false
   #closed = false
   #retry: Timer | undefined
 
-  constructor(nodeId: NodeId, brokerEpoch: BrokerEpoch, ports: IsrChangesPorts) {
+  constructor(nodeId: NodeId, brokerEpoch: BrokerEpoch, deps: IsrChangesDeps) {
     this.#nodeId = nodeId
     this.#brokerEpoch = brokerEpoch
-    this.#ports = ports
+    this.#deps = deps
   }
 
   /** Sends the proposal of `source` with the next request. */
@@ -61,7 +61,7 @@ export class IsrChanges {
       this.#waiting = new Set()
       if (await this.#send(sources)) continue
       for (const source of sources) this.#waiting.add(source)
-      await new Promise<void>((resolve) => (this.#retry = this.#ports.clock.after(retryMs, resolve)))
+      await new Promise<void>((resolve) => (this.#retry = this.#deps.clock.after(retryMs, resolve)))
     }
     this.#running = false
   }
@@ -74,7 +74,7 @@ export class IsrChanges {
       if (proposal !== undefined) sent.set(partitionKey(proposal), { source, proposal })
     }
     if (sent.size === 0) return true
-    const { quorum, logger } = this.#ports
+    const { quorum, logger } = this.#deps
     try {
       const { partitions } = await quorum.request({
         kind: 'alterPartition',

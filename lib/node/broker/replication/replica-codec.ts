@@ -210,7 +210,14 @@ export function encodeResponse<Key extends OfPartition>(
     pushResult(numbers, result)
   }
   return {
-    header: responseCodec.encode({ brokerEpoch, sessionId, sequence, unknown, partitions: partitionRows.all, leaderLogs }),
+    header: responseCodec.encode({
+      brokerEpoch,
+      sessionId,
+      sequence,
+      unknown,
+      partitions: partitionRows.all,
+      leaderLogs,
+    }),
     attachments,
   }
 }
@@ -284,7 +291,11 @@ function resultAt(kind: number, numbers: readonly number[], start: number): Fetc
         logStartOffset: integer(numbers[start + 2], 0),
       }
     case kinds.diverging:
-      return { kind: 'diverging', epoch: integer(numbers[start], -1, maxInt32), endOffset: integer(numbers[start + 1], 0) }
+      return {
+        kind: 'diverging',
+        epoch: integer(numbers[start], -1, maxInt32),
+        endOffset: integer(numbers[start + 1], 0),
+      }
     case kinds.outOfRange:
       return {
         kind: 'outOfRange',

@@ -19,11 +19,11 @@ import {
 import { readCached } from '../fetch/gap-end.ts'
 import type { IsrProposal } from '../metadata-quorum.ts'
 import { type LeaderConflict, TruncationGuard } from '../recovery/truncation-guard.ts'
-import type { ReplicaOwner, ReplicaPorts } from './driver-ports.ts'
+import type { ReplicaOwner, ReplicaDeps } from './driver-deps.ts'
 import type { Flushable } from './flush-scheduler.ts'
 import { appendFault, sizeOf } from './follower-append.ts'
 import type { IsrSource } from './isr-changes.ts'
-import type { NextFetch, Replica } from './replica-ports.ts'
+import type { NextFetch, Replica } from './replicator.ts'
 import type { Ticking } from './replica-ticks.ts'
 
 interface PendingWrite {
@@ -52,7 +52,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   readonly #core: PartitionReplica
   readonly #guard: TruncationGuard
   readonly #owner: ReplicaOwner
-  readonly #ports: ReplicaPorts
+  readonly #deps: ReplicaDeps
   /** True while effects are being performed, or a truncation is waiting for disk space. */
   #busy = false
   #closed = false
@@ -72,15 +72,15 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     log: PartitionLog,
     savedHighWatermark: Offset | undefined,
     options: ReplicationOptions,
-    ports: ReplicaPorts,
+    deps: ReplicaDeps,
   ) {
     this.topicPartition = owner.topicPartition
     this.topicName = owner.topicName
     this.log = log
-    this.#core = new PartitionReplica(ports.nodeId, log, options, savedHighWatermark)
+    this.#core = new PartitionReplica(deps.nodeId, log, options, savedHighWatermark)
     this.#guard = new TruncationGuard(this, options.isCompacted)
     this.#owner = owner
-    this.#ports = ports
+    this.#deps = deps
     this.#reportedStoredEnd = log.storedEndOffset
     // The previous process may have died before it flushed its last records.
     this.#scheduleFlush()
@@ -107,8 +107,8 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     this.#closed = true
     this.#deferred = noCalls
     this.#backoff?.cancel()
-    this.#ports.ticks.remove(this)
-    this.#ports.replicator.remove(this)
+    this.#deps.ticks.remove(this)
+    this.#deps.replicator.remove(this)
   }
 
   /** Resolves when all writes have finished. */
@@ -119,7 +119,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   applyAssignment(assignment: Assignment, cluster: ClusterView): void {
     if (this.#defer(() => this.applyAssignment(assignment, cluster))) return
     this.#perform(() => this.#core.applyAssignment(assignment, cluster, this.#now()))
-    this.#guard.assigned(this.#ports.nodeId, assignment)
+    this.#guard.assigned(this.#deps.nodeId, assignment)
   }
 
   configure(options: ReplicationOptions): void {
@@ -133,7 +133,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   tick(): boolean {
     if (this.#closed || this.role.kind !== 'leader') return false
     // Followers lag when this node's disk has stalled, and they must stay in sync so that one of them can take over.
-    if (this.#busy || this.#ports.logs.isStalled) return true
+    if (this.#busy || this.#deps.logs.isStalled) return true
     this.#perform(() => this.#core.tick(this.#now()))
     return !this.#core.isSettled
   }
@@ -190,7 +190,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     if (write !== undefined) return write.stored
     // The records may still be unflushed, because an earlier flush failed or an earlier process crashed before it.
     if (!this.#core.needsFlush) return alreadyStored
-    return this.#ports.flushes.flush(this).then(
+    return this.#deps.flushes.flush(this).then(
       () => 'NONE',
       () => 'KAFKA_STORAGE_ERROR',
     )
@@ -200,7 +200,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
 
   nextFetch(): NextFetch | undefined {
     const { role } = this.#core
-    if (role.kind !== 'follower' || this.#closed || this.#backoff !== undefined || this.#ports.logs.state !== 'open')
+    if (role.kind !== 'follower' || this.#closed || this.#backoff !== undefined || this.#deps.logs.state !== 'open')
       return undefined
     const position = this.#guard.isResolving ? undefined : this.#core.fetchPosition()
     return position === undefined ? undefined : { leader: role.leader, position }
@@ -224,7 +224,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   }
 
   #resolve(conflict: LeaderConflict): void {
-    const { replicator, resolveConflict } = this.#ports
+    const { replicator, resolveConflict } = this.#deps
     void this.#guard.resolve(conflict, resolveConflict).then((resolution) => {
       if (this.#closed) return
       if (resolution === 'refetch' && this.role.leaderEpoch === conflict.leaderEpoch) this.#backOff()
@@ -240,11 +240,11 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   /** Stops fetching for a while. */
   #backOff(): void {
     this.#backoff?.cancel()
-    this.#backoff = this.#ports.clock.after(pauseMs, () => {
+    this.#backoff = this.#deps.clock.after(pauseMs, () => {
       this.#backoff = undefined
-      this.#ports.replicator.scheduleFetch(this)
+      this.#deps.replicator.scheduleFetch(this)
     })
-    this.#ports.replicator.scheduleFetch(this)
+    this.#deps.replicator.scheduleFetch(this)
   }
 
   // Writes and flushes
@@ -269,7 +269,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       return 'NONE'
     }
     this.#stored()
-    return this.#ports.flushes.flush(this).then(
+    return this.#deps.flushes.flush(this).then(
       () => {
         this.#finish(write)
         return 'NONE'
@@ -287,7 +287,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   #writeFailed(write: PendingWrite, error: unknown): ErrorName {
     this.#finish(write)
     if (!(error instanceof StorageError)) {
-      this.#doubt(error)
+      this.#failNode(error)
       return 'KAFKA_STORAGE_ERROR'
     }
     // The store has truncated the log to its stored end. It can still be read, and the next append may succeed.
@@ -323,19 +323,19 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
 
   /** Flushes a new log start regardless of the flush configs, because deleted records must never reappear. */
   #flushLogStart(): void {
-    if (this.#core.hasUnflushedStart) void this.#ports.flushes.flush(this)
+    if (this.#core.hasUnflushedStart) void this.#deps.flushes.flush(this)
   }
 
   /** Flushes stored records as the configs demand. */
   #scheduleFlush(): void {
-    if (this.#core.needsFlush) void this.#ports.flushes.flush(this)
+    if (this.#core.needsFlush) void this.#deps.flushes.flush(this)
     else this.#scheduleTimedFlush()
     this.#flushLogStart()
   }
 
   #scheduleTimedFlush(): void {
     const { flushMs } = this.#owner
-    if (flushMs !== Infinity) this.#ports.flushes.flushWithin(this, flushMs)
+    if (flushMs !== Infinity) this.#deps.flushes.flushWithin(this, flushMs)
   }
 
   /** Resumes the replica after the disk has started to accept writes again. */
@@ -352,11 +352,11 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#awaitReset(this.log.truncateTo(this.log.logEndOffset))
     // The store may have rejected a new log start, which the leader does not send again.
     if (!this.#busy) this.#perform(() => this.#core.stored(this.#now()))
-    this.#ports.replicator.scheduleFetch(this)
+    this.#deps.replicator.scheduleFetch(this)
   }
 
   #now(): Millis {
-    return this.#ports.clock.monotonic()
+    return this.#deps.clock.monotonic()
   }
 
   /** Wraps every change of the core and the log. An exception is fatal, because the change may be half done. */
@@ -364,14 +364,14 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     try {
       return change()
     } catch (error) {
-      this.#doubt(error)
+      this.#failNode(error)
       throw error
     }
   }
 
-  #doubt(error: unknown): void {
+  #failNode(error: unknown): void {
     this.close()
-    this.#ports.onFailure(error instanceof Error ? error : new Error(String(error)))
+    this.#deps.onFailure(error instanceof Error ? error : new Error(String(error)))
   }
 
   // Effects
@@ -391,13 +391,13 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
       this.#busy = true
       for (const effect of effects) this.#performOne(effect)
       this.#busy = this.#blockedTruncation !== undefined
-      if (this.role.kind === 'leader') this.#ports.ticks.add(this)
+      if (this.role.kind === 'leader') this.#deps.ticks.add(this)
     })
     while (!this.#busy && this.#deferred.length > 0) this.#deferred.shift()?.()
   }
 
   #performOne(effect: Effect): void {
-    const { replicator, isrChanges } = this.#ports
+    const { replicator, isrChanges } = this.#deps
     switch (effect.kind) {
       case 'append':
         void this.#write(this.#fetched, effect.endOffset, sizeOf(this.#fetched))
@@ -493,6 +493,6 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
 
   /** Treats any error other than a StorageError as fatal. The store reports its own errors. */
   #checkStorageError(error: unknown): void {
-    if (!(error instanceof StorageError)) this.#doubt(error)
+    if (!(error instanceof StorageError)) this.#failNode(error)
   }
 }

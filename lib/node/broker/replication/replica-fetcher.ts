@@ -16,7 +16,7 @@ import {
   type ReceivedResponse,
   type SessionLimits,
 } from './replica-codec.ts'
-import type { Replica } from './replica-ports.ts'
+import type { Replica } from './replicator.ts'
 import { UnstoredBytes } from './unstored-bytes.ts'
 
 /** The configs of replica fetching. */
@@ -28,7 +28,7 @@ export interface FetchSettings extends SessionLimits {
 }
 
 /** Dependencies of a fetcher. */
-export interface FetcherPorts {
+export interface FetcherDeps {
   readonly peers: Peers
   readonly clock: Clock
   readonly logger: Logger
@@ -66,7 +66,7 @@ const loggedFailures = 6
 /** The fetcher for one leader node. */
 export class ReplicaFetcher {
   readonly leader: NodeId
-  readonly #ports: FetcherPorts
+  readonly #deps: FetcherDeps
   readonly #session: FetchSessionHandler<Replica>
   readonly #positions = new Map<Replica, FetchPosition>()
   readonly #unstored = new UnstoredBytes<Replica>()
@@ -78,9 +78,9 @@ export class ReplicaFetcher {
   #closed = false
 
   /** `brokerEpoch` is the broker epoch of this node. */
-  constructor(leader: NodeId, brokerEpoch: BrokerEpoch, ports: FetcherPorts) {
+  constructor(leader: NodeId, brokerEpoch: BrokerEpoch, deps: FetcherDeps) {
     this.leader = leader
-    this.#ports = ports
+    this.#deps = deps
     this.#session = new FetchSessionHandler(brokerEpoch)
   }
 
@@ -113,7 +113,7 @@ export class ReplicaFetcher {
   /** Ends any backoff, because the leader has reconnected. */
   connected(): void {
     this.#endBackoff()
-    this.#ports.scheduleSend(this)
+    this.#deps.scheduleSend(this)
   }
 
   /** Sends no more requests and ignores responses. */
@@ -124,7 +124,7 @@ export class ReplicaFetcher {
   }
 
   #send(request: SessionRequest<Replica>): void {
-    const { peers, clock, settings, addressOf } = this.#ports
+    const { peers, clock, settings, addressOf } = this.#deps
     const { maxWaitMs, maxBytes, maxPartitionBytes, maxTimeoutMs } = settings()
     const limits = request.sequence === 0 ? { maxWaitMs, maxBytes, maxPartitionBytes } : undefined
     const payload = encodeRequest(request, limits)
@@ -157,14 +157,14 @@ export class ReplicaFetcher {
       this.#succeeded()
       this.#apply(received)
     }
-    this.#ports.scheduleSend(this)
+    this.#deps.scheduleSend(this)
   }
 
   #apply({ response, batches }: ReceivedResponse): void {
     const partitions: { key: Replica; response: FetchResponse }[] = []
     const batchesOf: (readonly Buffer[])[] = []
     response.partitions.forEach(({ key, response: fetchResponse }, i) => {
-      const replica = this.#ports.findFollower(key, this.leader)
+      const replica = this.#deps.findFollower(key, this.leader)
       if (replica === undefined) return
       partitions.push({ key: replica, response: fetchResponse })
       batchesOf.push(batches[i] ?? [])
@@ -175,19 +175,19 @@ export class ReplicaFetcher {
       const records = batchesOf[i] ?? []
       const bytes = records.reduce((sum, { length }) => sum + length, 0)
       if (bytes > 0 && fetchResponse.result.kind === 'records') {
-        this.#ports.received(replica, bytes)
+        this.#deps.received(replica, bytes)
         this.#unstored.add(replica, fetchResponse.result.endOffset, bytes)
       }
       total += bytes
       replica.applyResponse(fetchResponse, records)
     })
-    if (total > 0 && total < Math.min(this.#ports.settings().maxBytes, maxResponseBytes) * fullShare) this.#awaitStore()
+    if (total > 0 && total < Math.min(this.#deps.settings().maxBytes, maxResponseBytes) * fullShare) this.#awaitStore()
   }
 
   #awaitStore(): void {
-    this.#storeWait ??= this.#ports.clock.after(storeWaitMs, () => {
+    this.#storeWait ??= this.#deps.clock.after(storeWaitMs, () => {
       this.#storeWait = undefined
-      this.#ports.scheduleSend(this)
+      this.#deps.scheduleSend(this)
     })
   }
 
@@ -202,7 +202,7 @@ export class ReplicaFetcher {
     this.#session.failed(request)
     this.#failures++
     if (this.#failures === loggedFailures)
-      this.#ports.logger.warn(
+      this.#deps.logger.warn(
         { leader: this.leader, failures: this.#failures, reason: error.message },
         'cannot fetch from leader, retrying',
       )
@@ -211,18 +211,18 @@ export class ReplicaFetcher {
 
   #succeeded(): void {
     if (this.#failures >= loggedFailures)
-      this.#ports.logger.info({ leader: this.leader, failures: this.#failures }, 'fetching from leader again')
+      this.#deps.logger.info({ leader: this.leader, failures: this.#failures }, 'fetching from leader again')
     this.#failures = 0
   }
 
   /** Starts a backoff unless one is running, because both requests in flight may fail together. */
   #backOff(): void {
     if (this.#backoff !== undefined) return
-    const { clock, settings } = this.#ports
+    const { clock, settings } = this.#deps
     const maxMs = Math.max(firstBackoffMs, settings().maxBackoffMs)
     this.#backoff = clock.after(backoffMs(this.#failures, firstBackoffMs, maxMs), () => {
       this.#backoff = undefined
-      this.#ports.scheduleSend(this)
+      this.#deps.scheduleSend(this)
     })
   }
 

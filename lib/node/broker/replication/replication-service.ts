@@ -9,10 +9,10 @@ import { MalformedMessageError } from '../../rpc/message-codec.ts'
 import type { Payload, PeerIdentity, Peers } from '../../rpc/types.ts'
 import { Debounced } from '../debounced.ts'
 import { peerAddressOf } from '../peer-address.ts'
-import { type FollowerPorts, FollowerSession } from './follower-session.ts'
+import { type FollowerDeps, FollowerSession } from './follower-session.ts'
 import { decodeRequest } from './replica-codec.ts'
-import { type FetcherPorts, type FetchSettings, ReplicaFetcher } from './replica-fetcher.ts'
-import type { FindReplica, Replica, Replicator } from './replica-ports.ts'
+import { type FetcherDeps, type FetchSettings, ReplicaFetcher } from './replica-fetcher.ts'
+import type { FindReplica, Replica, Replicator } from './replicator.ts'
 import { type ByteBucket, ReplicaThrottle } from './replica-throttle.ts'
 
 /** Configs of replication; dynamic ones may change. */
@@ -34,7 +34,7 @@ export interface ReplicationServiceOptions {
 }
 
 /** Dependencies of the replication service. */
-export interface ReplicationServicePorts {
+export interface ReplicationServiceDeps {
   readonly peers: Peers
   readonly clock: Clock
   readonly logger: Logger
@@ -51,7 +51,7 @@ const followerThrottledReplicas = 'follower.replication.throttled.replicas'
 /** The replication service of a node, which lives from the registration of its broker until `close`. */
 export class ReplicationService implements Replicator {
   readonly #options: ReplicationServiceOptions
-  readonly #ports: ReplicationServicePorts
+  readonly #deps: ReplicationServiceDeps
   readonly #unsubscribe: () => void
   #settings: ReplicationSettings
   #closed = false
@@ -59,7 +59,7 @@ export class ReplicationService implements Replicator {
   // Local followers
   readonly #fetchers = new Map<NodeId, ReplicaFetcher>()
   readonly #fetcherOf = new Map<Replica, ReplicaFetcher>()
-  readonly #fetcherPorts: FetcherPorts
+  readonly #fetcherDeps: FetcherDeps
   /** Replicas whose next fetch changed in this turn. */
   #changed = new Set<Replica>()
   readonly #sending = new Set<ReplicaFetcher>()
@@ -71,19 +71,19 @@ export class ReplicationService implements Replicator {
 
   // Followers of local leaders
   readonly #sessions = new Map<NodeId, FollowerSession>()
-  readonly #sessionPorts: FollowerPorts
+  readonly #sessionDeps: FollowerDeps
   readonly #responding = new Set<FollowerSession>()
   readonly #respond = new Debounced(() => this.#sendResponses())
   readonly #leaderThrottle: ReplicaThrottle
 
-  constructor(options: ReplicationServiceOptions, ports: ReplicationServicePorts) {
-    const { peers, clock, logger, metadata, findReplica } = ports
+  constructor(options: ReplicationServiceOptions, deps: ReplicationServiceDeps) {
+    const { peers, clock, logger, metadata, findReplica } = deps
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#settings = options.settingsOf(metadata.image)
     this.#followerThrottle = new ReplicaThrottle(options.nodeId)
     this.#leaderThrottle = new ReplicaThrottle(options.nodeId)
-    this.#fetcherPorts = {
+    this.#fetcherDeps = {
       peers,
       clock,
       logger,
@@ -93,7 +93,7 @@ export class ReplicationService implements Replicator {
       received: (replica, bytes) => this.#received(replica, bytes),
       scheduleSend: (fetcher) => this.#scheduleSend(fetcher),
     }
-    this.#sessionPorts = {
+    this.#sessionDeps = {
       clock,
       logger,
       findReplica,
@@ -132,10 +132,10 @@ export class ReplicationService implements Replicator {
     try {
       const received = decodeRequest(payload)
       if (session === undefined)
-        this.#sessions.set(from.nodeId, (session = new FollowerSession(from.nodeId, this.#sessionPorts)))
+        this.#sessions.set(from.nodeId, (session = new FollowerSession(from.nodeId, this.#sessionDeps)))
       return session.fetch(received)
     } catch (error) {
-      const { logger } = this.#ports
+      const { logger } = this.#deps
       if (error instanceof MalformedMessageError) {
         logger.warn({ follower: from.nodeId, reason: error.message }, 'invalid fetch request from a follower')
         return Promise.reject(error)
@@ -170,7 +170,7 @@ export class ReplicationService implements Replicator {
   #configure(image: MetadataImage): void {
     this.#settings = this.#options.settingsOf(image)
     const { leaderRate, followerRate, throttleWindowMs } = this.#settings
-    const now = this.#ports.clock.monotonic()
+    const now = this.#deps.clock.monotonic()
     this.#leaderThrottle.bucket.configure(leaderRate, throttleWindowMs, now)
     this.#followerThrottle.bucket.configure(followerRate, throttleWindowMs, now)
     this.#leaderThrottle.configure(topicConfigs(image, leaderThrottledReplicas))
@@ -207,7 +207,7 @@ export class ReplicationService implements Replicator {
     if (current?.leader !== leader) this.#stopFetching(replica)
     let fetcher = this.#fetchers.get(leader)
     if (fetcher === undefined)
-      this.#fetchers.set(leader, (fetcher = new ReplicaFetcher(leader, this.#options.brokerEpoch, this.#fetcherPorts)))
+      this.#fetchers.set(leader, (fetcher = new ReplicaFetcher(leader, this.#options.brokerEpoch, this.#fetcherDeps)))
     this.#fetcherOf.set(replica, fetcher)
     fetcher.setPosition(replica, position)
     this.#sending.add(fetcher)
@@ -222,19 +222,19 @@ export class ReplicationService implements Replicator {
   }
 
   #findFollower(topicPartition: TopicPartition, leader: NodeId): Replica | undefined {
-    const replica = this.#ports.findReplica(topicPartition)
+    const replica = this.#deps.findReplica(topicPartition)
     return replica !== undefined && this.#fetcherOf.get(replica)?.leader === leader ? replica : undefined
   }
 
   #received(replica: Replica, bytes: number): void {
-    if (this.#isFollowerThrottled(replica)) this.#followerThrottle.bucket.take(bytes, this.#ports.clock.monotonic())
+    if (this.#isFollowerThrottled(replica)) this.#followerThrottle.bucket.take(bytes, this.#deps.clock.monotonic())
     this.scheduleFetch(replica)
   }
 
   /** Whether the throttle blocks a fetch now. If so, the fetch is rescheduled for when the throttle allows it. */
   #mustWait(replica: Replica): boolean {
     if (!this.#isFollowerThrottled(replica)) return false
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     const { bucket } = this.#followerThrottle
     if (bucket.available(clock.monotonic()) > 0) return false
     this.#throttled.add(replica)
@@ -270,7 +270,7 @@ export class ReplicationService implements Replicator {
   }
 
   #isInSync({ topicId, partition }: TopicPartition, nodeId: NodeId): boolean {
-    return this.#ports.metadata.image.topicsById.get(topicId)?.partitions[partition]?.isr.includes(nodeId) === true
+    return this.#deps.metadata.image.topicsById.get(topicId)?.partitions[partition]?.isr.includes(nodeId) === true
   }
 }
 

@@ -12,10 +12,10 @@ import type { CoordinatorShard, ShardTypes } from '../../coordinator/shard.ts'
 import { isCorruption } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
-import { type ServingPorts, ServingShard, type ShardOwner } from './serving-shard.ts'
+import { type ServingDeps, ServingShard, type ShardOwner } from './serving-shard.ts'
 
 /** The dependencies that all partitions of a coordinator share. */
-export interface CoordinatorPartitionPorts<T extends ShardTypes> extends ServingPorts<T> {
+export interface CoordinatorPartitionDeps<T extends ShardTypes> extends ServingDeps<T> {
   readonly makeShard: () => CoordinatorShard<T>
   /** Schedules a call to `flush`. */
   readonly scheduleFlush: (partition: CoordinatorPartition<T>) => void
@@ -38,7 +38,7 @@ const maxBackoffMs: Millis = 30_000
 /** Manages the shard of one partition, from the creation of the local replica until `close`. */
 export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T> {
   readonly partition: Partition
-  readonly #ports: CoordinatorPartitionPorts<T>
+  readonly #deps: CoordinatorPartitionDeps<T>
   #state: State<T> = idle
   #loadFailures = 0
   /** Metadata changes that the shard has not seen yet. */
@@ -47,14 +47,14 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
   readonly #reader = {
     committedOnly: false,
     grown: (): void => undefined,
-    changed: (): void => this.#ports.scheduleLeadershipCheck(this),
+    changed: (): void => this.#deps.scheduleLeadershipCheck(this),
   }
 
-  constructor(partition: Partition, ports: CoordinatorPartitionPorts<T>) {
+  constructor(partition: Partition, deps: CoordinatorPartitionDeps<T>) {
     this.partition = partition
-    this.#ports = ports
+    this.#deps = deps
     partition.watch(this.#reader)
-    partition.whenOpened(() => ports.scheduleLeadershipCheck(this))
+    partition.whenOpened(() => deps.scheduleLeadershipCheck(this))
   }
 
   /** Rejects all pending requests with NOT_COORDINATOR. */
@@ -160,7 +160,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
 
   async #load(leaderEpoch: LeaderEpoch, load: Load): Promise<void> {
     const { partition } = this
-    const { clock, makeShard, format } = this.#ports
+    const { clock, makeShard, format } = this.#deps
     const { log } = partition
     const shard = makeShard()
     const endOffset = log.logEndOffset
@@ -175,21 +175,21 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       return
     }
     if (load.cancelled) return
-    const serving = new ServingShard(partition, shard, endOffset, this.#ports, this)
+    const serving = new ServingShard(partition, shard, endOffset, this.#deps, this)
     this.#state = { kind: 'serving', leaderEpoch, serving }
     this.#loadFailures = 0
     this.#log('loaded', leaderEpoch, serving, { endOffset, ms: Math.round(clock.monotonic() - startedMs) })
     serving.start()
     this.#passMetadata()
-    this.#ports.scheduleLeadershipCheck(this)
+    this.#deps.scheduleLeadershipCheck(this)
   }
 
   #loadFailed(leaderEpoch: LeaderEpoch, error: unknown): void {
-    const { clock, logger } = this.#ports
+    const { clock, logger } = this.#deps
     const retryMs = backoffMs(++this.#loadFailures, firstBackoffMs, maxBackoffMs)
     logger.error(
       { partition: this.partition.name, leaderEpoch, err: error, retryMs },
-      `could not load ${this.#ports.format.contents}, retrying`,
+      `could not load ${this.#deps.format.contents}, retrying`,
     )
     const retry = clock.after(retryMs, () => {
       this.#state = idle
@@ -220,18 +220,18 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
    * level.
    */
   #log(verb: string, leaderEpoch: LeaderEpoch, serving: ServingShard<T>, more: object): void {
-    const { contents } = this.#ports.format
+    const { contents } = this.#deps.format
     const count = serving.list().length
     const fields = { partition: this.partition.name, leaderEpoch, [contents]: count, ...more }
-    if (count > 0) this.#ports.logger.info(fields, `${verb} ${contents}`)
-    else this.#ports.logger.debug(fields, `${verb} ${contents}`)
+    if (count > 0) this.#deps.logger.info(fields, `${verb} ${contents}`)
+    else this.#deps.logger.debug(fields, `${verb} ${contents}`)
   }
 
   /** Drops the shard and loads it again from the log. Responses that only wait for replication are still sent. */
   reload(reason: string): void {
     const serving = this.#serving
     if (serving === undefined) return
-    this.#ports.logger.warn({ partition: this.partition.name, reason }, `reloading ${this.#ports.format.contents}`)
+    this.#deps.logger.warn({ partition: this.partition.name, reason }, `reloading ${this.#deps.format.contents}`)
     serving.endForReload()
     if (this.#serving !== serving) return
     this.#state = idle
@@ -239,14 +239,14 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
   }
 
   scheduleFlush(): void {
-    this.#ports.scheduleFlush(this)
+    this.#deps.scheduleFlush(this)
   }
 
   diverged(serving: ServingShard<T>, error: ErrorName): void {
     if (this.#serving !== serving) return
-    this.#ports.logger.warn(
+    this.#deps.logger.warn(
       { partition: this.partition.name, error },
-      `${this.#ports.format.contents} may differ from the log, reloading them`,
+      `${this.#deps.format.contents} may differ from the log, reloading them`,
     )
     this.#unload(error)
     this.checkLeadership()
@@ -263,6 +263,6 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
   }
 
   logReverted(): void {
-    this.#ports.scheduleLeadershipCheck(this)
+    this.#deps.scheduleLeadershipCheck(this)
   }
 }

@@ -12,7 +12,7 @@ import type { ShardTypes } from '../../coordinator/shard.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 import { Debounced } from '../debounced.ts'
 import type { Partition } from '../partition.ts'
-import { CoordinatorPartition, type CoordinatorPartitionPorts } from './coordinator-partition.ts'
+import { CoordinatorPartition, type CoordinatorPartitionDeps } from './coordinator-partition.ts'
 
 /** Options fixed at start. */
 export interface CoordinatorOptions {
@@ -29,8 +29,8 @@ export interface CoordinatorOptions {
 export type FindPartition = (topicPartition: TopicPartition) => Partition | undefined
 
 /** Dependencies of the service. */
-export interface CoordinatorPorts<T extends ShardTypes> extends Omit<
-  CoordinatorPartitionPorts<T>,
+export interface CoordinatorDeps<T extends ShardTypes> extends Omit<
+  CoordinatorPartitionDeps<T>,
   'nextToken' | 'scheduleFlush' | 'scheduleLeadershipCheck'
 > {
   readonly clock: Clock
@@ -55,8 +55,8 @@ const maxBlockingMs: Millis = 8
 /** A coordinator, which lives from the start of the broker until `close`. */
 export class CoordinatorService<T extends ShardTypes> {
   readonly #options: CoordinatorOptions
-  readonly #ports: CoordinatorPorts<T>
-  readonly #shared: CoordinatorPartitionPorts<T>
+  readonly #deps: CoordinatorDeps<T>
+  readonly #shared: CoordinatorPartitionDeps<T>
   #image: MetadataImage
   /** The local partitions, indexed by partition number. */
   #partitions: (CoordinatorPartition<T> | undefined)[] = []
@@ -74,12 +74,12 @@ export class CoordinatorService<T extends ShardTypes> {
   #metadataChanged = false
   #deletedTopics: string[] = []
 
-  constructor(options: CoordinatorOptions, ports: CoordinatorPorts<T>, image: MetadataImage) {
+  constructor(options: CoordinatorOptions, deps: CoordinatorDeps<T>, image: MetadataImage) {
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#image = image
     this.#shared = {
-      ...ports,
+      ...deps,
       nextToken: () => ++this.#lastToken,
       scheduleFlush: (partition) => this.#scheduleFlush(partition),
       scheduleLeadershipCheck: (partition) => {
@@ -130,7 +130,7 @@ export class CoordinatorService<T extends ShardTypes> {
   #findPartitions(): void {
     const topic = this.#image.topicsByName.get(this.#options.topic)
     const partitions = (topic?.partitions ?? []).map(({ partition }, index) => {
-      const local = topic === undefined ? undefined : this.#ports.find({ topicId: topic.topicId, partition })
+      const local = topic === undefined ? undefined : this.#deps.find({ topicId: topic.topicId, partition })
       const existing = this.#partitions[index]
       if (local === existing?.partition) return existing
       existing?.close()
@@ -201,7 +201,7 @@ export class CoordinatorService<T extends ShardTypes> {
   }
 
   #linger(ms: Millis): void {
-    this.#lingering ??= this.#ports.clock.after(ms, () => {
+    this.#lingering ??= this.#deps.clock.after(ms, () => {
       this.#lingering = undefined
       this.#flush(() => true)
     })
@@ -249,14 +249,17 @@ export class CoordinatorService<T extends ShardTypes> {
   }
 
   #setTimer(deadline: Millis): void {
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     this.#timer?.timer.cancel()
-    this.#timer = { at: deadline, timer: clock.after(Math.max(0, deadline - clock.monotonic()), () => this.#tick(deadline)) }
+    this.#timer = {
+      at: deadline,
+      timer: clock.after(Math.max(0, deadline - clock.monotonic()), () => this.#tick(deadline)),
+    }
   }
 
   #tick(plannedMs: Millis): void {
     this.#timer = undefined
-    const now = this.#ports.clock.monotonic()
+    const now = this.#deps.clock.monotonic()
     const wasSuspended = now - plannedMs > suspendedMs
     if (now - plannedMs > lateMs && !wasSuspended && !this.#hasReadSockets) {
       this.#hasReadSockets = true
@@ -273,7 +276,7 @@ export class CoordinatorService<T extends ShardTypes> {
 
   /** Ticks the partitions, resuming where an interrupted tick left off. */
   #tickPartitions(now: Millis): void {
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     for (let index = this.#tickFrom; index < this.#partitions.length; index++) {
       this.#partitions[index]?.tick(now)
       if (clock.monotonic() - now < maxBlockingMs || index + 1 >= this.#partitions.length) continue

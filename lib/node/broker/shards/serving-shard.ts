@@ -14,7 +14,7 @@ import { type EncodedRecords, encodeRecords, fitsIntoBatch, PendingBatch } from 
 import type { CoordinatorFormat } from './record-format.ts'
 
 /** The dependencies that all shards of a coordinator share. */
-export interface ServingPorts<T extends ShardTypes> {
+export interface ServingDeps<T extends ShardTypes> {
   readonly format: CoordinatorFormat<T>
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
@@ -72,7 +72,7 @@ export class ServingShard<T extends ShardTypes> {
   readonly leaderEpoch: LeaderEpoch
   readonly #partition: Partition
   readonly #shard: CoordinatorShard<T>
-  readonly #ports: ServingPorts<T>
+  readonly #deps: ServingDeps<T>
   readonly #owner: ShardOwner<T>
   readonly #waiting = new Map<Token, Waiting<T>>()
   readonly #commitWaits: CommitWait<T>[] = []
@@ -84,21 +84,21 @@ export class ServingShard<T extends ShardTypes> {
   #retryAtMs: Millis | undefined
 
   readonly #hasRoomFor = (records: readonly T['record'][]): boolean =>
-    fitsIntoBatch(this.#ports.format, records, this.#ports.clock.now(), this.#partition.config)
+    fitsIntoBatch(this.#deps.format, records, this.#deps.clock.now(), this.#partition.config)
 
   /** `shard` must contain the state of the log below `endOffset`. */
   constructor(
     partition: Partition,
     shard: CoordinatorShard<T>,
     endOffset: Offset,
-    ports: ServingPorts<T>,
+    deps: ServingDeps<T>,
     owner: ShardOwner<T>,
   ) {
     this.leaderEpoch = partition.leaderEpoch
     this.#partition = partition
     this.#shard = shard
     this.#endOffset = endOffset
-    this.#ports = ports
+    this.#deps = deps
     this.#owner = owner
   }
 
@@ -145,13 +145,13 @@ export class ServingShard<T extends ShardTypes> {
 
   /** Handles a request. Rejects with the same errors as `CoordinatorService.handle`. */
   handle(request: T['request'], caller: T['caller'], signal?: AbortSignal): Promise<T['answer']> {
-    const error = appendError(this.#partition, this.#ports.logs)
-    if (error !== undefined && (error === 'NOT_COORDINATOR' || !this.#ports.format.isRead(request)))
+    const error = appendError(this.#partition, this.#deps.logs)
+    if (error !== undefined && (error === 'NOT_COORDINATOR' || !this.#deps.format.isRead(request)))
       return Promise.reject(new ApiError(error))
     const tooLarge = this.#tooLarge(request)
     if (tooLarge !== undefined) return Promise.reject(new ApiError('UNKNOWN_SERVER_ERROR', tooLarge))
     return new Promise((resolve, reject) => {
-      const token = this.#ports.nextToken()
+      const token = this.#deps.nextToken()
       this.#waiting.set(token, { resolve, reject })
       const { replies } = this.#run((shard, context) => shard.handle(request, caller, token, context), token)
       const isAnswered = replies.some((reply) => reply.token === token)
@@ -165,7 +165,7 @@ export class ServingShard<T extends ShardTypes> {
    */
   #tooLarge(request: T['request']): string | undefined {
     const { codec, maxMessageBytes } = this.#partition.config
-    const bytes = codec === undefined || codec === 'none' ? this.#ports.format.minStoredBytes(request) : 0
+    const bytes = codec === undefined || codec === 'none' ? this.#deps.format.minStoredBytes(request) : 0
     return bytes > maxMessageBytes
       ? `the request needs at least ${bytes} bytes in ${this.#partition.topicName}, which allows ${maxMessageBytes}`
       : undefined
@@ -202,7 +202,7 @@ export class ServingShard<T extends ShardTypes> {
     const isDue = (this.#shard.nextDeadlineMs ?? Infinity) <= nowMs
     if (!isDue && (this.#retryAtMs ?? Infinity) > nowMs) return 'done'
     this.#retryAtMs = undefined
-    if (appendError(this.#partition, this.#ports.logs) !== undefined) {
+    if (appendError(this.#partition, this.#deps.logs) !== undefined) {
       if (isDue) this.#blockedSinceMs ??= nowMs
       this.#retryAtMs = nowMs + retryMs
       return 'blocked'
@@ -218,8 +218,8 @@ export class ServingShard<T extends ShardTypes> {
    * retries after the next `tick`.
    */
   metadataChanged(deletedTopics: readonly string[]): boolean {
-    if (appendError(this.#partition, this.#ports.logs) !== undefined) {
-      this.#retryAtMs ??= this.#ports.clock.monotonic() + retryMs
+    if (appendError(this.#partition, this.#deps.logs) !== undefined) {
+      this.#retryAtMs ??= this.#deps.clock.monotonic() + retryMs
       return false
     }
     this.#run((shard, context) => shard.metadataChanged(deletedTopics, context), undefined)
@@ -245,7 +245,7 @@ export class ServingShard<T extends ShardTypes> {
   }
 
   #runNow(operation: Operation<T>, cause: Token | undefined): ShardResult<T> {
-    const result = operation(this.#shard, this.#ports.context(this.#hasRoomFor))
+    const result = operation(this.#shard, this.#deps.context(this.#hasRoomFor))
     if (result.records.length > 0) this.#collect(result, cause)
     for (const reply of result.replies) this.#takeReply(reply)
     if (result.events.length > 0) this.#takeEvents(result.events)
@@ -260,7 +260,7 @@ export class ServingShard<T extends ShardTypes> {
     const { maxMessageBytes } = this.#partition.config
     let parts: readonly EncodedRecords[]
     try {
-      parts = encodeRecords(this.#ports.format, records, this.#ports.clock.now(), maxMessageBytes)
+      parts = encodeRecords(this.#deps.format, records, this.#deps.clock.now(), maxMessageBytes)
     } catch (error) {
       return this.#recordsTooLarge(cause, messageOf(error))
     }
@@ -299,7 +299,7 @@ export class ServingShard<T extends ShardTypes> {
     if (this.#ended || pending === undefined) return
     this.#pending = undefined
     const partition = this.#partition
-    const error = appendError(partition, this.#ports.logs)
+    const error = appendError(partition, this.#deps.logs)
     if (error !== undefined) return this.#owner.diverged(this, error)
     // Another writer has appended records that the operations did not take into account.
     if (!this.isUpToDate) return this.#owner.diverged(this, 'NOT_COORDINATOR')
@@ -328,7 +328,7 @@ export class ServingShard<T extends ShardTypes> {
     const partition = this.#partition
     const error = this.#ended ? 'NOT_LEADER_OR_FOLLOWER' : partition.servingError('leader', 'acksAll')
     if (error !== 'NONE') return error
-    if (this.#ports.logs.state !== 'open') return 'KAFKA_STORAGE_ERROR'
+    if (this.#deps.logs.state !== 'open') return 'KAFKA_STORAGE_ERROR'
     const appended = partition.appendMarker(marker, transactionVersion)
     if (appended.error !== 'NONE') return appended.error
     try {
@@ -337,7 +337,7 @@ export class ServingShard<T extends ShardTypes> {
       this.#owner.crashed(this, error)
     }
     this.#appended(appended)
-    return await partition.replicated(appended.endOffset, this.leaderEpoch, this.#ports.commitTimeoutMs)
+    return await partition.replicated(appended.endOffset, this.leaderEpoch, this.#deps.commitTimeoutMs)
   }
 
   /**
@@ -376,7 +376,7 @@ export class ServingShard<T extends ShardTypes> {
     const partition = this.#partition
     const waits = this.#commitWaits
     waits.push(wait)
-    void partition.replicated(wait.endOffset, this.leaderEpoch, this.#ports.commitTimeoutMs).then((error) => {
+    void partition.replicated(wait.endOffset, this.leaderEpoch, this.#deps.commitTimeoutMs).then((error) => {
       waits.splice(waits.indexOf(wait), 1)
       if (this.#pending !== undefined && !this.#ended) this.#owner.scheduleFlush()
       if (error === 'NONE' || partition.highWatermark >= wait.endOffset) return this.#sendAll(wait.replies, wait.events)
@@ -395,7 +395,7 @@ export class ServingShard<T extends ShardTypes> {
   #sendAll(replies: readonly ShardReply<T>[], events: readonly T['event'][]): void {
     for (const reply of replies) this.#send(reply)
     if (this.#ended) return
-    for (const event of events) this.#ports.onEvent(event, this.leaderEpoch, this.#partition)
+    for (const event of events) this.#deps.onEvent(event, this.leaderEpoch, this.#partition)
   }
 
   /** Sends a response, unless the request was rejected in the meantime. */

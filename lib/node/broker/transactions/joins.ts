@@ -18,7 +18,7 @@ export interface TransactionalProducer {
 }
 
 /** Dependencies of `TransactionJoins`. */
-export interface JoinPorts {
+export interface JoinDeps {
   readonly replicas: LocalReplicas
   readonly clock: Clock
   readonly participation: Participation
@@ -56,17 +56,17 @@ const rememberMs: Millis = 300_000
 
 /** Tracks the pending transaction joins of a broker. */
 export class TransactionJoins {
-  readonly #ports: JoinPorts
+  readonly #deps: JoinDeps
   /** The joins whose first batch is not appended yet, keyed by partition and producer, oldest first. */
   readonly #joins = new Map<string, Join>()
 
-  constructor(ports: JoinPorts) {
-    this.#ports = ports
+  constructor(deps: JoinDeps) {
+    this.#deps = deps
   }
 
   /** Whether verification is enabled. Adding a partition to a transaction is required regardless. */
   get verifies(): boolean {
-    return this.#ports.verifies()
+    return this.#deps.verifies()
   }
 
   /**
@@ -92,18 +92,18 @@ export class TransactionJoins {
       if (isSame && (earlier.error ?? 'NONE') === 'NONE') return earlier.outcome
       // With a new epoch per transaction, each transaction must start at sequence 0. A log that does not know the
       // producer would accept any sequence.
-      const startsAnew = mode === 'add' && (state === undefined || state.batches.length === 0)
+      const startsAtZero = mode === 'add' && (state === undefined || state.batches.length === 0)
       const index = joining.push(topicPartition) - 1
       // Send one request for all partitions after they have been collected.
       response ??= Promise.resolve().then(() =>
-        this.#ports.participation.join(transactionalId, producerId, producerEpoch, joining, mode),
+        this.#deps.participation.join(transactionalId, producerId, producerEpoch, joining, mode),
       )
       const join: Join = {
         producerEpoch,
         hasOwnEpoch: mode === 'add',
         state,
-        sequence: startsAnew ? 0 : isSame ? Math.min(sequence, earlier.sequence) : sequence,
-        since: this.#ports.clock.monotonic(),
+        sequence: startsAtZero ? 0 : isSame ? Math.min(sequence, earlier.sequence) : sequence,
+        since: this.#deps.clock.monotonic(),
         outcome: response.then((errors) => (join.error = errors[index] ?? 'UNKNOWN_SERVER_ERROR')),
         error: undefined,
       }
@@ -131,16 +131,16 @@ export class TransactionJoins {
 
   /** Whether this node leads the partition, or may lead it once its log has opened. */
   #mayLead(topicPartition: TopicPartition): boolean {
-    const partition = this.#ports.replicas.get(topicPartition)
+    const partition = this.#deps.replicas.get(topicPartition)
     return partition?.isOpening === true || partition?.servingError('leader', 'now') === 'NONE'
   }
 
   #stateOf(topicPartition: TopicPartition, { producerId }: TransactionalProducer): ProducerState | undefined {
-    return this.#ports.replicas.get(topicPartition)?.replica?.log.producers.get(producerId)
+    return this.#deps.replicas.get(topicPartition)?.replica?.log.producers.get(producerId)
   }
 
   #forgetOld(): void {
-    const before = this.#ports.clock.monotonic() - rememberMs
+    const before = this.#deps.clock.monotonic() - rememberMs
     for (const [key, { since }] of this.#joins) {
       if (since >= before) return
       this.#joins.delete(key)

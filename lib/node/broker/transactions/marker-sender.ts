@@ -12,7 +12,7 @@ import { Debounced } from '../debounced.ts'
 import type { MarkerPartition, Markers } from './types.ts'
 
 /** Dependencies of the marker sender. */
-export interface MarkerPorts {
+export interface MarkerDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly image: () => MetadataImage
@@ -42,7 +42,7 @@ const attemptsBeforeLog = 10
 
 /** Sends the transaction markers of a broker's coordinator. */
 export class MarkerSender {
-  readonly #ports: MarkerPorts
+  readonly #deps: MarkerDeps
   /** Transactions that are not complete yet, by transactional id. */
   readonly #pending = new Map<string, PendingMarkers>()
   /** The markers to send at the end of this event loop turn. */
@@ -54,8 +54,8 @@ export class MarkerSender {
   #retry: Timer | undefined
   #closed = false
 
-  constructor(ports: MarkerPorts) {
-    this.#ports = ports
+  constructor(deps: MarkerDeps) {
+    this.#deps = deps
   }
 
   close(): void {
@@ -95,12 +95,12 @@ export class MarkerSender {
     for (const pending of this.#pending.values())
       for (const marker of pending.partitions.values())
         if (marker.leaderEpoch !== undefined && marker.leaderEpoch !== this.#imageOf(marker)?.leaderEpoch)
-          this.#askAgain(pending, marker)
+          this.#queueRetry(pending, marker)
     if (this.#failed.size > 0) this.#sendFailed()
   }
 
   #imageOf({ topicId, partition }: TopicPartition): PartitionImage | undefined {
-    return this.#ports.image().topicsById.get(topicId)?.partitions[partition]
+    return this.#deps.image().topicsById.get(topicId)?.partitions[partition]
   }
 
   #sendFailed(): void {
@@ -149,9 +149,9 @@ export class MarkerSender {
     })
     let errors: readonly ErrorName[] = []
     try {
-      errors = await this.#ports.write(nodeId, markers)
+      errors = await this.#deps.write(nodeId, markers)
     } catch (error) {
-      this.#ports.logger.debug({ nodeId, err: error }, 'could not write transaction markers on another node, retrying')
+      this.#deps.logger.debug({ nodeId, err: error }, 'could not write transaction markers on another node, retrying')
     }
     let index = 0
     for (const [pending, partitions] of byTransaction)
@@ -181,7 +181,7 @@ export class MarkerSender {
   }
 
   /** Queues a marker for the next retry, which also happens when leaders change. */
-  #askAgain(pending: PendingMarkers, { topicId, partition }: TopicPartition): void {
+  #queueRetry(pending: PendingMarkers, { topicId, partition }: TopicPartition): void {
     const marker = { topicId, partition }
     pending.partitions.set(partitionKey(marker), marker)
     addTo(this.#failed, pending, marker)
@@ -189,13 +189,13 @@ export class MarkerSender {
 
   #repeat(pending: PendingMarkers, topicPartition: TopicPartition): void {
     if (this.#closed || !pending.isCurrent()) return this.#forget(pending)
-    this.#askAgain(pending, topicPartition)
+    this.#queueRetry(pending, topicPartition)
     if (this.#retry !== undefined) return
     this.#failures++
     if (this.#failures === attemptsBeforeLog) {
       const { transactionalId } = pending
-      this.#ports.logger.warn({ transactionalId, ...topicPartition }, 'cannot complete a transaction yet, retrying')
+      this.#deps.logger.warn({ transactionalId, ...topicPartition }, 'cannot complete a transaction yet, retrying')
     }
-    this.#retry = this.#ports.clock.after(backoffMs(this.#failures, firstRetryMs, maxRetryMs), () => this.#sendFailed())
+    this.#retry = this.#deps.clock.after(backoffMs(this.#failures, firstRetryMs, maxRetryMs), () => this.#sendFailed())
   }
 }

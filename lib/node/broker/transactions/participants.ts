@@ -9,7 +9,7 @@ import type { LocalTransactionCoordinator } from './transaction-coordinator.ts'
 import type { Participation } from './types.ts'
 
 /** Dependencies of `Participants`. */
-export interface ParticipantsPorts {
+export interface ParticipantsDeps {
   readonly nodeId: NodeId
   readonly image: () => MetadataImage
   readonly coordinator: Pick<LocalTransactionCoordinator, 'handle' | 'coordinatorOf'>
@@ -17,52 +17,54 @@ export interface ParticipantsPorts {
   readonly ask: (coordinator: NodeId, joins: readonly Join[]) => Promise<readonly ErrorName[]>
 }
 
-interface Question {
+interface PendingJoin {
   readonly join: Join
   readonly answer: (errors: readonly ErrorName[]) => void
 }
 
 /** Routes the join requests of a broker to the local or a remote coordinator. */
 export class Participants implements Participation {
-  readonly #ports: ParticipantsPorts
-  #questions = new Map<NodeId, Question[]>()
+  readonly #deps: ParticipantsDeps
+  #pendingJoins = new Map<NodeId, PendingJoin[]>()
   readonly #send = new Debounced(() => this.#sendAll())
 
-  constructor(ports: ParticipantsPorts) {
-    this.#ports = ports
+  constructor(deps: ParticipantsDeps) {
+    this.#deps = deps
   }
 
   join(...[transactionalId, producerId, producerEpoch, partitions, how]: Parameters<Participation['join']>) {
     const join: Join = { transactionalId, producerId, producerEpoch, partitions, how }
-    const { error, nodeId } = this.#ports.coordinator.coordinatorOf(transactionalId)
+    const { error, nodeId } = this.#deps.coordinator.coordinatorOf(transactionalId)
     if (error !== 'NONE') return Promise.resolve(partitions.map(() => error))
-    if (nodeId === this.#ports.nodeId) return this.#joinHere(join)
+    if (nodeId === this.#deps.nodeId) return this.#joinHere(join)
     return new Promise<readonly ErrorName[]>((answer) => {
-      const questions = this.#questions.get(nodeId)
-      if (questions === undefined) this.#questions.set(nodeId, [{ join, answer }])
-      else questions.push({ join, answer })
+      const pendingJoins = this.#pendingJoins.get(nodeId)
+      if (pendingJoins === undefined) this.#pendingJoins.set(nodeId, [{ join, answer }])
+      else pendingJoins.push({ join, answer })
       this.#send.schedule()
     })
   }
 
   #sendAll(): void {
-    for (const [nodeId, questions] of this.#questions) void this.#ask(nodeId, questions)
-    this.#questions = new Map()
+    for (const [nodeId, pendingJoins] of this.#pendingJoins) void this.#ask(nodeId, pendingJoins)
+    this.#pendingJoins = new Map()
   }
 
-  async #ask(nodeId: NodeId, questions: readonly Question[]): Promise<void> {
+  async #ask(nodeId: NodeId, pendingJoins: readonly PendingJoin[]): Promise<void> {
     let errors: readonly ErrorName[] | undefined
     try {
-      errors = await this.#ports.ask(
+      errors = await this.#deps.ask(
         nodeId,
-        questions.map(({ join }) => join),
+        pendingJoins.map(({ join }) => join),
       )
     } catch {
       // The partitions get COORDINATOR_NOT_AVAILABLE below, and the producer retries.
     }
     let index = 0
-    for (const { join, answer } of questions)
-      answer(join.partitions.map(() => (errors === undefined ? 'COORDINATOR_NOT_AVAILABLE' : (errors[index++] ?? 'NONE'))))
+    for (const { join, answer } of pendingJoins)
+      answer(
+        join.partitions.map(() => (errors === undefined ? 'COORDINATOR_NOT_AVAILABLE' : (errors[index++] ?? 'NONE'))),
+      )
   }
 
   /** Handles the joins from another node. Returns one error code per partition, in request order. */
@@ -77,11 +79,11 @@ export class Participants implements Participation {
     partitions,
     how,
   }: Join): Promise<readonly ErrorName[]> {
-    const names = partitions.map(({ topicId }) => this.#ports.image().topicsById.get(topicId)?.name)
+    const names = partitions.map(({ topicId }) => this.#deps.image().topicsById.get(topicId)?.name)
     if (names.includes(undefined)) return partitions.map(() => 'UNKNOWN_TOPIC_OR_PARTITION')
     const request = { transactionalId, producerId, producerEpoch, partitions: byTopic(partitions, names) }
     try {
-      const { error, missing = [] } = await this.#ports.coordinator.handle(
+      const { error, missing = [] } = await this.#deps.coordinator.handle(
         how === 'add' ? { ...request, kind: 'addPartitions', version: 2 } : { ...request, kind: 'verifyPartitions' },
       )
       if (error !== 'NONE') return partitions.map(() => error)

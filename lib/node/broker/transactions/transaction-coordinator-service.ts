@@ -45,7 +45,7 @@ export interface TransactionCoordinatorOptions {
 export type AskNode = (nodeId: NodeId, payload: Payload, timeoutMs: Millis) => Promise<Payload>
 
 /** Dependencies of the service. */
-export interface TransactionCoordinatorPorts {
+export interface TransactionCoordinatorDeps {
   readonly nodeId: NodeId
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
@@ -71,7 +71,7 @@ const retryMs: Millis = 100
 
 /** The transaction coordinator, which lives from the start of the broker until `close`. */
 export class TransactionCoordinatorService implements LocalTransactionCoordinator {
-  readonly #ports: TransactionCoordinatorPorts
+  readonly #deps: TransactionCoordinatorDeps
   readonly #service: CoordinatorService<TransactionShardTypes>
   readonly #markers: MarkerSender
   readonly #participants: Participants
@@ -81,9 +81,9 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   #image: MetadataImage
   #closed = false
 
-  constructor(options: TransactionCoordinatorOptions, ports: TransactionCoordinatorPorts, image: MetadataImage) {
-    const { nodeId, logs, clock, logger, find } = ports
-    this.#ports = ports
+  constructor(options: TransactionCoordinatorOptions, deps: TransactionCoordinatorDeps, image: MetadataImage) {
+    const { nodeId, logs, clock, logger, find } = deps
+    this.#deps = deps
     this.#startedMs = clock.now()
     this.#image = image
     this.#service = new CoordinatorService<TransactionShardTypes>(
@@ -154,7 +154,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     const response = await this.#service.handle(transactionalId, request, undefined)
     const mayNeedId = request.kind === 'initProducer' || request.kind === 'endTransaction'
     if (!mayNeedId || response.needsProducerId !== true) return response
-    const newProducerId = await this.#ports.nextProducerId()
+    const newProducerId = await this.#deps.nextProducerId()
     return await this.#service.handle(transactionalId, { ...request, newProducerId }, undefined)
   }
 
@@ -171,7 +171,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   }
 
   async isKnownEverywhere(): Promise<boolean> {
-    const others = [...this.#image.brokers.values()].filter(({ brokerId }) => brokerId !== this.#ports.nodeId)
+    const others = [...this.#image.brokers.values()].filter(({ brokerId }) => brokerId !== this.#deps.nodeId)
     const ping = encodePeerRequest({ kind: 'ping' })
     const checks = others.map(({ brokerId, fenced }) =>
       this.#ask(brokerId, ping, pingTimeoutMs).then(
@@ -185,11 +185,11 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   }
 
   #ask(nodeId: NodeId, payload: Payload, timeoutMs: Millis = commitTimeoutMs): Promise<Payload> {
-    return this.#ports.askNode?.(nodeId, payload, timeoutMs) ?? Promise.reject(new Error(`cannot reach node ${nodeId}`))
+    return this.#deps.askNode?.(nodeId, payload, timeoutMs) ?? Promise.reject(new Error(`cannot reach node ${nodeId}`))
   }
 
   /** Handles a request from another node. Rejects if the request is invalid. */
-  async answerNode(payload: Payload): Promise<Payload> {
+  async handlePeerRequest(payload: Payload): Promise<Payload> {
     const request = decodePeerRequest(payload)
     if (this.#closed) throw new Error('this node is stopping')
     switch (request.kind) {
@@ -199,7 +199,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
         return encodeErrors(await this.#participants.answer(request.joins))
       case 'markers':
         if (!this.#order.accepts(request)) throw new Error('a later message with markers came first')
-        return encodeErrors(await this.#writeMarkers(this.#ports.nodeId, request.markers))
+        return encodeErrors(await this.#writeMarkers(this.#deps.nodeId, request.markers))
       default:
         return unreachable(request)
     }
@@ -213,7 +213,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
         return this.#sendMarkers(event, coordinatorEpoch, partition)
       case 'timedOut': {
         const { kind: _, ...fields } = event
-        return this.#ports.logger.info(fields, 'transaction timed out, aborting it')
+        return this.#deps.logger.info(fields, 'transaction timed out, aborting it')
       }
       default:
         return unreachable(event)
@@ -252,13 +252,13 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   }
 
   async #writeMarkers(leader: NodeId, markers: readonly Markers[]): Promise<readonly ErrorName[]> {
-    if (leader !== this.#ports.nodeId) {
+    if (leader !== this.#deps.nodeId) {
       const count = markers.reduce((sum, { partitions }) => sum + partitions.length, 0)
-      const number = { sender: this.#ports.nodeId, startedMs: this.#startedMs, number: this.#sentMessages++ }
+      const number = { sender: this.#deps.nodeId, startedMs: this.#startedMs, number: this.#sentMessages++ }
       const message = encodePeerRequest({ kind: 'markers', markers, ...number })
       return decodeErrors(await this.#ask(leader, message, markersTimeoutMs), count)
     }
-    const results = await Promise.all(markers.map((transaction) => this.#ports.writeMarkers(transaction)))
+    const results = await Promise.all(markers.map((transaction) => this.#deps.writeMarkers(transaction)))
     return results.flat().map(({ error }) => error)
   }
 
@@ -270,7 +270,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
         return
       } catch (error) {
         if (!(error instanceof ApiError)) throw error
-        await new Promise<void>((resolve) => this.#ports.clock.after(retryMs, resolve))
+        await new Promise<void>((resolve) => this.#deps.clock.after(retryMs, resolve))
       }
     }
   }

@@ -8,7 +8,7 @@ import type { LocalReplicas } from '../local-replicas.ts'
 import type { MarkerPartition, MarkerResult, Markers } from './types.ts'
 
 /** Dependencies for writing markers. */
-export interface MarkerPorts {
+export interface MarkerDeps {
   readonly replicas: LocalReplicas
   readonly logs: LogStore
   /** The group coordinator. A marker in the offsets topic also commits or aborts the transaction's pending offsets. */
@@ -19,17 +19,17 @@ export interface MarkerPorts {
 const timeoutMs: Millis = 30_000
 
 /** See `WriteMarkers`. The markers are appended synchronously, and only the results wait. */
-export function writeMarkers(ports: MarkerPorts, markers: Markers): Promise<readonly MarkerResult[]> {
+export function writeMarkers(deps: MarkerDeps, markers: Markers): Promise<readonly MarkerResult[]> {
   return Promise.all(
     markers.partitions.map(async (topicPartition) => ({
       topicPartition,
-      error: await writeMarker(ports, topicPartition, markers),
+      error: await writeMarker(deps, topicPartition, markers),
     })),
   )
 }
 
 async function writeMarker(
-  { replicas, logs, groups }: MarkerPorts,
+  { replicas, logs, groups }: MarkerDeps,
   topicPartition: MarkerPartition,
   marker: Markers,
 ): Promise<ErrorName> {

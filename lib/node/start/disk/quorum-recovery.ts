@@ -7,7 +7,7 @@ import { decodeEntry } from '../../quorum/record-codec.ts'
 import { encodeSnapshot } from '../../quorum/snapshot-codec.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
-import { isFormatted } from '../identity.ts'
+import { isFormatted } from '../membership/identity.ts'
 import { StartError } from '../types.ts'
 import { emptyHistory, supersede } from './history-rules.ts'
 

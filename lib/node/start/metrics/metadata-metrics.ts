@@ -67,8 +67,18 @@ export function partitionMetrics(
       'Partitions that this broker leads, with fewer in-sync replicas than min.insync.replicas.',
       underMinIsr,
     ),
-    single(`${manager}_isrshrinks_total`, 'counter', 'ISR shrinks of the partitions that this broker leads.', isr.shrinks),
-    single(`${manager}_isrexpands_total`, 'counter', 'ISR expansions of the partitions that this broker leads.', isr.expands),
+    single(
+      `${manager}_isrshrinks_total`,
+      'counter',
+      'ISR shrinks of the partitions that this broker leads.',
+      isr.shrinks,
+    ),
+    single(
+      `${manager}_isrexpands_total`,
+      'counter',
+      'ISR expansions of the partitions that this broker leads.',
+      isr.expands,
+    ),
   ]
 }
 
@@ -126,6 +136,7 @@ export function quorumMetrics(quorum: NodeQuorum): readonly MetricFamily[] {
 
 function countPartitions({ topicsById }: MetadataImage, isCounted: (partition: PartitionImage) => boolean): number {
   let count = 0
-  for (const { partitions } of topicsById.values()) for (const partition of partitions) if (isCounted(partition)) count++
+  for (const { partitions } of topicsById.values())
+    for (const partition of partitions) if (isCounted(partition)) count++
   return count
 }

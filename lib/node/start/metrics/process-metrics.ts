@@ -48,8 +48,18 @@ export class ProcessMetrics {
         'Median delay of the event loop since the last scrape.',
         median,
       ),
-      single('nodejs_eventloop_lag_p99_seconds', 'gauge', '99th percentile of the event loop delay since the last scrape.', p99),
-      single('nodejs_eventloop_lag_max_seconds', 'gauge', 'Maximum delay of the event loop since the last scrape.', max),
+      single(
+        'nodejs_eventloop_lag_p99_seconds',
+        'gauge',
+        '99th percentile of the event loop delay since the last scrape.',
+        p99,
+      ),
+      single(
+        'nodejs_eventloop_lag_max_seconds',
+        'gauge',
+        'Maximum delay of the event loop since the last scrape.',
+        max,
+      ),
     ]
   }
 }

@@ -87,6 +87,7 @@ function recordsOf(batches: Buffer): number {
   const size = batchSizeBytes(batches)
   if (size >= batches.length) return recordCount(batches)
   let count = 0
-  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) count += recordCount(batches.subarray(position))
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
+    count += recordCount(batches.subarray(position))
   return count
 }

@@ -6,8 +6,8 @@ import { basename, resolve } from 'node:path'
 import { messageOf } from '../../../common/errors.ts'
 import { decodeTextFile } from '../../../common/text-file.ts'
 import type { ConfigEntry, ParsedConfig } from '../../../config/parse.ts'
-import { collectWhenQuiet, limitHeapGrowth } from '../../../node/start/garbage-collection.ts'
-import { LogFile } from '../../../node/start/log-file.ts'
+import { collectWhenQuiet, limitHeapGrowth } from '../../../node/start/process/garbage-collection.ts'
+import { LogFile } from '../../../node/start/process/log-file.ts'
 import type { ChaosNews, CommandOutcome } from '../../../node/http/types.ts'
 import type { RunningNode } from '../../../node/start/types.ts'
 import { withClientPort } from '../../local-cluster/client-port.ts'
@@ -34,7 +34,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     import('../../../config/resolve.ts'),
     import('../../../node/start/start.ts'),
     import('../../../node/start/types.ts'),
-    import('../../../node/start/logger.ts'),
+    import('../../../node/start/process/logger.ts'),
   ])
   const initialVoters = flags.initialVoters === undefined ? undefined : parseInitialVoters(flags.initialVoters)
   const stop = new AbortController()

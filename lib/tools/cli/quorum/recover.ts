@@ -2,7 +2,7 @@
 import { nodeNames } from '../../../common/enumeration.ts'
 import { plural } from '../../../common/quantities.ts'
 import type { RecoveryPlan } from '../../../node/start/disk/quorum-recovery.ts'
-import type { StoppedNode } from '../../../node/start/stopped-node.ts'
+import type { StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import type { RecoverFlags } from './flags.ts'
 import { print, printJson, table } from '../shared/output.ts'
 import { isoTime } from '../shared/time.ts'

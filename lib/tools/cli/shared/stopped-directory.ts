@@ -1,6 +1,6 @@
 /** Opens the data directory of a stopped node for a command. */
 import { messageOf } from '../../../common/errors.ts'
-import { isNodeDirectory, openStoppedNode, type StoppedNode } from '../../../node/start/stopped-node.ts'
+import { isNodeDirectory, openStoppedNode, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import { StartError } from '../../../node/start/types.ts'
 import { exit, Failure, failureOfLines } from '../../common/failure.ts'
 

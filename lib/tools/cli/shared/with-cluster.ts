@@ -23,7 +23,7 @@ import {
   startAdvice,
   usageFailure,
 } from '../../common/failure.ts'
-import { ownerOfPort } from '../../../node/start/port-owner.ts'
+import { ownerOfPort } from '../../../node/start/process/port-owner.ts'
 import { say } from './output.ts'
 import { bootstrapText, type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
 import { queryFullDisks, describeFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'

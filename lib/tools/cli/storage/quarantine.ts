@@ -2,7 +2,7 @@
 import { decodedBatch, fetchedBatches } from '../../../client/consumer/fetched-batches.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
 import type { QuarantinedLog } from '../../../node/start/disk/quarantined-logs.ts'
-import type { StoppedNode } from '../../../node/start/stopped-node.ts'
+import type { StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from './flags.ts'
 import { DumpWriter } from '../dump/dump-file.ts'

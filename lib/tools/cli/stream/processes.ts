@@ -1,6 +1,6 @@
 /** Runs a stream application in several processes, for `--processes`. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { allocatorSettings } from '../../../node/start/garbage-collection.ts'
+import { allocatorSettings } from '../../../node/start/process/garbage-collection.ts'
 import { exit } from '../../common/failure.ts'
 import { onInterrupt } from '../shared/interruption.ts'
 import { say } from '../shared/output.ts'

@@ -1,7 +1,7 @@
 /** `samsa stream run` */
 import type { StreamRunFlags } from './flags.ts'
 import { join } from 'node:path'
-import { keepHeapSmall } from '../../../node/start/garbage-collection.ts'
+import { keepHeapSmall } from '../../../node/start/process/garbage-collection.ts'
 import { runTasks } from '../../streams/worker/run-tasks.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'

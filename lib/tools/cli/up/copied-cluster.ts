@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
-import { separateCopy } from '../../../node/start/copied-data.ts'
+import { separateCopy } from '../../../node/start/disk/copied-data.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
 import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
 import {

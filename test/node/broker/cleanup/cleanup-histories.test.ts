@@ -336,30 +336,33 @@ function keepAlive(t: Test): void {
   t.teardown(() => clearInterval(alive))
 }
 
-t.test('compaction keeps the last record of every key, and removes all other records from the cleaned range', async (t) => {
-  await loadCodecs()
-  keepAlive(t)
-  const first = chooseSeed()
-  const seeds = [...onceFailed, ...Array.from({ length: rounds(7) }, (_, index) => first + index)]
-  const sum = { rounds: 0, broken: 0, droppedTombstones: 0, bytes: 0 }
-  for (const seed of seeds) {
-    try {
-      const { rounds, broken, droppedTombstones, rewritten } = await run(seed, seed % 4 === 0 ? 150 : 400)
-      sum.rounds += rounds
-      sum.broken += broken
-      sum.droppedTombstones += droppedTombstones
-      sum.bytes += rewritten
-    } catch (error) {
-      t.comment(`repeat: ${repeatRoundCommand(seed)}`)
-      throw error
+t.test(
+  'compaction keeps the last record of every key, and removes all other records from the cleaned range',
+  async (t) => {
+    await loadCodecs()
+    keepAlive(t)
+    const first = chooseSeed()
+    const seeds = [...onceFailed, ...Array.from({ length: rounds(7) }, (_, index) => first + index)]
+    const sum = { rounds: 0, broken: 0, droppedTombstones: 0, bytes: 0 }
+    for (const seed of seeds) {
+      try {
+        const { rounds, broken, droppedTombstones, rewritten } = await run(seed, seed % 4 === 0 ? 150 : 400)
+        sum.rounds += rounds
+        sum.broken += broken
+        sum.droppedTombstones += droppedTombstones
+        sum.bytes += rewritten
+      } catch (error) {
+        t.comment(`repeat: ${repeatRoundCommand(seed)}`)
+        throw error
+      }
     }
-  }
-  t.comment(
-    `seeds from ${first}: ${sum.rounds} rounds, ${sum.broken} of them incomplete, ${sum.droppedTombstones} tombstones and ${sum.bytes} bytes removed`,
-  )
-  t.ok(sum.rounds - sum.broken > seeds.length && sum.broken > 0, 'there were complete and incomplete rounds')
-  t.ok(sum.bytes > 0)
-})
+    t.comment(
+      `seeds from ${first}: ${sum.rounds} rounds, ${sum.broken} of them incomplete, ${sum.droppedTombstones} tombstones and ${sum.bytes} bytes removed`,
+    )
+    t.ok(sum.rounds - sum.broken > seeds.length && sum.broken > 0, 'there were complete and incomplete rounds')
+    t.ok(sum.bytes > 0)
+  },
+)
 
 t.test('a producer continues its sequence after the truncation of more batches than its state holds', async (t) => {
   keepAlive(t)

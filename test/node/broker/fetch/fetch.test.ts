@@ -12,7 +12,7 @@ import {
   type Fixture,
   HeldClock,
   heldBroker,
-  lonePorts,
+  loneDeps,
   plainConfig,
   turns,
   watched,
@@ -57,35 +57,38 @@ for (const cached of [true, false]) {
     for (let i = 0; i < 5; i++) await produce(a, batchOf(2))
     const size = batchOf(2).length
 
-    await t.test('a fetch returns whole batches from the requested offset, or an error for an invalid offset', async (t) => {
-      assertMatch(t, await fetch(a, 0), {
-        error: 'NONE',
-        highWatermark: 10,
-        lastStableOffset: 10,
-        logStartOffset: 0,
-        abortedTransactions: undefined,
-        preferredReadReplica: -1,
-      })
-      t.strictSame(bases(await fetch(a, 0)), [0, 2, 4, 6, 8])
-      t.strictSame(bases(await fetch(a, 5)), [4, 6, 8], 'the batch with the offset is returned whole')
-      t.strictSame(bases(await fetch(a, 10)), [])
-      for (const offset of [11, 1000, -1, -2]) {
-        assertMatch(t, await fetch(a, offset), {
-          error: 'OFFSET_OUT_OF_RANGE',
-          highWatermark: -1,
-          lastStableOffset: -1,
-          logStartOffset: -1,
+    await t.test(
+      'a fetch returns whole batches from the requested offset, or an error for an invalid offset',
+      async (t) => {
+        assertMatch(t, await fetch(a, 0), {
+          error: 'NONE',
+          highWatermark: 10,
+          lastStableOffset: 10,
+          logStartOffset: 0,
           abortedTransactions: undefined,
-          records: [],
+          preferredReadReplica: -1,
         })
-      }
-      t.strictSame((await fetch(a, 0, { isolation: 'readCommitted' })).abortedTransactions, [])
-      t.strictSame(
-        (await fetch({ ...a, partition: 9 }, 0)).abortedTransactions,
-        [],
-        'empty, not null, for an unknown partition',
-      )
-    })
+        t.strictSame(bases(await fetch(a, 0)), [0, 2, 4, 6, 8])
+        t.strictSame(bases(await fetch(a, 5)), [4, 6, 8], 'the batch with the offset is returned whole')
+        t.strictSame(bases(await fetch(a, 10)), [])
+        for (const offset of [11, 1000, -1, -2]) {
+          assertMatch(t, await fetch(a, offset), {
+            error: 'OFFSET_OUT_OF_RANGE',
+            highWatermark: -1,
+            lastStableOffset: -1,
+            logStartOffset: -1,
+            abortedTransactions: undefined,
+            records: [],
+          })
+        }
+        t.strictSame((await fetch(a, 0, { isolation: 'readCommitted' })).abortedTransactions, [])
+        t.strictSame(
+          (await fetch({ ...a, partition: 9 }, 0)).abortedTransactions,
+          [],
+          'empty, not null, for an unknown partition',
+        )
+      },
+    )
 
     await t.test('a fetch respects its size limits, but returns at least one batch', async (t) => {
       t.strictSame(bases(await fetch(a, 0, { partitionMaxBytes: 1 })), [0], 'at least one batch')
@@ -360,7 +363,7 @@ t.test('a fetch waits for minBytes, and various events end the wait', async (t) 
 t.test('a finished wait leaves no listeners', async (t) => {
   const clock = new HeldClock()
   const logs = new HeldLogs()
-  const partition = new Partition({ topicId: 'id', partition: 0 }, 'a', plainConfig, lonePorts(clock, logs))
+  const partition = new Partition({ topicId: 'id', partition: 0 }, 'a', plainConfig, loneDeps(clock, logs))
   partition.online(await logs.open(partition.topicPartition))
   const watching = new Set<object>()
   partition.watch = (reader) => void watching.add(reader)

@@ -46,21 +46,24 @@ t.test('a new coordinator has the committed offsets; other brokers reject reques
   t.equal(await committed(w, 2, 'g'), 'NOT_COORDINATOR', 'the old coordinator has resigned')
 })
 
-t.test('a coordinator that has lost contact with the controller rejects requests until contact is restored', async (t) => {
-  const { w } = await groupsWorld()
-  t.equal(await commit(w, 1, 'g', 1), 'NONE')
-  t.equal(await join(w, 1, 'm'), 'NONE')
-  const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))
-  await settled()
-  t.equal(waiting.result(), undefined)
-  w.brokers.get(1)?.controllerContactChanged(true)
-  t.equal(await committed(w, 1, 'g'), 'NOT_COORDINATOR')
-  await settled()
-  t.equal(waiting.result(), 'NOT_COORDINATOR')
-  w.brokers.get(1)?.controllerContactChanged(false)
-  await settled()
-  t.equal(await committed(w, 1, 'g'), 1)
-})
+t.test(
+  'a coordinator that has lost contact with the controller rejects requests until contact is restored',
+  async (t) => {
+    const { w } = await groupsWorld()
+    t.equal(await commit(w, 1, 'g', 1), 'NONE')
+    t.equal(await join(w, 1, 'm'), 'NONE')
+    const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))
+    await settled()
+    t.equal(waiting.result(), undefined)
+    w.brokers.get(1)?.controllerContactChanged(true)
+    t.equal(await committed(w, 1, 'g'), 'NOT_COORDINATOR')
+    await settled()
+    t.equal(waiting.result(), 'NOT_COORDINATOR')
+    w.brokers.get(1)?.controllerContactChanged(false)
+    await settled()
+    t.equal(await committed(w, 1, 'g'), 1)
+  },
+)
 
 t.test('a coordinator whose broker session has expired rejects requests, even before its timers run', async (t) => {
   const { w, log } = await groupsWorld()

@@ -8,32 +8,35 @@ import { silent, turns, watched } from '../fixture.ts'
 
 const idempotent = (baseSequence: number) => ({ producerId: 7, producerEpoch: 0, baseSequence })
 
-t.test('after a failover, acknowledged records remain and the old leader truncates its unacknowledged records', async (t) => {
-  const w = await world(3)
-  const a = await w.topic('a')
-  await w.produce(1, a, batchOf(2))
-  w.cut(1, 2)
-  w.cut(1, 3)
-  const lost = watched(w.produce(1, a, batchOf(3)))
-  await settled()
-  w.kill(1)
-  t.equal(lost.result(), undefined, 'never acknowledged')
-  w.fence(1)
-  await settled()
-  t.strictSame(w.partition(a), { ...w.partition(a), leader: 2, isr: [2, 3], leaderEpoch: 4 })
-  assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
-  assertMatch(t, await w.produce(3, a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
-  w.heal()
-  await w.start(1)
-  t.strictSame(contents(w, 1, a)[0], '0@3')
-  await settled()
-  for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@4'], `node ${id}`)
-  t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
-  assertMatch(t, w.log(1, a).epochs.entries, [
-    { epoch: 3, startOffset: 0 },
-    { epoch: 4, startOffset: 2 },
-  ])
-})
+t.test(
+  'after a failover, acknowledged records remain and the old leader truncates its unacknowledged records',
+  async (t) => {
+    const w = await world(3)
+    const a = await w.topic('a')
+    await w.produce(1, a, batchOf(2))
+    w.cut(1, 2)
+    w.cut(1, 3)
+    const lost = watched(w.produce(1, a, batchOf(3)))
+    await settled()
+    w.kill(1)
+    t.equal(lost.result(), undefined, 'never acknowledged')
+    w.fence(1)
+    await settled()
+    t.strictSame(w.partition(a), { ...w.partition(a), leader: 2, isr: [2, 3], leaderEpoch: 4 })
+    assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 2 })
+    assertMatch(t, await w.produce(3, a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
+    w.heal()
+    await w.start(1)
+    t.strictSame(contents(w, 1, a)[0], '0@3')
+    await settled()
+    for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@4'], `node ${id}`)
+    t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
+    assertMatch(t, w.log(1, a).epochs.entries, [
+      { epoch: 3, startOffset: 0 },
+      { epoch: 4, startOffset: 2 },
+    ])
+  },
+)
 
 t.test('a deposed leader acknowledges nothing, and follows once it learns of the new leader', async (t) => {
   const w = await world(3)

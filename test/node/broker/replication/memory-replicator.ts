@@ -3,7 +3,7 @@
  * event loop.
  */
 import { type BrokerEpoch, type NodeId, partitionKey, type TopicPartition } from '../../../../lib/common/ids.ts'
-import type { FindReplica, Replica, Replicator } from '../../../../lib/node/broker/replication/replica-ports.ts'
+import type { FindReplica, Replica, Replicator } from '../../../../lib/node/broker/replication/replicator.ts'
 import type { FetchResponse, SessionResponse, SessionRequest } from '../../../../lib/node/replication/fetch-messages.ts'
 import { FetchSessionHandler } from '../../../../lib/node/replication/fetch-session-handler.ts'
 import { ReplicaFetchSession } from '../../../../lib/node/replication/replica-fetch-session.ts'

@@ -1,7 +1,7 @@
 /** Replication over real loopback connections, also after restarts. */
 import t, { type Test } from 'tap'
 import { ReplicationService } from '../../../../lib/node/broker/replication/replication-service.ts'
-import { PeerRouter } from '../../../../lib/node/start/peer-router.ts'
+import { PeerRouter } from '../../../../lib/node/start/listeners/peer-router.ts'
 import { systemClock, systemRandom } from '../../../../lib/common/system-ports.ts'
 import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { createPeers } from '../../../../lib/node/rpc/peers.ts'

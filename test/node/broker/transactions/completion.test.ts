@@ -20,29 +20,32 @@ async function begun({ broker }: Fixture<HeldLogs>, partitions: readonly number[
   }
 }
 
-t.test('a transaction completes despite a short loss of controller contact while its decision is replicated', async (t) => {
-  const f = await heldBroker()
-  const { broker, topic, logs, clock } = f
-  await topic('orders')
-  await topic('__transaction_state', 1, {}, { replicas: [1, 2], elr: [2] })
-  const transaction = await begun(f, [0])
-  logs.held = true
-  const ended = watched(transaction.commit().catch(String))
-  await turns()
-  // A process that was suspended notices both in one turn.
-  broker.controllerContactChanged(true)
-  broker.controllerContactChanged(false)
-  await turns()
-  assertMatch(t, ended.result(), /NOT_COORDINATOR/)
-  logs.held = false
-  logs.release()
-  for (let i = 0; i < 20; i++) {
-    clock.advance(100)
+t.test(
+  'a transaction completes despite a short loss of controller contact while its decision is replicated',
+  async (t) => {
+    const f = await heldBroker()
+    const { broker, topic, logs, clock } = f
+    await topic('orders')
+    await topic('__transaction_state', 1, {}, { replicas: [1, 2], elr: [2] })
+    const transaction = await begun(f, [0])
+    logs.held = true
+    const ended = watched(transaction.commit().catch(String))
     await turns()
-  }
-  t.equal(await transaction.state(), 'CompleteCommit')
-  await broker.close()
-})
+    // A process that was suspended notices both in one turn.
+    broker.controllerContactChanged(true)
+    broker.controllerContactChanged(false)
+    await turns()
+    assertMatch(t, ended.result(), /NOT_COORDINATOR/)
+    logs.held = false
+    logs.release()
+    for (let i = 0; i < 20; i++) {
+      clock.advance(100)
+      await turns()
+    }
+    t.equal(await transaction.state(), 'CompleteCommit')
+    await broker.close()
+  },
+)
 
 t.test('a transaction completes although its topic was recreated with fewer partitions', async (t) => {
   const f = await heldBroker()

@@ -144,18 +144,21 @@ t.test('the marker of the previous transaction may arrive while the partition jo
   await f.broker.close()
 })
 
-t.test('partitions are added for newer clients, and only verified for older clients unless verification is disabled', async (t) => {
-  const participation = new HeldCoordinator()
-  const f = await heldBroker({ participation, verifiesTransactions: () => false })
-  const orders = await f.topic('orders')
-  assertMatch(t, await f.produce(orders, data(0), inTransaction), { error: 'NONE' })
-  const produced = f.produce(orders, data(0, 1), { ...inTransaction, joinMode: 'add' })
-  await turns()
-  await participation.answer('NONE')
-  assertMatch(t, await produced, { error: 'NONE' })
-  t.strictSame(participation.asked, [{ partitions: [orders], how: 'add' }])
-  await f.broker.close()
-})
+t.test(
+  'partitions are added for newer clients, and only verified for older clients unless verification is disabled',
+  async (t) => {
+    const participation = new HeldCoordinator()
+    const f = await heldBroker({ participation, verifiesTransactions: () => false })
+    const orders = await f.topic('orders')
+    assertMatch(t, await f.produce(orders, data(0), inTransaction), { error: 'NONE' })
+    const produced = f.produce(orders, data(0, 1), { ...inTransaction, joinMode: 'add' })
+    await turns()
+    await participation.answer('NONE')
+    assertMatch(t, await produced, { error: 'NONE' })
+    t.strictSame(participation.asked, [{ partitions: [orders], how: 'add' }])
+    await f.broker.close()
+  },
+)
 
 t.test('newer producers must start each transaction at sequence 0, even if the log does not know them', async (t) => {
   const f = await heldBroker({ participation: { join: async () => ['NONE'] } })

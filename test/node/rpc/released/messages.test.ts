@@ -13,7 +13,7 @@ import { decodeMessage, encodeMessage } from '../../../../lib/node/quorum/raft-c
 import { decodeEntry, encodeRecords } from '../../../../lib/node/quorum/record-codec.ts'
 import * as handshake from '../../../../lib/node/rpc/handshake.ts'
 import type { SessionRequest, SessionResponse } from '../../../../lib/node/replication/fetch-messages.ts'
-import type { LocalPeer } from '../../../../lib/node/rpc/ports.ts'
+import type { LocalPeer } from '../../../../lib/node/rpc/deps.ts'
 import type { Destination, Message } from '../../../../raft/messages.ts'
 
 interface Sample {

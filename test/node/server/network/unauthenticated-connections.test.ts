@@ -1,6 +1,6 @@
 /** Unauthenticated connections compete for slots only with each other. */
 import t from 'tap'
-import { silentLogger } from '../../../../lib/node/start/logger.ts'
+import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { systemClock } from '../../../../lib/common/system-ports.ts'
 import { UnauthenticatedConnections } from '../../../../lib/node/server/network/unauthenticated-connections.ts'
 import { RemoteSocket } from '../../../support/remote-socket.ts'

@@ -1,0 +1,47 @@
+/** The dependencies of a ReplicaDriver: its partition, and the services that all replicas of a node share. */
+import type { Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
+import type { Clock } from '../../../common/ports.ts'
+import type { LogStore } from '../../../../storage/types.ts'
+import type { ResolveConflict } from '../recovery/truncation-guard.ts'
+import type { FlushScheduler } from './flush-scheduler.ts'
+import type { IsrChanges } from './isr-changes.ts'
+import type { Replicator } from './replicator.ts'
+import type { ReplicaTicks } from './replica-ticks.ts'
+
+/**
+ * The partition that owns a replica. Its methods are called while effects are performed, so any calls that they make
+ * back into the replica are deferred.
+ */
+export interface ReplicaOwner {
+  readonly topicPartition: TopicPartition
+  readonly topicName: string
+  /** `flush.ms`: the maximum time before a record is flushed, or Infinity for no limit. */
+  readonly flushMs: Millis
+  highWatermarkRaised(to: Offset): void
+  /** Called when all in-sync replicas have flushed this log start. */
+  lowWatermarkRaised(to: Offset): void
+  /** Called when the role or its leader epoch has changed. */
+  roleChanged(): void
+  /** Called when records were removed from the end or the start of the log. */
+  logTruncated(): void
+  /** Called after an append of `bytes` that ends at `endOffset`. */
+  appended(endOffset: Offset, bytes: number): void
+  /** Called when the log can no longer be used. */
+  offline(error: unknown): void
+  /** Logs an error once for each `message`, and makes the replica resign if its log is corrupt. */
+  report(error: Error, message: string): void
+}
+
+/** The dependencies that all replicas of a node share. */
+export interface ReplicaDeps {
+  readonly nodeId: NodeId
+  readonly logs: LogStore
+  readonly clock: Clock
+  readonly flushes: FlushScheduler
+  readonly ticks: ReplicaTicks
+  readonly replicator: Replicator
+  readonly isrChanges: Pick<IsrChanges, 'request'>
+  readonly resolveConflict: ResolveConflict
+  /** Called when the state of a replica or its log is in doubt. The node must exit. */
+  readonly onFailure: (error: Error) => void
+}

@@ -1,0 +1,185 @@
+/** The listeners for clients, created from the configs, and their common limits on connections. */
+import { lookup } from 'node:dns/promises'
+import { readFileSync } from 'node:fs'
+import { isIP, SocketAddress } from 'node:net'
+import type { Millis, NodeId } from '../../../common/ids.ts'
+import type { Logger } from '../../../common/ports.ts'
+import { type BrokerLayers, brokerLayers, effectiveBrokerConfig } from '../../../config/effective.ts'
+import type { ListenerAddress } from '../../../config/listeners.ts'
+import { protocolOf } from '../../../config/listener-configs.ts'
+import { parseIpOverride, perIpLimitProblem } from '../../../config/network-configs.ts'
+import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { Endpoint } from '../../metadata/records.ts'
+import type { NodeQuorum } from '../../quorum/quorum.ts'
+import { ConnectionQuotas, plainAddress, type QuotaLimits } from '../../server/network/connection-quotas.ts'
+import type { Dispatcher } from '../../server/network/dispatch.ts'
+import { Listener, type ListenerOptions } from '../../server/network/listener.ts'
+import { credentialsIn } from '../../server/security/sasl/credentials.ts'
+import { UnauthenticatedConnections } from '../../server/network/unauthenticated-connections.ts'
+import { RequestMemory } from '../../server/network/request-memory.ts'
+import type { Throttling } from '../../server/throttling/throttling.ts'
+import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
+import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
+
+/** All client listeners of a node, bound to their ports. */
+export interface ClientListeners {
+  /** The endpoints that are advertised to clients, in the order of `listeners`. */
+  readonly endpoints: readonly Endpoint[]
+  readonly requestMemory: Pick<RequestMemory, 'heldBytes'>
+  /** Serves early and new connections, within the limits that the config and the metadata currently set. */
+  serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
+  stop(graceMs: Millis): Promise<void>
+  /** Closes the ports and all connections immediately. */
+  cut(): void
+}
+
+/** Binds all client listeners. If one cannot be bound, releases all ports and throws StartError. */
+export async function bindListeners(
+  config: BrokerConfig,
+  { clock, random, logger }: ListenerSecurityDeps,
+): Promise<ClientListeners> {
+  const memory = new RequestMemory(requestBytes(config))
+  const quotas = new ConnectionQuotas(maxClientSockets(openFilesLimit()), { clock, logger })
+  const unauthenticated = new UnauthenticatedConnections(
+    config['samsa.login.max.connections'],
+    config['samsa.login.timeout.ms'],
+    {
+      clock,
+      logger,
+    },
+  )
+  const addresses = listenersOf(config)
+  const listeners: { readonly listener: Listener; readonly name: string }[] = []
+  const endpoints: Endpoint[] = []
+  let unsubscribe = (): void => undefined
+  const cut = (): void => {
+    unsubscribe()
+    for (const { listener } of listeners) listener.cut()
+  }
+  for (const address of clientListeners(addresses)) {
+    const listener = new Listener(listenerOptions(config, address, { clock, random, logger }), {
+      memory,
+      quotas,
+      unauthenticated,
+      clock,
+      logger,
+    })
+    try {
+      endpoints.push(endpointFor(address, await listener.bind(), addresses.advertised))
+      listeners.push({ listener, name: address.name })
+    } catch (error) {
+      cut()
+      throw await bindProblem(address, error)
+    }
+  }
+  return {
+    endpoints,
+    requestMemory: memory,
+    serve: (dispatcher, nodeId, quorum, throttling) => {
+      quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
+      const findCredential = credentialsIn(() => quorum.image.security)
+      for (const { listener, name } of listeners)
+        listener.serve(dispatcher, loginOptions(config, name, findCredential, { clock, random, logger }))
+      let applied: BrokerLayers | undefined
+      const apply = ({ configs }: MetadataImage): void => {
+        const layers = brokerLayers(configs, nodeId, config)
+        if (applied?.perBroker === layers.perBroker && applied?.clusterDefault === layers.clusterDefault) return
+        applied = layers
+        const limits = quotaLimits(effectiveBrokerConfig(layers), logger)
+        quotas.apply(limits)
+        // Always leave half of the connection slots to authenticated clients.
+        unauthenticated.limit = Math.min(config['samsa.login.max.connections'], Math.ceil(limits.maxConnections / 2))
+      }
+      unsubscribe = quorum.subscribe((_, image) => apply(image))
+      apply(quorum.image)
+    },
+    stop: async (graceMs) => {
+      unsubscribe()
+      await Promise.all(listeners.map(({ listener }) => listener.stop(graceMs)))
+    },
+    cut,
+  }
+}
+
+function listenerOptions(
+  config: BrokerConfig,
+  { name, host, port }: ListenerAddress,
+  { clock, logger }: ListenerSecurityDeps,
+): ListenerOptions {
+  return {
+    name,
+    host: bindHost(host),
+    port,
+    limits: {
+      maxFrameBytes: config['socket.request.max.bytes'],
+      maxRequests: config['samsa.connection.max.requests'],
+      maxUnsentBytes: config['samsa.connection.max.response.bytes'],
+    },
+    maxIdleMs: config['connections.max.idle.ms'],
+    backlog: config['socket.listen.backlog.size'],
+    tls: tlsOptions(config, name, clock, logger),
+    requiresSasl: protocolOf(config, name).sasl,
+  }
+}
+
+/** Returns the memory limit for queued requests. The default is slightly more than the largest allowed request. */
+function requestBytes(config: BrokerConfig): number {
+  const configured = config['queued.max.request.bytes']
+  return configured > 0 ? configured : config['socket.request.max.bytes'] * 1.25
+}
+
+/**
+ * Builds the connection limits. Host names are resolved in the background. Until a name is resolved, or if that fails,
+ * the general limit applies.
+ */
+function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
+  const overrides = new Map<string, number>()
+  for (const text of config['max.connections.per.ip.overrides']) {
+    const { host = '', limit = 0 } = parseIpOverride(text) ?? {}
+    const family = isIP(host)
+    if (family !== 0) {
+      const { address } = new SocketAddress({ address: host, family: family === 4 ? 'ipv4' : 'ipv6' })
+      overrides.set(plainAddress(address), limit)
+      continue
+    }
+    lookup(host, { all: true }).then(
+      (addresses) => {
+        for (const { address } of addresses) overrides.set(address, limit)
+      },
+      (error: unknown) => logger.warn({ host, err: error }, 'max.connections.per.ip.overrides: unknown host'),
+    )
+  }
+  const perIp = config['max.connections.per.ip']
+  return {
+    maxConnections: config['max.connections'],
+    // An earlier release accepted an invalid limit without applying it. Applying it now would lock out administrators.
+    maxPerIp:
+      perIpLimitProblem(perIp, config['max.connections.per.ip.overrides'].length) === undefined ? perIp : Infinity,
+    maxPerIpOverrides: overrides,
+    maxCreationRate: config['max.connection.creation.rate'],
+  }
+}
+
+/**
+ * The file descriptors reserved for the node itself: up to 74 for the index, 65 for the journal, and the peer
+ * connections.
+ */
+const ownFiles = 256
+
+/** How many connections clients may have if the process may open `limit` files. */
+export function maxClientSockets(limit: number): number {
+  return Math.max(limit - ownFiles, Math.floor(limit / 4))
+}
+
+/** Returns the process's limit on open files, which Node.js has already raised to the hard limit. */
+function openFilesLimit(): number {
+  try {
+    // Reading /proc is much faster than generating a diagnostic report.
+    return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity)
+  } catch {
+    const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft?: number | string } } }
+    const soft = userLimits?.open_files?.soft
+    return typeof soft === 'number' ? soft : Infinity
+  }
+}

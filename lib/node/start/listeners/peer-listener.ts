@@ -1,0 +1,70 @@
+/** The listener for other nodes, and the connections to them. */
+import type { Millis, Uuid } from '../../../common/ids.ts'
+import type { ListenerAddress } from '../../../config/listeners.ts'
+import type { Introduction } from '../../rpc/introduction.ts'
+import { createPeers } from '../../rpc/peers.ts'
+import type { LocalPeer, PeerDeps } from '../../rpc/deps.ts'
+import { PeerError, type PeerHandlers, type Peers } from '../../rpc/types.ts'
+import { respondToKafkaClient } from './kafka-client-rejection.ts'
+import { bindHost, bindProblem, endpointFor } from './addresses.ts'
+
+/** This node's connections to the other nodes. */
+export interface NodePeers extends Peers {
+  /** The address that is advertised to other nodes, or undefined without a peer listener. */
+  readonly address: { readonly host: string; readonly port: number } | undefined
+  /** Sets the introduction for nodes that do not know their cluster yet. */
+  introduce(own: () => Introduction): void
+  /** Requests the introduction of another node. Resolves with undefined if there is no response. */
+  askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
+  /** See `PeerNode.callingClusters`. */
+  callingClusters(): readonly Uuid[]
+  /** Starts accepting and opening connections. */
+  serve(local: LocalPeer, handlers: PeerHandlers): void
+  stop(): Promise<void>
+  /** Closes the port and all connections immediately. */
+  cut(): void
+}
+
+/** The time allowed for sending pending frames when the node stops. */
+const stopGraceMs: Millis = 500
+
+/** Binds the peer listener, if there is one. Throws StartError if the port cannot be bound. */
+export async function bindPeers(
+  listener: ListenerAddress | undefined,
+  advertised: readonly ListenerAddress[],
+  deps: PeerDeps,
+): Promise<NodePeers> {
+  if (listener === undefined) return noPeers
+  const peers = createPeers({}, { ...deps, respondToNonPeer: respondToKafkaClient })
+  try {
+    const { host, port } = endpointFor(listener, await peers.listen(bindHost(listener.host), listener.port), advertised)
+    return {
+      address: { host, port },
+      send: (to, service, payload) => peers.send(to, service, payload),
+      request: (to, service, payload, timeoutMs) => peers.request(to, service, payload, timeoutMs),
+      isConnected: (nodeId) => peers.isConnected(nodeId),
+      introduce: (own) => peers.introduce(own),
+      askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
+      callingClusters: () => peers.callingClusters(),
+      serve: (local, handlers) => peers.serve(local, handlers),
+      stop: () => peers.stop(stopGraceMs),
+      cut: () => peers.cut(),
+    }
+  } catch (error) {
+    peers.cut()
+    throw await bindProblem(listener, error)
+  }
+}
+
+const noPeers: NodePeers = {
+  address: undefined,
+  send: () => undefined,
+  request: () => Promise.reject(new PeerError('unreachable', 'this node has no peer listener')),
+  isConnected: () => false,
+  introduce: () => undefined,
+  askIntroduction: () => Promise.resolve(undefined),
+  callingClusters: () => [],
+  serve: () => undefined,
+  stop: () => Promise.resolve(),
+  cut: () => undefined,
+}

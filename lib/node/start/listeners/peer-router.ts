@@ -1,0 +1,80 @@
+/** The node's handlers for requests from other nodes. */
+import { unreachable } from '../../../common/assert.ts'
+import type { NodeId } from '../../../common/ids.ts'
+import type { Payload, PeerHandlers, PeerIdentity, PeerService } from '../../rpc/types.ts'
+
+/** A listener for connections to other nodes. `disconnected` is also called after each failed attempt to connect. */
+export interface ConnectionListener {
+  connected(nodeId: NodeId): void
+  disconnected(nodeId: NodeId): void
+}
+
+/** Serves the replicas of other brokers. */
+export interface ReplicaHandlers extends ConnectionListener {
+  request(from: PeerIdentity, payload: Payload): Promise<Payload>
+}
+
+/** Handles transaction requests from other brokers. */
+export type TransactionHandler = (payload: Payload) => Promise<Payload>
+
+/** Passes requests of other nodes to the quorum, or to the broker once it has started. */
+export class PeerRouter implements PeerHandlers {
+  readonly #quorum: PeerHandlers
+  readonly #listeners: ConnectionListener[] = []
+  readonly #connected = new Set<NodeId>()
+  #replicas: ReplicaHandlers | undefined
+  #transactions: TransactionHandler | undefined
+
+  constructor(quorum: PeerHandlers) {
+    this.#quorum = quorum
+  }
+
+  /** Sets the handlers for follower fetches. While they are undefined, fetches are rejected. */
+  serveReplicas(replicas: ReplicaHandlers | undefined): void {
+    this.#replicas = replicas
+  }
+
+  /** Sets the handler for transaction requests. While it is undefined, they are rejected. */
+  serveTransactions(transactions: TransactionHandler | undefined): void {
+    this.#transactions = transactions
+  }
+
+  /** Adds a listener, and immediately calls it for each existing connection. */
+  watchConnections(listener: ConnectionListener): void {
+    this.#listeners.push(listener)
+    for (const nodeId of this.#connected) listener.connected(nodeId)
+  }
+
+  message(from: PeerIdentity, service: PeerService, payload: Payload): void {
+    // Brokers send requests only.
+    if (service === 'raft' || service === 'controller') this.#quorum.message(from, service, payload)
+  }
+
+  request(from: PeerIdentity, service: PeerService, payload: Payload): Promise<Payload> {
+    switch (service) {
+      case 'raft':
+      case 'controller':
+        return this.#quorum.request(from, service, payload)
+      case 'replica':
+        return this.#replicas?.request(from, payload) ?? Promise.reject(new Error('no broker is running on this node'))
+      case 'transaction':
+        return this.#transactions?.(payload) ?? Promise.reject(new Error('no broker is running on this node'))
+      default:
+        return unreachable(service)
+    }
+  }
+
+  connected(peer: PeerIdentity): void {
+    this.#connected.add(peer.nodeId)
+    this.#quorum.connected(peer)
+    this.#replicas?.connected(peer.nodeId)
+    for (const listener of this.#listeners) listener.connected(peer.nodeId)
+  }
+
+  disconnected(nodeId: NodeId, reason: string): void {
+    this.#connected.delete(nodeId)
+    this.#quorum.disconnected(nodeId, reason)
+    this.#replicas?.disconnected(nodeId)
+    for (const listener of this.#listeners) listener.disconnected(nodeId)
+  }
+}

@@ -1,0 +1,92 @@
+/** Garbage collector and allocator tuning for nodes and stream processors. docs/benchmarks.md has the measurements. */
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import type { Millis } from '../../../common/ids.ts'
+
+const growthFlag = (percent: number): string => `--heap-growing-percent=${percent}`
+const smallHeapPercent = 200
+
+/**
+ * The V8 flags of a node process. Most garbage is buffers, so young-generation collections are short, and GC threads
+ * would only compete with LevelDB's threads. Buffers also cause many full collections, which must not discard compiled
+ * code or the hidden classes that it depends on.
+ */
+export const nodeFlags: readonly string[] = [
+  '--single-threaded-gc',
+  '--no-flush-bytecode',
+  '--retain-maps-for-n-gc=1000',
+  '--max-semi-space-size=4',
+  growthFlag(smallHeapPercent),
+]
+
+/**
+ * The allocator settings of a stream processor. They keep glibc from stranding large freed buffers between small
+ * objects, which saves 25 MB per process.
+ */
+export const allocatorSettings = { MALLOC_MMAP_THRESHOLD_: '131072' }
+
+/**
+ * The allocator settings of a node, which save 13 MB per process. Mapping pages costs CPU time, so the thresholds are
+ * high enough that most request buffers come from the heap and are reused.
+ */
+export const nodeAllocatorSettings = { MALLOC_MMAP_THRESHOLD_: '524288', MALLOC_TRIM_THRESHOLD_: '4194304' }
+
+const checkMs: Millis = 5000
+
+/**
+ * Returns how much the heap may grow before a full collection. A small heap may grow severalfold, because buffers count
+ * against the limit, but a large heap may only double. The allocator retains most of the memory that garbage used at
+ * its peak.
+ */
+function growthPercent(heapBytes: number): number {
+  return heapBytes < 96 << 20 ? smallHeapPercent : 100
+}
+
+/** Periodically adjusts the allowed heap growth to the size of the heap, until the process exits. */
+export function limitHeapGrowth(): void {
+  let current = 0
+  const adjust = (): void => {
+    const percent = growthPercent(getHeapStatistics().used_heap_size)
+    if (percent !== current) setFlagsFromString(growthFlag(percent))
+    current = percent
+  }
+  // Delay the first adjustment, because V8's code cache can be saved only while the flags are unchanged since startup.
+  setInterval(adjust, checkMs).unref()
+}
+
+/** The CPU usage, as a fraction of one core, above which a node is busy and below which it is idle. */
+const busyShare = 0.2
+const quietShare = 0.06
+
+/**
+ * Runs a full collection whenever a busy node becomes idle. V8 collects only while objects are being allocated, so tens
+ * of MB of buffers would otherwise stay in memory for hours.
+ */
+export function collectWhenQuiet(): void {
+  let wasBusy = false
+  let before = process.cpuUsage()
+  setInterval(() => {
+    const { user, system } = process.cpuUsage(before)
+    before = process.cpuUsage()
+    const share = (user + system) / 1000 / checkMs
+    if (share >= busyShare) wasBusy = true
+    if (!wasBusy || share > quietShare) return
+    wasBusy = false
+    collect()
+  }, checkMs).unref()
+}
+
+/** Runs a full garbage collection, which takes about 20 ms. */
+function collect(): void {
+  setFlagsFromString('--expose-gc')
+  runInNewContext('gc()')
+  setFlagsFromString('--no-expose-gc')
+}
+
+/**
+ * Keeps the heap of a stream processor small. It is started without flags, nearly all of its records become garbage
+ * immediately, and V8 would let hundreds of MB of them accumulate.
+ */
+export function keepHeapSmall(): void {
+  for (const flag of ['--semi-space-growth-factor=1', growthFlag(50)]) setFlagsFromString(flag)
+}
