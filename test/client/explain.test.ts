@@ -133,7 +133,7 @@ const worker = member('worker')
 const poisoned = [...records(100, 103), record(103, '')]
 
 t.test('healthy groups produce no findings', (t) => {
-  t.equal(causeOf({ members: [worker] }), 'none', 'all is read')
+  t.equal(causeOf({ members: [worker] }), 'none', 'all records are consumed')
   const arriving = partition({ committed: 190, unread: [record(190, 'x', 3)] })
   t.equal(causeOf({ members: [worker], partitions: [arriving] }), 'none', 'records of the last seconds')
   const old = stuck({ member: worker })
@@ -325,7 +325,7 @@ t.test('records that a group missed because of retention or auto.offset.reset ar
   })
   const seen = { members: [worker], partitions, lives, commits: [[200, 50]] as const }
   t.equal(causeOf({ ...seen, clients: first(200) }), 'began at the end')
-  t.equal(causeOf({ ...seen, clients: first(0) }), 'none', 'it has read them')
+  t.equal(causeOf({ ...seen, clients: first(0) }), 'none', 'the group has consumed the records')
   assertMatch(
     t,
     findings(seen)[0],

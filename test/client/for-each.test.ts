@@ -75,7 +75,7 @@ t.test('forEach processes up to `concurrency` partitions at a time', async (t) =
     const consumer = new Consumer(options)
     const journal = new Journal()
     const running = consumer.forEach((record) => journal.work(record, () => delay(2)), { concurrency })
-    await until('it is read', () => journal.count === 20 * partitions)
+    await until('the records are consumed', () => journal.count === 20 * partitions)
     await consumer.close()
     await running
     t.strictSame(journal.faults, [])
@@ -101,7 +101,7 @@ t.test('a handler error stops forEach cleanly, and the failed record is redelive
   isBroken = false
   const running = consumer.forEach(work, { concurrency: 3 })
   await assertRejects(t, consumer.forEach(work), { message: /Use a separate consumer for each loop/ })
-  await until('it is read', () => journal.count === 10 * partitions)
+  await until('the records are consumed', () => journal.count === 10 * partitions)
   await consumer.close()
   await running
   t.strictSame(journal.faults, [])
@@ -130,7 +130,7 @@ t.test('forEach resumes where a loop stopped, and a loop resumes where forEach s
     note(record)
     if (seen.size === 10 * partitions) break
   }
-  t.equal(count, 10 * partitions + 2, 'only the last record of each comes twice')
+  t.equal(count, 10 * partitions + 2, 'only the last record before each switch is redelivered')
   await consumer.close()
 })
 
@@ -189,15 +189,15 @@ t.test('pause and seek take effect from the next record', async (t) => {
     },
     { concurrency: 6 },
   )
-  await until('it is read', () => seen.length === 4 * 10 + 4 + 6)
+  await until('the records are consumed', () => seen.length === 4 * 10 + 4 + 6)
   t.strictSame(
     seen.filter((place) => place.startsWith('2/')),
     ['2/0', '2/1', '2/2', '2/3', '2/8', '2/9'],
   )
   t.equal(seen.filter((place) => place.startsWith('1/')).length, 4)
   consumer.resume([{ topic: 'orders', partition: 1 }])
-  await until('it is read', () => seen.length === 5 * 10 + 6)
-  t.equal(new Set(seen).size, seen.length, 'none twice')
+  await until('the records are consumed', () => seen.length === 5 * 10 + 6)
+  t.equal(new Set(seen).size, seen.length, 'no record is delivered twice')
   await consumer.close()
   await running
 })
@@ -224,7 +224,7 @@ t.test('each partition is processed in order while members join and leave', asyn
     }
   }
   await until(
-    'all is processed',
+    'all records are processed',
     () => [...journal.ends.values()].reduce((sum, end) => sum + end, 0) === 200 * partitions,
   )
   for (const { consumer, running } of members) {
@@ -254,17 +254,17 @@ t.test('a handler that exceeds maxPollIntervalMs loses the partitions until it f
     },
     { concurrency: 6 },
   )
-  await until('the others are read', () => count === 5 * 10 + 5)
+  await until('the other partitions are consumed', () => count === 5 * 10 + 5)
   t.strictSame(lost, [], 'meanwhile nothing is lost')
-  await until('they are lost', () => lost.length === 1)
+  await until('the partitions are lost', () => lost.length === 1)
   t.equal(slow.assignment.length, 0)
   const other = new Consumer(options)
   t.equal((await take(other, 1))[0]?.offset, 5, 'the next member gets the record')
   await other.close()
   isReleased = true
   release()
-  await until('it has come back', () => slow.assignment.length === partitions)
-  await until('it reads the rest', () => count >= 6 * 10)
+  await until('the consumer has rejoined', () => slow.assignment.length === partitions)
+  await until('the remaining records are consumed', () => count >= 6 * 10)
   await slow.close()
   await running
   t.equal(await committed(), 6 * 10)
@@ -296,7 +296,7 @@ t.test('records that a codec cannot decode are passed to onInvalid', async (t) =
           t.ok(batch.nextOffset > (batch.records.at(-1)?.offset ?? 0))
         }
     })()
-    await until('it is read', () => invalid.length === 3)
+    await until('the records are consumed', () => invalid.length === 3)
     await consumer.close()
     await reading
     return values

@@ -25,9 +25,15 @@ for (const protocol of ['consumer', 'classic'] as const) {
       onAssigned: (partitions) => void events.push(`+${partitions.length}`),
       onRevoked: (partitions) => void events.push(`-${partitions.length}`),
     })
-    await world.until('one has all', () => assignedPartitions(one).length === 6 && world.missing === 0)
+    await world.until(
+      'the first member has all partitions',
+      () => assignedPartitions(one).length === 6 && world.missing === 0,
+    )
     const two = world.member()
-    await world.until('they share', () => assignedPartitions(one).length === 3 && assignedPartitions(two).length === 3)
+    await world.until(
+      'both members have partitions',
+      () => assignedPartitions(one).length === 3 && assignedPartitions(two).length === 3,
+    )
     t.strictSame([...assignedPartitions(one), ...assignedPartitions(two)].sort(), [0, 1, 2, 3, 4, 5])
     t.strictSame(
       events,
@@ -35,14 +41,14 @@ for (const protocol of ['consumer', 'classic'] as const) {
       'the consumer protocol revokes only partitions that move',
     )
     world.write(60)
-    await world.until('all is read', () => world.missing === 0)
+    await world.until('all records are consumed', () => world.missing === 0)
     await one.close()
     t.equal(await one.next(), undefined)
-    await world.until('two has all', () => assignedPartitions(two).length === 6)
+    await world.until('the second member has all partitions', () => assignedPartitions(two).length === 6)
     world.write(60)
-    await world.until('all is read', () => world.missing === 0)
+    await world.until('all records are consumed', () => world.missing === 0)
     await two.close()
-    t.equal(world.read.length, 180, 'once')
+    t.equal(world.read.length, 180, 'each record is consumed once')
     t.equal(world.totalCommitted, 180)
     t.strictSame(
       world.errors.filter((error) => !/REBALANCE_IN_PROGRESS/.test(String(error))),
@@ -54,11 +60,11 @@ for (const protocol of ['consumer', 'classic'] as const) {
   t.test(`${protocol}: a member leaves the group even if its revocation callback fails`, async (t) => {
     const world = new World(protocol, 2)
     const one = world.member({ onRevoked: () => Promise.reject(new Error('not saved')) })
-    await world.until('one has all', () => assignedPartitions(one).length === 2)
+    await world.until('the first member has all partitions', () => assignedPartitions(one).length === 2)
     await assertRejects(t, one.close(), { message: 'not saved' })
     const two = world.member()
     await world.until(
-      'two has all, before the session of the first ends',
+      'the second member has all partitions before the first session expires',
       () => assignedPartitions(two).length === 2,
       20,
     )
@@ -72,19 +78,19 @@ for (const protocol of ['consumer', 'classic'] as const) {
       const world = new World(protocol, 4)
       const dying = world.client()
       const consumer = new GroupConsumer(dying, { groupId: 'g', topics: ['t'], protocol, offsetReset: 'earliest' })
-      await world.until('it has all', () => assignedPartitions(consumer).length === 4)
+      await world.until('the member has all partitions', () => assignedPartitions(consumer).length === 4)
       dying.close()
       const left = world.member()
       world.write(40)
-      await world.until('the other reads', () => world.missing === 0)
+      await world.until('the other member consumes the records', () => world.missing === 0)
       world.groups.move(0)
       world.write(40)
       await world.until('reading needs no coordinator', () => world.missing === 0, 5)
       const before = world.totalCommitted
       world.groups.move(2)
-      await world.until('commits go to the new one', () => world.totalCommitted === 80, 5)
+      await world.until('commits reach the new coordinator', () => world.totalCommitted === 80, 5)
       t.ok(before < 80)
-      t.strictSame(assignedPartitions(left), [0, 1, 2, 3], 'and it has joined there')
+      t.strictSame(assignedPartitions(left), [0, 1, 2, 3], 'the member has joined at the new coordinator')
       await left.close()
       t.equal(new Set(world.read).size, 80)
       world.end()
@@ -96,9 +102,11 @@ t.test('classic: a topic that is created after the member has joined is assigned
   const world = new World('classic', 1)
   const member = world.member({ topics: ['t', 'later'] })
   await world.until('it has the first topic', () => member.assignment.length === 1)
-  await world.until('it says what is missing', () => world.errors.some(({ message }) => message.includes('"later"')))
+  await world.until('the missing topic is reported', () =>
+    world.errors.some(({ message }) => message.includes('"later"')),
+  )
   world.fake.addTopic('later', 2)
-  await world.until('it has both', () => member.assignment.length === 3, 10)
+  await world.until('the member has both topics', () => member.assignment.length === 3, 10)
   t.strictSame(member.assignment.map(({ topic }) => topic).sort(), ['later', 'later', 't'])
   await member.close()
   world.end()
@@ -111,7 +119,7 @@ for (const protocol of ['consumer', 'classic'] as const)
       const world = new World(protocol, 1)
       const old = world.member({ autoCommitMs: 1_000_000 })
       world.write(10)
-      await world.until('all is read', () => world.missing === 0)
+      await world.until('all records are consumed', () => world.missing === 0)
       world.fake.topicIds.set('t', 'UUUUUUUUUUUUUUUUUUUUUA')
       world.fake.topics.get('t')?.[0]?.batches.splice(0)
       await old.commit()
@@ -143,7 +151,7 @@ t.test('offsets are committed by topic name if the broker does not support topic
   })
   const member = world.member()
   world.write(10)
-  await world.until('all is read and committed', () => world.totalCommitted === 10)
+  await world.until('all records are consumed and committed', () => world.totalCommitted === 10)
   await member.close()
   t.strictSame([...versions], [9])
   world.end()
@@ -157,7 +165,7 @@ t.test('a partition is revoked only after its records are processed and committe
     ?.batches.push(buildBatch([{ value: Buffer.from('x'), timestamp: 1 }], { baseOffset: 0 }))
   let release: () => void = () => undefined
   const slow = world.member({ autoCommitMs: undefined }, () => new Promise<void>((resolve) => (release = resolve)))
-  await world.until('it works on the first', () => world.read.length === 1)
+  await world.until('the first record is being processed', () => world.read.length === 1)
   const two = world.member()
   await new Promise<void>((resolve) => void world.fake.clock.after(8000, resolve))
   t.strictSame([assignedPartitions(slow), assignedPartitions(two)], [[0, 1], []], 'nothing is revoked yet')
@@ -167,7 +175,7 @@ t.test('a partition is revoked only after its records are processed and committe
   t.strictSame([assignedPartitions(slow), assignedPartitions(two)], [[0], [1]])
   t.equal(world.committed().get('t/1'), 1)
   await Promise.all([slow.close(), two.close()])
-  t.strictSame(world.read, ['x'], 'once')
+  t.strictSame(world.read, ['x'], 'each record is consumed once')
   world.end()
 })
 
@@ -228,7 +236,7 @@ t.test('a seek or pause during an offset reset takes effect', async (t) => {
       return 'close'
     })
     consumer.seek(partition, 1)
-    await world.until('it asks where the log begins', () => isAsked)
+    await world.until('the consumer requests the log start offset', () => isAsked)
     run()
     world.fake.intercepts.delete(listOffsets.key)
   }

@@ -21,14 +21,14 @@ for (const protocol of ['consumer', 'classic'] as const) {
         if (mustHang) await new Promise<void>((resolve) => (release = resolve))
       },
     )
-    await world.until('it has all', () => assignedPartitions(stuck).length === 4)
+    await world.until('the member has all partitions', () => assignedPartitions(stuck).length === 4)
     const other = world.member({ maxPollIntervalMs: 5000 })
     await world.until(
-      'they share',
+      'both members have partitions',
       () => assignedPartitions(stuck).length === 2 && assignedPartitions(other).length === 2,
     )
     world.write(40)
-    await world.until('all is read and committed', () => world.totalCommitted === 40)
+    await world.until('all records are consumed and committed', () => world.totalCommitted === 40)
     const { clock } = world.fake
     await new Promise<void>((resolve) => void clock.after(20_000, resolve))
     t.equal(assignedPartitions(stuck).length, 2, 'a member that waits for records stays')
@@ -36,10 +36,10 @@ for (const protocol of ['consumer', 'classic'] as const) {
     mustHang = true
     events.splice(0)
     world.write(40)
-    await world.until('it hangs', () => release !== undefined)
+    await world.until('the handler hangs', () => release !== undefined)
     const hungAt = clock.monotonic()
-    await world.until('the other has all', () => assignedPartitions(other).length === 4)
-    await world.until('and reads all', () => world.totalCommitted === 80)
+    await world.until('the other member has all partitions', () => assignedPartitions(other).length === 4)
+    await world.until('the other member consumes all records', () => world.totalCommitted === 80)
     t.ok(clock.monotonic() - hungAt < 15_000, `after ${clock.monotonic() - hungAt} ms`)
     t.strictSame(events, ['lost 2'])
     t.equal(
@@ -58,11 +58,11 @@ for (const protocol of ['consumer', 'classic'] as const) {
     mustHang = false
     release?.()
     await world.until(
-      'they share again',
+      'both members have partitions again',
       () => assignedPartitions(stuck).length === 2 && assignedPartitions(other).length === 2,
     )
     world.write(40)
-    await world.until('all is read and committed', () => world.totalCommitted === 120)
+    await world.until('all records are consumed and committed', () => world.totalCommitted === 120)
     await stuck.commit()
     await Promise.all([stuck.close(), other.close()])
     t.equal(world.missing, 0)
@@ -75,12 +75,12 @@ for (const protocol of ['consumer', 'classic'] as const) {
     const stuck = world.member({ maxPollIntervalMs: 5000, autoCommitMs: undefined }, async () => {
       if (world.read.length === 3) await new Promise<void>((resolve) => (release = resolve))
     })
-    await world.until('it has it', () => assignedPartitions(stuck).length === 1)
+    await world.until('the member has the partition', () => assignedPartitions(stuck).length === 1)
     for (let count = 1; count <= 3; count++) {
       world.write(1)
-      await world.until('it is read', () => world.read.length === count)
+      await world.until('the records are consumed', () => world.read.length === count)
     }
-    await world.until('it has left', () => assignedPartitions(stuck).length === 0)
+    await world.until('the member has left the group', () => assignedPartitions(stuck).length === 0)
     t.equal(world.totalCommitted, 2)
     await stuck.close()
     release?.()
@@ -96,8 +96,8 @@ t.test('an onLost callback that throws fails the consumer without crashing the p
     () => new Promise<void>((resolve) => (release = resolve)),
   )
   world.write(1)
-  await world.until('it hangs', () => release !== undefined)
-  await world.until('it has left', () => assignedPartitions(stuck).length === 0)
+  await world.until('the handler hangs', () => release !== undefined)
+  await world.until('the member has left the group', () => assignedPartitions(stuck).length === 0)
   release?.()
   await assertRejects(t, stuck.next(), /no way/)
   await stuck.close()

@@ -24,14 +24,14 @@ t.test('clients keep the process alive only while the application waits for them
   }
   const quiet = { code: 0, stderr: '' }
 
-  const nobody = `127.0.0.1:${await freePort()}`
+  const unreachable = `127.0.0.1:${await freePort()}`
   const unused = [
     'new Producer({ bootstrapServers })',
     'new Admin({ bootstrapServers })',
     `new Consumer({ bootstrapServers, groupId: 'unused', topics: ['t'] })`,
   ]
   await Promise.all(
-    [cluster.bootstrap, nobody].flatMap((bootstrap) =>
+    [cluster.bootstrap, unreachable].flatMap((bootstrap) =>
       unused.map(async (code) => assertMatch(t, await run(code, bootstrap), quiet, `${code} as the only line`)),
     ),
   )

@@ -15,7 +15,7 @@ export interface ReaderOptions {
   readonly autoOffsetReset: 'earliest' | 'latest'
 }
 
-/** A consumer that may be closed and started again in its group. */
+/** A consumer that may be closed and restarted in its group. */
 export interface Reader {
   readonly values: string[]
   start(): Promise<void>
@@ -91,7 +91,7 @@ export class CommandReader implements Reader {
     const child = this.#child
     if (child === undefined) return
     child.process.kill('SIGTERM')
-    await within('the command ends', child.ended)
+    await within('the command exits', child.ended)
     this.#take(child)
   }
 }

@@ -1,4 +1,4 @@
-/** Errors and assertions. test/protocol/schemas.test.ts compares the table of codes with that of Kafka. */
+/** Errors and assertions. test/protocol/schemas.test.ts compares the error codes with Kafka's. */
 import t from 'tap'
 import { assert, AssertionError, unreachable } from '../../lib/common/assert.ts'
 import { ApiError, errorCode, errorName, errorTable, isRetriable } from '../../lib/common/errors.ts'

@@ -46,7 +46,7 @@ async function stillWorks(t: Test, node: NodeProcess, mayLackBroker = false): Pr
 }
 
 /** Overwrites a few bytes with extreme values, and sometimes truncates the result. */
-function damaged(bytes: Uint8Array, random: Seeded): Buffer {
+function corrupt(bytes: Uint8Array, random: Seeded): Buffer {
   const copy = Buffer.from(bytes)
   for (let i = random.below(4); i > 0 && copy.length > 0; i--)
     copy[random.below(copy.length)] = random.pick([0, 1, 0x7f, 0x80, 0xff, random.below(256)])
@@ -95,7 +95,7 @@ t.test('a node survives corrupt inter-node messages', async (t) => {
     const { service, payload } = peerRequest(random)
     const attachments = [...payload.attachments, ...(random.below(5) === 0 ? [random.bytes(random.below(50))] : [])]
     const kind = service === 'raft' ? frameKinds.message : frameKinds.request
-    peer.write(kind, service, sent, { header: damaged(payload.header, random), attachments })
+    peer.write(kind, service, sent, { header: corrupt(payload.header, random), attachments })
     if (sent % 50 === 0) await new Promise((resolve) => setTimeout(resolve, 5))
   }
   await stillWorks(t, node, true)

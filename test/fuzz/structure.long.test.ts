@@ -15,7 +15,7 @@ import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { createTopic, fetchOnce, writeBatches } from '../support/topics.ts'
 import { until, within } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
-import { damagedFrame } from './damaged-requests.ts'
+import { corruptFrame } from './corrupt-requests.ts'
 import { Lane } from './lane.ts'
 import type { ExistingTopics } from './valid-requests.ts'
 
@@ -48,7 +48,7 @@ async function send(
     // Cycle through the versions, so that all of them are covered.
     const { api, version } = versions[tally.sent++ % versions.length] as (typeof versions)[number]
     try {
-      tally[await lane.send([{ bytes: damagedFrame(api, version, existing, random), hasWrongLength: false }])]++
+      tally[await lane.send([{ bytes: corruptFrame(api, version, existing, random), hasWrongLength: false }])]++
     } catch (error) {
       if (isAlive()) throw error
     }
@@ -124,7 +124,7 @@ t.test(`a node survives ${requests} structurally invalid requests`, async (t) =>
     await removeFolder(dataDir)
   })
   const wire = await Wire.open(node.port)
-  const topics = ['damaged-a', 'damaged-b']
+  const topics = ['corrupt-a', 'corrupt-b']
   const topicIds = [
     (await createTopic(wire, topics[0] as string, 2)).topicId,
     (await createTopic(wire, topics[1] as string, 2, { 'cleanup.policy': 'compact' })).topicId,

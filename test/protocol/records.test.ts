@@ -1,5 +1,6 @@
 /**
- * Record batches: building, splitting, checking and reading them, including those of other clients and invalid ones.
+ * Record batches: building, splitting, checking and reading them, including invalid ones and batches from other
+ * clients.
  */
 import { deepStrictEqual } from 'node:assert'
 import { readFileSync } from 'node:fs'

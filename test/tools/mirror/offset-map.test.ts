@@ -22,6 +22,6 @@ void t.test('offsets are never translated too high, even with thousands of runs 
   }
   t.equal(map.translate(source), target)
   t.equal(map.translate(0), 7)
-  t.equal(OffsetMap.parse('note of somebody'), undefined)
+  t.equal(OffsetMap.parse('unrelated metadata'), undefined)
   t.end()
 })

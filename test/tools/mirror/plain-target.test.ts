@@ -95,7 +95,7 @@ t.test('a partition that is retried during a rebalance is copied only once', asy
   await send(100)
   const mirrors = [start()]
   const running = mirrors.map((mirror) => mirror.run())
-  await until('it tries again', () => starts === 2)
+  await until('the mirror retries', () => starts === 2)
   const second = start()
   mirrors.push(second)
   running.push(second.run())

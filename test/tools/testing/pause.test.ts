@@ -21,5 +21,5 @@ t.test('pausing a stopped node has no effect, and only resume ends a pause', asy
   await act(nodes, 'heal', 'all', {})
   await until('the paused node is fenced despite heal', isFenced, 20_000)
   await act(nodes, 'resume', '1', {})
-  await until('it is back', () => isFenced() === false)
+  await until('the node is unfenced', () => isFenced() === false)
 })

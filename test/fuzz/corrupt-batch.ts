@@ -51,7 +51,7 @@ function compressed(section: Buffer, codec: number, random: Seeded): Buffer {
 }
 
 /** Corrupts one header field, identified by its byte position. */
-function damageHeader(batch: Buffer, count: number, random: Seeded): void {
+function corruptHeader(batch: Buffer, count: number, random: Seeded): void {
   switch (random.below(10)) {
     case 0:
       return void batch.writeInt32BE(random.pick([0, -1, count - 1, count + 1, 0x7fffffff, -0x80000000]), 57)
@@ -74,7 +74,7 @@ function damageHeader(batch: Buffer, count: number, random: Seeded): void {
 }
 
 /** Generates one batch that is usually corrupt, sometimes followed by extra bytes. */
-export function damagedRecords(random: Seeded): Buffer {
+export function corruptRecords(random: Seeded): Buffer {
   if (random.below(20) === 0) {
     const outcome = random.pick(['abort', 'commit'] as const)
     return buildMarker({ producerId: random.below(3), producerEpoch: 0, coordinatorEpoch: 0, outcome }, Date.now())
@@ -93,7 +93,7 @@ export function damagedRecords(random: Seeded): Buffer {
   batch.writeBigInt64BE(now + BigInt(count - 1), 35)
   batch.fill(0xff, 43, 57)
   batch.writeInt32BE(count, 57)
-  damageHeader(batch, count, random)
+  corruptHeader(batch, count, random)
   batch.writeInt32BE(batch.length - batchOverheadBytes, 8)
   rewriteCrc(batch)
   switch (random.below(8)) {

@@ -5,7 +5,7 @@
 import { type ApiSchema, type Field, type Fields, type FieldType, inRange } from '../../lib/protocol/schema.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
 import type { Seeded } from '../support/seed.ts'
-import { damagedRecords } from './damaged-batch.ts'
+import { corruptRecords } from './corrupt-batch.ts'
 import { type ExistingTopics, validRequest } from './valid-requests.ts'
 
 const notUtf8 = Buffer.from('ff00c328e28228', 'hex')
@@ -23,17 +23,17 @@ const integers = {
 /** Timeouts are not corrupted, because an extreme value would only block the connection. */
 const waits = /wait|timeout|ms$/i
 
-/** Encodes a request and corrupts the fields whose index is in `damaged`. `fieldCount` counts the fields written. */
-class DamagingWriter {
+/** Encodes a request and corrupts the fields whose index is in `corrupt`. `fieldCount` counts the fields written. */
+class CorruptingWriter {
   readonly out = new Writer()
   fieldCount = 0
   readonly #version: number
-  readonly #damaged: ReadonlySet<number>
+  readonly #corrupt: ReadonlySet<number>
   readonly #random: Seeded
 
-  constructor(version: number, damaged: ReadonlySet<number>, random: Seeded) {
+  constructor(version: number, corrupt: ReadonlySet<number>, random: Seeded) {
     this.#version = version
-    this.#damaged = damaged
+    this.#corrupt = corrupt
     this.#random = random
   }
 
@@ -45,10 +45,10 @@ class DamagingWriter {
     if (!flexible) return
     const tagged = present.filter(([, field]) => isTagged(field)).sort(([, a], [, b]) => (a.tag ?? 0) - (b.tag ?? 0))
     const random = this.#random
-    const extra = this.#isDamaged() ? [random.below(3), 0x7fffffff].slice(random.below(2)) : []
+    const extra = this.#isCorrupt() ? [random.below(3), 0x7fffffff].slice(random.below(2)) : []
     this.out.uvarint(tagged.length + extra.length)
     for (const [name, field] of tagged) {
-      const inner = new DamagingWriter(this.#version, new Set(), random)
+      const inner = new CorruptingWriter(this.#version, new Set(), random)
       inner.#field(name, field, value[name], flexible)
       const bytes = Buffer.concat(inner.out.finish())
       this.out.uvarint(field.tag ?? 0)
@@ -63,8 +63,8 @@ class DamagingWriter {
     }
   }
 
-  #isDamaged(): boolean {
-    return this.#damaged.has(this.fieldCount++)
+  #isCorrupt(): boolean {
+    return this.#corrupt.has(this.fieldCount++)
   }
 
   #field(name: string, field: Field, value: unknown, flexible: boolean): void {
@@ -81,27 +81,27 @@ class DamagingWriter {
   #type(name: string, type: FieldType, value: unknown, flexible: boolean, nullable: boolean): void {
     const { out } = this
     const random = this.#random
-    const damaged = this.#isDamaged()
+    const corrupt = this.#isCorrupt()
     switch (type.kind) {
       case 'string': {
         const text = value === null ? null : Buffer.from(value as string)
         return this.#sized(
-          damaged ? random.pick([null, notUtf8, Buffer.alloc(0), Buffer.alloc(32_767, 'x'), Buffer.alloc(3)]) : text,
+          corrupt ? random.pick([null, notUtf8, Buffer.alloc(0), Buffer.alloc(32_767, 'x'), Buffer.alloc(3)]) : text,
           flexible,
           true,
         )
       }
       case 'bytes':
         return this.#sized(
-          damaged ? random.pick([null, notUtf8, Buffer.alloc(0), subscription(random)]) : (value as Buffer | null),
+          corrupt ? random.pick([null, notUtf8, Buffer.alloc(0), subscription(random)]) : (value as Buffer | null),
           flexible,
           false,
         )
       case 'records':
-        return this.#sized(random.below(20) === 0 ? null : damagedRecords(random), flexible, false)
+        return this.#sized(random.below(20) === 0 ? null : corruptRecords(random), flexible, false)
       case 'array': {
         const values = (value ?? []) as readonly unknown[]
-        const count = damaged
+        const count = corrupt
           ? random.pick([-2, -1, 0, values.length - 1, values.length + 1, 0x7ffffffe])
           : value === null
             ? -1
@@ -111,13 +111,13 @@ class DamagingWriter {
         return
       }
       case 'struct':
-        if (nullable) out.int8(value === null ? -1 : damaged ? random.pick([0, 2, 127]) : 1)
+        if (nullable) out.int8(value === null ? -1 : corrupt ? random.pick([0, 2, 127]) : 1)
         if (value !== null) this.struct(type.fields, (value ?? {}) as Record<string, unknown>, flexible)
         return
       case 'uuid':
-        return out.raw(damaged ? random.bytes(16) : Buffer.from((value as string) ?? '', 'base64url').subarray(0, 16))
+        return out.raw(corrupt ? random.bytes(16) : Buffer.from((value as string) ?? '', 'base64url').subarray(0, 16))
       default: {
-        if (!damaged || waits.test(name)) return out[type.kind](value as never)
+        if (!corrupt || waits.test(name)) return out[type.kind](value as never)
         const bytes = Buffer.alloc(integers[type.kind], random.pick([0, 0xff]))
         if (random.below(2) === 0) bytes[0] = random.pick([0x7f, 0x80])
         return out.raw(bytes)
@@ -152,16 +152,16 @@ function withoutGroupTopic(value: unknown): unknown {
 }
 
 /** Generates a corrupt request frame, including its length prefix. */
-export function damagedFrame(api: ApiSchema, version: number, existing: ExistingTopics, random: Seeded): Buffer {
+export function corruptFrame(api: ApiSchema, version: number, existing: ExistingTopics, random: Seeded): Buffer {
   const value = withoutGroupTopic(validRequest(api, version, existing, random)) as Record<string, unknown>
   const flexible = inRange(api.request.flexible, version)
-  const write = (damaged: ReadonlySet<number>): DamagingWriter => {
-    const writer = new DamagingWriter(version, damaged, random)
+  const write = (corrupt: ReadonlySet<number>): CorruptingWriter => {
+    const writer = new CorruptingWriter(version, corrupt, random)
     writer.struct(api.request.fields, value, flexible)
     return writer
   }
   const { fieldCount } = write(new Set())
-  const damaged = new Set(Array.from({ length: random.below(3) }, () => random.below(Math.max(fieldCount, 1))))
+  const corrupt = new Set(Array.from({ length: random.below(3) }, () => random.below(Math.max(fieldCount, 1))))
   const header = new Writer()
   header.int16(api.key)
   header.int16(version)
@@ -169,7 +169,7 @@ export function damagedFrame(api: ApiSchema, version: number, existing: Existing
   header.string('fuzz', false)
   if (flexible) header.uvarint(0)
   const after = random.below(20) === 0 ? random.bytes(random.below(9) + 1) : Buffer.alloc(0)
-  const body = Buffer.concat([...header.finish(), ...write(damaged).out.finish(), after])
+  const body = Buffer.concat([...header.finish(), ...write(corrupt).out.finish(), after])
   const length = Buffer.alloc(4)
   length.writeInt32BE(body.length)
   return Buffer.concat([length, body])
