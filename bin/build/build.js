@@ -17,7 +17,7 @@ const declared = {
     'index',
     'errors',
     'error-messages',
-    'refusals',
+    'acl-denials',
     'subject',
     ...['admin', 'client-options', 'codecs', 'consumer', 'consumer-options', 'metrics'].map((name) => `api/${name}`),
     ...['producer', 'producer-options', 'records', 'transaction'].map((name) => `api/${name}`),

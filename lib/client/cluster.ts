@@ -11,9 +11,9 @@ import { zeroUuid } from '../common/ids.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
 import { metadata as metadataApi } from '../protocol/schemas/03-metadata.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
-import { AnswerError, ClientError, connectReason, isTransient, shouldRetry } from './errors.ts'
+import { ResponseError, ClientError, connectReason, isTransient, shouldRetry } from './errors.ts'
 import { firstResponse } from './hedged-request.ts'
-import type { ClientPorts } from './ports.ts'
+import type { ClientDeps } from './deps.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
 
 /** Connection, retry and metadata settings. See `defaultClusterOptions` for the defaults. */
@@ -103,7 +103,7 @@ interface CachedTopic {
 /** A client's metadata cache and connection pool. The caller must close it. */
 export class Cluster {
   readonly options: ClusterOptions
-  readonly ports: ClientPorts
+  readonly deps: ClientDeps
   /** Connections keyed by purpose and address, including pending and closed ones. */
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #open = new Map<string, Connection>()
@@ -116,9 +116,9 @@ export class Cluster {
   #firstResponder: string | undefined
   #closed = false
 
-  constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, ports: ClientPorts) {
+  constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, deps: ClientDeps) {
     this.options = { ...defaultClusterOptions, ...options }
-    this.ports = ports
+    this.deps = deps
     // Every connection adds a listener to this signal.
     setMaxListeners(0, this.#ended.signal)
   }
@@ -139,12 +139,12 @@ export class Cluster {
     const topics = names === null ? null : names.map((name) => ({ name, topicId: zeroUuid }))
     const view = await this.#tryInOrder(async (connection) => {
       const response = await connection.request(metadataApi, { topics, allowAutoTopicCreation })
-      if (response.errorCode !== 0) throw new AnswerError(errorName(response.errorCode), connection.address)
+      if (response.errorCode !== 0) throw new ResponseError(errorName(response.errorCode), connection.address)
       return viewOf(response, connection.address)
     }, lastChoice)
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]))
     for (const broker of view.brokers) this.#advertised.add(formatAddress(broker))
-    const readAt = this.ports.clock.monotonic()
+    const readAt = this.deps.clock.monotonic()
     for (const info of view.topics) {
       if (info.error !== 'NONE') continue
       this.#topics.set(info.name, {
@@ -157,7 +157,7 @@ export class Cluster {
   }
 
   /**
-   * Returns a topic's metadata, and refreshes it first if it is stale. Throws AnswerError, for example if the topic
+   * Returns a topic's metadata, and refreshes it first if it is stale. Throws ResponseError, for example if the topic
    * does not exist, and ClientError.
    */
   async topic(name: string): Promise<TopicInfo> {
@@ -179,7 +179,7 @@ export class Cluster {
   /** Returns cached metadata, or undefined if it is missing or stale. */
   freshTopic(name: string): TopicInfo | undefined {
     const cached = this.#topics.get(name)
-    return cached !== undefined && this.ports.clock.monotonic() - cached.readAt < this.options.metadataMaxAgeMs
+    return cached !== undefined && this.deps.clock.monotonic() - cached.readAt < this.options.metadataMaxAgeMs
       ? cached.info
       : undefined
   }
@@ -199,26 +199,27 @@ export class Cluster {
       cached?.readAt === -Infinity ? cached.answeredBy : undefined,
     )
     const info = view.topics.find((topic) => topic.name === name)
-    if (info === undefined) throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', view.answeredBy, null, { topic: name })
-    if (info.error !== 'NONE') throw new AnswerError(info.error, view.answeredBy, null, { topic: name })
+    if (info === undefined)
+      throw new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', view.answeredBy, null, { topic: name })
+    if (info.error !== 'NONE') throw new ResponseError(info.error, view.answeredBy, null, { topic: name })
     return this.#topics.get(name)?.info ?? info
   }
 
-  /** Returns the id of a partition's leader. Throws AnswerError if the partition does not exist or has no leader. */
+  /** Returns the id of a partition's leader. Throws ResponseError if the partition does not exist or has no leader. */
   async leaderOf(topic: string, partition: number): Promise<NodeId> {
     return this.ledPartition(await this.topic(topic), partition).leader
   }
 
-  /** Returns a partition's metadata. Throws AnswerError if the partition does not exist or has no leader. */
+  /** Returns a partition's metadata. Throws ResponseError if the partition does not exist or has no leader. */
   ledPartition(info: TopicInfo, partition: number): PartitionInfo {
     const metadata = info.partitions[partition]
     const broker = this.#firstResponder ?? ''
     const about = { topic: info.name, partition }
-    if (metadata === undefined) throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', broker, null, about)
+    if (metadata === undefined) throw new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', broker, null, about)
     if (metadata.leader >= 0 && (metadata.error === 'NONE' || metadata.error === 'REPLICA_NOT_AVAILABLE'))
       return metadata
     this.markStale(info.name)
-    throw new AnswerError('LEADER_NOT_AVAILABLE', broker, null, about)
+    throw new ResponseError('LEADER_NOT_AVAILABLE', broker, null, about)
   }
 
   /**
@@ -252,7 +253,7 @@ export class Cluster {
     let giveUp = (): void => undefined
     const gone = new Promise<never>((_, reject) => (giveUp = () => reject(this.#notListed(info.id))))
     const isGone = (): Promise<boolean> => this.#isGone(formatAddress(info))
-    return withWatch(this.ports.clock, leaderCheckMs, Promise.race([opening, gone]), isGone, giveUp)
+    return withWatch(this.deps.clock, leaderCheckMs, Promise.race([opening, gone]), isGone, giveUp)
   }
 
   /** Waits for a response, and closes the connection if the broker hangs and disappears from the cluster metadata. */
@@ -260,7 +261,7 @@ export class Cluster {
     const { address } = connection
     const isGone = async (): Promise<boolean> => (await this.#isGone(address)) && this.#advertised.has(address)
     const abandon = (): void => connection.abandon('and is no longer in the cluster metadata')
-    return withWatch(this.ports.clock, leaderCheckMs, response, isGone, abandon)
+    return withWatch(this.deps.clock, leaderCheckMs, response, isGone, abandon)
   }
 
   /** Returns whether the cluster metadata no longer lists this address. Returns false if no broker responds. */
@@ -308,7 +309,7 @@ export class Cluster {
           send(await this.#connect(address, this.#isWaiting(name) ? 'spare' : 'main')),
     )
     try {
-      return await firstResponse(attempts, this.ports.clock, hungAfterMs)
+      return await firstResponse(attempts, this.deps.clock, hungAfterMs)
     } catch (error) {
       if (!(error instanceof AggregateError)) throw error
       throw unreachable(error.errors)
@@ -325,14 +326,14 @@ export class Cluster {
     isRetriable: (error: unknown) => boolean = shouldRetry,
   ): Promise<T> {
     const { retryBackoffMs, retryBackoffMaxMs } = this.options
-    const deadline = this.ports.clock.monotonic() + timeoutMs
+    const deadline = this.deps.clock.monotonic() + timeoutMs
     for (let failures = 1; ; failures++) {
       try {
         return await attempt()
       } catch (error) {
         const delayMs = backoffMs(failures, retryBackoffMs, retryBackoffMaxMs)
         const mayRetry = !this.#closed && isRetriable(error)
-        if (!mayRetry || this.ports.clock.monotonic() + delayMs >= deadline) throw error
+        if (!mayRetry || this.deps.clock.monotonic() + delayMs >= deadline) throw error
         await this.delay(delayMs)
       }
     }
@@ -343,7 +344,7 @@ export class Cluster {
    * automatically, those retries stop after a short time, because the name may be a typo.
    */
   retryTopic<T>(timeoutMs: Millis, attempt: () => Promise<T>): Promise<T> {
-    const { clock } = this.ports
+    const { clock } = this.deps
     const giveUpAt = this.options.allowAutoTopicCreation ? Infinity : clock.monotonic() + newTopicMs
     return this.retry(
       timeoutMs,
@@ -354,8 +355,8 @@ export class Cluster {
 
   /** Sleeps with up to 20% jitter, so that many clients do not retry at the same moment. */
   delay(delayMs: Millis): Promise<void> {
-    const jittered = delayMs * (0.8 + this.ports.random.below(400) / 1000)
-    return new Promise((resolve) => void this.ports.clock.after(jittered, resolve))
+    const jittered = delayMs * (0.8 + this.deps.random.below(400) / 1000)
+    return new Promise((resolve) => void this.deps.clock.after(jittered, resolve))
   }
 
   /** Closes all connections; pending requests fail. */
@@ -376,7 +377,7 @@ export class Cluster {
 
   #shuffled<T>(values: T[]): T[] {
     for (let i = values.length - 1; i > 0; i--) {
-      const j = this.ports.random.below(i + 1)
+      const j = this.deps.random.below(i + 1)
       ;[values[i], values[j]] = [values[j] as T, values[i] as T]
     }
     return values
@@ -396,7 +397,7 @@ export class Cluster {
       return this.#connect(address, purpose)
     }
     if (this.#closed) throw new ClientError('stopped', 'The client is closed.')
-    const opening = Connection.open(address, this.ports, this.options, this.#ended.signal)
+    const opening = Connection.open(address, this.deps, this.options, this.#ended.signal)
     this.#connections.set(key, opening)
     try {
       const connection = await opening

@@ -12,8 +12,8 @@ import { apiVersions } from '../protocol/schemas/18-api-versions.ts'
 import type { RequestEvent } from './api/metrics.ts'
 import { requests } from './channels.ts'
 import { ClientError, connectReason, handshakeProblem } from './errors.ts'
-import { logIn, type Login } from './login.ts'
-import type { Channel, ClientPorts } from './ports.ts'
+import { authenticate, type Login } from './sasl.ts'
+import type { Channel, ClientDeps } from './deps.ts'
 import { type Address, formatAddress } from '../common/address.ts'
 
 /** Client name and timeouts. */
@@ -60,7 +60,7 @@ const tlsMajorVersion = 3
 /** A connection to one broker. Create it with `open`. It does not reconnect after a failure. */
 export class Connection {
   readonly address: string
-  readonly #deps: ClientPorts
+  readonly #deps: ClientDeps
   readonly #options: ConnectionOptions
   readonly #channel: Channel
   readonly #splitter = new FrameSplitter(maxResponseBytes)
@@ -84,15 +84,15 @@ export class Connection {
 
   private constructor(
     address: Address,
-    ports: ClientPorts,
+    deps: ClientDeps,
     options: ConnectionOptions,
     connected: (error: ClientError | undefined) => void,
   ) {
     this.address = formatAddress(address)
-    this.#deps = ports
+    this.#deps = deps
     this.#options = options
     this.#connected = connected
-    this.#channel = ports.connect(address, {
+    this.#channel = deps.connect(address, {
       onConnect: () => this.#settleConnect(undefined),
       onData: (chunk) => this.#receive(chunk),
       onClose: (error) => this.#closed(error),
@@ -105,18 +105,18 @@ export class Connection {
    */
   static async open(
     address: Address,
-    ports: ClientPorts,
+    deps: ClientDeps,
     options: ConnectionOptions,
     ended?: AbortSignal,
   ): Promise<Connection> {
     const connection = await new Promise<Connection>((resolve, reject) => {
-      const opened: Connection = new Connection(address, ports, options, (error) => {
+      const opened: Connection = new Connection(address, deps, options, (error) => {
         timer.cancel()
         if (error === undefined) resolve(opened)
         else reject(error)
       })
       opened.#closeOn(ended)
-      const timer = ports.clock.after(options.connectTimeoutMs, () => {
+      const timer = deps.clock.after(options.connectTimeoutMs, () => {
         opened.#fail(
           new ClientError(
             'connect',
@@ -127,7 +127,7 @@ export class Connection {
     })
     try {
       await connection.#negotiate()
-      if (ports.login !== undefined) await connection.#startAuthentication(ports.login)
+      if (deps.login !== undefined) await connection.#startAuthentication(deps.login)
       return connection
     } catch (error) {
       connection.close()
@@ -176,7 +176,7 @@ export class Connection {
     )
   }
 
-  /** Sends a request and returns the response. Throws ClientError, or AnswerError if re-authentication fails. */
+  /** Sends a request and returns the response. Throws ClientError, or ResponseError if re-authentication fails. */
   async request<A extends ApiSchema>(
     api: A,
     input: RequestInput<A>,
@@ -344,7 +344,7 @@ export class Connection {
   async #authenticate(login: Login): Promise<void> {
     const startedAt = this.#deps.clock.monotonic()
     try {
-      const lifetimeMs = await logIn(login, (api, input) => this.#request(api, input), this.address)
+      const lifetimeMs = await authenticate(login, (api, input) => this.#request(api, input), this.address)
       // Like Kafka's clients, re-authenticate after 85-95% of the session lifetime. The jitter spreads the load.
       const share = 0.85 + this.#deps.random.below(100) / 1000
       this.#reauthenticateAt = lifetimeMs > 0 ? startedAt + lifetimeMs * share : Infinity

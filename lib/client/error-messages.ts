@@ -3,7 +3,7 @@
  * protocol's error codes omit. Each message starts in lower case.
  */
 import type { ErrorName } from '../common/errors.ts'
-import { refusalOf } from './refusals.ts'
+import { describeDenial } from './acl-denials.ts'
 import type { Subject } from './subject.ts'
 
 /** An error subject that is known to include a topic. */
@@ -46,7 +46,7 @@ const groupTexts: Readonly<Partial<Record<ErrorName, (group: string) => string>>
 
 /** Returns a message for the error, or undefined if there is nothing to add to the broker's own message. */
 export function errorText(error: ErrorName, about: Subject): string | undefined {
-  const refusal = refusalOf(error, about)
+  const refusal = describeDenial(error, about)
   if (refusal !== undefined) return `${refusal.text} An administrator can grant the permission with: ${refusal.command}`
   const { topic, group } = about
   if (topic !== undefined) return topicTexts[error]?.({ ...about, topic })

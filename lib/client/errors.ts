@@ -1,11 +1,11 @@
 /**
- * The client's error classes. ClientError means that there was no valid response, and AnswerError means that a broker
+ * The client's error classes. ClientError means that there was no valid response, and ResponseError means that a broker
  * responded with an error code.
  */
 import type { AclOperation } from '../common/acls.ts'
 import { errorCode, errorName, type ErrorName, isRetriable, messageOf } from '../common/errors.ts'
 import { errorText } from './error-messages.ts'
-import { type Refusal, refusalOf } from './refusals.ts'
+import { type AclDenial, describeDenial } from './acl-denials.ts'
 import type { TopicPartition } from './api/records.ts'
 import type { Subject } from './subject.ts'
 
@@ -67,7 +67,7 @@ export class ClientError extends KafkaError {
 }
 
 /** A broker responded with an error. */
-export class AnswerError extends KafkaError {
+export class ResponseError extends KafkaError {
   readonly error: ErrorName
   /** Address of the broker. */
   readonly broker: string
@@ -90,27 +90,29 @@ function capitalized(text: string): string {
 }
 
 /** Adds the topic or group name to a broker error that has neither. Other errors are returned unchanged. */
-export function named(error: unknown, about: Subject): unknown {
-  if (!(error instanceof AnswerError) || error.about.topic !== undefined || error.about.group !== undefined)
+export function withResource(error: unknown, about: Subject): unknown {
+  if (!(error instanceof ResponseError) || error.about.topic !== undefined || error.about.group !== undefined)
     return error
-  return new AnswerError(error.error, error.broker, error.detail, { ...about, ...error.about })
+  return new ResponseError(error.error, error.broker, error.detail, { ...about, ...error.about })
 }
 
 /** Adds the attempted ACL operation to an authorization error. Other errors are returned unchanged. */
-export function refusedTo(operation: AclOperation, error: unknown): unknown {
+export function withOperation(operation: AclOperation, error: unknown): unknown {
   const needsOperation =
-    error instanceof AnswerError && error.error.endsWith('_AUTHORIZATION_FAILED') && error.about.operation === undefined
+    error instanceof ResponseError &&
+    error.error.endsWith('_AUTHORIZATION_FAILED') &&
+    error.about.operation === undefined
   return needsOperation
-    ? new AnswerError(error.error, error.broker, error.detail, { ...error.about, operation })
+    ? new ResponseError(error.error, error.broker, error.detail, { ...error.about, operation })
     : error
 }
 
 /** Creates a producer's error for an unknown topic, with advice on how to create the topic. */
-export function missingTopic(topic: string, broker: string, createsTopics: boolean): AnswerError {
+export function missingTopic(topic: string, broker: string, createsTopics: boolean): ResponseError {
   const remedy = createsTopics
     ? 'create it, because automatic topic creation is disabled on the brokers'
     : 'create it, or set allowAutoTopicCreation'
-  return new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', broker, `Topic "${topic}" does not exist: ${remedy}.`)
+  return new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', broker, `Topic "${topic}" does not exist: ${remedy}.`)
 }
 
 /** Details of a consumer that exceeded `maxPollIntervalMs`. */
@@ -121,17 +123,21 @@ export interface Overdue {
 }
 
 /** Creates the error for a member that lost its partitions. Without `overdue`, the cause is an expired session. */
-export function lostPartitions(groupId: string, overdue?: Overdue): AnswerError {
+export function lostPartitions(groupId: string, overdue?: Overdue): ResponseError {
   const others =
     'Other members resume from the last committed offsets, so records that are still in flight cannot be committed.'
   if (overdue === undefined)
-    return new AnswerError('UNKNOWN_MEMBER_ID', '', `This member of group "${groupId}" lost its partitions. ${others}`)
+    return new ResponseError(
+      'UNKNOWN_MEMBER_ID',
+      '',
+      `This member of group "${groupId}" lost its partitions. ${others}`,
+    )
   const { maxPollIntervalMs, inFlight } = overdue
   const work =
     inFlight === undefined
       ? 'it did not request records'
       : `it was processing partition ${inFlight.partition} of "${inFlight.topic}" at offset ${inFlight.position} and did not request more records`
-  return new AnswerError(
+  return new ResponseError(
     'UNKNOWN_MEMBER_ID',
     '',
     `This consumer has left group "${groupId}": ${work} for ${maxPollIntervalMs} ms (maxPollIntervalMs). ${others} The consumer rejoins when the application requests the next record.`,
@@ -146,8 +152,11 @@ const guardedByAcls: Readonly<Partial<Record<ErrorName, string>>> = {
 }
 
 /** Describes an ACL denial. Returns undefined for other errors, and if the broker's own message is more specific. */
-export function aclRefusal({ error, detail, about }: AnswerError, topic?: string): Partial<Refusal> | undefined {
-  const denial = refusalOf(error, topic === undefined ? about : { topic, ...about })
+export function describeAclError(
+  { error, detail, about }: ResponseError,
+  topic?: string,
+): Partial<AclDenial> | undefined {
+  const denial = describeDenial(error, topic === undefined ? about : { topic, ...about })
   if (denial !== undefined) return denial
   const what = guardedByAcls[error]
   return what !== undefined && /^$|authorization failed\.?$/i.test(detail ?? '')
@@ -190,15 +199,15 @@ export class InvalidRecordError extends KafkaError implements TopicPartition {
   }
 }
 
-/** Throws AnswerError unless the code is 0. `resource` is attached to authorization errors. */
+/** Throws ResponseError unless the code is 0. `resource` is attached to authorization errors. */
 export function checkCode(code: number, broker: string, detail: string | null = null, resource: Subject = {}): void {
   if (code !== 0) throw responseError(code, broker, detail, resource)
 }
 
 /** Creates the error for a non-zero code. `resource` is attached to authorization errors. */
-export function responseError(code: number, broker: string, detail: string | null, resource: Subject): AnswerError {
+export function responseError(code: number, broker: string, detail: string | null, resource: Subject): ResponseError {
   const error = errorName(code)
-  return new AnswerError(error, broker, detail, error.endsWith('_AUTHORIZATION_FAILED') ? resource : {})
+  return new ResponseError(error, broker, detail, error.endsWith('_AUTHORIZATION_FAILED') ? resource : {})
 }
 
 /** Whether the same request may succeed later. */
@@ -214,7 +223,7 @@ export function shouldRetry(error: unknown): boolean {
   return (
     isTransient(error) &&
     !(
-      error instanceof AnswerError &&
+      error instanceof ResponseError &&
       (error.error === 'UNKNOWN_TOPIC_OR_PARTITION' || error.error === 'UNKNOWN_TOPIC_ID')
     )
   )

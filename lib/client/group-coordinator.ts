@@ -9,7 +9,7 @@ import { findCoordinator as findCoordinatorApi } from '../protocol/schemas/10-fi
 import type { Cluster, Purpose } from './cluster.ts'
 import type { Connection } from './connection.ts'
 import type { Subject } from './subject.ts'
-import { AnswerError, checkCode, ClientError } from './errors.ts'
+import { ResponseError, checkCode, ClientError } from './errors.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
 
 /** Key types in FindCoordinator. */
@@ -50,12 +50,14 @@ export class GroupCoordinator {
     this.#purpose = purpose
   }
 
-  /** Returns the coordinator's id, and looks it up if necessary. Throws AnswerError and ClientError. */
+  /** Returns the coordinator's id, and looks it up if necessary. Throws ResponseError and ClientError. */
   async nodeId(): Promise<NodeId> {
     return (this.#nodeId ??= await findCoordinator(this.#cluster, this.groupId, this.#kind))
   }
 
-  /** Connects to the coordinator. Throws AnswerError and ClientError, after which the next call repeats the lookup. */
+  /**
+   * Connects to the coordinator. Throws ResponseError and ClientError, after which the next call repeats the lookup.
+   */
   async connection(): Promise<Connection> {
     const nodeId = await this.nodeId()
     try {
@@ -67,9 +69,9 @@ export class GroupCoordinator {
   }
 
   /**
-   * Sends the request once. Throws AnswerError for a top-level error, and ClientError. If the coordinator has moved or
-   * is unreachable, the next call repeats the lookup. A hung coordinator is abandoned as soon as other brokers report a
-   * new one.
+   * Sends the request once. Throws ResponseError for a top-level error, and ClientError. If the coordinator has moved
+   * or is unreachable, the next call repeats the lookup. A hung coordinator is abandoned as soon as other brokers
+   * report a new one.
    */
   async request<A extends ApiSchema>(request: CoordinatorRequest<A>): Promise<ResponseOf<A>> {
     const { api, input, maxVersion, maxWaitMs = 0, errorOf } = request
@@ -83,12 +85,12 @@ export class GroupCoordinator {
       const hasMoved = async (): Promise<boolean> =>
         (await findCoordinator(this.#cluster, this.groupId, this.#kind).catch(() => nodeId)) !== nodeId
       const abandon = (): void => connection.abandon('and other brokers report a new coordinator')
-      const response = await withWatch(this.#cluster.ports.clock, leaderCheckMs, sent, hasMoved, abandon)
+      const response = await withWatch(this.#cluster.deps.clock, leaderCheckMs, sent, hasMoved, abandon)
       const { code, message = null, refused = {} } = errorOf(response)
       checkCode(code, connection.address, message, { ...subjectOf(this.#kind, this.groupId), ...refused })
       return response
     } catch (error) {
-      if (error instanceof ClientError || (error instanceof AnswerError && isMovedError(error.error))) this.forget()
+      if (error instanceof ClientError || (error instanceof ResponseError && isMovedError(error.error))) this.forget()
       throw error
     }
   }
@@ -129,7 +131,7 @@ export function groupErrorOf(codes: Iterable<number>): number {
   return 0
 }
 
-/** Throws AnswerError, such as COORDINATOR_NOT_AVAILABLE, and ClientError. */
+/** Throws ResponseError, such as COORDINATOR_NOT_AVAILABLE, and ClientError. */
 async function findCoordinator(cluster: Cluster, groupId: string, kind: Coordinated): Promise<NodeId> {
   return cluster.tryBrokers(async (connection) => {
     const response = await connection.request(findCoordinatorApi, {

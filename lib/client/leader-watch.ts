@@ -17,7 +17,7 @@ export function withLeaderWatch<T>(
   response: Promise<T>,
   onMoved: () => void,
 ): Promise<T> {
-  return withWatch(cluster.ports.clock, firstCheckMs, response, () => hasMoved(cluster, leader, partitions), onMoved)
+  return withWatch(cluster.deps.clock, firstCheckMs, response, () => hasMoved(cluster, leader, partitions), onMoved)
 }
 
 /** Returns whether any of the partitions has a different leader. Returns false if no broker responds. */

@@ -4,7 +4,7 @@ import { connect as connectTls, createSecureContext } from 'node:tls'
 import { socketErrorMessage } from '../common/errors.ts'
 import type { Millis } from '../common/ids.ts'
 import type { TlsOptions } from './api/client-options.ts'
-import type { Channel, ChannelListener, Connect } from './ports.ts'
+import type { Channel, ChannelListener, Connect } from './deps.ts'
 
 /**
  * Connect timeout for each address of a host that has several. The Node.js default of 250 ms is too short on a busy

@@ -6,7 +6,7 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { connect as connectPlain, type Socket } from 'node:net'
 import { constants, setPriority } from 'node:os'
 import { connect, createSecureContext } from 'node:tls'
-import { logIn } from '../../lib/client/login.ts'
+import { authenticate as authenticateClient } from '../../lib/client/sasl.ts'
 import { FrameSplitter } from '../../lib/common/frame-splitter.ts'
 import { decodeResponse, encodeRequest } from '../../lib/protocol/frames.ts'
 import { inRange } from '../../lib/protocol/schema.ts'
@@ -61,7 +61,7 @@ async function guessPassword(socket: Socket): Promise<void> {
     const answer = await exchange(clientFirstMessage('app', randomUUID()))
     await exchange(`c=biws,${answer.split(',', 1)[0] ?? ''},p=${randomBytes(64).toString('base64')}`)
   }
-  await logIn(
+  await authenticateClient(
     { mechanism: 'SCRAM-SHA-512', authenticate },
     (api, input) =>
       new Promise((resolve) => {

@@ -7,7 +7,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { clientPorts } from '../../lib/client/api/open-cluster.ts'
+import { clientDeps } from '../../lib/client/api/open-cluster.ts'
 import { Connection } from '../../lib/client/connection.ts'
 import { defaultClusterOptions } from '../../lib/client/cluster.ts'
 import { Consumer, Producer } from '../../lib/client/index.ts'
@@ -60,7 +60,7 @@ async function cpuOf(work: () => Promise<void>): Promise<number> {
 
 /** CPU ms of the node for each connection. */
 async function connect(): Promise<number> {
-  const ports = clientPorts({ ssl })
+  const ports = clientDeps({ ssl })
   const seconds = await cpuOf(async () => {
     for (let done = 0; done < connections; done++) {
       const { signal } = new AbortController()

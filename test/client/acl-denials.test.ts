@@ -1,6 +1,6 @@
 /** Tests that ACL denials identify the user, the resource and the missing ACL. */
 import t from 'tap'
-import { refusalOf, withUser } from '../../lib/client/refusals.ts'
+import { describeDenial, withUser } from '../../lib/client/acl-denials.ts'
 import { parseAcls } from '../../lib/tools/cli/acl/syntax.ts'
 
 const refusals = [
@@ -38,12 +38,12 @@ const refusals = [
 
 t.test('each denial includes its resource and a valid `samsa acl` command', (t) => {
   for (const [error, about, text, command] of refusals) {
-    t.strictSame(refusalOf(error, about), { text, command })
+    t.strictSame(describeDenial(error, about), { text, command })
     const words = withUser(command, 'app').match(/"[^"]*"|\S+/g) ?? []
     t.equal(parseAcls(words.slice(3).map((word) => word.replaceAll('"', '')))[0]?.principal, 'User:app')
   }
   t.equal(withUser('This user may not read group "g".', 'app'), 'user "app" may not read group "g".')
-  t.equal(refusalOf('CLUSTER_AUTHORIZATION_FAILED', {}), undefined, 'the denied resource is unknown')
-  t.equal(refusalOf('NOT_CONTROLLER', { topic: 'orders' }), undefined)
+  t.equal(describeDenial('CLUSTER_AUTHORIZATION_FAILED', {}), undefined, 'the denied resource is unknown')
+  t.equal(describeDenial('NOT_CONTROLLER', { topic: 'orders' }), undefined)
   t.end()
 })

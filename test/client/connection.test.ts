@@ -3,7 +3,7 @@ import t from 'tap'
 import { parseBootstrap } from '../../lib/client/bootstrap.ts'
 import { Cluster } from '../../lib/client/cluster.ts'
 import { Connection } from '../../lib/client/connection.ts'
-import { AnswerError, ClientError } from '../../lib/client/errors.ts'
+import { ResponseError, ClientError } from '../../lib/client/errors.ts'
 import { listOffsets } from '../../lib/client/admin/offsets.ts'
 import { errorCode } from '../../lib/common/errors.ts'
 import { encodeResponse, readRequestHeader } from '../../lib/protocol/frames.ts'
@@ -20,8 +20,8 @@ function setup(server?: Server | 'silent') {
   const clock = new VirtualClock()
   const network = new VirtualNetwork(clock)
   if (server !== undefined) network.servers.set('h:1', server)
-  const ports = { connect: network.connect, clock, random: randomOf(1) }
-  return { clock, network, ports, open: () => Connection.open({ host: 'h', port: 1 }, ports, options) }
+  const deps = { connect: network.connect, clock, random: randomOf(1) }
+  return { clock, network, deps, open: () => Connection.open({ host: 'h', port: 1 }, deps, options) }
 }
 
 const everything = {
@@ -232,7 +232,7 @@ t.test('unknown topics, partitions and brokers are errors', async (t) => {
   })
   await assertRejects(t, cluster.leaderOf('t', 4), { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: /./ })
   const error = await cluster.topic('nope').catch((reason: unknown) => reason)
-  t.ok(error instanceof AnswerError)
+  t.ok(error instanceof ResponseError)
   await assertRejects(t, cluster.broker(9), {
     kind: 'connect',
     message: /Broker 9 is not in the cluster. Its brokers are 1\./,
@@ -249,5 +249,5 @@ t.test('close fails pending requests and prevents new connections', async (t) =>
   cluster.close()
   await assertRejects(t, due, { kind: 'stopped', message: /./ })
   await assertRejects(t, cluster.anyBroker(), { kind: 'stopped', message: /./ })
-  t.ok(new Cluster({ bootstrap: [] }, cluster.ports))
+  t.ok(new Cluster({ bootstrap: [] }, cluster.deps))
 })

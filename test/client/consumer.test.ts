@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { alterConfigs, describeConfigs } from '../../lib/client/admin/configs.ts'
 import { describeCluster } from '../../lib/client/admin/topics.ts'
-import { Consumer } from '../../lib/client/consumer/consumer.ts'
+import { Fetcher } from '../../lib/client/consumer/fetcher.ts'
 import type { ConsumerOptions } from '../../lib/client/consumer/consumer-options.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'
@@ -22,7 +22,7 @@ function setup(brokers: number, partitions: number, options: Partial<ConsumerOpt
   const fake = new FakeCluster(brokers)
   const logs = fake.addTopic('t', partitions)
   const cluster = fake.client()
-  return { fake, logs, cluster, consumer: new Consumer(cluster, options) }
+  return { fake, logs, cluster, consumer: new Fetcher(cluster, options) }
 }
 
 /** Adds batches of records whose values are their offsets. */
@@ -53,7 +53,7 @@ function nextOf(log: FakePartition): number {
 }
 
 /** Reads chunks until it has `count` records, and returns their values by partition. */
-async function take(consumer: Consumer, count: number): Promise<Map<number, number[]>> {
+async function take(consumer: Fetcher, count: number): Promise<Map<number, number[]>> {
   const byPartition = new Map<number, number[]>()
   for (let left = count; left > 0;) {
     const chunk = await consumer.next()

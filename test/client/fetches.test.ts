@@ -1,7 +1,7 @@
 /** Tests replica selection (KIP-392) and fetch sessions (KIP-227) on a fake cluster. */
 import t from 'tap'
 import { errorCode } from '../../lib/common/errors.ts'
-import { Consumer as Fetcher } from '../../lib/client/consumer/consumer.ts'
+import { Fetcher } from '../../lib/client/consumer/fetcher.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import type { RequestOf, ResponseInput } from '../../lib/protocol/schema.ts'
 import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'

@@ -66,7 +66,7 @@ async function runWithFaults(seed: number, timeouts: 'default' | 'short'): Promi
   const limits =
     timeouts === 'default'
       ? {}
-      : { deliveryTimeoutMs: 300 + random.below(3000), requestTimeoutMs: 100 + random.below(1000), answerGraceMs: 50 }
+      : { deliveryTimeoutMs: 300 + random.below(3000), requestTimeoutMs: 100 + random.below(1000), responseGraceMs: 50 }
   const options = {
     batchBytes: 200 + random.below(2000),
     lingerMs: random.below(10),

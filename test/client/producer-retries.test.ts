@@ -144,7 +144,7 @@ t.test('records that time out are reported as possibly stored, and not sent with
     batchBytes: 100,
     deliveryTimeoutMs: 2000,
     requestTimeoutMs: 1000,
-    answerGraceMs: 0,
+    responseGraceMs: 0,
   })
   await producer.send('t', { value: value(0) })
   fake.stop(1)

@@ -1,6 +1,6 @@
 /** Shared setup for the producer tests. */
 import type { BatchOutcome } from '../../lib/client/producer/batch-queue.ts'
-import { Producer, type ProducerOptions } from '../../lib/client/producer/producer.ts'
+import { BatchingProducer, type ProducerOptions } from '../../lib/client/producer/producer.ts'
 import { errorCode, type ErrorName } from '../../lib/common/errors.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
@@ -10,7 +10,7 @@ export function setup(brokers: number, partitions: number, options: Partial<Prod
   const logs = fake.addTopic('t', partitions)
   const outcomes: BatchOutcome[] = []
   const cluster = fake.client()
-  const producer = new Producer(cluster, { onOutcome: (outcome) => outcomes.push(outcome), ...options })
+  const producer = new BatchingProducer(cluster, { onOutcome: (outcome) => outcomes.push(outcome), ...options })
   return { fake, logs, outcomes, cluster, producer }
 }
 

@@ -172,7 +172,7 @@ t.test('with waitsForProgress, throttled records do not time out as long as batc
     batchBytes: 300,
     deliveryTimeoutMs: 3000,
     requestTimeoutMs: 3000,
-    answerGraceMs: 1000,
+    responseGraceMs: 1000,
     waitsForProgress: true,
     onThrottle: (ms) => pauses.push(ms),
   })

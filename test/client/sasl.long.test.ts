@@ -1,9 +1,9 @@
 /** Tests SASL authentication against a real node. */
 import t from 'tap'
 import { scramCredentials } from '../../lib/client/admin/users.ts'
-import { clientPorts } from '../../lib/client/api/open-cluster.ts'
+import { clientDeps } from '../../lib/client/api/open-cluster.ts'
 import { Cluster } from '../../lib/client/cluster.ts'
-import type { Connect } from '../../lib/client/ports.ts'
+import type { Connect } from '../../lib/client/deps.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { startNodeProcess } from '../support/node-process.ts'
 
@@ -21,13 +21,13 @@ t.test('the client re-authenticates on the same connection, and does not retry a
   t.teardown(() => node.stop())
   const bootstrap = [{ host: '127.0.0.1', port: node.port }]
   const clusterOf = (password: string) => {
-    const ports = clientPorts({ sasl: { mechanism: 'SCRAM-SHA-256', username: 'app', password } })
+    const deps = clientDeps({ sasl: { mechanism: 'SCRAM-SHA-256', username: 'app', password } })
     let connections = 0
     const connect: Connect = (address, listener) => {
       connections++
-      return ports.connect(address, listener)
+      return deps.connect(address, listener)
     }
-    const cluster = new Cluster({ bootstrap }, { ...ports, connect })
+    const cluster = new Cluster({ bootstrap }, { ...deps, connect })
     t.teardown(() => cluster.close())
     return { cluster, connections: () => connections }
   }

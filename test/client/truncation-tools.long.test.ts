@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path'
 import t from 'tap'
-import { clientPorts, openCluster } from '../../lib/client/api/open-cluster.ts'
+import { clientDeps, openCluster } from '../../lib/client/api/open-cluster.ts'
 import { Consumer, text } from '../../lib/client/index.ts'
 import { settingValues } from '../../lib/tools/connect/settings.ts'
 import { runSink } from '../../lib/tools/connect/sink-task.ts'
@@ -141,7 +141,7 @@ const rest = running(received, () => {
     const [host = '', port] = server.split(':')
     return { host, port: Number(port) }
   })
-  const kafka = new Kafka({ bootstrap: () => address } as never, { ...clientPorts() } as never)
+  const kafka = new Kafka({ bootstrap: () => address } as never, { ...clientDeps() } as never)
   const consumer = new RestConsumer(kafka, {
     groupId: 'rest',
     format: 'json',

@@ -2,7 +2,7 @@
 import { type Address, formatAddress } from '../../lib/common/address.ts'
 import { FrameSplitter } from '../../lib/common/frame-splitter.ts'
 import type { Clock, Random } from '../../lib/common/ports.ts'
-import type { Channel, ChannelListener, Connect } from '../../lib/client/ports.ts'
+import type { Channel, ChannelListener, Connect } from '../../lib/client/deps.ts'
 import { correlationIdOf } from '../../lib/protocol/frames.ts'
 import { seeded } from '../support/seed.ts'
 

@@ -4,7 +4,7 @@ import { commitOffsets } from '../../lib/client/admin/group-offsets.ts'
 import { createTopics } from '../../lib/client/admin/topics.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { GroupCoordinator } from '../../lib/client/group-coordinator.ts'
-import { Producer } from '../../lib/client/producer/producer.ts'
+import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { withTimeLimit } from '../../lib/client/time-limit.ts'
 import type { NamedPartition } from '../../lib/client/topic-partition.ts'
 import type { Millis, Offset } from '../../lib/common/ids.ts'
@@ -60,7 +60,11 @@ export class Progress {
         throwError(results.filter(({ error }) => error?.error !== 'TOPIC_ALREADY_EXISTS'))
         this.#topics.set(newTopic, topic.partitions)
       }
-      const producer = new Producer(cluster, { lingerMs: 0, requestTimeoutMs: 2000, deliveryTimeoutMs: attemptMs })
+      const producer = new BatchingProducer(cluster, {
+        lingerMs: 0,
+        requestTimeoutMs: 2000,
+        deliveryTimeoutMs: attemptMs,
+      })
       const offsets = [{ topic: this.#ports.topic, partition: 0, offset: 0 }]
       await Promise.all([
         commitOffsets(new GroupCoordinator(cluster, 'progress'), offsets, attemptMs).then(throwError),
@@ -95,7 +99,7 @@ export class Progress {
     })
   }
 
-  async #write(producer: Producer, { topic, partition }: NamedPartition): Promise<void> {
+  async #write(producer: BatchingProducer, { topic, partition }: NamedPartition): Promise<void> {
     const value = `written at ${this.#ports.clock.monotonic()}`
     const { offset } = await producer.send(topic, { partition, key: null, value: Buffer.from(value) })
     this.#written.push({ topic, partition, offset, value })

@@ -17,7 +17,7 @@ import { codecNumber, loadCodecs } from '../../lib/protocol/records/codecs.ts'
 import { peakResidentMegabytes } from '../support/memory.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'
-import { AnswerError, createTopic, readPartition, startOffset } from '../support/topics.ts'
+import { ResponseError, createTopic, readPartition, startOffset } from '../support/topics.ts'
 import { within } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 import { Lane } from './lane.ts'
@@ -195,7 +195,7 @@ async function fuzzNode(t: Test, seed: number): Promise<number> {
     for (let partition = 0; partition < 3; partition++) {
       const batches = await wholePartition(wire, topic, partition)
       const isGone =
-        batches instanceof AnswerError &&
+        batches instanceof ResponseError &&
         batches.code === errorCode('UNKNOWN_TOPIC_OR_PARTITION') &&
         tally.deletions.has(topic)
       t.ok(

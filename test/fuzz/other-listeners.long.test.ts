@@ -18,7 +18,7 @@ import { askAt } from '../node/http/node-http.ts'
 import { RawPeer } from '../node/rpc/raw-peer.ts'
 import { type NodeProcess, removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'
-import { AnswerError, createTopic } from '../support/topics.ts'
+import { ResponseError, createTopic } from '../support/topics.ts'
 import { Wire } from '../support/wire.ts'
 
 const requests = rounds(2000)
@@ -40,7 +40,7 @@ async function stillWorks(t: Test, node: NodeProcess, mayLackBroker = false): Pr
   const wire = await Wire.open(node.port)
   // A fuzzed request may have replaced the broker's registration, in which case no topic can be created.
   const hasNoBroker = (error: unknown): boolean =>
-    mayLackBroker && error instanceof AnswerError && error.code === errorCode('INVALID_REPLICATION_FACTOR')
+    mayLackBroker && error instanceof ResponseError && error.code === errorCode('INVALID_REPLICATION_FACTOR')
   t.ok(await createTopic(wire, 'afterwards', 1).then(() => true, hasNoBroker), 'it serves its clients')
   wire.close()
 }

@@ -11,7 +11,7 @@ import { assertExcludes } from '../support/assertions.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
-import { AnswerError, createTopic, endOffset, fetchOnce, readPartition, writeBatches } from '../support/topics.ts'
+import { ResponseError, createTopic, endOffset, fetchOnce, readPartition, writeBatches } from '../support/topics.ts'
 import { Wire } from '../support/wire.ts'
 
 const flips = rounds(8)
@@ -109,7 +109,7 @@ async function read(sound: Sound, wire: Wire): Promise<Outcome> {
     if (end > sound.end || (end < sound.end && !sound.killed))
       return `WRONG: the log ends at ${end} and not at ${sound.end}`
   } catch (error) {
-    if (!(error instanceof AnswerError)) throw error
+    if (!(error instanceof ResponseError)) throw error
     errors++
   }
   for (const [offset, crc] of sound.crcs) {
@@ -120,7 +120,7 @@ async function read(sound: Sound, wire: Wire): Promise<Outcome> {
       if (batch === undefined) return `WRONG: nothing at ${offset}, and no error`
       if (baseOffset(batch) !== offset || storedCrc(batch) !== crc) return `WRONG: other bytes at ${offset}`
     } catch (error) {
-      if (!(error instanceof AnswerError)) throw error
+      if (!(error instanceof ResponseError)) throw error
       errors++
     }
   }

@@ -16,7 +16,7 @@ import {
 } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
 import { chooseSeed, seeded, type Seeded } from '../support/seed.ts'
-import { AnswerError, fetchOnce, readPartition } from '../support/topics.ts'
+import { ResponseError, fetchOnce, readPartition } from '../support/topics.ts'
 import { until } from '../support/waiting.ts'
 import { ReplicatedLoad, sightOf } from './replicated-load.ts'
 
@@ -162,7 +162,7 @@ async function countUnserved(t: Test, node: ClusterNode, sound: readonly Buffer[
       if (found === undefined) unserved++
       else if (storedCrc(found) !== storedCrc(batch)) t.fail(`node ${node.id} serves a different batch at ${offset}`)
     } catch (error) {
-      if (!(error instanceof AnswerError)) throw error
+      if (!(error instanceof ResponseError)) throw error
       unserved++
     }
   }

@@ -5,9 +5,9 @@
  */
 import t from 'tap'
 import { Cluster } from '../../lib/client/cluster.ts'
-import { Consumer } from '../../lib/client/consumer/consumer.ts'
+import { Fetcher } from '../../lib/client/consumer/fetcher.ts'
 import { latestTimestamp, listOffsets } from '../../lib/client/admin/offsets.ts'
-import { Producer } from '../../lib/client/producer/producer.ts'
+import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-ports.ts'
 import { assertMatch } from '../support/assertions.ts'
@@ -25,7 +25,7 @@ const recordsBefore = 20_000
 /** Producers that record the offset of each acknowledged record. */
 class Load {
   readonly #cluster: Cluster
-  readonly #producer: Producer
+  readonly #producer: BatchingProducer
   readonly #acknowledged = partitions.map(() => new Map<number, string>())
   readonly #value = Buffer.alloc(valueBytes, 'x')
   #sent = 0
@@ -35,7 +35,7 @@ class Load {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
-    this.#producer = new Producer(cluster, { lingerMs: 1, deliveryTimeoutMs: 30_000 })
+    this.#producer = new BatchingProducer(cluster, { lingerMs: 1, deliveryTimeoutMs: 30_000 })
   }
 
   get count(): number {
@@ -100,7 +100,7 @@ class Load {
       10_000,
     )
     const left = new Map(ends.map(({ partition, offset }) => [partition, offset]))
-    const consumer = new Consumer(this.#cluster)
+    const consumer = new Fetcher(this.#cluster)
     consumer.assign(partitions.map((partition) => ({ topic: 't', partition, offset: 0 })))
     const found: string[] = []
     const keys = new Set<string>()

@@ -4,7 +4,7 @@
  */
 import { Cluster } from '../../lib/client/cluster.ts'
 import { ClientError } from '../../lib/client/errors.ts'
-import { Producer } from '../../lib/client/producer/producer.ts'
+import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { crc32c } from '../../lib/common/crc32c.ts'
 import { storedCrc } from '../../lib/common/record-batch.ts'
@@ -58,7 +58,7 @@ export class ReplicatedLoad {
   readonly #random: Seeded
   readonly #valueBytes: number
   readonly #cluster: Cluster
-  readonly #producer: Producer
+  readonly #producer: BatchingProducer
   readonly #lanes: readonly Lane[]
   #sending = false
   /** How many acknowledged records a test waits for. */
@@ -85,11 +85,11 @@ export class ReplicatedLoad {
       { bootstrap, clientId: 'load', ...patience },
       { connect: connectTcp, clock: systemClock, random: systemRandom },
     )
-    this.#producer = new Producer(this.#cluster, {
+    this.#producer = new BatchingProducer(this.#cluster, {
       lingerMs: 2,
       batchBytes: 16 * 1024,
       requestTimeoutMs: 3000,
-      answerGraceMs: 500,
+      responseGraceMs: 500,
       deliveryTimeoutMs: 600_000,
     })
     this.#lanes = Array.from({ length: partitions }, (_, partition) => ({

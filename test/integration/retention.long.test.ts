@@ -8,7 +8,7 @@ import t, { type Test } from 'tap'
 import { createTopics } from '../../lib/client/admin/topics.ts'
 import { Cluster } from '../../lib/client/cluster.ts'
 import { earliestTimestamp, listOffsets } from '../../lib/client/admin/offsets.ts'
-import { Producer } from '../../lib/client/producer/producer.ts'
+import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-ports.ts'
 import { readRecords } from '../../lib/protocol/records/batch-reader.ts'
@@ -103,7 +103,7 @@ async function nodeWith(
 /** Writes `bytes` in records of 1 KB with these keys. */
 async function write(client: Cluster, bytes: number, key: (i: number) => string): Promise<void> {
   const failures: unknown[] = []
-  const producer = new Producer(client, {
+  const producer = new BatchingProducer(client, {
     batchBytes: 64 << 10,
     onOutcome: ({ error }) => void (error === undefined || failures.push(error)),
   })

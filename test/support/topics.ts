@@ -10,8 +10,8 @@ import type { Wire } from './wire.ts'
 import { until } from './waiting.ts'
 
 /** An answer with an error code where a test wanted none. */
-export class AnswerError extends Error {
-  override readonly name = 'AnswerError'
+export class ResponseError extends Error {
+  override readonly name = 'ResponseError'
   readonly code: number
 
   constructor(what: string, code: number) {
@@ -43,7 +43,7 @@ export async function createTopic(
   const [topic] = answer.topics
   if (topic === undefined) throw new Error('CreateTopics answered for no topic')
   if (topic.errorCode !== 0 && topic.errorCode !== 36)
-    throw new AnswerError(`creating ${name}: ${topic.errorMessage ?? ''}`, topic.errorCode)
+    throw new ResponseError(`creating ${name}: ${topic.errorMessage ?? ''}`, topic.errorCode)
   const found = await until(`${name} has its ${partitions} leaders`, async () => {
     const { topics } = await wire.request(metadata, 12, {
       topics: [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAA', name }],
@@ -67,7 +67,7 @@ export async function createTopic(
   return found
 }
 
-/** Writes batches to a partition in one request; resolves with the base offset. Raises AnswerError. */
+/** Writes batches to a partition in one request; resolves with the base offset. Raises ResponseError. */
 export async function writeBatches(
   wire: Wire,
   topic: string,
@@ -83,12 +83,13 @@ export async function writeBatches(
   })
   const result = answer.responses[0]?.partitionResponses[0]
   if (result === undefined) throw new Error('Produce answered for no partition')
-  if (result.errorCode !== 0) throw new AnswerError(`writing to ${topic}-${partition}`, result.errorCode)
+  if (result.errorCode !== 0) throw new ResponseError(`writing to ${topic}-${partition}`, result.errorCode)
   return result.baseOffset
 }
 
 /**
- * One answer of a fetch from one partition. Batches are whole, and each has the CRC that it claims. Raises AnswerError.
+ * One answer of a fetch from one partition. Batches are whole, and each has the CRC that it claims. Raises
+ * ResponseError.
  */
 export async function fetchOnce(
   wire: Wire,
@@ -104,10 +105,10 @@ export async function fetchOnce(
     topics: [{ topic, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: maxBytes }] }],
     forgottenTopicsData: [],
   })
-  if (answer.errorCode !== 0) throw new AnswerError('fetching', answer.errorCode)
+  if (answer.errorCode !== 0) throw new ResponseError('fetching', answer.errorCode)
   const result = answer.responses[0]?.partitions[0]
   if (result === undefined) throw new Error('Fetch answered for no partition')
-  if (result.errorCode !== 0) throw new AnswerError(`reading ${topic}-${partition} at ${offset}`, result.errorCode)
+  if (result.errorCode !== 0) throw new ResponseError(`reading ${topic}-${partition} at ${offset}`, result.errorCode)
   const { batches } = splitBatches(result.records ?? Buffer.alloc(0))
   for (const batch of batches) {
     if (storedCrc(batch) !== computedCrc(batch))
@@ -116,7 +117,7 @@ export async function fetchOnce(
   return { batches, highWatermark: result.highWatermark }
 }
 
-/** Every batch of a partition from `from` up to its high watermark. Raises AnswerError. */
+/** Every batch of a partition from `from` up to its high watermark. Raises ResponseError. */
 export async function readPartition(wire: Wire, topic: string, partition: number, from = 0): Promise<Buffer[]> {
   const all: Buffer[] = []
   let offset = from
@@ -131,12 +132,12 @@ export async function readPartition(wire: Wire, topic: string, partition: number
   }
 }
 
-/** The offset behind the last record of a partition. Raises AnswerError. */
+/** The offset behind the last record of a partition. Raises ResponseError. */
 export function endOffset(wire: Wire, topic: string, partition: number): Promise<number> {
   return offsetAt(wire, topic, partition, -1)
 }
 
-/** The first offset of a partition that can be read. Raises AnswerError. */
+/** The first offset of a partition that can be read. Raises ResponseError. */
 export function startOffset(wire: Wire, topic: string, partition: number): Promise<number> {
   return offsetAt(wire, topic, partition, -2)
 }
@@ -149,6 +150,6 @@ async function offsetAt(wire: Wire, topic: string, partition: number, timestamp:
   })
   const result = answer.topics[0]?.partitions[0]
   if (result === undefined) throw new Error('ListOffsets answered for no partition')
-  if (result.errorCode !== 0) throw new AnswerError(`offset of ${topic}-${partition}`, result.errorCode)
+  if (result.errorCode !== 0) throw new ResponseError(`offset of ${topic}-${partition}`, result.errorCode)
   return result.offset
 }

@@ -1,4 +1,4 @@
-/** Lists, creates and deletes ACLs. All functions throw AnswerError and ClientError. */
+/** Lists, creates and deletes ACLs. All functions throw ResponseError and ClientError. */
 import {
   type Acl,
   type AclFilter,

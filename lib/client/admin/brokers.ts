@@ -1,4 +1,4 @@
-/** Broker registrations, leader elections and features. All functions throw AnswerError and ClientError. */
+/** Broker registrations, leader elections and features. All functions throw ResponseError and ClientError. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { apiVersions as apiVersionsApi } from '../../protocol/schemas/18-api-versions.ts'
 import { electLeaders as electLeadersApi } from '../../protocol/schemas/43-elect-leaders.ts'
@@ -6,7 +6,7 @@ import { updateFeatures as updateFeaturesApi } from '../../protocol/schemas/57-u
 import { unregisterBroker as unregisterBrokerApi } from '../../protocol/schemas/64-unregister-broker.ts'
 import { retryChange, throwIfUndecided, type Outcome, outcome, responseTimeout } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, checkCode } from '../errors.ts'
+import { ResponseError, checkCode } from '../errors.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 
 /** Removes a broker that will not come back. Throws BROKER_ID_NOT_REGISTERED if there is none with this id. */
@@ -16,7 +16,7 @@ export async function unregisterBroker(cluster: Cluster, id: NodeId, timeoutMs: 
     try {
       checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
     } catch (error) {
-      if (!attempt.mayBeDone || !(error instanceof AnswerError) || error.error !== 'BROKER_ID_NOT_REGISTERED')
+      if (!attempt.mayBeDone || !(error instanceof ResponseError) || error.error !== 'BROKER_ID_NOT_REGISTERED')
         throw error
     }
   })
@@ -29,7 +29,7 @@ export type Election = 'preferred' | 'unclean'
 export interface ElectedPartition {
   readonly topic: string
   readonly partition: number
-  readonly error: AnswerError | undefined
+  readonly error: ResponseError | undefined
 }
 
 /**

@@ -7,15 +7,15 @@ import type { Millis } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
 import type { Subject } from '../subject.ts'
-import { AnswerError, responseError, ClientError } from '../errors.ts'
+import { ResponseError, responseError, ClientError } from '../errors.ts'
 
 /** The result or the error of one item of a request. */
 export type Outcome<T> = { readonly name: string } & (
-  { readonly result: T; readonly error?: undefined } | { readonly result?: undefined; readonly error: AnswerError }
+  { readonly result: T; readonly error?: undefined } | { readonly result?: undefined; readonly error: ResponseError }
 )
 
 /** Throws the first error among the outcomes, if there is one. */
-export function throwError(outcomes: readonly { readonly error?: AnswerError | undefined }[]): void {
+export function throwError(outcomes: readonly { readonly error?: ResponseError | undefined }[]): void {
   for (const { error } of outcomes) if (error !== undefined) throw error
 }
 
@@ -37,14 +37,14 @@ export function responseTimeout({ timeoutMs }: Attempt): { readonly timeoutMs: M
 
 /**
  * Runs a change, and retries it on other brokers after transient errors. `run` must be idempotent, because a change can
- * take effect even if the broker dies before it responds. Throws AnswerError and ClientError.
+ * take effect even if the broker dies before it responds. Throws ResponseError and ClientError.
  */
 export async function retryChange<T>(
   cluster: Cluster,
   timeoutMs: Millis,
   run: (connection: Connection, attempt: Attempt) => Promise<T>,
 ): Promise<T> {
-  const { clock } = cluster.ports
+  const { clock } = cluster.deps
   const deadline = clock.monotonic() + timeoutMs
   let mayBeDone = false
   let controllerOnly = false
@@ -57,8 +57,8 @@ export async function retryChange<T>(
         return await cluster.awaitWhileListed(connection, run(connection, attempt))
       } catch (error) {
         if (error instanceof ClientError && (error.kind === 'closed' || error.kind === 'timeout')) mayBeDone = true
-        if (error instanceof AnswerError && error.error === 'REQUEST_TIMED_OUT') mayBeDone = true
-        if (error instanceof AnswerError && error.error === 'NOT_CONTROLLER') controllerOnly = !controllerOnly
+        if (error instanceof ResponseError && error.error === 'REQUEST_TIMED_OUT') mayBeDone = true
+        if (error instanceof ResponseError && error.error === 'NOT_CONTROLLER') controllerOnly = !controllerOnly
         throw error
       }
     },
@@ -75,7 +75,7 @@ function isRetriableChange(error: unknown): boolean {
   if (error instanceof ClientError)
     return error.kind === 'connect' || error.kind === 'closed' || error.kind === 'unreachable'
   return (
-    error instanceof AnswerError &&
+    error instanceof ResponseError &&
     (error.error === 'NOT_CONTROLLER' || error.error === 'BROKER_NOT_AVAILABLE' || error.error === 'REQUEST_TIMED_OUT')
   )
 }

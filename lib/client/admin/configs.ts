@@ -1,4 +1,4 @@
-/** Configs of topics, groups and brokers. All functions throw AnswerError and ClientError. */
+/** Configs of topics, groups and brokers. All functions throw ResponseError and ClientError. */
 import type { AclOperation } from '../../common/acls.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
@@ -7,7 +7,7 @@ import { incrementalAlterConfigs } from '../../protocol/schemas/44-incremental-a
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
 import type { Subject } from '../subject.ts'
-import { AnswerError, checkCode } from '../errors.ts'
+import { ResponseError, checkCode } from '../errors.ts'
 
 /** A topic, group or broker. A broker's name is its id; the empty name selects the cluster-wide broker defaults. */
 export interface ConfigResource {
@@ -60,7 +60,7 @@ async function connectionFor(cluster: Cluster, resource: ConfigResource): Promis
   const id = Number(resource.name)
   const view = await cluster.metadata([])
   if (!view.brokers.some((broker) => broker.id === id))
-    throw new AnswerError('BROKER_ID_NOT_REGISTERED', view.answeredBy, `Broker ${resource.name} is not registered.`)
+    throw new ResponseError('BROKER_ID_NOT_REGISTERED', view.answeredBy, `Broker ${resource.name} is not registered.`)
   return cluster.broker(id)
 }
 

@@ -16,13 +16,13 @@ export interface FaultCommand {
 
 /**
  * Applies a command to one node, which must be the only bootstrap address of `cluster`, and returns its active faults.
- * An empty command changes nothing. Throws AnswerError and ClientError.
+ * An empty command changes nothing. Throws ResponseError and ClientError.
  */
 export async function injectFaults(cluster: Cluster, command: FaultCommand): Promise<readonly Fault[]> {
   return commandFaults(await cluster.anyBroker(), command)
 }
 
-/** Returns the active faults of a node, which must run with chaos.enabled. Throws AnswerError and ClientError. */
+/** Returns the active faults of a node, which must run with chaos.enabled. Throws ResponseError and ClientError. */
 export async function describeFaults(cluster: Cluster, nodeId: NodeId): Promise<readonly Fault[]> {
   return commandFaults(await cluster.broker(nodeId), {})
 }

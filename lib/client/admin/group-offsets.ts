@@ -1,4 +1,4 @@
-/** Fetches, commits and deletes the offsets of groups. All functions throw AnswerError and ClientError. */
+/** Fetches, commits and deletes the offsets of groups. All functions throw ResponseError and ClientError. */
 import { errorName, type ErrorName } from '../../common/errors.ts'
 import { type LeaderEpoch, type Millis, type NodeId, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
@@ -8,7 +8,7 @@ import { offsetFetch as offsetFetchApi } from '../../protocol/schemas/09-offset-
 import { offsetDelete as offsetDeleteApi } from '../../protocol/schemas/47-offset-delete.ts'
 import type { Cluster } from '../cluster.ts'
 import { type GroupCoordinator, groupErrorOf } from '../group-coordinator.ts'
-import { type AnswerError, responseError, isTransient } from '../errors.ts'
+import { type ResponseError, responseError, isTransient } from '../errors.ts'
 import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { earliestTimestamp, latestTimestamp, offsetsOfLeader, type OffsetQuery, type Isolation } from './offsets.ts'
 
@@ -43,7 +43,7 @@ export interface Membership {
 
 /** The result for one partition. */
 export interface PartitionOutcome extends NamedPartition {
-  readonly error: AnswerError | undefined
+  readonly error: ResponseError | undefined
 }
 
 /** The membership to use in requests that do not come from a group member. */

@@ -1,4 +1,4 @@
-/** Lists, describes and deletes groups. All functions throw AnswerError and ClientError. */
+/** Lists, describes and deletes groups. All functions throw ResponseError and ClientError. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { describeGroups as describeGroupsApi } from '../../protocol/schemas/15-describe-groups.ts'
@@ -9,7 +9,7 @@ import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { type NamedPartitions, readAssignment, readSubscription } from '../consumer/consumer-protocol.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
-import { AnswerError, checkCode, ClientError, shouldRetry } from '../errors.ts'
+import { ResponseError, checkCode, ClientError, shouldRetry } from '../errors.ts'
 
 /** Maximum number of groups to process concurrently. */
 const maxParallel = 16
@@ -115,7 +115,8 @@ async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescrip
       // Fall back to DescribeGroups, since this may be a classic group. UNSUPPORTED_VERSION means that group.version is
       // 0, in which case all groups are classic.
       const isOther =
-        error instanceof AnswerError && (error.error === 'GROUP_ID_NOT_FOUND' || error.error === 'UNSUPPORTED_VERSION')
+        error instanceof ResponseError &&
+        (error.error === 'GROUP_ID_NOT_FOUND' || error.error === 'UNSUPPORTED_VERSION')
       if (!isOther) throw error
     }
   }
@@ -126,7 +127,7 @@ async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescrip
   })
   const group = groups[0] as ClassicGroup
   if (group.groupState === 'Dead')
-    throw new AnswerError('GROUP_ID_NOT_FOUND', connection.address, `Group "${groupId}" does not exist.`)
+    throw new ResponseError('GROUP_ID_NOT_FOUND', connection.address, `Group "${groupId}" does not exist.`)
   return classicDescription(group, nodeId)
 }
 
@@ -218,7 +219,7 @@ export async function deleteGroups(
         })
       } catch (error) {
         // The group was probably deleted by an earlier attempt whose response was lost.
-        if (mayBeDone && error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND') return
+        if (mayBeDone && error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return
         if (error instanceof ClientError && (error.kind === 'closed' || error.kind === 'timeout')) mayBeDone = true
         throw error
       }
@@ -227,7 +228,7 @@ export async function deleteGroups(
   })
 }
 
-/** Runs a function for each group with bounded concurrency. An AnswerError becomes that group's outcome. */
+/** Runs a function for each group with bounded concurrency. An ResponseError becomes that group's outcome. */
 export async function eachGroup<T>(
   groupIds: readonly string[],
   run: (groupId: string) => Promise<T>,
@@ -245,7 +246,7 @@ async function outcomeOf<T>(name: string, run: (groupId: string) => Promise<T>):
   try {
     return { name, result: await run(name) }
   } catch (error) {
-    if (error instanceof AnswerError) return { name, error }
+    if (error instanceof ResponseError) return { name, error }
     throw error
   }
 }

@@ -3,7 +3,7 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { describePartitionHistory as describePartitionHistoryApi } from '../../protocol/schemas/10002-describe-partition-history.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, checkCode, ClientError, shouldRetry } from '../errors.ts'
+import { ResponseError, checkCode, ClientError, shouldRetry } from '../errors.ts'
 
 /** An offset in the metadata log and its timestamp, which is -1 if it is unknown. */
 export interface MetadataPosition {
@@ -206,5 +206,5 @@ function eventOf(event: Page['events'][number], broker: string): HistoryEvent {
 /** Returns whether an error means that the brokers do not support this API. Apache Kafka closes the connection. */
 export function isHistoryUnsupported(error: unknown): boolean {
   if (error instanceof ClientError) return error.kind === 'closed'
-  return error instanceof AnswerError && error.error === 'UNSUPPORTED_VERSION'
+  return error instanceof ResponseError && error.error === 'UNSUPPORTED_VERSION'
 }

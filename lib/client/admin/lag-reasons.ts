@@ -35,7 +35,7 @@ export async function lagReasons(
     const unread = partitions.filter(({ lag }) => lag !== 0)
     const held = await heldOffsets(cluster, open, group.groupId, unread, maxWaitMs).catch(() => undefined)
     const reasons = [
-      ...transactionReasons(held, unread, cluster.ports.clock.now()),
+      ...transactionReasons(held, unread, cluster.deps.clock.now()),
       ...otherReasons(held, unread, missing),
     ]
     if (partitions.length === 0 && reasons.length === 0) reasons.push({ partitions: [], text: uncommitted })

@@ -35,7 +35,7 @@ const maxBoundsMs: Millis = 3000
 
 /**
  * Returns the lag of each group, in order, requesting each partition's bounds only once. Callers that poll should reuse
- * `ends`, whose cache avoids most reads. Throws AnswerError and ClientError.
+ * `ends`, whose cache avoids most reads. Throws ResponseError and ClientError.
  */
 export async function groupLags(
   cluster: Cluster,

@@ -35,7 +35,7 @@ export interface ReplicaSize extends NamedPartition {
   readonly sizeBytes: number
 }
 
-/** Returns the sizes of the replicas that a broker hosts for these partitions. Throws AnswerError and ClientError. */
+/** Returns the sizes of the replicas that a broker hosts for these partitions. Throws ResponseError and ClientError. */
 export async function replicaSizes(
   cluster: Cluster,
   nodeId: NodeId,

@@ -40,7 +40,7 @@ export async function readManyGroups(
   try {
     const coordinators = await coordinatorsOf(await cluster.anyBroker(), groupIds)
     const reading = Promise.all(Array.from(coordinators, ([id, ids]) => readFrom(cluster, id, ids, states)))
-    await withTimeLimit(cluster.ports.clock, maxWaitMs, 'A coordinator is not responding.', reading)
+    await withTimeLimit(cluster.deps.clock, maxWaitMs, 'A coordinator is not responding.', reading)
   } catch {
     // The caller's individual queries will report the error.
   }

@@ -25,10 +25,10 @@ export interface HeldOffsets {
   readonly transactions: readonly TransactionInfo[]
 }
 
-/** Lists the open transactions that have written to the offsets topic. Throws AnswerError and ClientError. */
+/** Lists the open transactions that have written to the offsets topic. Throws ResponseError and ClientError. */
 export async function openOffsetTransactions(cluster: Cluster, timeoutMs: Millis): Promise<readonly TransactionInfo[]> {
   const listed = listTransactions(cluster, timeoutMs, [offsetsTopic])
-  const all = await withTimeLimit(cluster.ports.clock, timeoutMs, 'Listing the transactions timed out.', listed)
+  const all = await withTimeLimit(cluster.deps.clock, timeoutMs, 'Listing the transactions timed out.', listed)
   return all.filter(
     (transaction) =>
       isOpenTransaction(transaction) && transaction.partitions.some(({ topic }) => topic === offsetsTopic),
@@ -37,7 +37,7 @@ export async function openOffsetTransactions(cluster: Cluster, timeoutMs: Millis
 
 /**
  * Returns which of the `open` transactions (from `openOffsetTransactions`) block a group's partitions, or undefined if
- * none does. Throws AnswerError and ClientError.
+ * none does. Throws ResponseError and ClientError.
  */
 export async function heldOffsets(
   cluster: Cluster,

@@ -60,7 +60,7 @@ function requestedOffset(target: UniformTarget, { start, end, committed, atTime 
   }
 }
 
-/** Returns the current offsets of each partition, in order. Throws AnswerError and ClientError. */
+/** Returns the current offsets of each partition, in order. Throws ResponseError and ClientError. */
 export async function currentOffsets(
   cluster: Cluster,
   partitions: readonly NamedPartition[],

@@ -7,7 +7,7 @@ import { eachGroup, listGroups } from './groups.ts'
 
 /**
  * Returns the committed offsets for these topics, keyed by group id. Groups that have none, or that `includesGroup`
- * rejects, are omitted. Throws AnswerError and ClientError.
+ * rejects, are omitted. Throws ResponseError and ClientError.
  */
 export async function offsetsByGroup(
   cluster: Cluster,

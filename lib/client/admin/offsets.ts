@@ -4,7 +4,7 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { listOffsets as listOffsetsApi } from '../../protocol/schemas/02-list-offsets.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError } from '../errors.ts'
+import { ResponseError } from '../errors.ts'
 import { groupByTopic, partitionKey } from '../topic-partition.ts'
 import { withTimeLimit } from '../time-limit.ts'
 
@@ -37,7 +37,8 @@ export interface OffsetResult extends OffsetQuery {
 }
 
 /**
- * Returns a result for each query, in order. Throws AnswerError, for example for an unknown partition, and ClientError.
+ * Returns a result for each query, in order. Throws ResponseError, for example for an unknown partition, and
+ * ClientError.
  */
 export async function listOffsets(
   cluster: Cluster,
@@ -72,7 +73,7 @@ export function offsetsOfLeader(
 ): Promise<readonly OffsetResult[]> {
   const [{ topic, partition } = { topic: '', partition: 0 }] = queries
   const message = `The leader of ${topic}/${partition} did not respond within ${timeoutMs} ms.`
-  return withTimeLimit(cluster.ports.clock, timeoutMs, message, listOffsets(cluster, queries, timeoutMs, isolation))
+  return withTimeLimit(cluster.deps.clock, timeoutMs, message, listOffsets(cluster, queries, timeoutMs, isolation))
 }
 
 async function queryLeader(
@@ -92,12 +93,12 @@ async function queryLeader(
     isolationLevel: isolationLevel(isolation),
     topics,
   })
-  let failure: AnswerError | undefined
+  let failure: ResponseError | undefined
   for (const { name: topic, partitions } of response.topics) {
     for (const { partitionIndex: partition, errorCode, offset, timestamp } of partitions) {
       if (errorCode === 0) results.set(partitionKey({ topic, partition }), { topic, partition, offset, timestamp })
       else {
-        failure ??= new AnswerError(errorName(errorCode), connection.address, null, { topic, partition })
+        failure ??= new ResponseError(errorName(errorCode), connection.address, null, { topic, partition })
         cluster.markStale(topic)
       }
     }

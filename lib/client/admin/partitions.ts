@@ -21,7 +21,7 @@ const pageSize = 2000
 
 /**
  * Describes the given topics, or all topics if `names` is null. Topic-level errors are returned in the topic's entry.
- * Throws AnswerError and ClientError.
+ * Throws ResponseError and ClientError.
  */
 export async function describeTopics(
   cluster: Cluster,

@@ -1,5 +1,5 @@
 /**
- * The metadata quorum: describe it, add and remove voters, transfer leadership. All functions throw AnswerError and
+ * The metadata quorum: describe it, add and remove voters, transfer leadership. All functions throw ResponseError and
  * ClientError.
  */
 import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
@@ -9,7 +9,7 @@ import { removeRaftVoter as removeRaftVoterApi } from '../../protocol/schemas/81
 import { transferLeadership as transferLeadershipApi } from '../../protocol/schemas/10000-transfer-leadership.ts'
 import { retryChange, responseTimeout } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, checkCode, ClientError } from '../errors.ts'
+import { ResponseError, checkCode, ClientError } from '../errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 
 /** A voter or observer, as reported by the leader. */
@@ -130,12 +130,12 @@ interface ErrorFields {
 function checkUnlessDone(
   { errorCode, errorMessage }: ErrorFields,
   broker: string,
-  doneBefore: AnswerError['error'] | undefined,
+  doneBefore: ResponseError['error'] | undefined,
 ): void {
   try {
     checkCode(errorCode, broker, errorMessage, { operation: 'alter' })
   } catch (error) {
-    if (!(error instanceof AnswerError) || error.error !== doneBefore) throw error
+    if (!(error instanceof ResponseError) || error.error !== doneBefore) throw error
   }
 }
 

@@ -1,4 +1,4 @@
-/** Lists and changes client quotas (KIP-546). All functions throw AnswerError and ClientError. */
+/** Lists and changes client quotas (KIP-546). All functions throw ResponseError and ClientError. */
 import type { Millis } from '../../common/ids.ts'
 import { describeClientQuotas } from '../../protocol/schemas/48-describe-client-quotas.ts'
 import { alterClientQuotas } from '../../protocol/schemas/49-alter-client-quotas.ts'

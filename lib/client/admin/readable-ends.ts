@@ -73,7 +73,7 @@ export class ReadableEnds {
    * exceeds `timeoutMs`, the result is the best known upper bound. Does not throw.
    */
   async find(ranges: readonly UnreadRange[], timeoutMs: Millis): Promise<ReadonlyMap<string, Offset>> {
-    const now = this.#cluster.ports.clock.monotonic()
+    const now = this.#cluster.deps.clock.monotonic()
     for (const [key, { since }] of this.#cache) if (now - since > maxAgeMs) this.#cache.delete(key)
     const searches = ranges.flatMap((range): Search[] => {
       const key = partitionKey(range)
@@ -104,7 +104,7 @@ export class ReadableEnds {
     searches: readonly Search[],
     budget: { bytes: number; readonly deadline: Millis },
   ): Promise<void> {
-    const { clock } = this.#cluster.ports
+    const { clock } = this.#cluster.deps
     let waiting = searches
     try {
       const connection = await this.#cluster.broker(leader)

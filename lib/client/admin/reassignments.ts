@@ -1,11 +1,11 @@
-/** Partition reassignments (KIP-455). All functions throw AnswerError and ClientError. */
+/** Partition reassignments (KIP-455). All functions throw ResponseError and ClientError. */
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { alterPartitionReassignments as alterApi } from '../../protocol/schemas/45-alter-partition-reassignments.ts'
 import { listPartitionReassignments as listApi } from '../../protocol/schemas/46-list-partition-reassignments.ts'
 import { retryChange, responseTimeout } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, checkCode, ClientError } from '../errors.ts'
+import { ResponseError, checkCode, ClientError } from '../errors.ts'
 import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
 
 /** New replicas of a partition, preferred leader first; null cancels its reassignment. */
@@ -15,7 +15,7 @@ export interface TargetReplicas extends NamedPartition {
 
 /** The result for one partition. */
 export interface ReassignedPartition extends NamedPartition {
-  readonly error: AnswerError | undefined
+  readonly error: ResponseError | undefined
 }
 
 /** A reassignment in progress. `replicas` includes the replicas that are being added or removed. */
@@ -49,7 +49,7 @@ export async function alterReassignments(
     return response.responses.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partitionIndex: partition, errorCode, errorMessage }) => {
         const error =
-          errorCode === 0 ? undefined : new AnswerError(errorName(errorCode), connection.address, errorMessage)
+          errorCode === 0 ? undefined : new ResponseError(errorName(errorCode), connection.address, errorMessage)
         cluster.markStale(topic)
         const done =
           attempt.mayBeDone &&
@@ -98,8 +98,8 @@ export async function requestMoves(
   cluster: Cluster,
   moves: readonly TargetReplicas[],
   timeoutMs: number,
-): Promise<ReadonlyMap<string, AnswerError>> {
-  const errors = new Map<string, AnswerError>()
+): Promise<ReadonlyMap<string, ResponseError>> {
+  const errors = new Map<string, ResponseError>()
   for (let start = 0; start < moves.length; start += requestSize) {
     const results = await alterReassignments(cluster, moves.slice(start, start + requestSize), timeoutMs)
     for (const response of results) if (response.error !== undefined) errors.set(partitionKey(response), response.error)

@@ -10,7 +10,7 @@ const debuggingReplicaId = -2
 
 /**
  * Returns the log end offsets of one broker's replicas, keyed by `partitionKey`. Partitions that the broker does not
- * host are omitted. Throws AnswerError and ClientError.
+ * host are omitted. Throws ResponseError and ClientError.
  */
 export async function replicaEnds(
   cluster: Cluster,

@@ -61,7 +61,9 @@ export interface ReplicaPlace {
   readonly partition: number
 }
 
-/** Reads a page of batches starting at `from`, or at the log start if it is -1. Throws AnswerError and ClientError. */
+/**
+ * Reads a page of batches starting at `from`, or at the log start if it is -1. Throws ResponseError and ClientError.
+ */
 export async function readStored(
   cluster: Cluster,
   { nodeId, topic, partition }: ReplicaPlace,
@@ -88,7 +90,7 @@ export interface StoredFault {
   readonly fault: string
 }
 
-/** Makes a node verify its entire replica, which can take a long time. Throws AnswerError and ClientError. */
+/** Makes a node verify its entire replica, which can take a long time. Throws ResponseError and ClientError. */
 export async function verifyStored(cluster: Cluster, { nodeId, topic, partition }: ReplicaPlace, timeoutMs: Millis) {
   const connection = await cluster.broker(nodeId)
   const response = await connection.request(verifyLogApi, { topic, partition }, { timeoutMs, unadvertised: true })

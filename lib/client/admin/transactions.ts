@@ -1,6 +1,6 @@
 /**
  * Lists and aborts transactions, and finds the partitions in which they block read-committed consumers (KIP-664). All
- * functions throw AnswerError and ClientError.
+ * functions throw ResponseError and ClientError.
  */
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset, ProducerId, Timestamp } from '../../common/ids.ts'

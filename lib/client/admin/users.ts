@@ -1,4 +1,4 @@
-/** Users and their SCRAM credentials (KIP-554). All functions throw AnswerError and ClientError. */
+/** Users and their SCRAM credentials (KIP-554). All functions throw ResponseError and ClientError. */
 import type { Millis } from '../../common/ids.ts'
 import { describeUserScramCredentials } from '../../protocol/schemas/50-describe-user-scram-credentials.ts'
 import { alterUserScramCredentials } from '../../protocol/schemas/51-alter-user-scram-credentials.ts'

@@ -10,7 +10,7 @@ import { alterReassignments, listReassignments } from '../admin/reassignments.ts
 import { createPartitions, createTopics, deleteRecords, deleteTopics, describeCluster } from '../admin/topics.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Subject } from '../subject.ts'
-import { AnswerError, named } from '../errors.ts'
+import { ResponseError, withResource } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { checkOptions } from './check-options.ts'
 import type { AdminOptions } from './client-options.ts'
@@ -186,7 +186,7 @@ export class Admin implements AsyncDisposable {
       const { topics, answeredBy } = await this.#cluster.metadata([name])
       const [topic] = topics
       if (topic?.error !== 'NONE')
-        throw new AnswerError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', answeredBy, null, { topic: name })
+        throw new ResponseError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', answeredBy, null, { topic: name })
       return topic
     }
     return this.#call(() => this.#cluster.retryTopic(this.#timeoutMs, describe))
@@ -326,12 +326,12 @@ export class Admin implements AsyncDisposable {
    * client waits one extra second for it.
    */
   #call<T>(work: () => Promise<T>, about: Subject = {}): Promise<T> {
-    const { clock } = this.#cluster.ports
+    const { clock } = this.#cluster.deps
     const message = `The cluster did not respond within ${this.#timeoutMs} ms (timeoutMs).`
     return this.#lifetime
       .during(() => withTimeLimit(clock, this.#timeoutMs + 1000, message, work()))
       .catch((error: unknown) => {
-        throw named(error, about)
+        throw withResource(error, about)
       })
   }
 

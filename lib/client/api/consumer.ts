@@ -69,7 +69,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     this.#signal = signal
     this.#decoder = new RecordDecoder(options)
     this.#onInvalid = options.onInvalid
-    const { onLost, onRetry = warningsFor(cluster.ports.clock) } = options
+    const { onLost, onRetry = warningsFor(cluster.deps.clock) } = options
     this.#consumer = new GroupConsumer(cluster, {
       ...consumerEngineOptions(options),
       onRetry,
@@ -86,7 +86,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     })
     const end = async (): Promise<void> => {
       try {
-        if (this.#forEach !== undefined) await this.#forEach.stop(cluster.ports.clock)
+        if (this.#forEach !== undefined) await this.#forEach.stop(cluster.deps.clock)
         await this.#consumer.close()
       } finally {
         cluster.close()

@@ -2,8 +2,8 @@
 import { systemClock, systemRandom } from '../../common/system-ports.ts'
 import { parseBootstrap } from '../bootstrap.ts'
 import { Cluster } from '../cluster.ts'
-import { loginOf } from '../login.ts'
-import type { ClientPorts, Connect } from '../ports.ts'
+import { loginOf } from '../sasl.ts'
+import type { ClientDeps, Connect } from '../deps.ts'
 import { connectorWithTls, connectTcp } from '../tcp.ts'
 import type { ClientOptions } from './client-options.ts'
 
@@ -11,7 +11,7 @@ import type { ClientOptions } from './client-options.ts'
 export type SecurityOptions = Pick<ClientOptions, 'ssl' | 'sasl'>
 
 /** Returns the production dependencies of a client. Throws a Node.js error if a key or certificate is invalid. */
-export function clientPorts({ ssl = false, sasl }: SecurityOptions = {}): ClientPorts {
+export function clientDeps({ ssl = false, sasl }: SecurityOptions = {}): ClientDeps {
   const connect = ssl === false ? connectTcp : connectorWithTls(ssl === true ? {} : ssl)
   const login = sasl === undefined ? undefined : loginOf(sasl, systemRandom)
   return { connect, clock: systemClock, random: systemRandom, login }
@@ -25,13 +25,13 @@ export function openCluster(options: ClientOptions, allowAutoTopicCreation = fal
   const { bootstrapServers } = options
   const bootstrap = parseBootstrap(typeof bootstrapServers === 'string' ? bootstrapServers : bootstrapServers.join(','))
   if (typeof bootstrap === 'string') throw new TypeError(`bootstrapServers: ${bootstrap}`)
-  const ports = clientPorts(options)
+  const deps = clientDeps(options)
   const connect: Connect = (address, listener) => {
-    const channel = ports.connect(address, listener)
+    const channel = deps.connect(address, listener)
     channel.unref?.()
     return channel
   }
-  return new Cluster({ ...omitUndefined(options), bootstrap, allowAutoTopicCreation }, { ...ports, connect })
+  return new Cluster({ ...omitUndefined(options), bootstrap, allowAutoTopicCreation }, { ...deps, connect })
 }
 
 /** Removes properties whose value is undefined, so that they do not override defaults. */

@@ -1,5 +1,5 @@
 /** The public producer. */
-import { Producer as BatchingProducer, type ProducerRecord as EncodedRecord } from '../producer/producer.ts'
+import { BatchingProducer, type ProducerRecord as EncodedRecord } from '../producer/producer.ts'
 import type { BatchOutcome } from '../producer/batch-queue.ts'
 import { TransactionalProducer } from '../producer/transactional-producer.ts'
 import { checkOptions } from './check-options.ts'

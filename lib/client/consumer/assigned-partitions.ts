@@ -5,7 +5,7 @@
 import { type Millis, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'
 import type { GroupCoordinator } from '../group-coordinator.ts'
-import type { AnswerError } from '../errors.ts'
+import type { ResponseError } from '../errors.ts'
 import { commitOffsets, type Membership, type NewOffset } from '../admin/group-offsets.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -78,7 +78,7 @@ export class AssignedPartitions {
 
   /**
    * Waits for earlier commits, then commits the positions of the partitions that are still assigned. `member` is called
-   * for the current membership before each attempt. Throws AnswerError and ClientError.
+   * for the current membership before each attempt. Throws ResponseError and ClientError.
    */
   commit(
     partitions: readonly AssignedPartition[],
@@ -116,7 +116,7 @@ export class AssignedPartitions {
     member: () => Membership | undefined,
     timeoutMs: Millis,
   ): Promise<void> {
-    const { clock } = this.#cluster.ports
+    const { clock } = this.#cluster.deps
     const deadline = clock.monotonic() + timeoutMs
     const done = new Set<string>()
     for (;;) {
@@ -132,7 +132,7 @@ export class AssignedPartitions {
         membership,
       )
       const errors = new Map(outcomes.map((outcome) => [partitionKey(outcome), outcome.error]))
-      const failures: AnswerError[] = []
+      const failures: ResponseError[] = []
       for (const offset of due) {
         const error = errors.get(partitionKey(offset))
         // If the topic was deleted, its offset is no longer needed.

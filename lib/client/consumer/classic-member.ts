@@ -17,7 +17,7 @@ import {
   writeAssignment,
   writeSubscription,
 } from './consumer-protocol.ts'
-import { AnswerError, ClientError, isTransient } from '../errors.ts'
+import { ResponseError, ClientError, isTransient } from '../errors.ts'
 import type { GroupMember, MemberDeps } from './group-member.ts'
 import type { Membership } from '../admin/group-offsets.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
@@ -42,9 +42,9 @@ export class ClassicMember implements GroupMember {
   #isJoining = false
   #running: Promise<void> | undefined
 
-  constructor(ports: MemberDeps) {
-    this.#deps = ports
-    this.#delay = new InterruptibleDelay(ports.cluster.ports.clock)
+  constructor(deps: MemberDeps) {
+    this.#deps = deps
+    this.#delay = new InterruptibleDelay(deps.cluster.deps.clock)
   }
 
   get membership(): Membership {
@@ -85,7 +85,7 @@ export class ClassicMember implements GroupMember {
         await this.#participate(assigned)
       } catch (error) {
         if (this.#ended) return
-        const rejoin = error instanceof AnswerError ? rejoinAfter(error) : undefined
+        const rejoin = error instanceof ResponseError ? rejoinAfter(error) : undefined
         if (rejoin === undefined && !isTransient(error)) {
           this.#ended = true
           listener.failed(error instanceof Error ? error : new Error(String(error)))
@@ -209,9 +209,9 @@ export class ClassicMember implements GroupMember {
         if (!isRebalancing && (await this.#topicsChanged())) return 'rebalance'
       } catch (error) {
         if (this.#ended) return 'rebalance'
-        if (error instanceof AnswerError && error.error === 'REBALANCE_IN_PROGRESS') {
+        if (error instanceof ResponseError && error.error === 'REBALANCE_IN_PROGRESS') {
           if (!isRebalancing) return 'rebalance'
-        } else if (error instanceof AnswerError && rejoinAfter(error) !== undefined) {
+        } else if (error instanceof ResponseError && rejoinAfter(error) !== undefined) {
           listener.retrying(error)
           if (rejoinAfter(error) === 'as new member') this.#memberId = ''
           return 'lost'
@@ -237,7 +237,7 @@ export class ClassicMember implements GroupMember {
 }
 
 /** Returns how to rejoin the group after an error, or undefined if rejoining would not help. */
-function rejoinAfter({ error }: AnswerError): 'as same member' | 'as new member' | undefined {
+function rejoinAfter({ error }: ResponseError): 'as same member' | 'as new member' | undefined {
   switch (error) {
     case 'UNKNOWN_MEMBER_ID':
       return 'as new member'

@@ -7,7 +7,7 @@ import { backoffMs } from '../../common/backoff.ts'
 import type { Millis, TopicId } from '../../common/ids.ts'
 import type { RequestInput, ResponseOf } from '../../protocol/schema.ts'
 import { consumerGroupHeartbeat } from '../../protocol/schemas/68-consumer-group-heartbeat.ts'
-import { AnswerError, isTransient } from '../errors.ts'
+import { ResponseError, isTransient } from '../errors.ts'
 import type { GroupMember, MemberDeps } from './group-member.ts'
 import type { Membership } from '../admin/group-offsets.ts'
 import type { NamedPartition } from '../topic-partition.ts'
@@ -40,10 +40,10 @@ export class ConsumerMember implements GroupMember {
   #ended = false
   #running: Promise<void> | undefined
 
-  constructor(ports: MemberDeps) {
-    this.#deps = ports
-    this.#memberId = ports.cluster.ports.random.uuid()
-    this.#delay = new InterruptibleDelay(ports.cluster.ports.clock)
+  constructor(deps: MemberDeps) {
+    this.#deps = deps
+    this.#memberId = deps.cluster.deps.random.uuid()
+    this.#delay = new InterruptibleDelay(deps.cluster.deps.clock)
   }
 
   get membership(): Membership {
@@ -203,7 +203,7 @@ export class ConsumerMember implements GroupMember {
     const delayMs = backoffMs(failures, cluster.options.retryBackoffMs, cluster.options.retryBackoffMaxMs)
     this.#mustSendFull = true
     if (
-      error instanceof AnswerError &&
+      error instanceof ResponseError &&
       (error.error === 'FENCED_MEMBER_EPOCH' || error.error === 'UNKNOWN_MEMBER_ID')
     ) {
       this.#incarnation++

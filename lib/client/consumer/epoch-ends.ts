@@ -2,7 +2,7 @@
 import { errorName } from '../../common/errors.ts'
 import { offsetForLeaderEpoch } from '../../protocol/schemas/23-offset-for-leader-epoch.ts'
 import type { Connection } from '../connection.ts'
-import { AnswerError } from '../errors.ts'
+import { ResponseError } from '../errors.ts'
 import { groupByTopic, partitionKey } from '../topic-partition.ts'
 import type { PartitionFetch } from './fetch-session.ts'
 import type { EpochEnd } from './leader-epochs.ts'
@@ -19,7 +19,7 @@ export function supportsEpochEnds(connection: Connection): boolean {
 export async function epochEnds(
   connection: Connection,
   partitions: readonly PartitionFetch[],
-): Promise<ReadonlyMap<string, EpochEnd | AnswerError>> {
+): Promise<ReadonlyMap<string, EpochEnd | ResponseError>> {
   const topics = Array.from(groupByTopic(partitions), ([topic, ofTopic]) => ({
     topic,
     partitions: ofTopic.map(({ partition, leaderEpoch, lastEpoch }) => ({
@@ -29,14 +29,14 @@ export async function epochEnds(
     })),
   }))
   const response = await connection.request(offsetForLeaderEpoch, { replicaId: -1, topics })
-  const ends = new Map<string, EpochEnd | AnswerError>()
+  const ends = new Map<string, EpochEnd | ResponseError>()
   for (const { topic, partitions: answered } of response.topics)
     for (const { partition, errorCode, leaderEpoch, endOffset } of answered)
       ends.set(
         partitionKey({ topic, partition }),
         errorCode === 0
           ? { epoch: leaderEpoch, endOffset }
-          : new AnswerError(errorName(errorCode), connection.address, `Partition ${partition} of "${topic}".`),
+          : new ResponseError(errorName(errorCode), connection.address, `Partition ${partition} of "${topic}".`),
       )
   return ends
 }

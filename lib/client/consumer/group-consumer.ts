@@ -8,12 +8,12 @@ import type { Timer } from '../../common/ports.ts'
 import type { Membership, NewOffset } from '../admin/group-offsets.ts'
 import type { Truncation } from '../api/records.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, lostPartitions, named, refusedTo } from '../errors.ts'
+import { ResponseError, lostPartitions, withResource, withOperation } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { type AssignedPartition, AssignedPartitions } from './assigned-partitions.ts'
 import { InFlightChunk, InFlightChunks } from './in-flight-chunks.ts'
-import { type Choice, Consumer } from './consumer.ts'
+import { type Choice, Fetcher } from './fetcher.ts'
 import { truncationText } from './consumer-options.ts'
 import type { RecordChunk } from './fetched-batches.ts'
 import type { GroupMember, MemberListener } from './group-member.ts'
@@ -36,7 +36,7 @@ export class GroupConsumer {
   readonly #cluster: Cluster
   readonly #options: GroupOptions
   readonly #coordinator: GroupCoordinator
-  readonly #consumer: Consumer
+  readonly #consumer: Fetcher
   readonly #assigned: AssignedPartitions
   readonly #polls: PollLimit
   #newMember: (() => GroupMember) | undefined
@@ -44,7 +44,7 @@ export class GroupConsumer {
   /** Whether the consumer has left the group after a poll timeout. It rejoins when the application polls again. */
   #isAway = false
   /** The error that `commit` throws after partitions were lost. It is cleared when the application polls again. */
-  #loss: AnswerError | undefined
+  #loss: ResponseError | undefined
   readonly #inFlight = new InFlightChunks()
   /** Increases whenever all partitions are lost; work that began earlier is dropped. */
   #lossCount = 0
@@ -59,7 +59,7 @@ export class GroupConsumer {
     this.#assigned = new AssignedPartitions(cluster, this.#coordinator)
     const onOutOfRange = ({ topic, partition }: NamedPartition): void =>
       void this.#resetOffset({ topic, partition }).catch((error: unknown) => this.#fail(error))
-    this.#consumer = new Consumer(cluster, {
+    this.#consumer = new Fetcher(cluster, {
       onRetry: (error) => this.#reportRetry(error),
       ...(options.rackId !== undefined && { rackId: options.rackId }),
       ...options.consumer,
@@ -67,7 +67,7 @@ export class GroupConsumer {
       onTruncation: (truncation) => this.#handleTruncation(truncation),
     })
     const { maxPollIntervalMs } = this.#options
-    this.#polls = new PollLimit(cluster.ports.clock, maxPollIntervalMs, () => void this.#leaveUntilNext())
+    this.#polls = new PollLimit(cluster.deps.clock, maxPollIntervalMs, () => void this.#leaveUntilNext())
     void this.#start()
   }
 
@@ -98,7 +98,7 @@ export class GroupConsumer {
 
   /**
    * Marks the previous chunk as processed and waits for the next; undefined once the consumer is closed. Throws
-   * AnswerError and ClientError after a fatal error.
+   * ResponseError and ClientError after a fatal error.
    */
   async next(): Promise<RecordChunk | undefined> {
     this.#finishProcessing()
@@ -227,12 +227,14 @@ export class GroupConsumer {
     if (this.#member instanceof ManualMember) this.#member.assign(partitions)
   }
 
-  /** Throws AnswerError if the application has lost its partitions since it asked for records. */
+  /** Throws ResponseError if the application has lost its partitions since it asked for records. */
   assertNotLost(): void {
     if (this.#loss !== undefined) throw this.#loss
   }
 
-  /** Commits processed records. Throws AnswerError, for example if the partitions were reassigned, and ClientError. */
+  /**
+   * Commits processed records. Throws ResponseError, for example if the partitions were reassigned, and ClientError.
+   */
   async commit(): Promise<void> {
     this.assertNotLost()
     await this.#commit(this.#assigned.all)
@@ -253,10 +255,7 @@ export class GroupConsumer {
     )
   }
 
-  /**
-   * Commits processed records and leaves the group. In the last chunk, only records marked with `markProcessed` are
-   * committed.
-   */
+  /** Commits processed records (in the last chunk, only those passed to `markProcessed`) and leaves the group. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
   }
@@ -267,7 +266,7 @@ export class GroupConsumer {
     this.#consumer.close()
     this.#stopProcessing()
     const held = this.#assigned.all
-    const { clock } = this.#cluster.ports
+    const { clock } = this.#cluster.deps
     const deadline = clock.monotonic() + this.#options.commitTimeoutMs
     // Errors are ignored: if the member cannot leave, its session will expire.
     const limited = (work: Promise<void>): Promise<void> =>
@@ -297,8 +296,8 @@ export class GroupConsumer {
             )
       if (Member === undefined || this.isClosed) return
       const options = memberOptions(this.#options)
-      const ports = { cluster, coordinator: this.#coordinator, options, listener: this.#listener() }
-      this.#newMember = () => new Member(ports)
+      const deps = { cluster, coordinator: this.#coordinator, options, listener: this.#listener() }
+      this.#newMember = () => new Member(deps)
       this.#join()
       this.#commitLater()
       const report = (error: Error): void => this.#reportRetry(error)
@@ -407,7 +406,7 @@ export class GroupConsumer {
     const { onTruncation } = this.#options
     const text = `Partition ${move.partition} of "${move.topic}" continues at offset ${move.to} instead of ${move.from}.`
     if (onTruncation !== undefined && move.to < move.from) onTruncation({ ...move, isNewTopic: false })
-    else this.#reportRetry(new AnswerError('OFFSET_OUT_OF_RANGE', '', text))
+    else this.#reportRetry(new ResponseError('OFFSET_OUT_OF_RANGE', '', text))
   }
 
   /** Handles a log truncation. Without a callback, the consumer continues only if it has an offset reset policy. */
@@ -415,7 +414,7 @@ export class GroupConsumer {
     const held = this.#assigned.get(truncation)
     const { onTruncation, offsetReset } = this.#options
     if (held === undefined) return
-    const error = new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
+    const error = new ResponseError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
     if (onTruncation === undefined && offsetReset === 'none') return this.#fail(error)
     // The chunk in flight may extend past the truncation point. Do not commit beyond that point.
     held.end = truncation.to
@@ -425,7 +424,7 @@ export class GroupConsumer {
     else onTruncation(truncation)
   }
 
-  async #loseAll(loss: AnswerError): Promise<void> {
+  async #loseAll(loss: ResponseError): Promise<void> {
     this.#lossCount++
     const held = this.#assigned.all
     if (held.length > 0 && !this.#polls.isWaiting) this.#loss = loss
@@ -472,7 +471,7 @@ export class GroupConsumer {
   #commitLater(): void {
     const { autoCommitMs } = this.#options
     if (autoCommitMs === undefined || this.isClosed) return
-    this.#timer = this.#cluster.ports.clock.after(autoCommitMs, () => {
+    this.#timer = this.#cluster.deps.clock.after(autoCommitMs, () => {
       void this.#autoCommit(this.#assigned.all).finally(() => this.#commitLater())
     })
   }
@@ -489,7 +488,7 @@ export class GroupConsumer {
   }
 
   #fail(error: unknown): void {
-    const failure = refusedTo('read', named(error, { group: this.#options.groupId }))
+    const failure = withOperation('read', withResource(error, { group: this.#options.groupId }))
     this.#failure ??= failure instanceof Error ? failure : new Error(String(failure))
     this.#timer?.cancel()
     this.#polls.stop()

@@ -13,8 +13,8 @@ export class ManualMember implements GroupMember {
   /** Reconciliations run sequentially. */
   #reconciling: Promise<void> = Promise.resolve()
 
-  constructor(ports: MemberDeps) {
-    this.#deps = ports
+  constructor(deps: MemberDeps) {
+    this.#deps = deps
   }
 
   start(): void {

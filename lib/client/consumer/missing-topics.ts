@@ -1,7 +1,7 @@
 /** Warns about subscribed topics that do not exist. The group protocol reports no error for them. */
 import type { Millis } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, isTransient } from '../errors.ts'
+import { ResponseError, isTransient } from '../errors.ts'
 
 const checkMs: Millis = 3000
 
@@ -18,7 +18,7 @@ export async function reportMissingTopics(
         await cluster.topic(topic)
         break
       } catch (error) {
-        if (!isTransient(error) && !(error instanceof AnswerError)) return
+        if (!isTransient(error) && !(error instanceof ResponseError)) return
         report(error as Error)
       }
       await cluster.delay(checkMs)

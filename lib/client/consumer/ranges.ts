@@ -5,9 +5,9 @@ import { baseOffset, nextOffset } from '../../common/record-batch.ts'
 import { parseTime } from '../../common/time-text.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../admin/offsets.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError } from '../errors.ts'
+import { ResponseError } from '../errors.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
-import { Consumer } from './consumer.ts'
+import { Fetcher } from './fetcher.ts'
 import { truncationText } from './consumer-options.ts'
 import { decodedBatch, type FetchedBatch, type RecordChunk } from './fetched-batches.ts'
 
@@ -41,7 +41,7 @@ export interface Range extends NamedPartition {
 }
 
 /**
- * Returns the full current range of each partition, waiting for leaders if necessary. Throws AnswerError and
+ * Returns the full current range of each partition, waiting for leaders if necessary. Throws ResponseError and
  * ClientError.
  */
 export async function wholeRanges(
@@ -66,7 +66,7 @@ export async function wholeRanges(
   }))
 }
 
-/** Moves the start of each range to `start`, which may leave the range empty. Throws AnswerError and ClientError. */
+/** Moves the start of each range to `start`, which may leave the range empty. Throws ResponseError and ClientError. */
 export async function rangesFrom(
   cluster: Cluster,
   ranges: readonly Range[],
@@ -125,13 +125,13 @@ export async function* readBatches(
 ): AsyncGenerator<FetchedBatch> {
   const active = follow ? ranges : ranges.filter(({ from, to }) => from < to)
   const ends = new Map(active.map((range) => [partitionKey(range), follow ? Infinity : range.to]))
-  const consumer = new Consumer(cluster, {
+  const consumer = new Fetcher(cluster, {
     isolation,
     retryTimeoutMs,
     maxWaitMs: follow ? Math.min(mostWaitMs, Math.max(leastWaitMs, active.length * waitEachMs)) : leastWaitMs,
     onTruncation: (truncation) => {
       // After a truncation, the end of the range no longer refers to the same log.
-      if (!follow) throw new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
+      if (!follow) throw new ResponseError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
     },
   })
   const close = (): void => consumer.close()
@@ -139,7 +139,7 @@ export async function* readBatches(
   try {
     if (ended?.aborted === true) return
     consumer.assign(active.map(({ topic, partition, from }) => ({ topic, partition, offset: from })))
-    const { clock } = cluster.ports
+    const { clock } = cluster.deps
     let pausedAt = clock.monotonic()
     while (ends.size > 0) {
       const batch = await consumer.nextBatch()

@@ -3,7 +3,7 @@ import { type TopicId, zeroUuid } from '../../common/ids.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../admin/offsets.ts'
 import { fetchOffsets, type Membership } from '../admin/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError } from '../errors.ts'
+import { ResponseError } from '../errors.ts'
 import type { GroupCoordinator } from '../group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { AssignedPartition } from './assigned-partitions.ts'
@@ -12,8 +12,8 @@ import { LeaderEpochs } from './leader-epochs.ts'
 
 /**
  * Returns the committed offset of each partition, or else the offset given by `offsetReset`. A topic that was recreated
- * while this consumer was running is read from its start; `topicBefore` returns its previous id. Throws AnswerError and
- * ClientError.
+ * while this consumer was running is read from its start; `topicBefore` returns its previous id. Throws ResponseError
+ * and ClientError.
  */
 export async function startPositions(
   cluster: Cluster,
@@ -65,7 +65,7 @@ async function recreatedTopics(
   return recreated
 }
 
-/** Looks up the offsets given by the `offsetReset` policy. Throws AnswerError and ClientError. */
+/** Looks up the offsets given by the `offsetReset` policy. Throws ResponseError and ClientError. */
 export async function resetOffsets(
   cluster: Cluster,
   { groupId, offsetReset, commitTimeoutMs, consumer }: GroupOptions,
@@ -74,7 +74,7 @@ export async function resetOffsets(
   const [first] = partitions
   if (first === undefined) return []
   if (offsetReset === 'none') {
-    throw new AnswerError(
+    throw new ResponseError(
       'OFFSET_OUT_OF_RANGE',
       '',
       `Group "${groupId}" has no valid offset for partition ${first.partition} of "${first.topic}".`,

@@ -3,7 +3,7 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { describeGroupActivity } from '../../protocol/schemas/10005-describe-group-activity.ts'
 import type { GroupDescription } from '../admin/groups.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, ClientError } from '../errors.ts'
+import { ResponseError, ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 
 /** A client's id and host, as reported by DescribeGroups. */
@@ -72,7 +72,7 @@ export async function clientActivity(
       const response = await connection.request(describeGroupActivity, { groupId, clients }, settings)
       return response.errorCode === 0 ? response : undefined
     } catch (error) {
-      if (error instanceof ClientError || error instanceof AnswerError) return undefined
+      if (error instanceof ClientError || error instanceof ResponseError) return undefined
       throw error
     }
   }
@@ -86,7 +86,7 @@ export async function clientActivity(
   )
   const responses = [first, ...others].filter((response) => response !== undefined)
   if (responses.length === 0) return undefined
-  const now = cluster.ports.clock.now()
+  const now = cluster.deps.clock.now()
   const withTimestamp = <T extends { readonly agoMs: Millis }>({ agoMs, ...entry }: T) => ({
     ...entry,
     at: now - agoMs,

@@ -3,7 +3,7 @@ import type { Millis } from '../../common/ids.ts'
 import { plural } from '../../common/quantities.ts'
 import { committedOffsets } from '../admin/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError } from '../errors.ts'
+import { ResponseError } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { clientActivity } from './client-activity.ts'
@@ -19,7 +19,7 @@ export const watchMs: Millis = 6000
 
 /**
  * Returns the findings for a group, most important first, or a single finding with cause `none`. If the group appears
- * to be stuck, calls `onWatch` and then watches it for a few seconds to confirm. Throws AnswerError, such as
+ * to be stuck, calls `onWatch` and then watches it for a few seconds to confirm. Throws ResponseError, such as
  * GROUP_ID_NOT_FOUND, and ClientError.
  */
 export async function explainGroup(
@@ -38,7 +38,7 @@ export async function explainGroup(
   if (stalled.length === 0 || evidence.group.members.length === 0 || evidence.areOffsetsHeld)
     return findingsOf(evidence, stalled)
   onWatch()
-  await new Promise<void>((resolve) => void cluster.ports.clock.after(watchMs, resolve))
+  await new Promise<void>((resolve) => void cluster.deps.clock.after(watchMs, resolve))
   const now = await committedOffsets(new GroupCoordinator(cluster, groupId), timeoutMs)
   const offsets = new Map(now.map((commit) => [partitionKey(commit), commit.offset]))
   const stillStalled = stalled.filter(
@@ -49,10 +49,10 @@ export async function explainGroup(
 
 /** Explains a group that does not exist because ACLs denied its clients. Rethrows `error` in any other case. */
 async function explainMissingGroup(cluster: Cluster, groupId: string, error: unknown): Promise<Finding> {
-  const isMissing = error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND'
+  const isMissing = error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND'
   const clients = isMissing ? await clientActivity(cluster, groupId, undefined) : undefined
   const who = `${groupId} does not exist, and a client`
-  const finding = refusalFinding(who, cluster.ports.clock.now(), clients?.refusals[0])
+  const finding = refusalFinding(who, cluster.deps.clock.now(), clients?.refusals[0])
   if (finding === undefined) throw error
   return finding
 }

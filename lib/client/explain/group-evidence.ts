@@ -10,7 +10,7 @@ import { isOpenTransaction, listTransactions, type TransactionInfo } from '../ad
 import type { Cluster, TopicInfo } from '../cluster.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { readRanges } from '../consumer/ranges.ts'
-import { AnswerError, ClientError } from '../errors.ts'
+import { ResponseError, ClientError } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { type ClientActivity, clientActivity } from './client-activity.ts'
@@ -66,12 +66,12 @@ const maxSampled = 8
 const sampleTimeoutMs: Millis = 3000
 const offsetsTopic = '__consumer_offsets'
 
-/** Takes a snapshot of a group. Throws AnswerError, such as GROUP_ID_NOT_FOUND, and ClientError. */
+/** Takes a snapshot of a group. Throws ResponseError, such as GROUP_ID_NOT_FOUND, and ClientError. */
 export async function gatherEvidence(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupEvidence> {
   const coordinator = new GroupCoordinator(cluster, groupId)
   const group = await describeGroup(cluster, groupId, timeoutMs)
   const committed = await committedOffsets(coordinator, timeoutMs)
-  const now = cluster.ports.clock.now()
+  const now = cluster.deps.clock.now()
   const { topics } = await cluster.metadata(null)
   const topicsByName = new Map(topics.map((topic) => [topic.name, topic]))
   const subscribed = new Set(group.members.flatMap(({ subscribedTopics }) => subscribedTopics))
@@ -167,7 +167,7 @@ async function optional<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request
   } catch (error) {
-    if (error instanceof AnswerError || error instanceof ClientError) return undefined
+    if (error instanceof ResponseError || error instanceof ClientError) return undefined
     throw error
   }
 }
@@ -208,14 +208,14 @@ async function sample(
   }
   const [unread, before]: [ConsumedRecord[], ConsumedRecord[]] = [[], []]
   const enough = new AbortController()
-  const timer = cluster.ports.clock.after(sampleTimeoutMs, () => enough.abort())
+  const timer = cluster.deps.clock.after(sampleTimeoutMs, () => enough.abort())
   try {
     for await (const { records } of readRanges(cluster, [range], false, enough.signal)) {
       for (const record of records) (record.offset < position ? before : unread).push(record)
       if (unread.length >= sampleSize) break
     }
   } catch (error) {
-    if (!(error instanceof AnswerError || error instanceof ClientError)) throw error
+    if (!(error instanceof ResponseError || error instanceof ClientError)) throw error
   } finally {
     timer.cancel()
   }

@@ -60,7 +60,7 @@ const maxOffsets = 50_000
 const types = { offsetCommit: 1, groupMetadata: 2, consumerMember: 5, currentAssignment: 8 } as const
 
 /**
- * Reads a group's history. `topics` maps topic ids to names. Throws AnswerError, such as TOPIC_AUTHORIZATION_FAILED,
+ * Reads a group's history. `topics` maps topic ids to names. Throws ResponseError, such as TOPIC_AUTHORIZATION_FAILED,
  * and ClientError.
  */
 export async function readGroupLog(
@@ -76,7 +76,7 @@ export async function readGroupLog(
   if (range === undefined) return reader
   const newest = { ...range, from: Math.max(range.from, range.to - maxOffsets) }
   const timeout = new AbortController()
-  const timer = cluster.ports.clock.after(timeoutMs, () => timeout.abort())
+  const timer = cluster.deps.clock.after(timeoutMs, () => timeout.abort())
   try {
     for await (const { records } of readRanges(cluster, [newest], false, timeout.signal, 'readUncommitted'))
       for (const record of records) reader.add(record)

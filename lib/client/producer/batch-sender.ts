@@ -32,7 +32,7 @@ import type { ProduceEvent } from '../api/metrics.ts'
 import { produced } from '../channels.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
-import { AnswerError, checkCode, ClientError, isTransient } from '../errors.ts'
+import { ResponseError, checkCode, ClientError, isTransient } from '../errors.ts'
 import { withLeaderWatch } from '../leader-watch.ts'
 import { leaderCheckMs } from '../time-limit.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
@@ -59,7 +59,7 @@ export interface SenderTransaction {
   /** The highest usable Produce version, if the client must add partitions to the transaction itself. */
   readonly maxVersion: number | undefined
   includes(partition: NamedPartition): boolean
-  /** Makes partitions part of the transaction. Throws AnswerError and ClientError. */
+  /** Makes partitions part of the transaction. Throws ResponseError and ClientError. */
   join(partitions: readonly NamedPartition[]): Promise<void>
 }
 
@@ -78,7 +78,7 @@ export interface SenderOptions {
   readonly onThrottle: (ms: Millis) => void
   readonly requestTimeoutMs: Millis
   /** Extra time for the response after `requestTimeoutMs`. */
-  readonly answerGraceMs: Millis
+  readonly responseGraceMs: Millis
   /** Called once for every batch when it is acknowledged or fails, after which its memory can be released. */
   readonly onOutcome: (outcome: BatchOutcome) => void
   /** Makes the open batch ready. */
@@ -203,7 +203,7 @@ export class BatchSender {
     const [first] = queue.ready
     // In a transaction, only the coordinator can bump the epoch, so the batches cannot be renumbered.
     if (this.#options.transaction !== undefined)
-      return this.#failReady(queue, first?.lastError ?? new AnswerError('OUT_OF_ORDER_SEQUENCE_NUMBER', ''))
+      return this.#failReady(queue, first?.lastError ?? new ResponseError('OUT_OF_ORDER_SEQUENCE_NUMBER', ''))
     renumber(queue)
     if (queue.identity === undefined) this.#identity = undefined
   }
@@ -323,13 +323,13 @@ export class BatchSender {
     const pending = (): readonly Entry[] => sentEntries.filter(({ queue, batch }) => queue.inFlight.includes(batch))
     this.#requestsInFlight.set(leader, (this.#requestsInFlight.get(leader) ?? 0) + 1)
     try {
-      const { acks, requestTimeoutMs, answerGraceMs, transaction } = this.#options
+      const { acks, requestTimeoutMs, responseGraceMs, transaction } = this.#options
       const transactionalId = transaction?.transactionalId ?? null
       const input = { transactionalId, acks, timeoutMs: requestTimeoutMs, topicData: topicData(sentEntries) }
       // Wait a little longer than the broker's own timeout, because its error is more informative.
       const settings = {
         maxVersion: transaction?.maxVersion ?? produceByName,
-        timeoutMs: requestTimeoutMs + answerGraceMs,
+        timeoutMs: requestTimeoutMs + responseGraceMs,
       }
       const sent =
         acks === 0 ? connection.sendOnly(produce, input, settings) : connection.request(produce, input, settings)
@@ -373,7 +373,7 @@ export class BatchSender {
       const detail = result?.errorMessage ?? result?.recordErrors[0]?.batchIndexErrorMessage ?? null
       const { topic, partition } = queue
       const about = { topic, partition, bytes: batch.builder.sizeBytes, operation: 'write' } as const
-      this.#handleFailure(queue, batch, new AnswerError(error, connection.address, detail, about))
+      this.#handleFailure(queue, batch, new ResponseError(error, connection.address, detail, about))
     }
   }
 
@@ -388,7 +388,7 @@ export class BatchSender {
   #handleFailure(queue: BatchQueue, batch: Batch, error: Error): void {
     queue.lastSucceeded = false
     batch.mayBeStored ||= mayHaveStored(error)
-    const isSequenceError = batch.sequence >= 0 && error instanceof AnswerError && sequenceErrors.has(error.error)
+    const isSequenceError = batch.sequence >= 0 && error instanceof ResponseError && sequenceErrors.has(error.error)
     if (
       this.#deadlineOf(batch) > this.#now() &&
       (isSequenceError ? this.#mayRenumber(queue, batch) : isTransient(error))
@@ -451,7 +451,7 @@ export class BatchSender {
   #wakeAt(time: Millis): void {
     if (this.#wakeUp !== undefined && this.#wakeUp.at <= time) return
     this.#wakeUp?.timer.cancel()
-    const timer = this.#cluster.ports.clock.after(Math.max(0, time - this.#now()), () => {
+    const timer = this.#cluster.deps.clock.after(Math.max(0, time - this.#now()), () => {
       this.#wakeUp = undefined
       this.drain()
     })
@@ -459,20 +459,20 @@ export class BatchSender {
   }
 
   #now(): Millis {
-    return this.#cluster.ports.clock.monotonic()
+    return this.#cluster.deps.clock.monotonic()
   }
 }
 
-function notDelivered({ topic, partition }: BatchQueue, batch: Batch, throttledUntil: Millis): AnswerError {
+function notDelivered({ topic, partition }: BatchQueue, batch: Batch, throttledUntil: Millis): ResponseError {
   const { openedAt, deadline } = batch
   const quota = throttledUntil > openedAt ? ' This client is throttled by a quota; see "samsa quota list".' : ''
   const reason = `Partition ${partition} of "${topic}" has not acknowledged the records within ${Math.round(deadline - openedAt)} ms.${quota}`
-  return new AnswerError('REQUEST_TIMED_OUT', '', reason)
+  return new ResponseError('REQUEST_TIMED_OUT', '', reason)
 }
 
 /** Returns whether a batch that failed with this error may have been written, or may still be. */
 function mayHaveStored(error: Error): boolean {
-  if (error instanceof AnswerError)
+  if (error instanceof ResponseError)
     return error.error === 'UNKNOWN_SERVER_ERROR' || (isTransient(error) && error.error !== 'NOT_ENOUGH_REPLICAS')
   return !(error instanceof ClientError && error.kind === 'unsupported')
 }

@@ -5,7 +5,7 @@ import { BatchBuilder } from '../../protocol/records/batch-builder.ts'
 import { type ConsumedRecord, decodedBatch, type FetchedBatch, isWhole } from '../consumer/fetched-batches.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 import { copiedBatch, isCopyable } from './copied-batch.ts'
-import type { Producer } from './producer.ts'
+import type { BatchingProducer } from './producer.ts'
 
 /** A run of records whose offsets are consecutive in both the source and the target. */
 export interface CopiedRun {
@@ -25,7 +25,7 @@ export type OnCopied = (run: CopiedRun) => void
  * failures are reported to its `onOutcome`. The batch must not be used afterwards.
  */
 export async function copyBatch(
-  producer: Producer,
+  producer: BatchingProducer,
   to: NamedPartition,
   batch: FetchedBatch,
   change: RecordChange | undefined,
@@ -48,7 +48,7 @@ export async function copyBatch(
 
 /** Writes records as one batch; see `copyBatch`. */
 export async function copyRecords(
-  producer: Producer,
+  producer: BatchingProducer,
   to: NamedPartition,
   records: readonly ConsumedRecord[],
   copied: OnCopied,

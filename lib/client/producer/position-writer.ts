@@ -7,13 +7,13 @@ import { commitOffsets, type Membership, type NewOffset, noMember } from '../adm
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import type { BatchOutcome } from './batch-queue.ts'
-import { Producer } from './producer.ts'
+import { BatchingProducer } from './producer.ts'
 import { TransactionalProducer } from './transactional-producer.ts'
 
 /** Writes in steps, each of which is committed or aborted as a unit. */
 export interface PositionWriter {
   /** Begins a step, and returns the producer for its records. */
-  begin(): Promise<Producer>
+  begin(): Promise<BatchingProducer>
   /** Flushes this step's records and commits the offsets, provided that the member still belongs to its group. */
   commit(positions: readonly NewOffset[], member?: Membership): Promise<void>
   /** Abandons the step. Does not throw. */
@@ -41,7 +41,7 @@ export class TransactionalWriter implements PositionWriter {
     this.#groupId = groupId
   }
 
-  begin(): Promise<Producer> {
+  begin(): Promise<BatchingProducer> {
     return this.#transactions.begin()
   }
 
@@ -62,7 +62,7 @@ export class PlainWriter implements PositionWriter {
   readonly #coordinator: GroupCoordinator
   readonly #options: WriterOptions
   #failure: Error | undefined
-  #producer: Producer | undefined
+  #producer: BatchingProducer | undefined
 
   constructor(cluster: Cluster, groupId: string, options: WriterOptions = {}) {
     this.#cluster = cluster
@@ -70,8 +70,8 @@ export class PlainWriter implements PositionWriter {
     this.#options = options
   }
 
-  begin(): Promise<Producer> {
-    this.#producer ??= new Producer(this.#cluster, {
+  begin(): Promise<BatchingProducer> {
+    this.#producer ??= new BatchingProducer(this.#cluster, {
       onOutcome: (outcome) => {
         this.#failure ??= outcome.error
         this.#options.onOutcome?.(outcome)

@@ -21,7 +21,7 @@ import {
 } from './batch-queue.ts'
 import { BatchSender, type SenderTransaction } from './batch-sender.ts'
 import type { Cluster, TopicInfo } from '../cluster.ts'
-import { AnswerError, ClientError } from '../errors.ts'
+import { ResponseError, ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 import { Partitioner } from './partitioner.ts'
 import { TopicLookup } from './topic-lookup.ts'
@@ -60,7 +60,7 @@ export interface ProducerOptions {
   readonly onThrottle: (ms: Millis) => void
   readonly requestTimeoutMs: Millis
   /** Extra time for the response, since the broker itself times out after `requestTimeoutMs`. */
-  readonly answerGraceMs: Millis
+  readonly responseGraceMs: Millis
   /** Called for every batch when it is acknowledged or fails. */
   readonly onOutcome: (outcome: BatchOutcome) => void
   /** The transaction to send in, if any. It requires idempotence. */
@@ -82,13 +82,13 @@ export const defaultProducerOptions: ProducerOptions = {
   waitsForProgress: false,
   onThrottle: () => {},
   requestTimeoutMs: 30_000,
-  answerGraceMs: 5000,
+  responseGraceMs: 5000,
   onOutcome: () => {},
   transaction: undefined,
 }
 
 /** A batching producer. Call `flush` before the process exits, or buffered records are lost. */
-export class Producer {
+export class BatchingProducer {
   readonly #cluster: Cluster
   readonly #options: ProducerOptions
   readonly #queues: BatchQueue[] = []
@@ -109,7 +109,7 @@ export class Producer {
     const merged = { ...defaultProducerOptions, ...options }
     this.#options = { ...merged, idempotent: merged.idempotent && merged.acks === -1 }
     this.#topics = new TopicLookup(cluster, Math.min(merged.deliveryTimeoutMs, merged.requestTimeoutMs))
-    this.#partitioner = new Partitioner(cluster.ports.random)
+    this.#partitioner = new Partitioner(cluster.deps.random)
     this.#sender = new BatchSender(
       cluster,
       {
@@ -124,7 +124,7 @@ export class Producer {
   /**
    * Adds a record to a batch; `onOutcome` reports the result. Returns a promise if the buffer is full or the topic's
    * metadata is not known yet, and the caller must await it before appending more. The promise can reject with
-   * AnswerError, for example for an unknown topic, or with ClientError.
+   * ResponseError, for example for an unknown topic, or with ClientError.
    */
   append(topic: string, record: ProducerRecord): Promise<void> | undefined {
     const info = this.#topics.known(topic)
@@ -133,14 +133,14 @@ export class Producer {
     return this.#bufferedBytes > this.#options.maxBufferedBytes ? this.#waitForMemory() : undefined
   }
 
-  /** Resolves once the record is acknowledged. Throws AnswerError and ClientError. */
+  /** Resolves once the record is acknowledged. Throws ResponseError and ClientError. */
   async send(topic: string, record: ProducerRecord): Promise<Delivery> {
     const cached = this.#topics.known(topic)
     const mustWait = cached === undefined || this.#bufferedBytes > this.#options.maxBufferedBytes
     const deadline = mustWait ? this.#deadline() : undefined
     const info = cached ?? (await this.#topics.find(topic))
     if (this.#bufferedBytes > this.#options.maxBufferedBytes) await this.#waitForMemory()
-    const timestamp = record.timestamp ?? this.#cluster.ports.clock.now()
+    const timestamp = record.timestamp ?? this.#cluster.deps.clock.now()
     const batch = this.#add(topic, info, record, timestamp, deadline)
     const index = batch.builder.count - 1
     return new Promise((resolve, reject) => {
@@ -160,7 +160,7 @@ export class Producer {
     const info = this.#topics.known(topic) ?? (await this.#topics.find(topic))
     const deliveries: Delivery[] = []
     const batches: Promise<void>[] = []
-    const now = this.#cluster.ports.clock.now()
+    const now = this.#cluster.deps.clock.now()
     for (let next = 0; next < records.length;) {
       if (this.#bufferedBytes > this.#options.maxBufferedBytes) await this.#waitForMemory()
       // This loop does not yield, so the records that it adds to one batch get consecutive offsets.
@@ -201,7 +201,7 @@ export class Producer {
     stored: (baseOffset: Offset) => void,
   ): Promise<void> {
     const info = this.#topics.known(topic) ?? (await this.#topics.find(topic))
-    const now = this.#cluster.ports.clock.monotonic()
+    const now = this.#cluster.deps.clock.monotonic()
     const batch = addBatch(this.#queue(topic, info, partition), content, now, this.#deadline())
     batch.isObserved = false
     batch.callbacks.push(({ error, baseOffset }) => void (error === undefined && stored(baseOffset)))
@@ -233,7 +233,7 @@ export class Producer {
 
   /** Returns the delivery deadline for a record that is appended now. */
   #deadline(): Millis {
-    return this.#cluster.ports.clock.monotonic() + this.#options.deliveryTimeoutMs
+    return this.#cluster.deps.clock.monotonic() + this.#options.deliveryTimeoutMs
   }
 
   #waitForMemory(): Promise<void> {
@@ -244,7 +244,7 @@ export class Producer {
     topic: string,
     info: TopicInfo,
     record: ProducerRecord,
-    timestamp = record.timestamp ?? this.#cluster.ports.clock.now(),
+    timestamp = record.timestamp ?? this.#cluster.deps.clock.now(),
     deadline?: Millis,
   ): Batch {
     const queue = this.#queue(topic, info, record.partition ?? this.#partitioner.partition(info, record.key))
@@ -269,7 +269,7 @@ export class Producer {
   #queue(topic: string, info: TopicInfo, partition: number): BatchQueue {
     const queue = this.#queuesOf(topic, info)[partition]
     if (queue !== undefined) return queue
-    throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${topic}" has no partition ${partition}.`)
+    throw new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${topic}" has no partition ${partition}.`)
   }
 
   #queuesOf(topic: string, info: TopicInfo): BatchQueue[] {
@@ -284,7 +284,7 @@ export class Producer {
   }
 
   #open(queue: BatchQueue, deadline = this.#deadline()): OpenBatch {
-    const batch = openBatch(queue, this.#cluster.ports.clock.monotonic(), deadline)
+    const batch = openBatch(queue, this.#cluster.deps.clock.monotonic(), deadline)
     this.#unfinished++
     this.#bufferedBytes += batch.builder.sizeBytes
     const { lingerMs } = this.#options
@@ -317,9 +317,9 @@ export class Producer {
   }
 
   #linger(ms: Millis): void {
-    this.#lingering ??= this.#cluster.ports.clock.after(ms, () => {
+    this.#lingering ??= this.#cluster.deps.clock.after(ms, () => {
       this.#lingering = undefined
-      const now = this.#cluster.ports.clock.monotonic()
+      const now = this.#cluster.deps.clock.monotonic()
       let next = Infinity
       for (const queue of this.#queues) {
         if (queue.open === undefined) continue

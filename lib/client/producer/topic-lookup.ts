@@ -1,7 +1,7 @@
 /** Looks up topic metadata for a producer, while preserving the order of the records that wait for it. */
 import type { Millis } from '../../common/ids.ts'
 import type { Cluster, TopicInfo } from '../cluster.ts'
-import { AnswerError, missingTopic, refusedTo } from '../errors.ts'
+import { ResponseError, missingTopic, withOperation } from '../errors.ts'
 import { withTimeLimit } from '../time-limit.ts'
 
 /** Callers that wait for one topic. */
@@ -32,7 +32,7 @@ export class TopicLookup {
 
   /**
    * Looks up a topic. Each call retries independently until its own timeout, but the first success resolves all pending
-   * calls in call order. Throws AnswerError and ClientError.
+   * calls in call order. Throws ResponseError and ClientError.
    */
   find(topic: string): Promise<TopicInfo> {
     const waiting = this.#waiting.get(topic) ?? newWaiting()
@@ -52,12 +52,12 @@ export class TopicLookup {
     const searching = cluster
       .retryTopic(this.#limitMs, () => cluster.topic(topic))
       .catch((error: unknown) => {
-        if (!(error instanceof AnswerError) || error.error !== 'UNKNOWN_TOPIC_OR_PARTITION')
-          throw refusedTo('write', error)
+        if (!(error instanceof ResponseError) || error.error !== 'UNKNOWN_TOPIC_OR_PARTITION')
+          throw withOperation('write', error)
         throw missingTopic(topic, error.broker, cluster.options.allowAutoTopicCreation)
       })
     const message = `No broker returned metadata for topic "${topic}" within ${this.#limitMs} ms.`
-    return withTimeLimit(cluster.ports.clock, this.#limitMs, message, searching)
+    return withTimeLimit(cluster.deps.clock, this.#limitMs, message, searching)
   }
 }
 

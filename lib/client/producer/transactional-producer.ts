@@ -16,7 +16,7 @@ import { GroupCoordinator, groupErrorOf } from '../group-coordinator.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { ProducerIdentity } from './batch-queue.ts'
-import { Producer, type ProducerOptions } from './producer.ts'
+import { BatchingProducer, type ProducerOptions } from './producer.ts'
 
 /** An offset that a transaction commits. */
 export interface OffsetInTransaction extends NamedPartition {
@@ -72,7 +72,7 @@ export class TransactionalProducer {
    */
   #gettingEpoch: Promise<void> = Promise.resolve()
   #hasOwnEpochs = false
-  #producer: Producer | undefined
+  #producer: BatchingProducer | undefined
   #isOpen = false
   /** Partitions and groups of the open transaction. */
   readonly #joined = new Set<string>()
@@ -104,7 +104,7 @@ export class TransactionalProducer {
   }
 
   /** Begins a transaction, and returns the producer for its records. Throws TransactionError. */
-  async begin(): Promise<Producer> {
+  async begin(): Promise<BatchingProducer> {
     if (this.#fatal !== undefined) throw this.#fatal
     if (this.#isOpen) throw new TypeError('The previous transaction is still open: commit or abort it first.')
     this.#isOpen = true
@@ -233,7 +233,7 @@ export class TransactionalProducer {
     const getting = this.#gettingEpoch.then(() => (this.#needsEpoch ? this.#requestEpoch() : undefined))
     this.#gettingEpoch = getting.catch(() => undefined)
     const message = `The transaction could not begin within ${limitMs} ms.`
-    return withTimeLimit(this.#cluster.ports.clock, limitMs, message, getting)
+    return withTimeLimit(this.#cluster.deps.clock, limitMs, message, getting)
   }
 
   /** Sends InitProducerId, which also aborts any transaction that this id has left open. */
@@ -274,9 +274,9 @@ export class TransactionalProducer {
   readonly #request: GroupCoordinator['request'] = (request) =>
     this.#coordinator.requestWithRetry(request, this.#retryMs)
 
-  #newProducer(): Producer {
+  #newProducer(): BatchingProducer {
     const { onOutcome } = this.#options
-    return new Producer(this.#cluster, {
+    return new BatchingProducer(this.#cluster, {
       ...this.#options,
       acks: -1,
       idempotent: true,

@@ -1,5 +1,5 @@
 /** Errors of the JSON API: `{"error": "TOPIC_ALREADY_EXISTS", "message": "…"}` with a matching HTTP status. */
-import { aclRefusal, AnswerError, ClientError } from '../../client/errors.ts'
+import { describeAclError, ResponseError, ClientError } from '../../client/errors.ts'
 import type { ErrorName } from '../../common/errors.ts'
 
 /** The HTTP statuses of error responses. */
@@ -71,8 +71,8 @@ export const unknownFailure = new HttpFailure(
 /** Converts an error to an error response. Returns undefined for an unexpected error, which indicates a bug. */
 export function failureOf(error: unknown): HttpFailure | undefined {
   if (error instanceof HttpFailure) return error
-  if (error instanceof AnswerError) {
-    const refusal = aclRefusal(error)
+  if (error instanceof ResponseError) {
+    const refusal = describeAclError(error)
     const message = refusal?.command === undefined ? refusal?.text : error.message
     const text = message ?? (error.detail || (texts[error.error] ?? error.error))
     return new HttpFailure(statusOf(error.error), error.error, text)

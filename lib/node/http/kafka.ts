@@ -1,7 +1,7 @@
 /** The HTTP server's Kafka client, which connects when the first request needs it. */
 import { ReadableEnds } from '../../client/admin/readable-ends.ts'
 import { Cluster } from '../../client/cluster.ts'
-import { Producer } from '../../client/producer/producer.ts'
+import { BatchingProducer } from '../../client/producer/producer.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
@@ -19,7 +19,7 @@ export class Kafka {
   readonly #options: HttpOptions
   readonly deps: HttpDeps
   #cluster: Cluster | undefined
-  #producer: Producer | undefined
+  #producer: BatchingProducer | undefined
   #readableEnds: ReadableEnds | undefined
 
   constructor(options: HttpOptions, deps: HttpDeps) {
@@ -78,11 +78,11 @@ export class Kafka {
     }
   }
 
-  get producer(): Producer {
+  get producer(): BatchingProducer {
     // Each HTTP request waits for its own records, so lingering would only add latency.
     const { cluster } = this
     const options = { lingerMs: 0, deliveryTimeoutMs: 30_000, requestTimeoutMs: timeoutMs }
-    return (this.#producer ??= new Producer(cluster, options))
+    return (this.#producer ??= new BatchingProducer(cluster, options))
   }
 
   close(): void {

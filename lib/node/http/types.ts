@@ -1,6 +1,6 @@
 /** The options and dependencies of the HTTP server. */
 import type { TopicDescription } from '../../client/admin/partitions.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import type { Address } from '../../common/address.ts'
 import type { NodeId, Timestamp } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
@@ -28,13 +28,13 @@ export type LogIn = (user: string, password: string, remote: string) => Promise<
 /** The resources of an authenticated user. */
 export interface AuthenticatedUser {
   /** Connects to the cluster with the user's own credentials, so that the user's ACLs apply. */
-  readonly client: Pick<ClientPorts, 'connect' | 'login'>
+  readonly client: Pick<ClientDeps, 'connect' | 'login'>
   /** The local node, restricted to what the user may see. Undefined for `samsa http`. */
   readonly node: LocalNode | undefined
 }
 
 /** Dependencies of the HTTP server. */
-export interface HttpDeps extends ClientPorts {
+export interface HttpDeps extends ClientDeps {
   readonly logger: Logger
 }
 

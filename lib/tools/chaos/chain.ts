@@ -4,11 +4,11 @@
  */
 import { latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { Consumer } from '../../client/consumer/consumer.ts'
+import { Fetcher } from '../../client/consumer/fetcher.ts'
 import type { RecordChunk } from '../../client/consumer/fetched-batches.ts'
 import { TransactionalProducer } from '../../client/producer/transactional-producer.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import { type CopiesEvent, finalReader } from './core/events.ts'
 import { decodeCopy } from './core/record-value.ts'
 import type { SeededRandom } from './core/seeded-random.ts'
@@ -36,13 +36,13 @@ export class Chain {
   readonly #partitions: readonly number[]
   readonly #newClient: () => Cluster
   readonly #recorder: Recorder
-  readonly #deps: ClientPorts
+  readonly #deps: ClientDeps
   readonly #random: SeededRandom
   readonly #processors = new Set<Processor>()
   /** The number of copies that the reader of the last stage has read, keyed by partition. */
   readonly #copied = new Map<number, number>()
   readonly #work: Promise<void>[] = []
-  #followers: Consumer[] = []
+  #followers: Fetcher[] = []
   #transactions = 0
   #isFinishing = false
   #hasStopped = false
@@ -51,7 +51,7 @@ export class Chain {
     { topic, partitions }: { readonly topic: string; readonly partitions: number },
     newClient: () => Cluster,
     recorder: Recorder,
-    deps: ClientPorts,
+    deps: ClientDeps,
     random: SeededRandom,
   ) {
     this.#topic = topic
@@ -165,7 +165,7 @@ export class Chain {
     const positions = new Map(this.#partitions.map((partition) => [partition, 0]))
     const cluster = this.#newClient()
     while (!this.#hasStopped) {
-      const consumer = new Consumer(cluster, { ...readingOptions, isolation: 'readCommitted' })
+      const consumer = new Fetcher(cluster, { ...readingOptions, isolation: 'readCommitted' })
       this.#followers = [...this.#followers, consumer]
       consumer.assign(Array.from(positions, ([partition, offset]) => ({ topic, partition, offset })))
       try {
@@ -189,7 +189,7 @@ export class Chain {
     const queries = this.#partitions.map((partition) => ({ topic, partition, timestamp: latestTimestamp }))
     const ends = await listOffsets(cluster, queries, limitMs, 'readCommitted')
     const open = new Map(ends.filter(({ offset }) => offset > 0).map(({ partition, offset }) => [partition, offset]))
-    const consumer = new Consumer(cluster, { ...readingOptions, isolation: 'readCommitted', retryTimeoutMs: limitMs })
+    const consumer = new Fetcher(cluster, { ...readingOptions, isolation: 'readCommitted', retryTimeoutMs: limitMs })
     const timer = this.#deps.clock.after(limitMs, () => consumer.close())
     consumer.assign([...open.keys()].map((partition) => ({ topic, partition, offset: 0 })))
     try {

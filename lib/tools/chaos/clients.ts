@@ -3,14 +3,14 @@
  */
 import { Cluster } from '../../client/cluster.ts'
 import type { Address } from '../../common/address.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import type { Millis } from '../../common/ids.ts'
 
 /** The timeout of every request. */
 export const answerTimeoutMs: Millis = 2000
 
 /** Creates a client with its own connections. */
-export function chaosClient(bootstrap: readonly Address[], deps: ClientPorts): Cluster {
+export function chaosClient(bootstrap: readonly Address[], deps: ClientDeps): Cluster {
   const options = {
     bootstrap,
     clientId: 'samsa-chaos',

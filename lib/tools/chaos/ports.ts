@@ -1,6 +1,6 @@
 /** Dependencies of a chaos run: control over nodes, client connections, and a file for the history. */
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import type { Clock } from '../../common/ports.ts'
 
 /** Direction in which frames between a node and its peers are lost. */
@@ -73,7 +73,7 @@ export interface ApplicationProcesses {
 
 /** Dependencies of a chaos run. */
 export interface ChaosPorts {
-  readonly client: ClientPorts
+  readonly client: ClientDeps
   readonly actions: ChaosActions
   readonly controller: FindController
   processes(): Promise<ReadonlyMap<NodeId, ProcessState>>

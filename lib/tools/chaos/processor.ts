@@ -4,7 +4,7 @@
  */
 import { fetchOffsets } from '../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { Consumer } from '../../client/consumer/consumer.ts'
+import { Fetcher } from '../../client/consumer/fetcher.ts'
 import type { RecordChunk } from '../../client/consumer/fetched-batches.ts'
 import { TransactionError } from '../../client/errors.ts'
 import { GroupCoordinator } from '../../client/group-coordinator.ts'
@@ -44,7 +44,7 @@ export class Processor {
   readonly #random: Random
   readonly #transactions: TransactionalProducer
   readonly #timeoutMs: Millis
-  #consumer: Consumer | undefined
+  #consumer: Fetcher | undefined
   #upcoming: Promise<RecordChunk | undefined> | undefined
   #suspension: Promise<void> | undefined
 
@@ -64,7 +64,7 @@ export class Processor {
     this.#random = random
     this.#transactions = new TransactionalProducer(cluster, role.name, timeoutMs, {
       requestTimeoutMs: answerTimeoutMs,
-      answerGraceMs: 500,
+      responseGraceMs: 500,
       deliveryTimeoutMs: timeoutMs,
     })
   }
@@ -109,7 +109,7 @@ export class Processor {
     this.#consumer?.close()
     const inputPartitions = partitions.map((partition) => ({ topic: input, partition }))
     const committed = await fetchOffsets(new GroupCoordinator(this.#cluster, group), inputPartitions, this.#timeoutMs)
-    this.#consumer = new Consumer(this.#cluster, { ...readingOptions, isolation: 'readCommitted' })
+    this.#consumer = new Fetcher(this.#cluster, { ...readingOptions, isolation: 'readCommitted' })
     this.#upcoming = undefined
     this.#consumer.assign(
       inputPartitions.map((inputPartition) => ({

@@ -3,7 +3,7 @@
  * again and again; `random` reads from random offsets. The history gets their reads as ranges of offsets.
  */
 import type { Cluster } from '../../client/cluster.ts'
-import { Consumer } from '../../client/consumer/consumer.ts'
+import { Fetcher } from '../../client/consumer/fetcher.ts'
 import type { RecordChunk } from '../../client/consumer/fetched-batches.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/ports.ts'
@@ -58,7 +58,7 @@ export class Reader {
   readonly #random: Random
   readonly #positions = new Map<number, Offset>()
   readonly #spans = new Map<number, Span>()
-  #consumer: Consumer | undefined
+  #consumer: Fetcher | undefined
   #stopped = false
 
   constructor(cluster: Cluster, options: ReaderSetting, recorder: Recorder, clock: Clock, random: Random) {
@@ -101,7 +101,7 @@ export class Reader {
       if (goal > from) goals.set(partition, goal)
     }
     if (style !== 'follow' && goals.size === 0) return delay(this.#clock, 500)
-    const consumer = new Consumer(this.#cluster, {
+    const consumer = new Fetcher(this.#cluster, {
       ...readingOptions,
       onRetry: (error) => this.#recorder.trouble(name, error),
     })
@@ -115,7 +115,7 @@ export class Reader {
     }
   }
 
-  async #consume(consumer: Consumer, goals: Map<number, Offset>): Promise<void> {
+  async #consume(consumer: Fetcher, goals: Map<number, Offset>): Promise<void> {
     const startedAt = this.#clock.monotonic()
     let records = 0
     while (!this.#stopped) {

@@ -5,7 +5,7 @@
  */
 import { throwError } from '../../client/admin/changes.ts'
 import { createTopics } from '../../client/admin/topics.ts'
-import { Consumer } from '../../client/consumer/consumer.ts'
+import { Fetcher } from '../../client/consumer/fetcher.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
@@ -302,7 +302,7 @@ export class ChaosRun {
   }
 
   async #readPartition(partition: number, start: Offset, end: Offset): Promise<boolean> {
-    const consumer = new Consumer(this.#client(), { ...readingOptions, retryTimeoutMs: this.#options.recoveryMs })
+    const consumer = new Fetcher(this.#client(), { ...readingOptions, retryTimeoutMs: this.#options.recoveryMs })
     consumer.assign([{ topic: this.#options.topic, partition, offset: start }])
     const timer = this.#ports.client.clock.after(this.#options.recoveryMs + end - start, () => consumer.close())
     let position = start

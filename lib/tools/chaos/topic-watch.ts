@@ -32,7 +32,7 @@ export class TopicWatch {
         )
         this.#inSyncAt = isInSync ? this.#now() : -Infinity
       }
-      await delay(this.#cluster.ports.clock, pollMs)
+      await delay(this.#cluster.deps.clock, pollMs)
     }
   }
 

@@ -4,7 +4,7 @@
  */
 import { Connection } from '../../client/connection.ts'
 import type { Address } from '../../common/address.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import { errorName } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import { zeroUuid } from '../../common/ids.ts'
@@ -45,7 +45,7 @@ export class Watcher {
   readonly #brokers: readonly WatchedBroker[]
   readonly #topic: string
   readonly #recorder: Recorder
-  readonly #deps: ClientPorts
+  readonly #deps: ClientDeps
   readonly #monitoring: ObservationRates
   readonly #views = new Map<NodeId, BrokerView>()
   readonly #ends = new Map<number, Offset>()
@@ -55,7 +55,7 @@ export class Watcher {
     brokers: readonly WatchedBroker[],
     topic: string,
     recorder: Recorder,
-    deps: ClientPorts,
+    deps: ClientDeps,
     monitoring: ObservationRates,
   ) {
     this.#brokers = brokers

@@ -3,8 +3,8 @@
  * retried until the run ends, so that only its end can leave an outcome unknown.
  */
 import type { Cluster } from '../../client/cluster.ts'
-import { AnswerError, ClientError } from '../../client/errors.ts'
-import { Producer } from '../../client/producer/producer.ts'
+import { ResponseError, ClientError } from '../../client/errors.ts'
+import { BatchingProducer } from '../../client/producer/producer.ts'
 import { type ErrorName, messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/ports.ts'
@@ -39,7 +39,7 @@ const maxInFlight = 500
 interface Lane {
   readonly producer: number
   readonly partition: number
-  readonly out: Producer
+  readonly out: BatchingProducer
   nextSeq: number
   unanswered: number
   /** The number of records that are due, including fractions. */
@@ -66,10 +66,10 @@ export class Workload {
         lingerMs: 5,
         batchBytes: 64 * 1024,
         requestTimeoutMs: answerTimeoutMs,
-        answerGraceMs: 500,
+        responseGraceMs: 500,
         deliveryTimeoutMs: 600_000,
       }
-      const out = new Producer(cluster, settings)
+      const out = new BatchingProducer(cluster, settings)
       return Array.from({ length: options.partitions }, (_, partition) => ({
         producer,
         partition,
@@ -132,7 +132,7 @@ export class Workload {
         lane.unanswered--
         // The run has ended. Without an event in the history, the record's outcome is correctly treated as unknown.
         if (error instanceof ClientError && error.kind === 'stopped') return
-        const errorName = error instanceof AnswerError ? error.error : undefined
+        const errorName = error instanceof ResponseError ? error.error : undefined
         const text = errorName ?? messageOf(error)
         this.#recorder.failed(name, text, errorName !== undefined && certainErrors.has(errorName))
       },

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { SaslOptions, TlsOptions } from '../../client/api/client-options.ts'
-import { clientPorts, type SecurityOptions } from '../../client/api/open-cluster.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import { clientDeps, type SecurityOptions } from '../../client/api/open-cluster.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import { messageOf } from '../../common/errors.ts'
 import { decodeTextFile } from '../../common/text-file.ts'
 import { securityProtocols } from '../../config/listener-configs.ts'
@@ -16,7 +16,7 @@ type Values = (key: string) => string | undefined
 /**
  * Reads a client config. Throws Failure if the file cannot be read or uses a feature that this client does not support.
  */
-export function readClientConfig(path: string): ClientPorts {
+export function readClientConfig(path: string): ClientDeps {
   return parseClientConfig(path, read(path))
 }
 
@@ -29,12 +29,12 @@ function read(path: string): Buffer {
 }
 
 /** Parses a client config. `path` is used in error messages. Throws Failure. */
-export function parseClientConfig(path: string, bytes: Buffer): ClientPorts {
+export function parseClientConfig(path: string, bytes: Buffer): ClientDeps {
   const { entries, problems } = parseProperties(basename(path), decodeTextFile(bytes).text)
   if (problems.length > 0) throw usageFailure(`invalid client config ${path}:`, problems.join('\n'))
   const options = securityOptions((key) => entries.get(key)?.value)
   try {
-    return clientPorts(options)
+    return clientDeps(options)
   } catch (error) {
     throw usageFailure(`${path} has a certificate or key that cannot be used: ${messageOf(error)}`)
   }

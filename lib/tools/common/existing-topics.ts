@@ -1,6 +1,6 @@
 /** Looks up topics that a command needs. */
 import type { Cluster, TopicInfo } from '../../client/cluster.ts'
-import { AnswerError } from '../../client/errors.ts'
+import { ResponseError } from '../../client/errors.ts'
 import { failureOf, noSuchTopic } from './failure.ts'
 
 /** Returns the named topics, or all topics if `names` is null. Throws Failure if one is missing or access is denied. */
@@ -15,5 +15,5 @@ export async function existingTopics(
   if (failed === undefined) return topics
   throw failed.error === 'INVALID_TOPIC_EXCEPTION'
     ? noSuchTopic(failed.name)
-    : failureOf(new AnswerError(failed.error, answeredBy), failed.name)
+    : failureOf(new ResponseError(failed.error, answeredBy), failed.name)
 }

@@ -2,7 +2,7 @@
 import { type Address, formatAddress } from '../../common/address.ts'
 import { errorCode, type ErrorName, messageOf } from '../../common/errors.ts'
 import { errorText } from '../../client/error-messages.ts'
-import { aclRefusal, AnswerError, ClientError, KafkaError } from '../../client/errors.ts'
+import { describeAclError, ResponseError, ClientError, KafkaError } from '../../client/errors.ts'
 import { nearest } from '../../common/nearest.ts'
 import { systemRefusal } from '../../node/start/process/system-refusal.ts'
 import { invalidInTopic, visible } from './visible-text.ts'
@@ -142,7 +142,7 @@ export const startAdvice = 'Start a cluster with "samsa up", or connect to a run
 /** Converts any error to a Failure. `topic` is the topic that the command was operating on. */
 export function failureOf(error: unknown, topic?: string): Failure {
   if (error instanceof Failure) return error
-  if (error instanceof AnswerError) return answerFailure(error, topic)
+  if (error instanceof ResponseError) return answerFailure(error, topic)
   if (error instanceof ClientError) return clientFailure(error)
   // Wrapper errors such as TransactionError carry the actual reason as their cause.
   if (error instanceof KafkaError)
@@ -263,7 +263,7 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   POLICY_VIOLATION: { exitCode: exit.denied, message: (detail) => `forbidden by a cluster policy: ${detail}` },
 }
 
-function answerFailure(error: AnswerError, topic = error.about.topic): Failure {
+function answerFailure(error: ResponseError, topic = error.about.topic): Failure {
   const notes = { detail: protocolError(error), cause: error }
   const text = error.detail ?? error.error
   if (error.error === 'UNKNOWN_TOPIC_OR_PARTITION')
@@ -276,7 +276,7 @@ function answerFailure(error: AnswerError, topic = error.about.topic): Failure {
       explanation.message?.(text, topic ?? '?') ?? errorText(error.error, { ...error.about, topic: topic ?? '?' })
     return new Failure(explanation.exitCode, message ?? text, { ...notes, advice: explanation.advice })
   }
-  const denied = aclRefusal(error, topic)
+  const denied = describeAclError(error, topic)
   if (denied !== undefined)
     return new Failure(exit.denied, denied.text ?? text, {
       ...notes,
@@ -289,7 +289,7 @@ function answerFailure(error: AnswerError, topic = error.about.topic): Failure {
 }
 
 /** Formats the protocol error for `--verbose`, such as `INVALID_CONFIG 40 from 127.0.0.1:9092`. */
-export function protocolError({ error, broker }: AnswerError): string {
+export function protocolError({ error, broker }: ResponseError): string {
   return `${error} ${errorCode(error)}${broker === '' ? '' : ` from ${broker}`}`
 }
 

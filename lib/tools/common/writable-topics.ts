@@ -1,6 +1,6 @@
 /** Waits for new topics and partitions. */
 import type { Cluster, TopicInfo } from '../../client/cluster.ts'
-import { AnswerError, isTransient } from '../../client/errors.ts'
+import { ResponseError, isTransient } from '../../client/errors.ts'
 import { exit, Failure } from './failure.ts'
 
 /**
@@ -19,17 +19,17 @@ export async function untilWritable(
       async () => {
         const { topics, answeredBy } = await cluster.metadata(names)
         for (const topic of topics) {
-          if (topic.error !== 'NONE') throw new AnswerError(topic.error, answeredBy)
+          if (topic.error !== 'NONE') throw new ResponseError(topic.error, answeredBy)
           const isShort = topic.partitions.length < (partitionCounts.get(topic.name) ?? 1)
           if (isShort || topic.partitions.some(({ leader }) => leader < 0))
-            throw new AnswerError('LEADER_NOT_AVAILABLE', answeredBy)
+            throw new ResponseError('LEADER_NOT_AVAILABLE', answeredBy)
         }
         return names.flatMap((name) => topics.filter((topic) => topic.name === name))
       },
       isTransient,
     )
     .catch((error: unknown) => {
-      if (!(error instanceof AnswerError) || error.error !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
+      if (!(error instanceof ResponseError) || error.error !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
       const what = names.length === 1 ? `topic "${names.join()}" was` : `${names.length} topics were`
       const message = `${what} created, but broker ${error.broker} has not caught up with the metadata yet.`
       throw new Failure(exit.unreachable, message, {

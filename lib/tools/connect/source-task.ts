@@ -3,7 +3,7 @@
  * exactly once. A newer task with the same transactional id fences this one.
  */
 import type { Cluster } from '../../client/cluster.ts'
-import type { Producer } from '../../client/producer/producer.ts'
+import type { BatchingProducer } from '../../client/producer/producer.ts'
 import { TransactionalProducer } from '../../client/producer/transactional-producer.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { sourceSettings } from './config.ts'
@@ -93,7 +93,7 @@ class SourceTask {
 
   /** Produces batches in a loop. The source reads the next batch while the current one is committed. */
   async #copy(
-    first: Producer,
+    first: BatchingProducer,
     source: Source,
     batches: AsyncIterator<readonly (SourceRecord | SourceMark)[]>,
     signal: AbortSignal,
@@ -126,7 +126,7 @@ class SourceTask {
     }
   }
 
-  async #send(producer: Producer, records: readonly (SourceRecord | SourceMark)[]): Promise<void> {
+  async #send(producer: BatchingProducer, records: readonly (SourceRecord | SourceMark)[]): Promise<void> {
     const { name, task, state } = this.#task.setup
     const { cluster } = this.#task
     this.#records += records.length
@@ -165,7 +165,7 @@ class SourceTask {
     }
   }
 
-  async #commit(producer: Producer, positions: readonly SourcePosition[]): Promise<void> {
+  async #commit(producer: BatchingProducer, positions: readonly SourcePosition[]): Promise<void> {
     const { name, state } = this.#task.setup
     for (const { partition, offset } of positions) {
       const { topic, ...record } = state.offsetRecord(name, partition, offset)

@@ -3,7 +3,7 @@ import { describeTopicsConfigs } from '../../client/admin/configs.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { NewTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { Consumer } from '../../client/consumer/consumer.ts'
+import { Fetcher } from '../../client/consumer/fetcher.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 import type { Logger } from '../../common/ports.ts'
 import { parseJson } from './json.ts'
@@ -20,7 +20,7 @@ export class StateTopics {
   readonly #topics: readonly NewTopic[]
   readonly #listener: RecordListener
   readonly #logger: Logger
-  readonly #consumer: Consumer
+  readonly #consumer: Fetcher
   readonly #positions = new Map<string, number>()
   #partitions: readonly NamedPartition[] = []
   #following: Promise<void> = Promise.resolve()
@@ -32,7 +32,7 @@ export class StateTopics {
     this.#topics = topics
     this.#listener = listener
     this.#logger = logger
-    this.#consumer = new Consumer(cluster, { isolation: 'readCommitted', retryTimeoutMs: Infinity })
+    this.#consumer = new Fetcher(cluster, { isolation: 'readCommitted', retryTimeoutMs: Infinity })
   }
 
   /** Creates missing topics and reads all topics to their end. Throws KafkaError. */

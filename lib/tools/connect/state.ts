@@ -4,7 +4,7 @@
  */
 import type { Isolation } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { Producer } from '../../client/producer/producer.ts'
+import { BatchingProducer } from '../../client/producer/producer.ts'
 import type { Logger } from '../../common/ports.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { formatJson, parseJson } from './json.ts'
@@ -81,7 +81,7 @@ export class ConnectState {
   readonly #names: ConfigValues<typeof stateSettings>
   readonly #listener: StateListener
   readonly #log: StateTopics
-  readonly #producer: Producer
+  readonly #producer: BatchingProducer
   /** The latest value of each key in each topic. */
   readonly #values: Readonly<Record<Kind, Map<string, Json>>> = {
     config: new Map(),
@@ -93,7 +93,7 @@ export class ConnectState {
   constructor(cluster: Cluster, names: ConfigValues<typeof stateSettings>, listener: StateListener, logger: Logger) {
     this.#names = names
     this.#listener = listener
-    this.#producer = new Producer(cluster, { lingerMs: 0 })
+    this.#producer = new BatchingProducer(cluster, { lingerMs: 0 })
     const topics = kinds.map((kind) => ({
       name: names[`${kind}.storage.topic`],
       partitions: kind === 'config' ? 1 : names[`${kind}.storage.partitions`],

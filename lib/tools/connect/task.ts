@@ -1,7 +1,7 @@
 /** The logic that source and sink tasks share: converters, transforms and error handling. */
 import type { Cluster } from '../../client/cluster.ts'
 import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
-import { Producer } from '../../client/producer/producer.ts'
+import { BatchingProducer } from '../../client/producer/producer.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
@@ -47,7 +47,7 @@ export class Task {
   readonly cluster: Cluster
   readonly #converters: Readonly<Record<'key' | 'value' | 'header', Converter>>
   readonly #transform: Transform
-  readonly #producer: Producer
+  readonly #producer: BatchingProducer
   readonly #deadLetters: Promise<unknown>[] = []
 
   /** @throws {ConfigError} If a converter or transform is misconfigured. */
@@ -59,7 +59,7 @@ export class Task {
     this.#converters = { key: converter('key'), value: converter('value'), header: converter('header') }
     this.#transform = transformChain(texts).apply
     this.cluster = setup.connect()
-    this.#producer = new Producer(this.cluster, { lingerMs: 0 })
+    this.#producer = new BatchingProducer(this.cluster, { lingerMs: 0 })
   }
 
   /**

@@ -4,7 +4,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { ClusterState } from './cluster-state.ts'
 import { queryNodes } from './node-client.ts'
 
-/** Describes the guarantee in a sentence. Throws AnswerError or ClientError. */
+/** Describes the guarantee in a sentence. Throws ResponseError or ClientError. */
 export async function describeDurability(state: ClusterState): Promise<string> {
   const node = state.nodes.find(({ port }) => port !== null)
   return durabilityText(await queryNodes(state.nodes, 5000, (cluster) => durabilityLevel(cluster, node?.id ?? 0, 5000)))
@@ -16,7 +16,7 @@ export interface DurabilityLevel {
   readonly minInsyncReplicas: number
 }
 
-/** Reads the durability settings of one broker; all brokers should agree. Throws AnswerError or ClientError. */
+/** Reads the durability settings of one broker; all brokers should agree. Throws ResponseError or ClientError. */
 export async function durabilityLevel(cluster: Cluster, brokerId: number, timeoutMs: number): Promise<DurabilityLevel> {
   const configs = await describeConfigs(cluster, { type: 'broker', name: String(brokerId) }, timeoutMs, [
     flushKey,

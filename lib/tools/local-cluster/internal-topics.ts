@@ -34,7 +34,7 @@ interface KnownBroker {
 
 /**
  * Finds the internal topics with too few replicas. For a topic that does not exist yet, the settings are read from
- * `configBroker`. Throws AnswerError or ClientError.
+ * `configBroker`. Throws ResponseError or ClientError.
  */
 export async function lackingTopics(
   cluster: Cluster,

@@ -1,9 +1,9 @@
 /** Creates clients for the nodes of a local cluster. On a secure cluster, they authenticate as the admin user. */
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { clientPorts } from '../../client/api/open-cluster.ts'
+import { clientDeps } from '../../client/api/open-cluster.ts'
 import { Cluster } from '../../client/cluster.ts'
-import type { ClientPorts } from '../../client/ports.ts'
+import type { ClientDeps } from '../../client/deps.ts'
 import { parseClientConfig } from '../common/client-config.ts'
 import { isMissing, readFailure } from '../common/failure.ts'
 import { clientConfigPath } from './cluster-files.ts'
@@ -15,7 +15,7 @@ export type NodeAddress = Pick<NodeState, 'host' | 'port'> & Partial<Pick<NodeSt
 /** Creates a client that bootstraps from these nodes. The caller must close it. */
 export function clientOf(nodes: readonly NodeAddress[], timeoutMs: number): Cluster {
   const dataDir = nodes.find((node) => node.dataDir !== undefined)?.dataDir
-  const deps = dataDir === undefined ? clientPorts() : localClientDeps(dirname(dataDir))
+  const deps = dataDir === undefined ? clientDeps() : localClientDeps(dirname(dataDir))
   const bootstrap = nodes.flatMap(({ host, port }) => (port === null ? [] : [{ host, port }]))
   const options = { clientId: 'samsa-cli', connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
   return new Cluster({ ...options, bootstrap }, deps)
@@ -36,13 +36,13 @@ export async function queryNodes<T>(
 }
 
 /** Returns the connection settings for the cluster in `dir`, with the admin credentials if it is a secure cluster. */
-export function localClientDeps(dir: string): ClientPorts {
+export function localClientDeps(dir: string): ClientDeps {
   const path = clientConfigPath(dir, 'admin')
   let text: Buffer
   try {
     text = readFileSync(path)
   } catch (error) {
-    if (isMissing(error)) return clientPorts()
+    if (isMissing(error)) return clientDeps()
     throw readFailure(path, error)
   }
   if (cachedConfig?.path !== path || !cachedConfig.text.equals(text))
@@ -51,4 +51,4 @@ export function localClientDeps(dir: string): ClientPorts {
 }
 
 /** The last parsed admin config. It is cached because SCRAM key derivation is slow and commands connect repeatedly. */
-let cachedConfig: { readonly path: string; readonly text: Buffer; readonly deps: ClientPorts } | undefined
+let cachedConfig: { readonly path: string; readonly text: Buffer; readonly deps: ClientDeps } | undefined

@@ -36,7 +36,7 @@ export class GroupTranslator {
 
   /**
    * Translates all groups once. `offsetOf` returns undefined for partitions that another process copies. Throws
-   * AnswerError and ClientError.
+   * ResponseError and ClientError.
    */
   async translate(offsetOf: (partition: NamedPartition, offset: Offset) => Offset | undefined): Promise<void> {
     const { source, rename, groupId: own, translates } = this.#options

@@ -5,7 +5,7 @@
 import type { Offset } from '../../common/ids.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { Consumer } from '../../client/consumer/consumer.ts'
+import { Fetcher } from '../../client/consumer/fetcher.ts'
 import { GroupConsumer } from '../../client/consumer/group-consumer.ts'
 import { isTransient, KafkaError, TransactionError } from '../../client/errors.ts'
 import type { RecordChange } from '../../client/producer/copy-records.ts'
@@ -58,7 +58,7 @@ const maxFailures = 30
 /** A mirror process. It joins its group on construction. */
 export class Mirror {
   readonly #options: MirrorOptions
-  readonly #consumer: Consumer
+  readonly #consumer: Fetcher
   readonly #members: GroupConsumer
   readonly #translator: GroupTranslator
   readonly #tasks = new Map<string, Task>()
@@ -74,7 +74,7 @@ export class Mirror {
     this.#options = options
     const { source, groupId, topics, onRetry } = options
     this.#translator = new GroupTranslator(options)
-    this.#consumer = new Consumer(source, {
+    this.#consumer = new Fetcher(source, {
       isolation: 'readCommitted',
       onRetry,
       onOutOfRange: (partition) => void this.#continueAtStart(partition),

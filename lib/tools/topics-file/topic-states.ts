@@ -1,7 +1,7 @@
 /** Reads the current state of a cluster's topics for `topic apply` and `topic export`. */
 import { describeConfigs, describeTopicsConfigs } from '../../client/admin/configs.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { AnswerError } from '../../client/errors.ts'
+import { ResponseError } from '../../client/errors.ts'
 import { partitionKey } from '../../client/topic-partition.ts'
 import { failureOf } from '../common/failure.ts'
 import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
@@ -18,7 +18,7 @@ export async function readTopicStates(
     ({ error, internal }) => error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !internal),
   )
   const failed = existing.find(({ error }) => error !== 'NONE')
-  if (failed !== undefined) throw failureOf(new AnswerError(failed.error, answeredBy), failed.name)
+  if (failed !== undefined) throw failureOf(new ResponseError(failed.error, answeredBy), failed.name)
   const [configs, reassignments] = await Promise.all([
     describeTopicsConfigs(
       cluster,

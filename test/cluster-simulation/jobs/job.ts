@@ -3,10 +3,10 @@ import { throwError } from '../../../lib/client/admin/changes.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
 import type { Cluster } from '../../../lib/client/cluster.ts'
-import { Consumer } from '../../../lib/client/consumer/consumer.ts'
+import { Fetcher } from '../../../lib/client/consumer/fetcher.ts'
 import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batches.ts'
-import type { Connect } from '../../../lib/client/ports.ts'
-import { Producer } from '../../../lib/client/producer/producer.ts'
+import type { Connect } from '../../../lib/client/deps.ts'
+import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
 import type { Clock } from '../../../lib/common/ports.ts'
 import { delay } from '../../../lib/tools/chaos/ports.ts'
@@ -91,8 +91,8 @@ export async function createTopic(
 }
 
 /** An idempotent producer that outlasts all faults. */
-export const patientProducer = (cluster: Cluster): Producer =>
-  new Producer(cluster, { lingerMs: 5, requestTimeoutMs: 2000, deliveryTimeoutMs: 600_000 })
+export const patientProducer = (cluster: Cluster): BatchingProducer =>
+  new BatchingProducer(cluster, { lingerMs: 5, requestTimeoutMs: 2000, deliveryTimeoutMs: 600_000 })
 
 /** Reads all records of a partition. Throws if the client is closed before the end. */
 export async function readTopic(
@@ -107,7 +107,7 @@ export async function readTopic(
   const start = await offsetAt(earliestTimestamp)
   const end = await offsetAt(latestTimestamp)
   // The next request on the connection waits for the fetch that is left over.
-  const consumer = new Consumer(cluster, { ...readingOptions, maxWaitMs: 50, isolation })
+  const consumer = new Fetcher(cluster, { ...readingOptions, maxWaitMs: 50, isolation })
   consumer.assign([{ ...place, offset: start }])
   const records: ConsumedRecord[] = []
   try {

@@ -1,6 +1,6 @@
 /** What clients have sent, and where to. */
 import { connectTcp } from '../../../lib/client/tcp.ts'
-import type { Connect } from '../../../lib/client/ports.ts'
+import type { Connect } from '../../../lib/client/deps.ts'
 
 /** Where the key of the API is in a request: after its size. */
 const keyAt = 4

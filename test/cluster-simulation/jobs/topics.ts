@@ -1,7 +1,7 @@
 /** Topics that are created, written to and deleted. In the end, all brokers agree with what was acknowledged. */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { deleteTopics } from '../../../lib/client/admin/topics.ts'
-import { Producer } from '../../../lib/client/producer/producer.ts'
+import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
 import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../../lib/protocol/schemas/19-create-topics.ts'
 import { createTopic, eventually, type Job, readTopic, repeat } from './job.ts'
@@ -26,7 +26,7 @@ export const briefTopics: Job = async (ports) => {
   const create = async (name: string): Promise<void> => {
     if ((await sent.count(createTopics, () => createTopic(cluster, name, {}, 5000))) > 1) repeated.add(name)
     note(name, 'created')
-    const producer = new Producer(cluster, { lingerMs: 0, requestTimeoutMs: 2000, deliveryTimeoutMs: 5000 })
+    const producer = new BatchingProducer(cluster, { lingerMs: 0, requestTimeoutMs: 2000, deliveryTimeoutMs: 5000 })
     await producer.send(name, { partition: 0, key: null, value: Buffer.from(name) })
     note(name, 'written')
   }

@@ -1,7 +1,7 @@
 /** Requests to a node that is starting, or to a controller without brokers, must not break later requests. */
 import t from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
-import { clientPorts } from '../../../lib/client/api/open-cluster.ts'
+import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import type { Address } from '../../../lib/common/address.ts'
 import { Kafka } from '../../../lib/node/http/kafka.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
@@ -35,7 +35,7 @@ t.test('serves requests normally after receiving some while the node was startin
 
   const brokers: Address[] = []
   const options = { bootstrap: () => brokers, allowedHosts: [], node: undefined }
-  const kafka = new Kafka(options, { ...clientPorts(), logger: silentLogger })
+  const kafka = new Kafka(options, { ...clientDeps(), logger: silentLogger })
   t.teardown(() => kafka.close())
   await assertRejects(t, kafka.cluster.metadata([]), /None of 0 brokers/)
   brokers.push({ host: '127.0.0.1', port })

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, Server, type Socket } from 'node:net'
 import { Hono } from 'hono'
 import t from 'tap'
-import { clientPorts } from '../../../lib/client/api/open-cluster.ts'
+import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import { HttpListener } from '../../../lib/node/http/listener.ts'
 import { HttpServer } from '../../../lib/node/http/server.ts'
 import { streamed } from '../../../lib/node/http/stream.ts'
@@ -15,7 +15,7 @@ import { askAt } from './node-http.ts'
 t.test('closes slow and idle connections, and keeps serving other clients', async (t) => {
   const options = { bootstrap: () => [], allowedHosts: [], node: undefined }
   const errors: string[] = []
-  const deps = { ...clientPorts(), logger: { ...silentLogger, error: (_: object, text: string) => errors.push(text) } }
+  const deps = { ...clientDeps(), logger: { ...silentLogger, error: (_: object, text: string) => errors.push(text) } }
   const limits = { headersTimeout: 200, connectionsCheckingInterval: 50, maxHeaderSize: 4096 }
   const listener = new HttpListener(() => Promise.resolve(new HttpServer(options, deps, limits)), silentLogger)
   t.teardown(() => listener.stop())

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { get } from 'node:https'
 import t from 'tap'
-import { clientPorts } from '../../../lib/client/api/open-cluster.ts'
+import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import { HttpListener } from '../../../lib/node/http/listener.ts'
 import { HttpServer } from '../../../lib/node/http/server.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
@@ -98,9 +98,9 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
 
   await t.test("applies each user's permissions in samsa http too", async (t) => {
     const bootstrap = parseAddresses(cluster.bootstrap)
-    const logIn = clusterLogin(bootstrap, clientPorts())
+    const logIn = clusterLogin(bootstrap, clientDeps())
     const options = { bootstrap: () => bootstrap, allowedHosts: [], node: undefined, logIn }
-    const server = new HttpServer(options, { ...clientPorts(), logger: silentLogger })
+    const server = new HttpServer(options, { ...clientDeps(), logger: silentLogger })
     const listener = new HttpListener(() => Promise.resolve(server), silentLogger)
     t.teardown(() => listener.stop())
     const askStandalone = askAt(`http://127.0.0.1:${await listener.bind({ host: '127.0.0.1', port: 0 })}`)

@@ -16,7 +16,7 @@ import { injectFaults } from '../../../lib/protocol/schemas/10001-inject-faults.
 import { assertMatch } from '../../support/assertions.ts'
 import { testNode } from '../server/node.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
-import { AnswerError, createTopic, writeBatches } from '../../support/topics.ts'
+import { ResponseError, createTopic, writeBatches } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 
 const seed = chooseSeed()
@@ -219,7 +219,7 @@ t.test('a node with a full disk rejects writes and serves reads; slow disks and 
   await createTopic(wire, 't', 1)
   const write = (): Promise<ErrorName | number> =>
     writeBatches(wire, 't', 0, Buffer.from(batch)).catch((error: unknown) =>
-      error instanceof AnswerError ? error.code : -1,
+      error instanceof ResponseError ? error.code : -1,
     )
   const end = async () => {
     const { topics } = await wire.request(listOffsets, 7, {

@@ -2,7 +2,7 @@
 import t, { type Test } from 'tap'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { Admin, Consumer, Producer, text } from '../../../lib/client/index.ts'
-import { AnswerError } from '../../../lib/client/errors.ts'
+import { ResponseError } from '../../../lib/client/errors.ts'
 import { Mirror } from '../../../lib/tools/mirror/mirror.ts'
 import { PartitionMirror } from '../../../lib/tools/mirror/partition-mirror.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
@@ -79,7 +79,7 @@ t.test('a partition that is retried during a rebalance is copied only once', asy
   let starts = 0
   let [isReleased, hasResumed] = [false, false]
   PartitionMirror.prototype.start = async function (this: PartitionMirror, first) {
-    if (++starts === 1) throw new AnswerError('LEADER_NOT_AVAILABLE', '')
+    if (++starts === 1) throw new ResponseError('LEADER_NOT_AVAILABLE', '')
     const isFirstRetry = starts === 2
     await startCopy.call(this, first)
     if (!isFirstRetry) return

@@ -4,7 +4,7 @@ import { nearest } from '../../../common/nearest.ts'
 import type { AclOperation } from '../../../common/acls.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Timestamp } from '../../../common/ids.ts'
-import { refusalOf, withUser } from '../../refusals.ts'
+import { describeDenial, withUser } from '../../acl-denials.ts'
 import type { TransactionInfo } from '../../admin/transactions.ts'
 import type { DeniedRequest } from '../client-activity.ts'
 import { duration } from '../../../common/quantities.ts'
@@ -95,7 +95,7 @@ export function refusalFinding(who: string, now: Timestamp, refusal: DeniedReque
   // Suggest Read instead of Describe: consumers need Read anyway, and it implies Describe.
   const needed = operation === 'describe' ? 'read' : (operation as AclOperation)
   const about = { [resourceType]: resourceName, operation: needed }
-  const denial = refusalOf(errors[resourceType] ?? 'NONE', about)
+  const denial = describeDenial(errors[resourceType] ?? 'NONE', about)
   if (denial === undefined) return undefined
   const user = principal.slice(principal.indexOf(':') + 1)
   return {

@@ -46,7 +46,7 @@ export interface ClusterView {
     | null
 }
 
-/** Reads the cluster's state. Throws AnswerError and ClientError. */
+/** Reads the cluster's state. Throws ResponseError and ClientError. */
 export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<ClusterView> {
   const { cluster } = kafka
   const [{ clusterId, brokers }, quorum] = await Promise.all([

@@ -10,7 +10,7 @@ import {
   planOffset,
   type UniformTarget,
 } from '../../../client/admin/offset-reset.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { explainGroup } from '../../../client/explain/explain-group.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
@@ -82,7 +82,7 @@ async function memberCount({ cluster }: Kafka, groupId: string): Promise<number>
   try {
     return (await describeGroup(cluster, groupId, timeoutMs)).members.length
   } catch (error) {
-    if (error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND') return 0
+    if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return 0
     throw error
   }
 }

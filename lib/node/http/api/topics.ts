@@ -10,7 +10,7 @@ import { describeEvents, type EventText } from '../../../client/admin/history-te
 import { replicaSizes } from '../../../client/admin/log-dirs.ts'
 import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'
 import { createPartitions, createTopics, deleteTopics, emptyTopic } from '../../../client/admin/topics.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import type { Timestamp } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
@@ -93,12 +93,12 @@ export function topicRoutes(kafka: Kafka, topology: Topology): Hono {
   return routes
 }
 
-/** Deletes all records of a topic. Throws HttpFailure, AnswerError and ClientError. */
+/** Deletes all records of a topic. Throws HttpFailure, ResponseError and ClientError. */
 async function deleteAllRecords({ cluster }: Kafka, topic: string): Promise<void> {
   try {
     await emptyTopic(cluster, topic, timeoutMs)
   } catch (error) {
-    if (!(error instanceof AnswerError) || error.error !== 'POLICY_VIOLATION') throw error
+    if (!(error instanceof ResponseError) || error.error !== 'POLICY_VIOLATION') throw error
     const advice = 'set its cleanup.policy to "compact,delete" first.'
     throw new HttpFailure(
       409,
@@ -122,7 +122,7 @@ function only<T>([outcome]: readonly Outcome<T>[]): T {
 async function describe({ cluster }: Kafka, name: string) {
   const [topic] = await describeTopics(cluster, [name], timeoutMs)
   if (topic === undefined || topic.error !== 'NONE')
-    throw new AnswerError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${name}" does not exist.`)
+    throw new ResponseError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${name}" does not exist.`)
   const named = topic.partitions.map(({ partition }) => ({ topic: name, partition }))
   const nodes = [...new Set(topic.partitions.flatMap(({ replicas }) => replicas))]
   const [bounds, configs, ...sizes] = await Promise.all([

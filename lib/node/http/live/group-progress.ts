@@ -31,7 +31,7 @@ export class GroupProgress {
     this.#groupId = groupId
   }
 
-  /** Reads the current progress. Throws AnswerError and ClientError. */
+  /** Reads the current progress. Throws ResponseError and ClientError. */
   async read() {
     const { clock } = this.#kafka.deps
     const [outcome] = await groupLags(this.#kafka.cluster, [this.#groupId], timeoutMs, this.#kafka.readableEnds)

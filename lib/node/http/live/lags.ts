@@ -22,7 +22,7 @@ export interface LagSummary {
   readonly topics: readonly string[]
 }
 
-/** Reads the lag of the first `maxLags` groups. Throws AnswerError and ClientError. */
+/** Reads the lag of the first `maxLags` groups. Throws ResponseError and ClientError. */
 export async function readLags(kafka: Kafka, times: UnreadTimes): Promise<readonly LagSummary[]> {
   const groups = await listGroups(kafka.cluster, timeoutMs)
   const ids = groups.slice(0, maxLags).map(({ groupId }) => groupId)

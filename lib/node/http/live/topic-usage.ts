@@ -49,7 +49,7 @@ export class TopicUsage {
     this.#topology = topology
   }
 
-  /** Returns the usage of all topics. Throws AnswerError and ClientError. */
+  /** Returns the usage of all topics. Throws ResponseError and ClientError. */
   metrics(): Promise<readonly TopicStats[]> {
     const { clock } = this.#kafka.deps
     const startedAt = clock.monotonic()

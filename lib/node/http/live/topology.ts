@@ -56,7 +56,7 @@ export class Topology {
     return new Set([...this.#changedAt].filter(([, sequence]) => sequence > Number(change)).map(([name]) => name))
   }
 
-  /** Returns all topics. When polling, the result may be slightly stale. Throws AnswerError and ClientError. */
+  /** Returns all topics. When polling, the result may be slightly stale. Throws ResponseError and ClientError. */
   async topics(): Promise<ReadonlyMap<string, TopicDescription>> {
     if (this.#reading !== undefined) await this.#reading
     if (this.#isStale()) await this.#read()

@@ -1,5 +1,5 @@
 /** Looks up the timestamp of the first record at or after an offset, to compute lag in time. */
-import { Consumer } from '../../../client/consumer/consumer.ts'
+import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import { addTo } from '../../../common/lists.ts'
@@ -37,7 +37,7 @@ export class UnreadTimes {
     if (pending.size === 0) return
     if (this.#cache.size > maxCached) this.#cache.clear()
     const cluster = this.#kafka.connect()
-    const consumer = new Consumer(cluster, { partitionMaxBytes: 1, maxBufferedBytes: 1 })
+    const consumer = new Fetcher(cluster, { partitionMaxBytes: 1, maxBufferedBytes: 1 })
     const limit = this.#kafka.deps.clock.after(searchMs, () => consumer.close())
     try {
       consumer.assign(Array.from(pending.values(), ([first]) => first as RecordPosition))

@@ -18,7 +18,7 @@ const pageSize = 1000
 type Partition = NamedPartition & PartitionDescription
 
 /**
- * Collects the metrics, limited to what `nodeId` leads and coordinates if given. Throws AnswerError and ClientError.
+ * Collects the metrics, limited to what `nodeId` leads and coordinates if given. Throws ResponseError and ClientError.
  */
 export async function clusterMetrics(
   kafka: Kafka,

@@ -25,7 +25,7 @@ export interface Followed {
 }
 
 /**
- * Yields records as they arrive, and keeps `positions` at each partition's next offset. Throws AnswerError and
+ * Yields records as they arrive, and keeps `positions` at each partition's next offset. Throws ResponseError and
  * ClientError.
  */
 export async function* followRecords(
@@ -59,7 +59,7 @@ export async function* followRecords(
 
 /**
  * Resolves with the partitions that have no position yet once there are any, or with none when `stopped` is aborted.
- * Throws AnswerError if the topic was deleted, since the reader would wait forever. Also throws ClientError.
+ * Throws ResponseError if the topic was deleted, since the reader would wait forever. Also throws ClientError.
  */
 async function newPartitions(
   kafka: Kafka,

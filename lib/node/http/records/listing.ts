@@ -24,7 +24,7 @@ export const listing = v.object({
 const boundsMs: Millis = 2000
 
 /**
- * Returns a page, newest first, or oldest first with `from` or `after`. Throws HttpFailure, AnswerError and
+ * Returns a page, newest first, or oldest first with `from` or `after`. Throws HttpFailure, ResponseError and
  * ClientError.
  */
 export async function listRecords(

@@ -3,7 +3,7 @@
  * order, so pages have no gaps and no duplicates.
  */
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
-import { Consumer } from '../../../client/consumer/consumer.ts'
+import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import type { Range } from '../../../client/consumer/ranges.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
@@ -53,7 +53,7 @@ interface Part {
   next: Offset
 }
 
-/** Reads one page from these ranges of a single topic. Throws AnswerError and ClientError. */
+/** Reads one page from these ranges of a single topic. Throws ResponseError and ClientError. */
 export async function recordPage(
   kafka: Kafka,
   ranges: readonly Range[],
@@ -75,7 +75,7 @@ export async function recordPage(
   const records: PlacedRecord[] = []
   const cluster = kafka.connect()
   // Keep the fetch wait short, because a long poll would delay the next request on this connection.
-  const open = (): Consumer => new Consumer(cluster, { isolation: 'readCommitted', maxWaitMs })
+  const open = (): Fetcher => new Fetcher(cluster, { isolation: 'readCommitted', maxWaitMs })
   let consumer = open()
   const close = (): void => consumer.close()
   ended.addEventListener('abort', close)
@@ -115,7 +115,7 @@ export async function recordPage(
 }
 
 interface Reading {
-  readonly consumer: Consumer
+  readonly consumer: Fetcher
   readonly clock: Clock
   readonly topic: string
   readonly isNewest: boolean

@@ -2,7 +2,7 @@
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { parseStart, type Range, readRanges, type Start } from '../../../client/consumer/ranges.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
@@ -32,7 +32,7 @@ export interface TopicRanges {
   readonly silent: readonly SilentPartition[]
 }
 
-/** Fetches the offset ranges of the selected partitions. Throws AnswerError and ClientError. */
+/** Fetches the offset ranges of the selected partitions. Throws ResponseError and ClientError. */
 export async function rangesOf(
   { cluster }: Kafka,
   topic: string,
@@ -62,10 +62,10 @@ export function only(partition: number | undefined): (candidate: number) => bool
   return (candidate) => partition === undefined || candidate === partition
 }
 
-/** Throws AnswerError if the requested partition does not exist. */
+/** Throws ResponseError if the requested partition does not exist. */
 export function checkPartition(topic: string, partition: number | undefined, { ranges, silent }: TopicRanges): void {
   if (ranges.length + silent.length === 0)
-    throw new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${topic}" has no partition ${partition ?? 0}.`)
+    throw new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${topic}" has no partition ${partition ?? 0}.`)
 }
 
 /**

@@ -74,13 +74,13 @@ export function restTopicRoutes(kafka: Kafka): Hono {
   }
 }
 
-/** Fetches a topic's current partitions. Throws AnswerError and ClientError. */
+/** Fetches a topic's current partitions. Throws ResponseError and ClientError. */
 async function fetchPartitions({ cluster }: Kafka, topic: string): Promise<readonly PartitionInfo[]> {
   cluster.markStale(topic)
   return (await cluster.topic(topic)).partitions
 }
 
-/** Fetches one partition. Throws RestFailure, AnswerError and ClientError. */
+/** Fetches one partition. Throws RestFailure, ResponseError and ClientError. */
 async function fetchPartition(
   kafka: Kafka,
   { topic = '', partition = '' }: { readonly topic?: string; readonly partition?: string },

@@ -5,8 +5,8 @@
  */
 import { pause } from '../../quorum/pause.ts'
 import { checkServerIdentity } from 'node:tls'
-import { loginOf } from '../../../client/login.ts'
-import type { Connect } from '../../../client/ports.ts'
+import { loginOf } from '../../../client/sasl.ts'
+import type { Connect } from '../../../client/deps.ts'
 import { connectorWithTls, connectTcp } from '../../../client/tcp.ts'
 import type { AclOperation } from '../../../common/acls.ts'
 import { listenerConfig, plainUsers } from '../../../config/listener-configs.ts'

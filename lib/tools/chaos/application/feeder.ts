@@ -1,6 +1,6 @@
 /** Sends records at a constant rate to the input topics of an application. */
 import type { Cluster } from '../../../client/cluster.ts'
-import { Producer } from '../../../client/producer/producer.ts'
+import { BatchingProducer } from '../../../client/producer/producer.ts'
 import type { MadeRecord } from '../core/application/sample.ts'
 import { delay } from '../ports.ts'
 
@@ -14,8 +14,8 @@ export interface Feed {
 
 /** Sends records until `signal` is aborted, and resolves once all of them are acknowledged. */
 export async function feed(cluster: Cluster, { in: topics, make, rate }: Feed, signal: AbortSignal): Promise<void> {
-  const { clock } = cluster.ports
-  const producer = new Producer(cluster, { requestTimeoutMs: 2000 })
+  const { clock } = cluster.deps
+  const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
   const startedAt = clock.monotonic()
   for (let number = 0; !signal.aborted;) {
     const due = ((clock.monotonic() - startedAt) / 1000) * rate

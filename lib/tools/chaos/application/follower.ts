@@ -46,7 +46,7 @@ export class Follower {
         await this.#read()
       } catch (error) {
         this.#onError(error)
-        await delay(this.#cluster.ports.clock, 200)
+        await delay(this.#cluster.deps.clock, 200)
       }
     }
   }

@@ -85,7 +85,7 @@ export class GroupWatch {
 
   /** Watches until `stop` is called. It first waits for the offsets topic, which the first group creates. */
   async run(): Promise<void> {
-    const { clock } = this.#cluster.ports
+    const { clock } = this.#cluster.deps
     while (!this.#hasStopped) {
       const info = await this.#cluster.metadata([offsetsTopic]).catch(() => undefined)
       const partitions = info?.topics[0]?.partitions ?? []
@@ -252,7 +252,7 @@ export class GroupWatch {
           this.#log.add(event)
         }
       }
-      await delay(this.#cluster.ports.clock, 250)
+      await delay(this.#cluster.deps.clock, 250)
     }
   }
 }

@@ -9,7 +9,7 @@ import {
   clusterName,
   operationCodes,
 } from '../../../common/acls.ts'
-import { wordOf } from '../../../client/refusals.ts'
+import { wordOf } from '../../../client/acl-denials.ts'
 import { usageFailure } from '../../common/failure.ts'
 
 const example = 'Example: "app to write orders".'

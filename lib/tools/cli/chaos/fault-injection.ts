@@ -3,7 +3,7 @@
  * use a node's client listener, which no fault affects. A link fault can be injected at either end of the link.
  */
 import { injectFaults, type FaultCommand } from '../../../client/admin/faults.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { unreachable } from '../../../common/assert.ts'
 import type { Fault, FaultDirection } from '../../../common/faults.ts'
 import { exit, Failure, protocolError } from '../../common/failure.ts'
@@ -267,7 +267,7 @@ async function request(
   try {
     return await queryNodes([node], timeoutMs, (cluster) => injectFaults(cluster, command))
   } catch (error) {
-    if (!(error instanceof AnswerError)) throw error
+    if (!(error instanceof ResponseError)) throw error
     const isDisabled = error.detail?.includes('chaos.enabled') === true
     const advice = isDisabled
       ? `Restart the cluster with chaos.enabled=true: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)} --set chaos.enabled=true".`

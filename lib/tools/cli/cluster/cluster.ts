@@ -2,7 +2,7 @@
 import { describeCluster } from '../../../client/admin/topics.ts'
 import { describeFeatures, unregisterBroker } from '../../../client/admin/brokers.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { AnswerError, ClientError } from '../../../client/errors.ts'
+import { ResponseError, ClientError } from '../../../client/errors.ts'
 import { formatAddress } from '../../../common/address.ts'
 import { describeQuorum, type QuorumDescription } from '../../../client/admin/quorum.ts'
 import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
@@ -82,7 +82,7 @@ async function quorumIfKnown(cluster: Cluster, timeoutMs: number): Promise<Quoru
   try {
     return await describeQuorum(cluster, Math.min(timeoutMs, 3000))
   } catch (error) {
-    if (error instanceof ClientError || error instanceof AnswerError) return undefined
+    if (error instanceof ClientError || error instanceof ResponseError) return undefined
     throw error
   }
 }
@@ -101,7 +101,7 @@ export async function clusterUnregister(id: number, flags: DryRunFlags): Promise
     }
     if (flags.dryRun === true) {
       if (registered === undefined)
-        throw new AnswerError('BROKER_ID_NOT_REGISTERED', answeredBy, `Broker ${id} is not registered.`)
+        throw new ResponseError('BROKER_ID_NOT_REGISTERED', answeredBy, `Broker ${id} is not registered.`)
       const would = [`unregister broker ${id}.`]
       return showPreview({ json: { unregistered: id }, would, notChecked: [permission] }, flags)
     }

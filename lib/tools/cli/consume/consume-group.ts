@@ -2,7 +2,7 @@
 import type { ConsumeFlags } from './flags.ts'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '../../../client/cluster.ts'
-import { refusedTo } from '../../../client/errors.ts'
+import { withOperation } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { GroupConsumer } from '../../../client/consumer/group-consumer.ts'
 import { truncationText } from '../../../client/consumer/consumer-options.ts'
@@ -106,7 +106,7 @@ async function endsOf(
       cluster
         .retry(timeoutMs, () => cluster.topic(topic))
         .catch((error: unknown) => {
-          throw failureOf(refusedTo('read', error), topic)
+          throw failureOf(withOperation('read', error), topic)
         }),
     ),
   )

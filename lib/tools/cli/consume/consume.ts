@@ -2,10 +2,10 @@
 import type { ConsumeFlags } from './flags.ts'
 import type { Isolation } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { Consumer } from '../../../client/consumer/consumer.ts'
+import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { truncationText } from '../../../client/consumer/consumer-options.ts'
 import { parseStart, type Range, rangesFrom, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
-import { refusedTo } from '../../../client/errors.ts'
+import { withOperation } from '../../../client/errors.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { isolationOf } from './isolation.ts'
@@ -40,7 +40,7 @@ export async function consume(topics: readonly string[], flags: ConsumeFlags): P
     try {
       return await run(cluster, topic, start, write, flags, timeoutMs)
     } catch (error) {
-      throw failureOf(refusedTo('read', error), topic)
+      throw failureOf(withOperation('read', error), topic)
     }
   })
 }
@@ -66,7 +66,7 @@ async function run(
   const all = await rangesFrom(cluster, whole, start, timeoutMs)
   const ranges = flags.exitAtEnd === true ? all.filter(({ from, to }) => from < to) : all
   const ends = flags.exitAtEnd === true ? new Map(ranges.map(({ partition, to }) => [partition, to])) : undefined
-  const consumer = new Consumer(cluster, {
+  const consumer = new Fetcher(cluster, {
     isolation,
     retryTimeoutMs: Math.max(timeoutMs, 30_000),
     onTruncation: (truncation) => say(`samsa: ${truncationText(truncation)}`),
@@ -87,7 +87,7 @@ async function run(
 
 /** Prints records. `unfinished` has the end offset of each partition that is not finished. */
 async function copy(
-  consumer: Consumer,
+  consumer: Fetcher,
   write: RecordWriter,
   max: number,
   unfinished: Map<number, number> | undefined,
@@ -114,7 +114,7 @@ async function copy(
 }
 
 /** Returns the next chunk, and flushes the output first if no chunk is ready. */
-async function nextOrFlush(consumer: Consumer, out: ByteOutput): ReturnType<Consumer['next']> {
+async function nextOrFlush(consumer: Fetcher, out: ByteOutput): ReturnType<Fetcher['next']> {
   const next = consumer.next()
   let ready = false
   void next.then(

@@ -5,7 +5,7 @@ import type { Outcome } from '../../../client/admin/changes.ts'
 import { deleteOffsets, fetchOffsets } from '../../../client/admin/group-offsets.ts'
 import { deleteGroups, describeGroups } from '../../../client/admin/groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { exit, Failure } from '../../common/failure.ts'
@@ -56,7 +56,7 @@ async function expectedDeletions(
       if (error !== undefined) return { name, error }
       if (result.members.length === 0) return { name, result: null }
       const { address } = await cluster.broker(result.coordinator)
-      return { name, error: new AnswerError('NON_EMPTY_GROUP', address) }
+      return { name, error: new ResponseError('NON_EMPTY_GROUP', address) }
     }),
   )
 }
@@ -80,7 +80,7 @@ export async function groupDeleteOffsets(groupId: string, flags: GroupDeleteOffs
         if (group?.error !== undefined) throw group.error
         const read = new Set(group?.result.members.flatMap(({ subscribedTopics }) => subscribedTopics))
         if (partitions.some(({ topic }) => read.has(topic)))
-          throw new AnswerError('GROUP_SUBSCRIBED_TO_TOPIC', (await coordinator.connection()).address)
+          throw new ResponseError('GROUP_SUBSCRIBED_TO_TOPIC', (await coordinator.connection()).address)
         const would = partitions.map(
           ({ topic, partition }) => `delete the offset of group "${groupId}" for ${topic}/${partition}.`,
         )

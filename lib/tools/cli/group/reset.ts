@@ -2,7 +2,7 @@
 import type { GroupResetFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { throwError } from '../../../client/admin/changes.ts'
 import { commitOffsets, fetchOffsets } from '../../../client/admin/group-offsets.ts'
 import {
@@ -101,7 +101,7 @@ async function memberCount(
   try {
     return (await describeGroup(cluster, groupId, timeoutMs)).members.length
   } catch (error) {
-    if (error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND' && flags.allTopics !== true) return 0
+    if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND' && flags.allTopics !== true) return 0
     throw error
   }
 }

@@ -1,8 +1,8 @@
 /** Authentication for `samsa http --login`. The cluster checks the credentials, and enforces the user's ACLs. */
 import { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
-import { loginOf } from '../../../client/login.ts'
-import type { ClientPorts } from '../../../client/ports.ts'
+import { ResponseError } from '../../../client/errors.ts'
+import { loginOf } from '../../../client/sasl.ts'
+import type { ClientDeps } from '../../../client/deps.ts'
 import type { Address } from '../../../common/address.ts'
 import type { LogIn } from '../../../node/http/types.ts'
 
@@ -14,7 +14,7 @@ const requestTimeoutMs = 5000
  * Creates the authentication function. It uses the connection settings and SASL mechanism of `client`, but not its
  * credentials.
  */
-export function clusterLogin(bootstrap: readonly Address[], client: ClientPorts): LogIn {
+export function clusterLogin(bootstrap: readonly Address[], client: ClientDeps): LogIn {
   let candidates = mechanisms.filter((mechanism) => client.login === undefined || mechanism === client.login.mechanism)
   return async (username, password) => {
     for (const mechanism of candidates) {
@@ -25,7 +25,7 @@ export function clusterLogin(bootstrap: readonly Address[], client: ClientPorts)
         candidates = [mechanism]
         return { client: { connect: client.connect, login }, node: undefined }
       } catch (error) {
-        if (!(error instanceof AnswerError)) throw error
+        if (!(error instanceof ResponseError)) throw error
         if (error.error === 'SASL_AUTHENTICATION_FAILED') return undefined
         if (error.error !== 'UNSUPPORTED_SASL_MECHANISM' || mechanism === candidates.at(-1)) throw error
       } finally {

@@ -1,6 +1,6 @@
 /** `samsa http`: runs a node's HTTP server as a standalone process for any Kafka cluster. */
 import type { HttpFlags } from './flags.ts'
-import { clientPorts } from '../../../client/api/open-cluster.ts'
+import { clientDeps } from '../../../client/api/open-cluster.ts'
 import { formatAddress } from '../../../common/address.ts'
 import { HttpListener } from '../../../node/http/listener.ts'
 import { HttpServer } from '../../../node/http/server.ts'
@@ -19,7 +19,7 @@ export async function http(flags: HttpFlags): Promise<void> {
   const logger = await createLogger({ level: 'warn', pretty: false, destination: process.stderr })
   // Credentials are used only if --command-config is given explicitly, because without --login every HTTP client acts
   // with them.
-  const client = flags.commandConfig === undefined ? clientPorts() : readClientConfig(flags.commandConfig)
+  const client = flags.commandConfig === undefined ? clientDeps() : readClientConfig(flags.commandConfig)
   const options = {
     bootstrap: () => bootstrap,
     allowedHosts: [...(flags.allowHost ?? []), flags.host],

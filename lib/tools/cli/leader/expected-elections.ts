@@ -1,7 +1,7 @@
 /** Predicts the outcome of `samsa leader elect` from partition metadata, for `--dry-run`. */
 import type { Election, ElectedPartition } from '../../../client/admin/brokers.ts'
 import type { Cluster, PartitionInfo } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { NodeId } from '../../../common/ids.ts'
 
@@ -35,14 +35,14 @@ export async function expectedElections(
       partition,
       before: -1,
       leader: undefined,
-      error: new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', answeredBy),
+      error: new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', answeredBy),
     })),
     ...candidates.flatMap((info) => {
       const winner = election === 'preferred' ? preferredLeader(info) : uncleanLeader(info)
       if (winner === 'none needed') return []
       const { topic, partition, leader: before } = info
       return typeof winner === 'string'
-        ? { topic, partition, before, leader: undefined, error: new AnswerError(winner, answeredBy) }
+        ? { topic, partition, before, leader: undefined, error: new ResponseError(winner, answeredBy) }
         : { topic, partition, before, leader: winner.leader, error: undefined }
     }),
   ]

@@ -3,8 +3,8 @@ import type { ProduceFlags } from './flags.ts'
 import { createReadStream } from 'node:fs'
 import type { BatchOutcome } from '../../../client/producer/batch-queue.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { refusedTo } from '../../../client/errors.ts'
-import { Producer, type ProducerOptions } from '../../../client/producer/producer.ts'
+import { withOperation } from '../../../client/errors.ts'
+import { BatchingProducer, type ProducerOptions } from '../../../client/producer/producer.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import {
   type Failure,
@@ -72,7 +72,7 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
     const transactions = flags.transaction === true ? newTransactions(cluster, options, timeoutMs) : undefined
     const producer =
       transactions === undefined
-        ? new Producer(cluster, options)
+        ? new BatchingProducer(cluster, options)
         : await beginTransaction(transactions, cluster, timeoutMs)
     let inputFailure: Error | undefined
     try {
@@ -100,14 +100,14 @@ async function checkTopic(
   try {
     partitions = (await cluster.retry(timeoutMs, () => cluster.topic(topic))).partitions.length
   } catch (error) {
-    throw failureOf(refusedTo('write', error), topic)
+    throw failureOf(withOperation('write', error), topic)
   }
   if (partition === undefined || partition < partitions) return
   throw noSuchPartition(topic, partition, partitions)
 }
 
 async function sendAll(
-  producer: Producer,
+  producer: BatchingProducer,
   pace: ProducePace,
   topic: string,
   files: readonly string[],

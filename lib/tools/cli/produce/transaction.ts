@@ -2,7 +2,7 @@
 import { missingTransactionLog } from '../../local-cluster/internal-topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { isTransient } from '../../../client/errors.ts'
-import type { Producer, ProducerOptions } from '../../../client/producer/producer.ts'
+import type { BatchingProducer, ProducerOptions } from '../../../client/producer/producer.ts'
 import { TransactionalProducer } from '../../../client/producer/transactional-producer.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { systemRandom } from '../../../common/system-ports.ts'
@@ -26,7 +26,7 @@ export async function beginTransaction(
   transactions: TransactionalProducer,
   cluster: Cluster,
   timeoutMs: Millis,
-): Promise<Producer> {
+): Promise<BatchingProducer> {
   try {
     return await transactions.begin()
   } catch (error) {

@@ -1,7 +1,7 @@
 /** Predicts which moves the cluster would reject, for `samsa reassign execute --dry-run`. */
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Move } from '../../reassign/planner.ts'
 
@@ -10,7 +10,7 @@ export async function expectedRejections(
   cluster: Cluster,
   moves: readonly Move[],
   timeoutMs: number,
-): Promise<ReadonlyMap<string, AnswerError>> {
+): Promise<ReadonlyMap<string, ResponseError>> {
   const { brokers, answeredBy } = await describeCluster(cluster, timeoutMs)
   const ids = new Set(brokers.map(({ id }) => id))
   return new Map(
@@ -18,10 +18,10 @@ export async function expectedRejections(
       const absent = move.replicas.find((id) => !ids.has(id))
       const error =
         move.before.length === 0
-          ? new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', answeredBy)
+          ? new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', answeredBy)
           : absent === undefined
             ? undefined
-            : new AnswerError('INVALID_REPLICA_ASSIGNMENT', answeredBy, `Broker ${absent} does not exist.`)
+            : new ResponseError('INVALID_REPLICA_ASSIGNMENT', answeredBy, `Broker ${absent} does not exist.`)
       return error === undefined ? [] : [[partitionKey(move), error] as const]
     }),
   )

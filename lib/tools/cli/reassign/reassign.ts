@@ -1,7 +1,7 @@
 /** `samsa reassign …` */
 import type { ReassignCancelFlags, ReassignExecuteFlags, ReassignPlanFlags, ReassignStatusFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import type { AnswerError } from '../../../client/errors.ts'
+import type { ResponseError } from '../../../client/errors.ts'
 import { listReassignments, requestMoves } from '../../../client/admin/reassignments.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
@@ -114,7 +114,7 @@ async function movesOf(cluster: Cluster, plan: readonly Assignment[], timeoutMs:
 
 function showExecuted(
   moves: readonly Move[],
-  rejections: ReadonlyMap<string, AnswerError>,
+  rejections: ReadonlyMap<string, ResponseError>,
   states: MoveStates,
   flags: ReassignExecuteFlags,
 ): void {
@@ -139,7 +139,7 @@ function showExecuted(
 }
 
 function exitCodeOf(
-  rejections: ReadonlyMap<string, AnswerError>,
+  rejections: ReadonlyMap<string, ResponseError>,
   states: MoveStates,
   flags: ReassignExecuteFlags,
 ): number {
@@ -161,7 +161,7 @@ function exitCodeOf(
   })
 }
 
-function rejectionFailure([key, error]: readonly [string, AnswerError], count: number): Failure {
+function rejectionFailure([key, error]: readonly [string, ResponseError], count: number): Failure {
   const more = count === 1 ? '' : ` (${plural(count - 1, 'other was', 'others were')} rejected too)`
   const exitCode =
     error.error === 'UNKNOWN_TOPIC_OR_PARTITION'

@@ -4,7 +4,7 @@ import { throwError } from '../../../client/admin/changes.ts'
 import { commitOffsets } from '../../../client/admin/group-offsets.ts'
 import { eachGroup } from '../../../client/admin/groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import type { AnswerError } from '../../../client/errors.ts'
+import type { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { CopiedRun } from '../../../client/producer/copy-records.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
@@ -45,7 +45,7 @@ export class MovedOffsets {
   }
 
   /** Commits all offsets. Returns the errors of the groups that failed, for example because they have members. */
-  async commit(cluster: Cluster, timeoutMs: number): Promise<ReadonlyMap<string, AnswerError>> {
+  async commit(cluster: Cluster, timeoutMs: number): Promise<ReadonlyMap<string, ResponseError>> {
     const groups = new Map<string, TranslatedOffset[]>()
     for (const entry of this.#offsets) addTo(groups, entry.groupId, entry)
     const outcomes = await eachGroup([...groups.keys()], async (groupId) => {

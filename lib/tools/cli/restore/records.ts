@@ -3,7 +3,7 @@ import { computedCrc, storedCrc } from '../../../common/record-batch.ts'
 import { type ConsumedRecord, wholeBatch } from '../../../client/consumer/fetched-batches.ts'
 import { type RecordJson, recordOfJson } from '../../../client/consumer/record-json.ts'
 import { copyBatch, copyRecords, type CopiedRun, type RecordChange } from '../../../client/producer/copy-records.ts'
-import type { Producer } from '../../../client/producer/producer.ts'
+import type { BatchingProducer } from '../../../client/producer/producer.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import {
   truncatedDumpFailure,
@@ -38,12 +38,12 @@ export class RecordRestorer {
   count = 0
   readonly #reader: DumpReader
   readonly #format: DumpFormat
-  readonly #producer: Producer
+  readonly #producer: BatchingProducer
   readonly #options: CopyOptions
   readonly #pending = new Map<string, Pending>()
   #pendingBytes = 0
 
-  constructor(reader: DumpReader, format: DumpFormat, producer: Producer, options: CopyOptions) {
+  constructor(reader: DumpReader, format: DumpFormat, producer: BatchingProducer, options: CopyOptions) {
     this.#reader = reader
     this.#format = format
     this.#producer = producer

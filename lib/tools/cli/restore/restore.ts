@@ -3,7 +3,7 @@ import type { RestoreFlags } from './flags.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { Producer } from '../../../client/producer/producer.ts'
+import { BatchingProducer } from '../../../client/producer/producer.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { applyTopics } from '../topic/apply.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
@@ -37,7 +37,7 @@ export async function restore(file: string, flags: RestoreFlags): Promise<number
     let failure: Error | undefined
     const tally = { records: 0, bytes: 0 }
     const progress = new Progress()
-    const producer = new Producer(cluster, {
+    const producer = new BatchingProducer(cluster, {
       onOutcome: ({ error, records, bytes }) => {
         failure ??= error
         if (error !== undefined) return

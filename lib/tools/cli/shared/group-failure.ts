@@ -1,5 +1,5 @@
 /** Messages for errors of consumer groups. */
-import { AnswerError, named } from '../../../client/errors.ts'
+import { ResponseError, withResource } from '../../../client/errors.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import { exit, Failure, failureOf, protocolError } from '../../common/failure.ts'
 
@@ -82,8 +82,8 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
 
 /** Converts an error from a group operation to a Failure. */
 export function groupFailure(error: unknown, group: string): Failure {
-  const explanation = error instanceof AnswerError ? explanations[error.error] : undefined
-  if (!(error instanceof AnswerError) || explanation === undefined) return failureOf(named(error, { group }))
+  const explanation = error instanceof ResponseError ? explanations[error.error] : undefined
+  if (!(error instanceof ResponseError) || explanation === undefined) return failureOf(withResource(error, { group }))
   const detail = `${protocolError(error)}${error.detail === null ? '' : `\n${error.detail}`}`
   const missing = error.error === 'GROUP_ID_NOT_FOUND' ? ({ kind: 'group', name: group } as const) : undefined
   return new Failure(explanation.exitCode, explanation.message(group), {

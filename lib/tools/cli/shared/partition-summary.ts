@@ -17,7 +17,7 @@ export interface PartitionSummary {
   readonly offline: number
 }
 
-/** Counts the partitions by health. Throws AnswerError or ClientError. */
+/** Counts the partitions by health. Throws ResponseError or ClientError. */
 export async function summarizePartitions(
   cluster: Cluster,
   topics: readonly TopicInfo[],

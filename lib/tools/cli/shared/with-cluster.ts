@@ -4,11 +4,11 @@ import type { ErrorName } from '../../../common/errors.ts'
 import { listGroups } from '../../../client/admin/groups.ts'
 import { fullDisks } from '../../../client/admin/log-dirs.ts'
 import { parseBootstrap } from '../../../client/bootstrap.ts'
-import { clientPorts } from '../../../client/api/open-cluster.ts'
+import { clientDeps } from '../../../client/api/open-cluster.ts'
 import { Cluster } from '../../../client/cluster.ts'
-import { AnswerError, ClientError, isTransient } from '../../../client/errors.ts'
-import type { ClientPorts } from '../../../client/ports.ts'
-import { withUser } from '../../../client/refusals.ts'
+import { ResponseError, ClientError, isTransient } from '../../../client/errors.ts'
+import type { ClientDeps } from '../../../client/deps.ts'
+import { withUser } from '../../../client/acl-denials.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { readClientConfig } from '../../common/client-config.ts'
 import { activeFaults, upToDateFirst } from '../chaos/fault-injection.ts'
@@ -100,11 +100,11 @@ export async function bootstrapOf(flags: BootstrapFlags): Promise<Bootstrap> {
  * Returns the TLS and SASL settings from the client config file, or the admin settings of the cluster in `--dir`.
  * Throws Failure.
  */
-export function resolveClientDeps({ commandConfig }: BootstrapFlags, state: ClusterState | undefined): ClientPorts {
+export function resolveClientDeps({ commandConfig }: BootstrapFlags, state: ClusterState | undefined): ClientDeps {
   if (commandConfig !== undefined) return readClientConfig(commandConfig)
   if (state !== undefined) return localClientDeps(state.dir)
   const environment = process.env['SAMSA_COMMAND_CONFIG'] ?? ''
-  return environment === '' ? clientPorts() : readClientConfig(environment)
+  return environment === '' ? clientDeps() : readClientConfig(environment)
 }
 
 /** Parses comma-separated broker addresses. Throws Failure. */
@@ -223,7 +223,7 @@ export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): 
     const names = await tryRequest(flags, (cluster, timeoutMs) => namesOf(missing, cluster, timeoutMs))
     return failure.with({ advice: similarName(missing.name, names ?? []) ?? advice })
   }
-  if (exitCode !== exit.unreachable && !(cause instanceof AnswerError && fullDiskErrors.includes(cause.error)))
+  if (exitCode !== exit.unreachable && !(cause instanceof ResponseError && fullDiskErrors.includes(cause.error)))
     return failure
   const { state } = await bootstrapOf(flags)
   const [down, full] = await Promise.all([state === undefined ? [] : downNodes(state), nodesWithFullDisk(flags)])

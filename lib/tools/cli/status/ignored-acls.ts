@@ -1,6 +1,6 @@
 /** Finds nodes that have no authorizer even though the cluster has ACLs. */
 import { listAcls } from '../../../client/admin/acls.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { aclsIgnored } from '../../../common/acls.ts'
 import { everyAcl } from '../acl/syntax.ts'
 import { queryNodes, type NodeAddress } from '../../local-cluster/node-client.ts'
@@ -14,7 +14,7 @@ export async function nodesIgnoringAcls(
     nodes.map(async (node) => {
       const ignores = await queryNodes([node], timeoutMs, (cluster) => listAcls(cluster, everyAcl, timeoutMs)).then(
         () => false,
-        (error: unknown) => error instanceof AnswerError && error.detail?.includes(aclsIgnored) === true,
+        (error: unknown) => error instanceof ResponseError && error.detail?.includes(aclsIgnored) === true,
       )
       return ignores ? [node.id] : []
     }),

@@ -7,7 +7,7 @@ import { deleteGroups, describeGroup } from '../../../client/admin/groups.ts'
 import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { Plan } from '../../streams/core/types.ts'
 import { planIn } from '../../streams/worker/run-tasks.ts'
@@ -58,7 +58,7 @@ async function untilStopped(cluster: Cluster, group: string, timeoutMs: number):
     const members = await describeGroup(cluster, group, timeoutMs).then(
       (description) => description.members.length,
       (error: unknown) => {
-        if (error instanceof AnswerError && error.error === 'GROUP_ID_NOT_FOUND') return 0
+        if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return 0
         throw error
       },
     )

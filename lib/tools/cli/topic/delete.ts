@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline/promises'
 import type { Outcome } from '../../../client/admin/changes.ts'
 import { deleteTopics, emptyTopic } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import type { RemovalFlags } from './flags.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
@@ -82,7 +82,7 @@ export async function topicEmpty(words: readonly string[], flags: RemovalFlags):
           await emptyTopic(cluster, outcome.name, timeoutMs)
           return outcome
         } catch (error) {
-          if (error instanceof AnswerError) return { name: outcome.name, error }
+          if (error instanceof ResponseError) return { name: outcome.name, error }
           throw error
         }
       }),
@@ -100,7 +100,7 @@ async function lookUp(
   if (names.length === 0) return []
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
   return topics.map(({ name, error }) =>
-    error === 'NONE' ? { name, result: null } : { name, error: new AnswerError(error, answeredBy) },
+    error === 'NONE' ? { name, result: null } : { name, error: new ResponseError(error, answeredBy) },
   )
 }
 

@@ -2,7 +2,7 @@
 import type { TopicDescribeFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { describeConfigs } from '../../../client/admin/configs.ts'
-import { AnswerError, isTransient } from '../../../client/errors.ts'
+import { ResponseError, isTransient } from '../../../client/errors.ts'
 import { earliestTimestamp, latestTimestamp, offsetsOfLeader } from '../../../client/admin/offsets.ts'
 import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'
 import { replicaSizes } from '../../../client/admin/log-dirs.ts'
@@ -50,7 +50,7 @@ export async function topicDescribe(names: readonly string[], flags: TopicDescri
     else if (selected.length > 0) say('No partition matches.')
     const missing = topics
       .filter(({ error }) => error !== 'NONE')
-      .map(({ name, error }) => failureOf(new AnswerError(error, ''), name))
+      .map(({ name, error }) => failureOf(new ResponseError(error, ''), name))
     return reportFailures([...missing, ...[...unresponsive.values()].map((error) => failureOf(error))], flags)
   })
 }

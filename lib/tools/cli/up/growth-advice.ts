@@ -11,7 +11,7 @@ import { plural } from '../../../common/quantities.ts'
 
 const timeoutMs = 5000
 
-/** Returns one line per suggested change, skipping settings that the user set. Throws AnswerError or ClientError. */
+/** Returns one line per suggested change, skipping settings that the user set. Throws ResponseError or ClientError. */
 export async function growthAdvice(state: ClusterState): Promise<readonly string[]> {
   const brokers = state.nodes.filter(({ port }) => port !== null)
   if (brokers.length < 3) return []

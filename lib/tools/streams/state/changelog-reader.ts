@@ -7,9 +7,9 @@ import { type Millis, type Offset, type Timestamp, type TopicId, zeroUuid } from
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { Consumer } from '../../../client/consumer/consumer.ts'
+import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Operation } from '../../../../storage/database.ts'
 import { keyText } from '../core/keys.ts'
@@ -50,7 +50,7 @@ const writeBytes = 32 << 20
 export class ChangelogReader {
   readonly #cluster: Cluster
   readonly #database: StateDatabase
-  readonly #consumer: Consumer
+  readonly #consumer: Fetcher
   readonly #restores = new Map<string, Restore>()
   /** The restores that have advanced since the last write. Their pending changes are in `#operations`. */
   readonly #unwritten = new Set<Restore>()
@@ -67,7 +67,7 @@ export class ChangelogReader {
     this.#cluster = cluster
     this.#database = database
     this.#onFailure = onFailure
-    this.#consumer = new Consumer(cluster, {
+    this.#consumer = new Fetcher(cluster, {
       isolation: 'readCommitted',
       maxBytes: 8 << 20,
       maxBufferedBytes: 16 << 20,
@@ -121,7 +121,7 @@ export class ChangelogReader {
       topicId: zeroUuid,
       offset: -1,
       end: Infinity,
-      at: this.#cluster.ports.clock.now(),
+      at: this.#cluster.deps.clock.now(),
     }
     this.#restores.set(key, reading)
     const { id: topicId } = await this.#cluster.retryTopic(timeoutMs, () => this.#cluster.topic(changelog.topic))
@@ -165,7 +165,7 @@ export class ChangelogReader {
     return this.#cluster.retry(timeoutMs, async () => {
       const [bounds] = await partitionBounds(this.#cluster, [changelog], timeoutMs)
       if (bounds === undefined || bounds.start === null || bounds.end === null)
-        throw new AnswerError('LEADER_NOT_AVAILABLE', '')
+        throw new ResponseError('LEADER_NOT_AVAILABLE', '')
       return [bounds.start, bounds.end]
     })
   }
@@ -211,7 +211,7 @@ export class ChangelogReader {
     reading.offset = Math.min(nextOffset, reading.end)
     const isDone = nextOffset >= reading.end
     const isComplete = isDone || nextOffset >= highWatermark
-    if (isComplete) reading.at = this.#cluster.ports.clock.now()
+    if (isComplete) reading.at = this.#cluster.deps.clock.now()
     if (isComplete || this.#bytes >= writeBytes) {
       await this.#written
       this.#write()

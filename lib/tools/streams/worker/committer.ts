@@ -7,7 +7,7 @@ import type { Membership } from '../../../client/admin/group-offsets.ts'
 import { deleteRecords } from '../../../client/admin/topics.ts'
 import type { BatchOutcome } from '../../../client/producer/batch-queue.ts'
 import { PlainWriter, type PositionWriter, TransactionalWriter } from '../../../client/producer/position-writer.ts'
-import type { Producer, ProducerRecord } from '../../../client/producer/producer.ts'
+import type { BatchingProducer, ProducerRecord } from '../../../client/producer/producer.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { bufferOf } from '../core/steps.ts'
@@ -40,7 +40,7 @@ export class Committer {
 
   constructor(deps: CommitterDeps) {
     this.#deps = deps
-    this.#trimmedAt = deps.cluster.ports.clock.monotonic()
+    this.#trimmedAt = deps.cluster.deps.clock.monotonic()
   }
 
   /** Aborts any transaction left open by this process or its predecessor. Called at startup and after a failure. */
@@ -66,7 +66,7 @@ export class Committer {
     const writer = this.#writer
     if (writer === undefined) return
     try {
-      const now = cluster.ports.clock.now()
+      const now = cluster.deps.clock.now()
       const producer = await writer.begin()
       for (const { task, records, changes } of commits) {
         for (const record of records) {
@@ -102,7 +102,7 @@ export class Committer {
    */
   async cleanUp(tasks: Iterable<RunningTask>): Promise<void> {
     const { cluster, database } = this.#deps
-    const { clock } = cluster.ports
+    const { clock } = cluster.deps
     if (clock.monotonic() - this.#trimmedAt < trimMs) return
     this.#trimmedAt = clock.monotonic()
     const at = clock.now()
@@ -135,7 +135,7 @@ export class Committer {
 }
 
 async function appendChanges(
-  producer: Producer,
+  producer: BatchingProducer,
   { store, operations, prefixBytes }: StoreChanges,
   partition: number,
   timestamp: Timestamp,

@@ -2,7 +2,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import type { InternalTopic } from '../core/types.ts'
 
 const timeoutMs: Millis = 30_000
@@ -28,7 +28,7 @@ export async function createInternalTopics(cluster: Cluster, topics: readonly In
     const { partitions } = await cluster.retryTopic(timeoutMs, () => cluster.topic(name))
     const count = topics.find((topic) => topic.name === name)?.partitions
     if (count !== partitions.length)
-      throw new AnswerError(
+      throw new ResponseError(
         'INVALID_PARTITIONS',
         '',
         `Topic "${name}" has ${partitions.length} partitions, but the program now needs ${count}. Its input topics have changed, so the records of one key may be in several partitions. Repartition them with keyBy, and start over with "samsa stream reset".`,

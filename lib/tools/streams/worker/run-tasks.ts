@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Millis } from '../../../common/ids.ts'
 import { Cluster } from '../../../client/cluster.ts'
-import { AnswerError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { hasTransactions } from '../../../client/producer/transactional-producer.ts'
 import { ChangelogReader } from '../state/changelog-reader.ts'
 import type { Graph } from '../core/graph.ts'
@@ -50,10 +50,10 @@ export async function runTasks(graph: Graph, settings: RunSettings): Promise<voi
 /** Runs the program with one plan. Throws PartitionsAddedError when the plan has to be rebuilt. */
 async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   const { stateFolder, hasStandbys, say, onRetry, signal } = settings
-  const { options, ports: clusterDeps } = settings.cluster
+  const { options, deps: clusterDeps } = settings.cluster
   const connect = (): Cluster => new Cluster({ ...options, allowAutoTopicCreation: true }, clusterDeps)
   const [cluster, changelogCluster] = [connect(), connect()]
-  const { clock, random } = cluster.ports
+  const { clock, random } = cluster.deps
   let database: StateDatabase | undefined
   try {
     const plan = await planIn(cluster, graph)
@@ -120,7 +120,7 @@ export async function planIn(cluster: Cluster, graph: Graph): Promise<Plan> {
   })
   const { topics } = await cluster.retry(requestMs, () => cluster.metadata([...new Set(names)]))
   for (const { name: topic, error } of topics)
-    if (error === 'TOPIC_AUTHORIZATION_FAILED') throw new AnswerError(error, '', null, { topic, operation: 'read' })
+    if (error === 'TOPIC_AUTHORIZATION_FAILED') throw new ResponseError(error, '', null, { topic, operation: 'read' })
   const counts = new Map(
     topics.flatMap(({ name, error, partitions }) => (error === 'NONE' ? [[name, partitions.length]] : [])),
   )

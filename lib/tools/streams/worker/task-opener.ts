@@ -38,7 +38,7 @@ export class TaskOpener {
 
   constructor(deps: TaskDeps) {
     this.#deps = deps
-    const state: StartedWith = { at: deps.cluster.ports.clock.now(), shapes: collectShapes(deps.plan) }
+    const state: StartedWith = { at: deps.cluster.deps.clock.now(), shapes: collectShapes(deps.plan) }
     this.#startedWith = JSON.stringify(state)
     this.#coordinator = new GroupCoordinator(deps.cluster, deps.plan.program)
   }
@@ -90,7 +90,7 @@ export class TaskOpener {
       notes === undefined ? [] : { topic, partition, nextOffset: offset, metadata: notes.metadata },
     )
     const task = new SubtopologyTask(plan, part, partition, state, committed)
-    const now = cluster.ports.clock.monotonic()
+    const now = cluster.deps.clock.monotonic()
     return new RunningTask({ part, partition, task, state, inputs, now, startedWith: this.#startedWith })
   }
 

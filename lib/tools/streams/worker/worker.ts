@@ -7,12 +7,12 @@ import { setImmediate } from 'node:timers/promises'
 import type { Millis } from '../../../common/ids.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import type { Truncation } from '../../../client/api/records.ts'
-import { Consumer } from '../../../client/consumer/consumer.ts'
+import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { truncationText } from '../../../client/consumer/consumer-options.ts'
 import { GroupConsumer } from '../../../client/consumer/group-consumer.ts'
 import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { Assignment } from '../../../client/consumer/position.ts'
-import { AnswerError, KafkaError, shouldRetry } from '../../../client/errors.ts'
+import { ResponseError, KafkaError, shouldRetry } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import { PartitionsAddedError, checkInputs, taskCount } from './added-partitions.ts'
 import { Committer } from './committer.ts'
@@ -57,7 +57,7 @@ export class Worker {
   readonly #deps: WorkerDeps
   readonly #opener: TaskOpener
   readonly #committer: Committer
-  readonly #consumer: Consumer
+  readonly #consumer: Fetcher
   readonly #tableEnds: TableEnds
   #members: GroupConsumer | undefined
   #tasks: readonly RunningTask[] = []
@@ -86,7 +86,7 @@ export class Worker {
       },
       onFailure: (error) => void (this.#isClosed || this.#restart(error)),
     })
-    this.#consumer = new Consumer(deps.cluster, {
+    this.#consumer = new Fetcher(deps.cluster, {
       isolation: 'readCommitted',
       maxBytes: 512 << 10,
       partitionMaxBytes: 256 << 10,
@@ -238,7 +238,7 @@ export class Worker {
       const { idleAfterMs } = plan
       if (idleAfterMs !== undefined)
         for (const task of this.#tasks)
-          if (task.advance(idleAfterMs, clockAt, cluster.ports.clock.now())) this.#process(task)
+          if (task.advance(idleAfterMs, clockAt, cluster.deps.clock.now())) this.#process(task)
       void this.#committer.cleanUp(this.#tasks).catch(onRetry)
       await checkInputs(cluster, plan).catch((error: unknown) => {
         if (error instanceof PartitionsAddedError) this.fail(error)
@@ -310,7 +310,7 @@ export class Worker {
     this.#byInput.get(partitionKey(truncation))?.goBack(truncation.topic, truncation.to)
     await this.#committing
     await this.#commit()
-    if (round === this.#round) this.#restart(new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation)))
+    if (round === this.#round) this.#restart(new ResponseError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation)))
   }
 
   /** Skips to the log start offset after records were deleted before they could be processed. */
@@ -324,9 +324,13 @@ export class Worker {
       const first = start?.offset ?? 0
       const where = `Partition ${partition} of "${topic}"`
       if (first < offset)
-        throw new AnswerError('UNKNOWN_TOPIC_ID', '', `${where} ends before offset ${offset}: the topic was recreated.`)
+        throw new ResponseError(
+          'UNKNOWN_TOPIC_ID',
+          '',
+          `${where} ends before offset ${offset}: the topic was recreated.`,
+        )
       this.#deps.onRetry(
-        new AnswerError('OFFSET_OUT_OF_RANGE', '', `${where} continues at offset ${first} instead of ${offset}.`),
+        new ResponseError('OFFSET_OUT_OF_RANGE', '', `${where} continues at offset ${first} instead of ${offset}.`),
       )
       if (this.#byInput.has(partitionKey({ topic, partition })))
         this.#consumer.assign([{ topic, partition, offset: first, ...rest }])
@@ -342,6 +346,6 @@ export class Worker {
   }
 
   #now(): Millis {
-    return this.#deps.cluster.ports.clock.monotonic()
+    return this.#deps.cluster.deps.clock.monotonic()
   }
 }

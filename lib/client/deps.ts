@@ -1,7 +1,7 @@
 /** The injected dependencies of a client. Tests pass a fake network and a virtual clock. */
 import type { Address } from '../common/address.ts'
 import type { Clock, Random } from '../common/ports.ts'
-import type { Login } from './login.ts'
+import type { Login } from './sasl.ts'
 
 /** Receives the events of a channel. `onClose` is called exactly once, and no event follows it. */
 export interface ChannelListener {
@@ -27,7 +27,7 @@ export interface Channel {
 export type Connect = (address: Address, listener: ChannelListener) => Channel
 
 /** Dependencies of a client. The production implementation of `connect` is in `tcp.ts`. */
-export interface ClientPorts {
+export interface ClientDeps {
   readonly connect: Connect
   readonly clock: Clock
   readonly random: Random

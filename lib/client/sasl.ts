@@ -14,7 +14,7 @@ import {
   type ScramMechanism,
 } from '../protocol/scram.ts'
 import type { SaslOptions } from './api/client-options.ts'
-import { AnswerError } from './errors.ts'
+import { ResponseError } from './errors.ts'
 
 /** Sends one SASL message and resolves with the broker's reply. */
 type Exchange = (message: string) => Promise<string>
@@ -24,7 +24,7 @@ export interface Login {
   readonly mechanism: string
   /** The user name, or undefined if it is known only from a token. */
   readonly user?: string
-  /** Runs the SASL exchange. Throws AnswerError if the broker fails to prove that it knows the password. */
+  /** Runs the SASL exchange. Throws ResponseError if the broker fails to prove that it knows the password. */
   authenticate(exchange: Exchange, broker: string): Promise<void>
 }
 
@@ -32,10 +32,10 @@ export interface Login {
 type Send = <A extends ApiSchema>(api: A, input: RequestInput<A>) => Promise<ResponseOf<A>>
 
 /**
- * Authenticates a connection and returns the session lifetime, or 0 if it is unlimited. Throws AnswerError if
+ * Authenticates a connection and returns the session lifetime, or 0 if it is unlimited. Throws ResponseError if
  * authentication fails.
  */
-export async function logIn(login: Login, send: Send, broker: string): Promise<Millis> {
+export async function authenticate(login: Login, send: Send, broker: string): Promise<Millis> {
   const { mechanism } = login
   const { errorCode, mechanisms } = await send(saslHandshake, { mechanism })
   if (errorCode !== 0) {
@@ -43,14 +43,14 @@ export async function logIn(login: Login, send: Send, broker: string): Promise<M
       mechanisms.length === 0
         ? 'does not use SASL authentication on this listener'
         : `accepts ${mechanisms.join(', ')}, not ${mechanism}`
-    throw new AnswerError(errorName(errorCode), broker, `Broker ${broker} ${reason}.`)
+    throw new ResponseError(errorName(errorCode), broker, `Broker ${broker} ${reason}.`)
   }
   let lifetimeMs: Millis = 0
   await login.authenticate(async (message) => {
     const response = await send(saslAuthenticate, { authBytes: Buffer.from(message) })
     if (response.errorCode !== 0) {
       const reason = response.errorMessage ?? errorName(response.errorCode)
-      throw new AnswerError(
+      throw new ResponseError(
         errorName(response.errorCode),
         broker,
         `Broker ${broker} rejected the credentials: ${reason}`,
@@ -107,8 +107,8 @@ function scramLogin(mechanism: ScramMechanism, username: string, password: strin
     mechanism,
     user: username,
     async authenticate(exchange, broker) {
-      const untrusted = (reason: string): AnswerError =>
-        new AnswerError('SASL_AUTHENTICATION_FAILED', broker, `Broker ${broker} ${reason}.`)
+      const untrusted = (reason: string): ResponseError =>
+        new ResponseError('SASL_AUTHENTICATION_FAILED', broker, `Broker ${broker} ${reason}.`)
       const nonce = random.uuid()
       const first = clientFirstMessage(username, nonce)
       const response = await exchange(first)

@@ -15,7 +15,7 @@ import { fetch as fetchApi } from '../../protocol/schemas/01-fetch.ts'
 import type { FetchEvent } from '../api/metrics.ts'
 import { fetched } from '../channels.ts'
 import type { Cluster } from '../cluster.ts'
-import { AnswerError, isTransient, refusedTo } from '../errors.ts'
+import { ResponseError, isTransient, withOperation } from '../errors.ts'
 import { type ConsumerOptions, defaultConsumerOptions, truncationText } from './consumer-options.ts'
 import { epochEnds, supportsEpochEnds } from './epoch-ends.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
@@ -51,7 +51,7 @@ export interface Choice {
 }
 
 /** A consumer without a group. */
-export class Consumer {
+export class Fetcher {
   readonly #cluster: Cluster
   readonly #options: ConsumerOptions
   readonly #positions = new Map<string, Position>()
@@ -129,7 +129,7 @@ export class Consumer {
 
   /**
    * Waits for the next chunk, from a partition that `choice` accepts if it is given. Returns undefined if the consumer
-   * is closed or `choice.isOver()`. Throws AnswerError, such as OFFSET_OUT_OF_RANGE, and ClientError.
+   * is closed or `choice.isOver()`. Throws ResponseError, such as OFFSET_OUT_OF_RANGE, and ClientError.
    */
   async next(choice?: Choice): Promise<RecordChunk | undefined> {
     this.#isShared = choice !== undefined
@@ -289,8 +289,8 @@ export class Consumer {
         position.isChecking = false
         if (this.#positions.get(key) !== position || position.offset !== offset) continue
         const end = ends === undefined ? { epoch: Infinity, endOffset: Infinity } : ends.get(key)
-        if (end === undefined || end instanceof AnswerError)
-          this.#postpone([position], end ?? new AnswerError('UNKNOWN_TOPIC_OR_PARTITION', connection.address))
+        if (end === undefined || end instanceof ResponseError)
+          this.#postpone([position], end ?? new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', connection.address))
         else this.#compare(position, leaderEpoch, end)
       }
     } catch (error) {
@@ -333,7 +333,7 @@ export class Consumer {
     if (from === undefined || from <= to || this.#closed) return
     const truncation = { topic, partition, from, to, isNewTopic }
     const { onTruncation, onRetry } = this.#options
-    if (onTruncation === undefined) onRetry(new AnswerError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation)))
+    if (onTruncation === undefined) onRetry(new ResponseError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation)))
     else onTruncation(truncation)
   }
 
@@ -369,7 +369,7 @@ export class Consumer {
       for (const { topic } of fetches) this.#cluster.markStale(topic)
       return
     }
-    if (reply.errorCode !== 0) throw new AnswerError(errorName(reply.errorCode), connection.address)
+    if (reply.errorCode !== 0) throw new ResponseError(errorName(reply.errorCode), connection.address)
     for (const response of reply.responses) {
       const topic = session.nameOf(response)
       for (const partitionData of response.partitions) {
@@ -400,7 +400,10 @@ export class Consumer {
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(position, broker)
     if (error !== 'NONE') {
       const where = `Partition ${partition} of "${topic}" at offset ${from}: ${error}.`
-      return this.#postpone([position], new AnswerError(error, broker, where, { topic, partition, operation: 'read' }))
+      return this.#postpone(
+        [position],
+        new ResponseError(error, broker, where, { topic, partition, operation: 'read' }),
+      )
     }
     if (diverges) return this.#compare(position, leaderEpoch, response.divergingEpoch)
     if (response.preferredReadReplica >= 0) {
@@ -433,7 +436,7 @@ export class Consumer {
   /** Handles a position that is outside the leader's log. */
   #outOfRange(position: Position, broker: string): void {
     const { topic, partition, offset } = position
-    const error = new AnswerError(
+    const error = new ResponseError(
       'OFFSET_OUT_OF_RANGE',
       broker,
       `Partition ${partition} of "${topic}" at offset ${offset}.`,
@@ -479,20 +482,20 @@ export class Consumer {
 
   #fetchLater(ms: Millis): void {
     this.#timer?.cancel()
-    this.#timer = this.#cluster.ports.clock.after(Math.max(1, ms), () => this.#fetchMore())
+    this.#timer = this.#cluster.deps.clock.after(Math.max(1, ms), () => this.#fetchMore())
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= error instanceof Error ? (refusedTo('read', error) as Error) : new Error(String(error))
+    this.#failure ??= error instanceof Error ? (withOperation('read', error) as Error) : new Error(String(error))
     this.#wake()
   }
 
   #now(): Millis {
-    return this.#cluster.ports.clock.monotonic()
+    return this.#cluster.deps.clock.monotonic()
   }
 }
 
 /** Returns whether a failed fetch should be retried. */
 function isRetriable(error: unknown): boolean {
-  return isTransient(error) || (error instanceof AnswerError && error.error === 'UNKNOWN_SERVER_ERROR')
+  return isTransient(error) || (error instanceof ResponseError && error.error === 'UNKNOWN_SERVER_ERROR')
 }

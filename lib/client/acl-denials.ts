@@ -4,7 +4,7 @@ import type { ErrorName } from '../common/errors.ts'
 import type { Subject } from './subject.ts'
 
 /** The description of an ACL denial on a known resource. */
-export interface Refusal {
+export interface AclDenial {
   /** For example, `this user may not write to topic "orders".` Use `withUser` to insert the user's name. */
   readonly text: string
   /** The command that grants the permission, such as `samsa acl allow USER to write orders`. */
@@ -37,7 +37,7 @@ const deniedAccessByError: Readonly<Partial<Record<ErrorName, (about: Subject) =
 }
 
 /** Describes an authorization error. Returns undefined for other errors, and if the resource is unknown. */
-export function refusalOf(error: ErrorName, about: Subject): Refusal | undefined {
+export function describeDenial(error: ErrorName, about: Subject): AclDenial | undefined {
   const denied = deniedAccessByError[error]?.(about)
   if (denied === undefined) return undefined
   const { operation, resource, words } = denied
@@ -49,7 +49,7 @@ export function refusalOf(error: ErrorName, about: Subject): Refusal | undefined
   }
 }
 
-/** Inserts the user's name into a message or command from `refusalOf`. */
+/** Inserts the user's name into a message or command from `describeDenial`. */
 export function withUser(text: string, user: string): string {
   return text
     .replace(/\bthis user may not\b/i, `user "${user}" may not`)
