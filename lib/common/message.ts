@@ -58,7 +58,6 @@ const required = <T>(shape: Shape): Type<T> => ({ shape, isOptional: false })
 
 /** A UTF-8 string. */
 export const text: Type<string> = required({ kind: 'string' })
-/** A boolean. */
 export const bool: Type<boolean> = required({ kind: 'bool' })
 /** An unsigned 32-bit integer. */
 export const uint32: Type<number> = required({ kind: 'uint32' })

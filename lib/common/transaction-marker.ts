@@ -8,7 +8,6 @@ import * as recordBatch from './record-batch.ts'
 /** How a transaction ended. */
 export type TransactionOutcome = 'abort' | 'commit'
 
-/** A transaction marker. */
 export interface TransactionMarker {
   readonly producerId: ProducerId
   readonly producerEpoch: number

@@ -9,7 +9,6 @@ export type FaultFields = RequestOf<typeof injectFaults>['faults'][number]
 
 const unused: Omit<FaultFields, 'kind'> = { peers: null, direction: 'both', delayMs: 0, lossRate: 0, skewMs: 0 }
 
-/** Converts a fault to its fields. */
 export function faultFields(fault: Fault): FaultFields {
   const { kind } = fault
   switch (kind) {

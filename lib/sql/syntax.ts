@@ -19,7 +19,6 @@ export class SqlError extends Error implements Span {
   }
 }
 
-/** A binary operator. */
 export type BinaryOperator = 'or' | 'and' | '=' | '<>' | '<' | '<=' | '>' | '>=' | '+' | '-' | '*' | '/' | '%' | '||'
 
 /** Types that `::` and `cast` convert to. */
@@ -107,7 +106,6 @@ export interface Unnest {
   readonly isLeft: boolean
 }
 
-/** A whole query. */
 export interface Query {
   readonly isDistinct: boolean
   readonly items: readonly Item[]

@@ -25,7 +25,6 @@ export interface NewOffset extends NamedPartition {
   readonly metadata?: string
 }
 
-/** A committed offset. */
 export interface CommittedOffset extends NamedPartition {
   readonly offset: Offset
   /** Leader epoch of the previous record, or -1 if it is unknown. */

@@ -26,7 +26,6 @@ export interface QuorumReplica {
   readonly address: string | null
 }
 
-/** The state of the quorum. */
 export interface QuorumDescription {
   readonly leaderId: NodeId
   readonly leaderEpoch: Epoch

@@ -10,7 +10,6 @@ import { retryChange, throwIfUndecided, type Outcome, outcome, responseTimeout, 
 import type { BrokerInfo, Cluster, TopicInfo } from '../cluster.ts'
 import { checkCode, ClientError } from '../errors.ts'
 
-/** A topic to create. */
 export interface NewTopic {
   readonly name: string
   /** The number of partitions, or -1 for the cluster's default. */

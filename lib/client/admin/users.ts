@@ -46,7 +46,6 @@ export async function listUsers(
   })
 }
 
-/** A password to set. */
 export interface NewPassword {
   readonly name: string
   readonly password: string

@@ -83,7 +83,6 @@ export class FetchBuffer {
     return first === undefined ? undefined : Math.max(first.from, baseOffset(first.bytes))
   }
 
-  /** Drops the partition's batches. */
   drop(partition: NamedPartition): void {
     this.#bytes -= this.bytesOf(partition)
     this.#queues.delete(partitionKey(partition))

@@ -45,7 +45,6 @@ export interface MemberDeps {
   readonly listener: MemberListener
 }
 
-/** One member of a group. */
 export interface GroupMember {
   /** Identifies the member in commits. Its epoch is 0 before it has joined. */
   readonly membership: Membership

@@ -43,7 +43,6 @@ export interface BatchOutcome {
 
 /** The records of a batch, before they are encoded. */
 export interface BatchContent {
-  /** Number of records. */
   readonly count: number
   readonly sizeBytes: number
   /** Encodes the batch. It is called only once. */
@@ -114,7 +113,6 @@ const lastEpoch = 0x7fff
 /** The identity of a producer without idempotence. */
 export const noIdentity: ProducerIdentity = { id: -1, epoch: -1 }
 
-/** Creates an empty queue. */
 export function newQueue(topic: string, partition: number): BatchQueue {
   const numbering = { identity: undefined, nextSequence: 0, nextOrder: 0, sizeHint: 1024, renumberFrom: Infinity }
   return {

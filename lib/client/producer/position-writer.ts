@@ -20,7 +20,6 @@ export interface PositionWriter {
   abort(): Promise<void>
 }
 
-/** Options of a writer. */
 export interface WriterOptions {
   /** Timeout for one step. */
   readonly timeoutMs?: Millis

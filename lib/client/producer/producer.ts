@@ -26,7 +26,6 @@ import type { NamedPartition } from '../topic-partition.ts'
 import { Partitioner } from './partitioner.ts'
 import { TopicLookup } from './topic-lookup.ts'
 
-/** A record to send. */
 export interface ProducerRecord extends RecordInput {
   /** Defaults to the hash of the key, or to the sticky partition if there is no key. */
   readonly partition?: number

@@ -10,7 +10,6 @@ import {
 } from '../../common/record-batch.ts'
 import { type CodecName, codecNumber, compress } from './codecs.ts'
 
-/** A record to append. */
 export interface RecordInput {
   readonly key?: Uint8Array | null
   readonly value: Uint8Array | null
@@ -36,7 +35,6 @@ export interface BatchOptions {
   readonly logAppendTime?: boolean
 }
 
-/** Builds one batch. */
 export class BatchBuilder {
   #bytes: Buffer
   #at = batchHeaderBytes
@@ -49,7 +47,6 @@ export class BatchBuilder {
     this.#bytes = Buffer.allocUnsafe(Math.max(sizeHint, batchHeaderBytes))
   }
 
-  /** Number of records. */
   get count(): number {
     return this.#count
   }

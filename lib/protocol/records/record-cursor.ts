@@ -8,7 +8,6 @@ import { baseOffset, baseTimestamp, isLogAppendTime, maxTimestamp, recordCount }
 import type { Offset, Timestamp } from '../../common/ids.ts'
 import { DecodeError } from '../reader.ts'
 
-/** A header of a record. */
 export interface RecordHeader {
   readonly key: string
   readonly value: Buffer | null

@@ -82,7 +82,6 @@ export class PartitionMirror {
     return this.#offsets.translate(offset)
   }
 
-  /** Adds the next batch. */
   add(batch: FetchedBatch): void {
     this.#queue.push(batch)
     this.#queuedBytes += batch.bytes.length

@@ -52,7 +52,6 @@ export class SavedNodes {
     this.skipped = skipped
   }
 
-  /** The number of nodes. */
   get nodes(): number {
     return this.disks.size
   }
