@@ -8,8 +8,8 @@
  *     leader     1 1 1 3 3 3
  *     follower   1 1 2 2 2
  *
- * 1. The follower fetches from offset 5, and says that its last entry is of epoch 2.
- * 2. The leader has no epoch 2. It answers "diverging" with its last epoch below that and where it ends: epoch 1, 3.
+ * 1. The follower fetches from offset 5, and reports that its last entry has epoch 2.
+ * 2. The leader has no epoch 2. It responds "diverging" with its last earlier epoch and its end offset: epoch 1, 3.
  * 3. The follower's own epoch 1 ends at 2, which is less than 3: it truncates its log to 2, and fetches from there.
  * 4. Both logs have an entry of epoch 1 before offset 2, so they agree up to there, and the leader sends entries.
  *

@@ -95,7 +95,7 @@ export interface PartitionLog {
    * Appends batches with base offsets and leader epochs already set. Each must begin at or above the end of the
    * previous one: compaction on the leader leaves gaps. Only the first batch of an empty log may begin below the log
    * end, if it contains that offset. Anything else throws an AssertionError.
-   * Offsets, epochs and producers are updated at once. The promise resolves when the batches are stored; one write
+   * Offsets, epochs and producers are updated immediately. The promise resolves when the batches are stored; one write
    * serves all partitions. It rejects with StorageError, and then the log is as it was before the append.
    * The store owns the buffers from now on.
    */

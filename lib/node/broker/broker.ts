@@ -117,7 +117,7 @@ export interface NodeBroker extends Broker {
   handlePeerRequest(payload: Payload): Promise<Payload>
 }
 
-/** Opens the logs of this node's replicas, deletes those of removed ones, and follows the metadata from then on. */
+/** Opens the logs of this node's replicas, deletes the logs of removed replicas, and follows metadata changes. */
 export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Promise<NodeBroker> {
   const { quorum, logs, clock, logger } = deps
   const agingClock = deps.agingClock ?? agingBy(clock)

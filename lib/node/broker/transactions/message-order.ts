@@ -19,7 +19,7 @@ const maxProcesses = 1000
 
 /** Tracks the latest message numbers that a node has received from other nodes. */
 export class MessageOrder {
-  /** The newest number of each process. Those of dead ones stay: their last messages may still be on the way. */
+  /** The latest message number of each process. Dead processes are kept, since their messages may be in flight. */
   readonly #newest = new Map<string, number>()
 
   /** Whether no later message of the process has arrived. */
