@@ -1,6 +1,7 @@
 /** Takes replicas whose logs are damaged or offline out of the ISR, and lets a complete replica lead. */
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { copiesForRepair } from '../metadata/log-repair.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
 import { registeredBroker } from './brokers.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
@@ -44,6 +45,7 @@ function changeFor(
   // If no complete replica can lead, what is left of this log is the best copy there is.
   if (leader === -1 || leader === id) return undefined
   // One unreadable batch is no reason to reject all writes, or to rely on fewer copies than the topic requires.
-  if (resignation.isWritable && isr.length < minInSyncOf(rules, topic.name, partition)) return undefined
+  const required = Math.max(copiesForRepair, minInSyncOf(rules, topic.name, partition))
+  if (resignation.isWritable && isr.length < required) return undefined
   return change
 }

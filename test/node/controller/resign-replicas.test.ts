@@ -38,6 +38,12 @@ t.test('a log that accepts writes resigns only if min.insync.replicas others rem
   t.equal(resign(cluster, 2, true), '2 2,3/1,2,3')
 })
 
+t.test('a log that accepts writes is not given up for a single other copy', async (t) => {
+  const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '1' })
+  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2] }] }])
+  t.equal(resign(cluster, 1, true), '1 1,2/1,2')
+})
+
 t.test('a replica outside the ISR gets a new partition epoch, and a late request changes nothing', async (t) => {
   const cluster = threeReplicas()
   cluster.setIsr('a', [1, 2])
