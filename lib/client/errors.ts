@@ -41,7 +41,14 @@ export class KafkaError extends Error {
  * - `stopped`: this client was closed.
  */
 export type ClientErrorKind =
-  'connect' | 'closed' | 'timeout' | 'unsupported' | 'corrupt' | 'unreachable' | 'handshake' | 'stopped'
+  | 'connect'
+  | 'closed'
+  | 'timeout'
+  | 'unsupported'
+  | 'corrupt'
+  | 'unreachable'
+  | 'handshake'
+  | 'stopped'
 
 const codes: Readonly<Record<ClientErrorKind, KafkaError['code']>> = {
   connect: 'NETWORK_EXCEPTION',

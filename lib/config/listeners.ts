@@ -15,7 +15,8 @@ export interface ListenerAddress {
 
 /** The listeners, or a description of the problem. */
 export type ParsedListeners =
-  { readonly listeners: readonly ListenerAddress[]; readonly problem?: undefined } | { readonly problem: string }
+  | { readonly listeners: readonly ListenerAddress[]; readonly problem?: undefined }
+  | { readonly problem: string }
 
 /** Parses the entries of a listener list, and rejects duplicate names. */
 export function parseListeners(texts: readonly string[]): ParsedListeners {

@@ -9,9 +9,11 @@ export interface ListedVoter {
 }
 
 type ParsedServers =
-  { readonly servers: readonly string[]; readonly problem?: undefined } | { readonly problem: string }
+  | { readonly servers: readonly string[]; readonly problem?: undefined }
+  | { readonly problem: string }
 type ParsedVoters =
-  { readonly voters: readonly ListedVoter[]; readonly problem?: undefined } | { readonly problem: string }
+  | { readonly voters: readonly ListedVoter[]; readonly problem?: undefined }
+  | { readonly problem: string }
 
 /** Parses addresses, or describes the problem. */
 export function parseServers(texts: readonly string[]): ParsedServers {

@@ -11,7 +11,8 @@ import { ResponseError, responseError, ClientError } from '../errors.ts'
 
 /** The result or the error of one item of a request. */
 export type Outcome<T> = { readonly name: string } & (
-  { readonly result: T; readonly error?: undefined } | { readonly result?: undefined; readonly error: ResponseError }
+  | { readonly result: T; readonly error?: undefined }
+  | { readonly result?: undefined; readonly error: ResponseError }
 )
 
 /** Throws the first error among the outcomes, if there is one. */

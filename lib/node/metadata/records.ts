@@ -277,5 +277,6 @@ export type PartitionChangeRecord = RecordOf<'partitionChange'>
 /** The mutable fields of a partition, each of which is undefined if unknown. */
 export type PartitionState = {
   readonly [K in 'leader' | 'replicas' | 'isr' | 'elr' | 'lastKnownElr' | 'addingReplicas' | 'removingReplicas']:
-    PartitionRecord[K] | undefined
+    | PartitionRecord[K]
+    | undefined
 }

@@ -84,7 +84,8 @@ const withMargin = (left: Millis): Millis => left - Math.min(left / 10, maxMargi
 
 /** The outcome of one attempt. */
 type AttemptOutcome<R extends ControllerRequest> =
-  RequestOutcome<R['kind']> | { readonly kind: 'notSent'; readonly why: string }
+  | RequestOutcome<R['kind']>
+  | { readonly kind: 'notSent'; readonly why: string }
 
 /** A request that has no response yet. */
 interface PendingRequest<R extends ControllerRequest> {

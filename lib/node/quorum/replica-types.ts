@@ -17,7 +17,8 @@ export interface ProposedEntry {
 
 /** The result of a proposal. */
 export type ProposeResult =
-  { readonly kind: 'appended'; readonly baseOffset: Offset; readonly epoch: Epoch } | { readonly kind: 'notLeader' }
+  | { readonly kind: 'appended'; readonly baseOffset: Offset; readonly epoch: Epoch }
+  | { readonly kind: 'notLeader' }
 
 /** A replica of the metadata log. */
 export interface MetadataReplica {

@@ -17,7 +17,15 @@ import type { Clock, Logger } from '../../common/ports.ts'
  * and Decimal is a string such as "12.50". An int64 that a number cannot hold exactly is a bigint.
  */
 export type Data =
-  null | boolean | number | bigint | string | Buffer | Date | readonly Data[] | { readonly [field: string]: Data }
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | Buffer
+  | Date
+  | readonly Data[]
+  | { readonly [field: string]: Data }
 
 /** The schema types, with the names that they have in JSON. */
 export type SchemaType = Integer | 'float' | 'double' | 'boolean' | 'string' | 'bytes' | 'array' | 'map' | 'struct'

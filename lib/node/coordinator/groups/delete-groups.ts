@@ -51,8 +51,7 @@ function cleanUp(op: Operation, ids: readonly string[], from: number): void {
     const group = op.groups.get(ids[index] ?? '')
     if (!group) continue
     budget.spend(group.groupId, expireOffsets(op, group, budget.maxRecords(group.groupId)))
-    if (budget.isSpent)
-      index-- // the next step continues with this group, which may have more expired offsets
+    if (budget.isSpent) index-- // the next step continues with this group, which may have more expired offsets
     else if (group.isEmpty && op.offsets.isEmpty(group.groupId)) {
       deleteGroup(op, group)
       budget.spend(group.groupId, 1)

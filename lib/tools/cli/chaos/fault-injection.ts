@@ -25,7 +25,8 @@ export interface FaultOutcome extends NodeOutcome {
 
 /** A fault of the links of a node. */
 export type LinkFault =
-  { readonly kind: 'cut' } | { readonly kind: 'slow'; readonly delayMs: number; readonly lossRate: number }
+  | { readonly kind: 'cut' }
+  | { readonly kind: 'slow'; readonly delayMs: number; readonly lossRate: number }
 
 /** A fault of the node itself. */
 export type OwnFault = Exclude<Fault, { readonly peers: unknown }>

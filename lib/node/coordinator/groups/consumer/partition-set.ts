@@ -14,8 +14,7 @@ export function partitionSet(parts: Iterable<TopicPartitions>): PartitionSet {
   const byTopic = new Map<TopicId, number[]>()
   for (const { topicId, partitions } of parts) {
     const existing = byTopic.get(topicId)
-    if (existing)
-      for (const partition of partitions) existing.push(partition) // a request may hold too many partitions to spread as arguments
+    if (existing) for (const partition of partitions) existing.push(partition) // a request may hold too many partitions to spread as arguments
     else byTopic.set(topicId, [...partitions])
   }
   return partitionSetOf(byTopic)

@@ -15,7 +15,8 @@ export interface TopicReference {
 
 /** The result of a lookup, or its error. */
 export type Resolved<T> =
-  { readonly found: T; readonly error: 'NONE' } | { readonly found: undefined; readonly error: ErrorName }
+  | { readonly found: T; readonly error: 'NONE' }
+  | { readonly found: undefined; readonly error: ErrorName }
 
 /**
  * Finds a topic and authorizes `operation` on it. `byId` is true if the request identifies topics by id. An

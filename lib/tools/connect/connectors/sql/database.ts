@@ -168,7 +168,8 @@ interface Sqlite {
 
 async function openSqlite(path: string): Promise<Database> {
   const builtIn = (await import(nodeSqlite).catch(() => undefined)) as
-    { readonly DatabaseSync: new (path: string) => Sqlite } | undefined
+    | { readonly DatabaseSync: new (path: string) => Sqlite }
+    | undefined
   const Library =
     builtIn?.DatabaseSync ??
     (await loadLibrary<{ readonly default: new (path: string) => Sqlite }>('libsql', '0.5')).default
