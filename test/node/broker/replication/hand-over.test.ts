@@ -36,6 +36,7 @@ t.test('a corrupt follower keeps its log until a new partition epoch has it outs
   w.unfence(3)
   await advance(w, 100)
   t.equal(w.log(3, topic).logEndOffset, 1)
+  w.cut(1, 2)
   w.change(topic, { isr: [1] })
   await settled()
   t.equal(w.log(3, topic).logEndOffset, 1, 'a single other copy is not enough')
