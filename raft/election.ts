@@ -1,6 +1,4 @@
-/**
- * Standing for election: a prospective voter asks whether it would win (pre-vote, KIP-996), a candidate collects votes.
- */
+/** Elections. A prospective voter asks whether it would win (pre-vote, KIP-996), and a candidate collects votes. */
 import { assert, unreachable } from '../lib/common/assert.ts'
 import { becomeLeader } from './leader.ts'
 import type { VoteResponse } from './messages.ts'
@@ -103,7 +101,7 @@ export function handleVoteResponse(state: State, from: ReplicaKey, response: Vot
   }
 }
 
-/** Advances the time of a prospective voter or candidate. */
+/** Advances the timers of a prospective voter or candidate. */
 export function tickElection(state: State, role: Prospective | Candidate): void {
   role.electionTicks--
   role.retryTicks--

@@ -38,7 +38,7 @@ export class EpochTable {
     if (epoch > last) this.#starts.push({ epoch, startOffset: offset })
   }
 
-  /** Removes everything from `offset` on. */
+  /** Removes everything at or after `offset`. */
   truncateTo(offset: Offset): void {
     while (this.#starts.length > 0 && (this.#starts.at(-1)?.startOffset ?? 0) >= offset) this.#starts.pop()
   }
@@ -50,7 +50,7 @@ export class EpochTable {
     if (covered > 0) this.#starts = this.#starts.slice(covered)
   }
 
-  /** Sets the epoch of the entry before the log start, which the snapshot knows. */
+  /** Sets the epoch of the entry before the log start, as recorded in the snapshot. */
   setEpochBeforeStart(epoch: Epoch, startOffset: Offset): void {
     if (this.#starts[0]?.epoch === epoch) this.#starts.shift()
     this.#starts.unshift({ epoch, startOffset: startOffset - 1 })

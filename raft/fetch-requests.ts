@@ -1,6 +1,6 @@
 /**
- * Serves fetches of entries and snapshots. Only the leader serves them. Other replicas respond with the leader they
- * know.
+ * Handles Fetch and FetchSnapshot requests. Only the leader serves them. Other replicas respond with the current
+ * leader, if known.
  */
 import { unreachable } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
@@ -10,7 +10,7 @@ import type { ReplicaKey } from './replica.ts'
 import type { Leader, Progress } from './roles.ts'
 import { knownLeader, send, type State } from './state.ts'
 
-/** Handles a fetch of entries. A higher epoch in the request is not adopted: observers must not raise epochs. */
+/** Handles a Fetch request. A higher epoch in the request is not adopted: observers must not raise epochs. */
 export function handleFetchRequest(state: State, from: ReplicaKey, request: FetchRequest): void {
   const role = leaderInEpoch(state, request.epoch)
   if (role === undefined) respond(state, from, request, { kind: 'notLeader' })
@@ -78,7 +78,7 @@ function entriesFrom(state: State, from: Offset, highWatermark: Offset | undefin
   return { kind: 'entries', entries, highWatermark, logEndOffset: state.log.endOffset }
 }
 
-/** Handles a fetch of a snapshot chunk. The driver attaches the bytes. */
+/** Handles a FetchSnapshot request. The driver attaches the bytes. */
 export function handleFetchSnapshotRequest(state: State, from: ReplicaKey, request: FetchSnapshotRequest): void {
   const role = leaderInEpoch(state, request.epoch)
   if (role === undefined) {

@@ -11,9 +11,9 @@
  * 1. The follower fetches from offset 5, and reports that its last entry has epoch 2.
  * 2. The leader has no epoch 2. It responds "diverging" with its last earlier epoch and its end offset: epoch 1, 3.
  * 3. The follower's own epoch 1 ends at 2, which is less than 3: it truncates its log to 2, and fetches from there.
- * 4. Both logs have an entry of epoch 1 before offset 2, so they agree up to there, and the leader sends entries.
+ * 4. Both logs have an entry of epoch 1 before offset 2, so they agree up to that offset, and the leader sends entries.
  *
- * Logs with several epochs that the other one lacks need a few such rounds, at most one for each epoch.
+ * If each log has several epochs that the other lacks, this takes a few rounds, at most one per epoch.
  */
 import { unreachable } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
@@ -80,14 +80,14 @@ export function handleFetchResponse(state: State, from: ReplicaKey, response: Fe
   if (response.epoch < state.epoch || role.kind !== 'follower' || role.leader.id !== from.id) return
   const { position, result } = response
   const end = state.log.position
-  // A response is valid only for the position where the log ends now: see FetchResponse.
+  // A response is valid only if its position matches the current log end. See FetchResponse.
   if (position.offset !== end.offset || position.epoch !== end.epoch) return
   role.fetchTicks = undefined
   switch (result.kind) {
     case 'entries':
       role.timeoutTicks = randomFetchTimeoutTicks(state)
       state.log.append(result.entries)
-      // A late response may bring the entries that a snapshot is being downloaded for.
+      // A late response may deliver the missing entries while a snapshot is being downloaded.
       if (result.entries.to > result.entries.from) role.download = undefined
       setRecoveryTarget(state, result.logEndOffset)
       if (result.highWatermark !== undefined) state.log.commitTo(result.highWatermark)
@@ -148,8 +148,8 @@ function handleNotLeader(state: State, leader: Voter | undefined): void {
 }
 
 /**
- * Handles a leader's announcement that it leads an epoch. This does not reset the fetch timeout: only responses to
- * fetches show that the leader hears this replica.
+ * Handles a leader's announcement that it leads an epoch. This does not reset the fetch timeout: only fetch responses
+ * prove that this replica can reach the leader.
  */
 export function handleBeginEpochRequest(state: State, from: ReplicaKey, request: BeginEpochRequest): void {
   adoptEpoch(state, from, request.epoch, request.leader)
@@ -181,7 +181,7 @@ export function handleEndEpochRequest(state: State, from: ReplicaKey, request: E
   else if (role.kind === 'follower') becomeUnattached(state, state.epoch)
 }
 
-/** Advances the time of a follower. */
+/** Advances the timers of a follower. */
 export function tickFollower(state: State, role: Follower): void {
   if (role.fetchTicks !== undefined && --role.fetchTicks <= 0) role.fetchTicks = undefined
   if (--role.timeoutTicks > 0) return
@@ -190,8 +190,8 @@ export function tickFollower(state: State, role: Follower): void {
 }
 
 /**
- * Advances the time of a replica without a leader: it asks random replicas for the leader, and a voter stands for
- * election when its timeout ends.
+ * Advances the timers of a replica without a leader: it asks random replicas for the leader, and a voter stands for
+ * election when its timeout expires.
  */
 export function tickUnattached(state: State, role: Unattached): void {
   if (isElectable(state) && --role.electionTicks <= 0) {

@@ -1,4 +1,6 @@
-/** Invariants of a single replica, checked after every step in tests. The simulator checks those between replicas. */
+/**
+ * Invariants of a single replica, checked after every step in tests. The simulator checks the cross-replica invariants.
+ */
 import { assert, unreachable } from '../lib/common/assert.ts'
 import { isVoter, sameReplica } from './replica.ts'
 import type { Leader } from './roles.ts'
@@ -69,8 +71,8 @@ function checkLeader({ log, epoch, self, votedFor }: State, role: Leader): void 
     assert(fetchOffset <= log.endOffset, `voter ${key.id} is ahead of the leader`)
   }
   const uncommitted = log.voterSets.filter((set) => set.offset >= log.highWatermark)
-  // Voter changes of earlier leaders are truncated, or committed together with this leader's first entry. It makes no
-  // change of its own before that.
+  // Voter changes from earlier leaders are either truncated or committed together with this leader's first entry. This
+  // leader makes no voter change before that commit.
   const own = uncommitted.filter((set) => set.offset > role.epochStartOffset)
   assert(
     own.length === 0 || log.highWatermark > role.epochStartOffset,

@@ -1,4 +1,4 @@
-/** Leaders: the start and end of an epoch, the high watermark, check-quorum, and the transfer of leadership. */
+/** Leaders: the start and end of an epoch, the high watermark, check-quorum, and leadership transfer. */
 import { assert } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
 import { isVoter, majority, replicaName, sameReplica, type ReplicaKey } from './replica.ts'
@@ -7,7 +7,7 @@ import { endRecovery, enterRole, randomElectionTicks, send, type State } from '.
 
 /**
  * Starts an epoch by appending an entry, whose commit also commits everything before it. The entry of the very first
- * leader lists the voters that the cluster was formatted with, so that every log and snapshot has them.
+ * leader lists the voters that the cluster was formatted with, so that every log and snapshot contains a voter set.
  */
 export function becomeLeader(state: State): void {
   assert(state.role.kind === 'candidate' && sameReplica(state.votedFor, state.self), 'only a candidate becomes leader')
@@ -65,7 +65,10 @@ function sendBeginEpoch(state: State, to: ReplicaKey): void {
   send(state, to, { type: 'beginEpochRequest', epoch: state.epoch, leader: state.self })
 }
 
-/** The offset below which a majority holds the log (exclusive), from the offsets of all voters. Sorts `held`. */
+/**
+ * Returns the offset (exclusive) below which a majority has stored the log, given the offsets of all voters. Sorts
+ * `held` in place.
+ */
 export function majorityOffset(held: Offset[]): Offset {
   held.sort((a, b) => b - a)
   const offset = held[majority(held.length) - 1]
@@ -93,7 +96,7 @@ export function hasCommittedInEpoch(state: State, role: Leader): boolean {
   return state.log.highWatermark > role.epochStartOffset
 }
 
-/** Advances the time of a leader. It resigns when it has not heard from a majority in time (check-quorum). */
+/** Advances the timers of a leader. It resigns when it has not heard from a majority in time (check-quorum). */
 export function tickLeader(state: State, role: Leader): void {
   const { checkQuorumTicks, fetchWaitTicks, retryTicks } = state.options
   let reachable = isVoter(state.log.voters, state.self) ? 1 : 0

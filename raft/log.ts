@@ -22,9 +22,9 @@ export interface RestoredLog {
   readonly bootstrapVoters: VoterSet
 }
 
-/** A write to the log, to be performed in this order. */
+/** A log write, whose steps must be performed in field order. */
 export interface LogWrite {
-  /** Replace the whole log by this snapshot, which is completely downloaded. */
+  /** Replace the whole log with this snapshot, which is fully downloaded. */
   readonly install: SnapshotId | undefined
   /** Truncate the log to this end offset. */
   readonly truncateTo: Offset | undefined
@@ -52,7 +52,7 @@ export class Log {
   #submittedEndOffset: Offset
   /**
    * The durable end offset once the current write completes. Truncation lowers it, so that a write that completes late
-   * does not make the replacing entries count as durable.
+   * does not make the replacement entries count as durable.
    */
   #writingEndOffset: Offset | undefined
   #truncateTo: Offset | undefined
@@ -181,7 +181,7 @@ export class Log {
     }
   }
 
-  /** Replaces the whole log by a downloaded snapshot. */
+  /** Replaces the whole log with a downloaded snapshot. */
   install(snapshot: SnapshotId, voterSet: VoterSetEntry): void {
     assert(
       snapshot.endOffset > this.#highWatermark,
@@ -224,7 +224,7 @@ export class Log {
     return true
   }
 
-  /** Compares this log with one that ends at `position`: follower.ts has an example. */
+  /** Compares this log with one that ends at `position`. See follower.ts for an example. */
   divergence(position: Position): Divergence {
     if (position.offset === 0 && this.#startOffset === 0) return noDivergence
     const end = position.offset < this.#startOffset ? undefined : this.#epochs.endOf(position.epoch, this.#endOffset)
@@ -258,7 +258,7 @@ export class Log {
     return voterSet
   }
 
-  /** Returns the next write. `written` must be called before the one after it is taken. */
+  /** Returns the next write. `written` must be called before this method is called again. */
   takeWrite(): LogWrite {
     assert(this.#writingEndOffset === undefined, 'one write at a time')
     const append =
@@ -270,7 +270,7 @@ export class Log {
     return write
   }
 
-  /** The last write is durable. */
+  /** Records that the last write is durable. */
   written(): void {
     assert(this.#writingEndOffset !== undefined, 'no write is in progress')
     this.#durableEndOffset = Math.max(this.#durableEndOffset, this.#writingEndOffset)

@@ -1,5 +1,5 @@
 /**
- * Changes of the voter set, one voter at a time and through the log (Raft thesis §4, KIP-853). Safety rests on one
+ * Voter set changes, made one voter at a time and through the log (Raft thesis §4, KIP-853). Safety rests on one
  * fact: a majority of one set and a majority of another always share a replica if the sets differ in a single voter.
  */
 import type { Offset } from '../lib/common/ids.ts'
@@ -16,19 +16,19 @@ export type ProposalResult =
   /** Leadership is being transferred: retry soon. */
   | { readonly kind: 'transferring' }
 
-/** The result of a change of voters. */
+/** The result of a voter change. */
 export type VoterChangeResult =
   | ProposalResult
   /**
-   * The previous change is not committed yet, or no entry of this epoch is (see the erratum to the Raft thesis): retry
-   * soon.
+   * The previous change is not committed yet, or the leader has not committed an entry in this epoch (see the erratum
+   * to the Raft thesis). Retry soon.
    */
   | { readonly kind: 'changePending' }
   /** A voter with this id already exists, and must be removed first. */
   | { readonly kind: 'duplicateVoter' }
   | { readonly kind: 'voterNotFound' }
   | { readonly kind: 'lastVoter' }
-  /** The replica does not fetch, or is behind the high watermark: as a voter it would delay commits. */
+  /** The replica is not fetching or is behind the high watermark, so as a voter it would delay commits. */
   | { readonly kind: 'notCaughtUp' }
 
 /** Promotes an observer to a voter. */
@@ -70,7 +70,7 @@ export function updateVoter(state: State, voter: Voter): VoterChangeResult {
   )
 }
 
-/** The leader's role if it accepts entries, or else the rejection. */
+/** Returns the leader role if this replica accepts entries, or else the rejection. */
 export function leaderOrRejection(state: State): Leader | ProposalResult {
   if (state.role.kind !== 'leader') return { kind: 'notLeader', leader: knownLeader(state) }
   if (state.role.transfer !== undefined) return { kind: 'transferring' }

@@ -1,6 +1,6 @@
 /**
  * Messages between replicas: KRaft's requests and responses (KIP-595, KIP-630, KIP-853, KIP-996), with entries as
- * offsets and epochs. The driver attaches the bytes of entries and snapshots. Messages may be lost, repeated and
+ * offsets and epochs. The driver attaches the bytes of entries and snapshots. Messages may be lost, duplicated and
  * reordered.
  */
 import type { DirectoryId, Epoch, NodeId, Offset, Uuid } from '../lib/common/ids.ts'
@@ -88,7 +88,8 @@ export type FetchResult =
       readonly logEndOffset: Offset
     }
   /**
-   * The follower's log diverges: the leader's highest epoch that is at most the follower's last, and its end offset.
+   * The follower's log diverges. Contains the leader's highest epoch that does not exceed the follower's last epoch,
+   * and that epoch's end offset.
    */
   | { readonly kind: 'diverging'; readonly epoch: Epoch; readonly endOffset: Offset }
   /** The leader's log starts later: the follower must download this snapshot. */
@@ -98,8 +99,8 @@ export type FetchResult =
 
 /**
  * Response to a fetch. It repeats the position of the request. A leader's log only grows, so within an epoch the
- * response is valid whenever the follower's log ends at that position, and ignored otherwise: late and repeated
- * responses do no harm.
+ * response is valid whenever the follower's log ends at that position, and is ignored otherwise. Late and duplicate
+ * responses are therefore harmless.
  */
 export interface FetchResponse {
   readonly type: 'fetchResponse'
@@ -109,7 +110,7 @@ export interface FetchResponse {
   readonly result: FetchResult
 }
 
-/** Fetches a snapshot from `bytePosition` on. */
+/** Fetches a snapshot, starting at `bytePosition`. */
 export interface FetchSnapshotRequest {
   readonly type: 'fetchSnapshotRequest'
   readonly epoch: Epoch
@@ -123,8 +124,8 @@ export type FetchSnapshotResult =
       readonly kind: 'chunk'
       readonly voterSet: VoterSetEntry
       /**
-       * Number of attached bytes, and whether they are the last. The core leaves them 0 and false for the driver to
-       * set.
+       * Number of attached bytes, and whether this is the last chunk. The core leaves these fields 0 and false for the
+       * driver to set.
        */
       readonly sizeBytes: number
       readonly last: boolean
@@ -173,8 +174,8 @@ export interface MessageAddress {
 }
 
 /**
- * Why a message must not reach this replica, or undefined. A message of another cluster (after a change of ports or
- * configuration) or for a data directory that this node has lost must change nothing (KAFKA-12440, KIP-853).
+ * Returns the reason to drop a message, or undefined to deliver it. A message from another cluster (after a change of
+ * ports or configuration) or for a data directory that this node has lost must change nothing (KAFKA-12440, KIP-853).
  */
 export function deliveryError(
   clusterId: Uuid,
@@ -188,7 +189,7 @@ export function deliveryError(
   return directoryId !== undefined && directoryId !== self.directoryId ? 'wrongReplica' : undefined
 }
 
-/** The entries before `to`, for a driver that attaches fewer bytes than the core allows. */
+/** Returns the entries before `to`, for a driver that attaches fewer bytes than the core allows. */
 export function clipEntries(entries: Entries, to: Offset): Entries {
   if (to >= entries.to) return entries
   return {

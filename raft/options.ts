@@ -9,7 +9,7 @@ export type RaftRandom = Pick<Random, 'below'>
 
 /** Timeouts and limits. */
 export interface RaftOptions {
-  /** Election timeout: a random time between this and twice this. */
+  /** The minimum election timeout. The actual timeout is random, between this value and twice this value. */
   readonly electionTicks: Ticks
   /**
    * A follower considers its leader lost after this long without a response, plus a random time of up to a quarter of

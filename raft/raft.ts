@@ -1,5 +1,5 @@
 /**
- * One replica of the metadata log: Raft as KRaft does it, with followers that fetch. It does no I/O. Messages, ticks
+ * One replica of the metadata log: pull-based Raft, as in KRaft. It does no I/O. Messages, ticks
  * and completed writes go in; `ready()` returns the messages to send and the write to perform.
  *
  * The driver (lib/node/quorum) calls `ready()` after every other call, sends its messages immediately, performs its
@@ -192,7 +192,7 @@ export class Raft {
   }
 
   /**
-   * Reports that the disk of this replica may be an older copy, so it may have lost votes and acknowledged entries. A
+   * Reports that this replica's disk may be a stale copy, so it may have lost votes and acknowledged entries. A
    * leader ignores this call, because the other voters have already accepted its log.
    */
   markUnverified(): void {

@@ -27,7 +27,7 @@ export interface VoterSetEntry {
   readonly voters: VoterSet
 }
 
-/** Whether both are the same replica. Undefined equals nothing, not even itself. */
+/** Whether both are the same replica. Returns false if either is undefined. */
 export function sameReplica(a: ReplicaKey | undefined, b: ReplicaKey | undefined): boolean {
   return a !== undefined && b !== undefined && a.id === b.id && a.directoryId === b.directoryId
 }

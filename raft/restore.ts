@@ -3,7 +3,7 @@ import type { RestoredLog } from './log.ts'
 import type { HardState } from './state.ts'
 
 /**
- * The stored log or hard state is inconsistent. The node must be repaired, or wiped and filled again from the others.
+ * The stored log or hard state is inconsistent. The node must be repaired, or wiped and resynced from the other nodes.
  */
 export class RestoreError extends Error {
   override readonly name = 'RestoreError'
@@ -32,7 +32,7 @@ export function validateRestored(hardState: HardState, log: RestoredLog): void {
   if (lastOffset >= endOffset)
     throw new RestoreError(`epoch ${lastEpoch} starts at ${lastOffset}, beyond log end ${endOffset}`)
   const newest = Math.max(lastEpoch, snapshot?.id.epoch ?? 0)
-  // The hard state was replaced by an old copy: the replica may have voted in epochs that it no longer knows.
+  // The hard state was replaced by a stale copy, so the replica may have voted in epochs that it has no record of.
   if (hardState.epoch < newest)
     throw new RestoreError(`saved epoch ${hardState.epoch} is older than epoch ${newest} of the log`)
 }

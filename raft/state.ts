@@ -50,7 +50,7 @@ const maxWaitingMessages = 1000
 
 /**
  * Queues a message, to be sent once the hard state is durable. If the disk hangs, the oldest messages are dropped:
- * their receivers have retried by then.
+ * the peers will have retried by then.
  */
 export function send(state: State, to: Destination, message: Message): void {
   state.outbox.push({ to, message })
@@ -74,7 +74,7 @@ export function knownLeader(state: State): Voter | undefined {
 
 /**
  * Whether this replica may stand for election. A voter may still stand if its removal is in its log but is not known to
- * be committed, because if no other voter has that entry, no other voter may be able to win (Raft thesis §4.2.2). It
+ * be committed, because it may be the only voter that can win if no other voter has that entry (Raft thesis §4.2.2). It
  * then counts only the votes of the others.
  */
 export function isElectable(state: State): boolean {
@@ -131,7 +131,7 @@ export function enterRole(state: State, role: Role): void {
     rejectPendingFetches(state, [...previous.voters.values(), ...previous.observers.values()])
 }
 
-/** Tells the replicas whose fetches wait here that this replica no longer leads, so that they need not time out. */
+/** Rejects the pending fetches when this replica stops leading, so that followers do not have to wait for a timeout. */
 function rejectPendingFetches(state: State, replicas: readonly Progress[]): void {
   const leader = knownLeader(state)
   for (const { key, pendingFetch } of replicas) {

@@ -61,8 +61,8 @@ export function isUpToDate(candidate: Position, own: Position): boolean {
 
 /**
  * Lets another prospective voter stand for election first if its log is longer, or its id lower when the logs are
- * equal: two concurrent candidates would split the votes. Only once per epoch, so that a replica that can send but not
- * receive does not keep the others from standing.
+ * equal: two concurrent candidates would split the votes. A replica yields only once per epoch, so that a replica that
+ * can send but not receive does not keep the others from standing.
  */
 function yieldTo(state: State, other: ReplicaKey, position: Position): void {
   if (state.role.kind !== 'prospective' || state.yieldedInEpoch === state.epoch || !isVoter(state.log.voters, other))

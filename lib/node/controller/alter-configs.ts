@@ -1,6 +1,6 @@
 /**
- * AlterConfigs and IncrementalAlterConfigs (KIP-339): changes the configs of topics, brokers and groups, each resource
- * separately.
+ * AlterConfigs and IncrementalAlterConfigs (KIP-339): changes topic, broker and group configs. Each resource is handled
+ * independently.
  */
 import { unreachable } from '../../common/assert.ts'
 import { brokerConfigProblem, definitionOf, readOnlyBrokerConfigs, topicConfigProblem } from '../../config/changes.ts'
@@ -23,7 +23,7 @@ import type { ConfigChange, DecidedRequest, ControllerResponses, ResourceChanges
 
 type Request = Extract<DecidedRequest, { kind: 'alterConfigs' }>
 
-/** Changes configs, and writes the changes of leaders or ELRs that follow from them. */
+/** Changes configs, and writes the resulting leader and ELR changes. */
 export function alterConfigs(
   image: MetadataImage,
   { resources, replace, validateOnly }: Request,
@@ -71,7 +71,7 @@ function validateResource(
     : failure('INVALID_REQUEST', `Cannot update these configs dynamically: [${fixed.join(', ')}]`)
 }
 
-/** Applies and validates the changes of one resource, and returns its resulting configs. */
+/** Applies and validates the changes to one resource, and returns its resulting configs. */
 function applyChanges(
   image: MetadataImage,
   resource: ResourceChanges,
@@ -115,7 +115,7 @@ function validateConfigs(
 }
 
 /**
- * Validates a change of a broker's min.insync.replicas. With ELR, all brokers must use the same value, so only the
+ * Validates a change to a broker's min.insync.replicas. With ELR, all brokers must use the same value, so only the
  * cluster-wide value may be changed, and it may not be removed.
  */
 function validateMinIsrChange(

@@ -28,8 +28,8 @@ type Request = Extract<DecidedRequest, { kind: 'alterPartitionReassignments' }>
 type RequestedReassignment = Request['partitions'][number]
 
 /**
- * Decides the reassignments that a client requested. Changing the replication factor of an internal topic also disables
- * the automatic increase of that factor.
+ * Processes the reassignments that a client requested. Changing the replication factor of an internal topic also
+ * disables the automatic increase of that factor.
  */
 export function alterPartitionReassignments(
   image: MetadataImage,

@@ -1,5 +1,5 @@
 /**
- * Elects the replica with the best log for partitions that have no replica that is known to be complete. The controller
+ * Elects the replica with the best log when no replica of a partition is known to be complete. The controller
  * normally waits for the logs of all replicas, because any of them may have the most records. It settles for the live
  * replicas only if the last leader has returned with its original disk, or if the topic allows unclean elections.
  */
@@ -34,7 +34,7 @@ export function electBestReplicas(image: MetadataImage, { config, reportsOf }: D
   return { records, atomic: false, response: {} }
 }
 
-/** Whether any partition is waiting for a comparison of logs. */
+/** Whether any partition is waiting for a log comparison. */
 export function isComparisonPending(image: MetadataImage, config: DecisionInputs['config']): boolean {
   const rules = leaderRules(image, config)
   for (const { name, partitions } of image.topicsById.values())

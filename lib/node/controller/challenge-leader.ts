@@ -12,7 +12,7 @@ type Request = Extract<DecidedRequest, { kind: 'challengeLeader' }>
 type Result = Decision<ControllerResponses['challengeLeader']>
 
 /**
- * Decides a follower's challenge. A leader that is missing committed records is removed from the ISR and ELR, and the
+ * Processes a follower's challenge. A leader that is missing committed records is removed from the ISR and ELR, and the
  * usual rules elect the next leader.
  *
  * If the records are not known to be committed, the leader may be complete. The follower then replaces the leader only

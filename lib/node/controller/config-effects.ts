@@ -1,5 +1,5 @@
 /**
- * The partition changes that follow from config changes. If a lower min.insync.replicas makes the ISR large enough, the
+ * The partition changes that result from config changes. If a lower min.insync.replicas makes the ISR large enough, the
  * high watermark advances again, so the ELR may no longer have all acknowledged records and must be cleared. Enabling
  * unclean.leader.election.enable may give a partition a leader.
  */
@@ -21,7 +21,7 @@ export interface ConfigEffects {
 
 const concerned: ReadonlySet<string> = new Set(['min.insync.replicas', 'unclean.leader.election.enable'])
 
-/** Returns the partition changes that follow from `configs`. */
+/** Returns the partition changes that result from `configs`. */
 export function partitionChangesForConfigs(
   image: MetadataImage,
   configs: readonly ConfigRecord[],
@@ -33,7 +33,7 @@ export function partitionChangesForConfigs(
   const rules = leaderRules(replay(image, [{ epoch: image.epoch, records: effective }]).image, config)
   for (const topic of topicsOf(image, effective)) {
     for (const partition of topic.partitions) {
-      // Without a leader nothing is acknowledged, so the ELR stays valid whatever the config.
+      // Without a leader nothing is acknowledged, so the ELR stays valid regardless of the config.
       const hasLeader = partition.leader !== -1
       if (hasLeader && partition.elr.length === 0) continue
       const change = partitionChange(rules, topic, partition, {}, { reason: 'configChanged' })

@@ -1,4 +1,4 @@
-/** CreateTopics: validates names, partition counts, configs and assignments, each topic separately. */
+/** CreateTopics: validates names, partition counts, configs and assignments. Each topic is handled independently. */
 import type { NodeId, TopicId } from '../../common/ids.ts'
 import { repeatedIn } from '../../common/lists.ts'
 import { collidingTopic, topicNameProblem } from '../../common/topic-names.ts'

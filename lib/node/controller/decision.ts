@@ -25,7 +25,7 @@ export interface Decision<Response> {
   readonly records: readonly MetadataRecord[]
   /** Whether the records must be in one entry of the log. Otherwise they may be split anywhere. */
   readonly atomic: boolean
-  /** The indexes at which an atomic decision consists of independent parts, and may be split. */
+  /** The indexes at which an atomic decision may be split into independent parts. */
   readonly parts?: readonly number[]
   readonly response: Response
 }

@@ -1,5 +1,5 @@
 /**
- * Feature levels (KIP-584): the levels that this release supports, and updates of the cluster's finalized levels.
+ * Feature levels (KIP-584): the levels that this release supports, and updates to the cluster's finalized levels.
  * Clients adapt their requests to these levels, so only implemented features are listed.
  */
 import { ApiError } from '../../common/errors.ts'

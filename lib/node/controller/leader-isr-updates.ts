@@ -6,7 +6,7 @@ import type { PartitionChangeRecord } from '../metadata/records.ts'
 import { type ChangedBroker, leaderRules, type LeaderRules } from './leader-rules.ts'
 import { type Cause, hasChanges, type LostReplica, partitionChange, type PartitionTarget } from './partition-change.ts'
 
-/** A change of a broker's state. */
+/** A broker state change. */
 export interface BrokerUpdate {
   readonly image: MetadataImage
   readonly config: BrokerConfig

@@ -28,7 +28,9 @@ interface Entry {
 export class LogReports {
   readonly #entries = new Map<string, Entry>()
 
-  /** Stores a broker's reports, ignoring any that are stale or that concern a partition it has no replica of. */
+  /**
+   * Stores a broker's reports, ignoring any that are stale or that are for a partition that the broker does not host.
+   */
   add(image: MetadataImage, brokerId: NodeId, brokerEpoch: BrokerEpoch, logs: readonly LogReport[]): void {
     if (image.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch) return
     for (const log of logs) {

@@ -8,7 +8,7 @@
  *   min.insync.replicas, and the high watermark has not advanced since. The ELR is therefore empty when the ISR is
  *   large enough.
  * - Replicas that may have lost records are in neither list until they have caught up. Such a replica leads only after
- *   a comparison of logs (best-replica.ts), or if it is the only replica.
+ *   a log comparison (best-replica.ts), or if it is the only replica.
  */
 import type { NodeId, TopicId } from '../../common/ids.ts'
 import type { PartitionImage } from '../metadata/image.ts'
@@ -139,7 +139,8 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
       return { ...elected, isr, elr: eligible(isr), lastKnownElr: noNodes }
     case 'eligible':
       return { ...elected, isr: [elected.leader], elr: eligible([elected.leader]), lastKnownElr: noNodes }
-    // The new leader's log now defines what is acknowledged. Other replicas may have more, but will truncate it.
+    // The new leader's log now defines what is acknowledged. Other replicas may have extra records, but will truncate
+    // them.
     case 'lastKnown':
     case 'unclean':
       return { ...elected, isr: [elected.leader], elr: noNodes, lastKnownElr: noNodes }
@@ -184,7 +185,7 @@ function elect(
   const eligible = firstLeaderCandidate(elr, stateOf)
   if (eligible !== undefined) return { leader: eligible, election: 'eligible' }
   if (target.best !== undefined) return { leader: target.best.id, election: target.best.election }
-  // A partition with a single replica needs no comparison of logs.
+  // A partition with a single replica needs no log comparison.
   const only = target.replicas.length === 1 ? firstLeaderCandidate(target.replicas, stateOf) : undefined
   if (only === undefined) return undefined
   if (lastKnownElr.includes(only)) return { leader: only, election: 'lastKnown' }

@@ -10,7 +10,7 @@ import { brokerStateOf } from './broker-state.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'raiseReplicas' }>
 
-/** Limit of concurrent reassignments per topic, so that they do not slow down clients. */
+/** The maximum number of concurrent reassignments per topic, so that reassignments do not slow down clients. */
 const maxReassignments = 10
 
 /**

@@ -32,23 +32,25 @@ export type LeaderChallenge = ValueOf<typeof leaderChallenge>
 const resignation = message({
   topicId: [1, text],
   partition: [2, sint32],
-  /** A copy of the request that arrives after the replica was repaired has an older epoch. */
+  /**
+   * The partition epoch, which identifies a stale duplicate of the request that arrives after the replica was repaired.
+   */
   partitionEpoch: [3, sint32],
   /** Whether the log still accepts appends, and only some of its batches are unreadable. */
   isWritable: [4, bool],
 })
 
-/** A replica whose log is damaged or offline. */
+/** A replica whose log is corrupt or offline. */
 export type Resignation = ValueOf<typeof resignation>
 
 /** The recovery requests. A controller of an earlier release rejects them with UNSUPPORTED_VERSION. */
 export const recoveryApis = {
   /** Reports the logs of partitions that have no leader, and elects the best replica where enough logs are known. */
   reportLogs: call(40, { ...broker, logs: [3, list(logReport)] }, {}),
-  /** Repeats that election when a timeout may have passed. Sent by the active controller itself. */
+  /** Retries the best-replica election when a timeout may have passed. Sent by the active controller itself. */
   compareLogs: call(41, {}, {}),
-  /** Takes the leadership away from a leader that is missing records. */
+  /** Revokes leadership from a leader that is missing records. */
   challengeLeader: call(42, { ...broker, challenge: [3, leaderChallenge] }, { failed: [1, failed] }),
-  /** Removes replicas of the broker from the ISR and the ELR, wherever a complete replica can lead. */
+  /** Removes the broker's replicas from the ISR and ELR of each partition that another complete replica can lead. */
   resignReplicas: call(45, { ...broker, replicas: [3, list(resignation)] }, {}),
 }

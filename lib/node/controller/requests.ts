@@ -104,16 +104,16 @@ const configChange = message({
   value: [3, nullable(text)],
 })
 
-/** A change of one config. */
+/** A change to one config. */
 export type ConfigChange = ValueOf<typeof configChange>
 
-/** Kafka's operations on a config. */
+/** Kafka's config operations. */
 export type ConfigOperation = ConfigChange['operation']
 
 const resource = { resourceType: [1, resourceType], resourceName: [2, text] } as const
 const resourceChanges = message({ ...resource, changes: [3, list(configChange)] })
 
-/** Changes of the configs of one resource. */
+/** The config changes for one resource. */
 export type ResourceChanges = ValueOf<typeof resourceChanges>
 
 const isrChange = message({
@@ -154,7 +154,7 @@ const featureUpdate = message({
   upgradeType: [3, wordOf('upgrade', 'safeDowngrade', 'unsafeDowngrade')],
 })
 
-/** The permitted kind of change of a feature level. */
+/** The permitted kind of feature level change. */
 export type FeatureUpgradeType = ValueOf<typeof featureUpdate>['upgradeType']
 
 /** Elects the preferred replica, or for partitions without a leader any replica, even one that is not in sync. */
@@ -312,7 +312,7 @@ const quorumReplica = {
   directoryId: [2, directoryId],
   /** The replica's log end offset, or -1 if unknown. */
   logEndOffset: [3, offset],
-  /** The times of the replica's last fetch, and of its last fetch with all committed entries. -1 means never. */
+  /** The time of the replica's last fetch, and the time it last had all committed entries. -1 means never. */
   lastFetchTimestamp: [4, timestamp],
   lastCaughtUpTimestamp: [5, timestamp],
 } as const

@@ -1,4 +1,4 @@
-/** Takes replicas whose logs are damaged or offline out of the ISR, and lets a complete replica lead. */
+/** Removes replicas with corrupt or offline logs from the ISR, and moves leadership to a complete replica. */
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { copiesForRepair } from '../metadata/log-repair.ts'
@@ -13,9 +13,9 @@ import type { DecidedRequest } from './requests.ts'
 type Request = Extract<DecidedRequest, { kind: 'resignReplicas' }>
 
 /**
- * Decides each partition separately; the broker repeats the resignations that have no effect. An accepted one is
- * written even if it changes only the partition epoch, which tells the broker that it may empty the log. Throws
- * ApiError for a stale broker epoch.
+ * Handles each partition independently. The broker retries resignations that have no effect. An accepted resignation is
+ * written even if it changes only the partition epoch, because the new epoch tells the broker that it may empty the
+ * log. Throws ApiError for a stale broker epoch.
  */
 export function resignReplicas(
   image: MetadataImage,
@@ -42,9 +42,9 @@ function changeFor(
   const target = { isr: partition.isr.filter((other) => other !== id), lost: { id, isWiped: false } }
   const change = partitionChange(rules, topic, partition, target, { reason: 'brokerLostLog', because: id })
   const { leader = partition.leader, isr = partition.isr } = change
-  // If no complete replica can lead, what is left of this log is the best copy there is.
+  // If no complete replica can lead, the rest of this log is the best available copy.
   if (leader === -1 || leader === id) return undefined
-  // One unreadable batch is no reason to reject all writes, or to rely on fewer copies than the topic requires.
+  // One unreadable batch does not justify rejecting all writes, or relying on fewer copies than the topic requires.
   const required = Math.max(copiesForRepair, minInSyncOf(rules, topic.name, partition))
   if (resignation.isWritable && isr.length < required) return undefined
   return change

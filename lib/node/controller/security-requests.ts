@@ -53,7 +53,7 @@ const filter: Type<AclFilter> = message({
   permission: [7, optional(permission)],
 })
 
-/** A change of one quota. */
+/** A change to one quota. */
 export interface QuotaChange {
   readonly entity: QuotaEntity
   readonly key: string

@@ -35,7 +35,7 @@ export interface LogEntry extends LogPosition {
   readonly records: readonly MetadataRecord[]
 }
 
-/** A change of a partition. */
+/** A change to a partition. */
 export type PartitionEvent = LogPosition & { readonly topicId: TopicId } & (
     | {
         readonly kind: 'created'

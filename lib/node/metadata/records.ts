@@ -1,5 +1,5 @@
 /**
- * The records of the metadata log. Every change of the cluster's state is a record. A record or field that earlier
+ * The records of the metadata log. Every change to the cluster state is a record. A record or field that earlier
  * releases must not ignore raises the version of its entry (entry-version.ts).
  */
 import type {

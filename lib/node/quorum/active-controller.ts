@@ -23,7 +23,7 @@ import { UncommittedState } from './uncommitted-state.ts'
 import { QuorumRequests } from './quorum-requests.ts'
 import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface ControllerOptions {
   readonly nodeId: NodeId
   readonly config: BrokerConfig
@@ -129,7 +129,7 @@ export class ActiveController {
     let state = this.#currentState()
     while (state === undefined) {
       if ((await this.#activate()) === undefined) return notActive
-      // Requests that waited before this one may have changed the log again.
+      // Requests that were queued ahead of this one may have appended to the log in the meantime.
       state = this.#currentState()
     }
     // There is no await between here and the append, so requests are decided in the order of arrival.
@@ -178,7 +178,7 @@ export class ActiveController {
     return { outcome: { kind: 'answered', response: typedResponse, endOffset: state.endOffset }, records }
   }
 
-  /** Logs committed changes of brokers. */
+  /** Logs committed broker state changes. */
   #logBrokers(records: readonly MetadataRecord[]): void {
     const { logger, replica } = this.#deps
     for (const record of records) {
@@ -213,7 +213,8 @@ export class ActiveController {
   }
 
   /**
-   * Returns the state if it reflects the whole log. It does not after a voter change, which appends an entry directly.
+   * Returns the state if it reflects the whole log. The state is stale after a voter change, which appends an entry
+   * directly.
    */
   #currentState(): UncommittedState | undefined {
     if (this.#state === undefined || this.#closed) return undefined

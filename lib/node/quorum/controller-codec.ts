@@ -33,7 +33,7 @@ const bodies = Object.fromEntries(
 
 const requestCodec = messageCodec(
   message({
-    /** How long the sender waits. A request that is not decided by then may be dropped. */
+    /** How long the sender waits. A request that is not processed by then may be dropped. */
     timeoutMs: [1, uint32],
     /**
      * Identifies the request within the sending process, and is the same in all its retries. Earlier releases omit it.
@@ -62,7 +62,7 @@ const nothing = message({})
 
 /** The fields of an outcome that has no response. Exactly one of the optional fields is set. */
 const otherOutcome = {
-  /** The sender replays the metadata log up to here before it responds to its own client. */
+  /** The sender replays the metadata log up to this offset before it responds to its own client. */
   endOffset: [1, uint64],
   refused: [2, optional(itemErrorType)],
   notActive: [3, optional(nothing)],

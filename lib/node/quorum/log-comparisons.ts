@@ -8,7 +8,7 @@ import type { DecidedRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { pause } from './pause.ts'
 
-/** Dependencies of the comparisons. */
+/** Dependencies of `LogComparisons`. */
 export interface LogComparisonDeps {
   readonly clock: Clock
   readonly config: BrokerConfig
@@ -22,7 +22,7 @@ const intervalMs: Millis = 250
 /** Brokers repeat their reports every second, so a new controller has them within this time. */
 const maxElectionWaitMs: Millis = 3000
 
-/** The comparisons of one node. */
+/** Schedules the log comparisons on one node. */
 export class LogComparisons {
   readonly #deps: LogComparisonDeps
   #reports = new LogReports()
@@ -50,7 +50,7 @@ export class LogComparisons {
     }
   }
 
-  /** Schedules a check for pending comparisons. Call this after every change of the metadata. */
+  /** Schedules a check for pending comparisons. Call this after every metadata change. */
   schedule(): void {
     this.#timer ??= this.#deps.clock.after(intervalMs, () => {
       this.#timer = undefined

@@ -1,4 +1,4 @@
-/** Writes the metadata log to disk. The writes of the Raft core and snapshot writes run sequentially. */
+/** Writes the metadata log to disk. Raft writes and snapshot writes run sequentially. */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Millis, Offset, Ticks } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'

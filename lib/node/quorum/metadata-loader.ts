@@ -14,7 +14,7 @@ import { imageDelta } from '../metadata/image-delta.ts'
 import { decodeRecords } from './record-codec.ts'
 import type { MetadataListener } from './types.ts'
 
-/** Limits of one slice. */
+/** Size limits for one replay slice. */
 const entriesPerRun = 128
 const bytesPerRun = 128 << 10
 const millisPerSlice = 15
@@ -189,7 +189,7 @@ export class MetadataLoader {
       const epoch = this.#deps.epochAt(from)
       assert(
         entries[0]?.epoch === epoch || this.#image.endOffset > from,
-        `committed entry ${from} of epoch ${epoch} is missing in the store`,
+        `committed entry ${from} of epoch ${epoch} is missing from the store`,
       )
       this.#page = { from, entries }
       this.#resume()

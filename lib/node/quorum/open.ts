@@ -53,9 +53,9 @@ export async function openQuorum(options: OpenOptions, deps: ReplicaDeps): Promi
 }
 
 /**
- * Whether the controller joins the voter set automatically. Unless the config decides this, it joins if it is one of
- * several listed voters but was not an initial voter. An initial voter that is no longer in the set was removed by an
- * operator.
+ * Whether the controller joins the voter set automatically. Unless this is configured explicitly, it joins if it is one
+ * of several listed voters but was not an initial voter. An initial voter that is no longer in the set was removed by
+ * an operator.
  */
 function joinsVoters({ self, config, initialVoters }: OpenOptions): boolean {
   const key = 'controller.quorum.auto.join.enable'

@@ -32,7 +32,7 @@ export class PendingCommits {
     })
   }
 
-  /** Settles the waits that are decided by a change of the high watermark or of leadership. */
+  /** Resolves or rejects pending waits after a high watermark or leadership change. */
   update(log: LogView): void {
     if (this.#waits.length > 0) this.#waits = this.#waits.filter((wait) => !settled(wait, log))
   }

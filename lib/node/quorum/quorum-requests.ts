@@ -163,7 +163,7 @@ export class QuorumRequests {
       const { leader, epoch: newEpoch } = this.#replica.status()
       if (leader !== undefined && newEpoch > epoch) return answered({ leaderId: leader.id, leaderEpoch: newEpoch })
     }
-    return refused('REQUEST_TIMED_OUT', `node ${id} has not taken over in time`)
+    return refused('REQUEST_TIMED_OUT', `node ${id} did not become leader in time`)
   }
 }
 
@@ -185,7 +185,7 @@ function rejectionOf(
   const names = voters.map((voter) => `${voter.id} (${voter.directoryId})`).join(', ')
   switch (kind) {
     case 'changePending':
-      return refused('REQUEST_TIMED_OUT', 'the previous change of voters is not committed yet')
+      return refused('REQUEST_TIMED_OUT', 'the previous voter change is not committed yet')
     case 'transferring':
       return refused('REQUEST_TIMED_OUT', 'leadership is being transferred')
     case 'notCaughtUp':

@@ -27,7 +27,7 @@ import { RepeatedRequests } from './repeated-requests.ts'
 import { outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface QuorumOptions {
   readonly nodeId: NodeId
   /** Default timeout of requests. */

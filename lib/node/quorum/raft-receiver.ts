@@ -24,7 +24,7 @@ import { type Attachment, decodeMessage } from './raft-codec.ts'
 import { decodeSnapshot, type Pause } from './snapshot-codec.ts'
 import { SnapshotDownload } from './snapshot-download.ts'
 
-/** Limit for the size of a snapshot. */
+/** The maximum snapshot size. */
 const maxSnapshotBytes = 512 << 20
 /** Each distinct reason for dropping a message is logged once, up to this many reasons. */
 const maxLoggedReasons = 100
@@ -86,8 +86,8 @@ export class RaftReceiver {
   }
 
   /**
-   * Returns how a message contradicts this replica's state, if it does. Such a message would fail an assertion in the
-   * core.
+   * Describes the conflict between a message and this replica's state, if any. Such a message would fail an assertion
+   * in the core.
    */
   #contradiction(message: Message): string | undefined {
     const { raft, self } = this.#deps

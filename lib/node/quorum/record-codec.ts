@@ -41,7 +41,7 @@ export function encodeRecords(records: Iterable<MetadataRecord>, timestamp?: Tim
   return entryCodec.encode({ version: entryVersionOf(group), records: group, timestampMs: timestamp })
 }
 
-/** Decodes the records of an atomic group. Throws UnknownFormatError for data of a later release. */
+/** Decodes the records of an atomic group. Throws UnknownFormatError for data from a later release. */
 export function decodeRecords(bytes: Uint8Array): readonly MetadataRecord[] {
   return decodeEntry(bytes).records
 }

@@ -1,6 +1,6 @@
 /**
- * Deduplicates requests, which nodes resend while they have no response. A duplicate that arrives late must not be
- * decided again, because it would undo changes that were made in the meantime.
+ * Deduplicates requests, which nodes resend until they get a response. A duplicate that arrives late must not be
+ * processed again, because it would undo changes that were made in the meantime.
  */
 import type { NodeId } from '../../common/ids.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
@@ -39,7 +39,7 @@ export class RepeatedRequests {
       outcomes.delete(oldest)
     }
     const outcome = await deciding
-    // Do not cache these outcomes, because the sender retries and the retry must be decided.
+    // Do not cache these outcomes, because the sender retries and the retry must be processed.
     if (outcome.kind === 'notActive' || outcome.kind === 'unknown') outcomes.delete(number)
     return outcome
   }

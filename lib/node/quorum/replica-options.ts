@@ -40,7 +40,7 @@ export const defaultReplicaTimes: ReplicaTimes = {
 
 /** Options of a replica. */
 export interface ReplicaOptions {
-  /** This replica; `address` is that of its peer listener, or empty. */
+  /** This replica. `address` is its peer listener address, or empty if it has none. */
   readonly self: Voter
   readonly clusterId: Uuid
   /**
@@ -81,7 +81,7 @@ export interface ReplicaDeps {
 /** The length of a tick: the precision of all timeouts, and how often an idle replica wakes up. */
 export const tickMs = 20
 
-/** Limits the header of a fetch response, which has the length of each entry. */
+/** Limits the size of the fetch response header, which lists the length of each entry. */
 const maxFetchEntries = 10_000
 
 /**

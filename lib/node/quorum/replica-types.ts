@@ -57,7 +57,7 @@ export interface MetadataReplica {
   resign(): void
   /** Handles a Raft message from another node. */
   message(from: PeerIdentity, payload: Payload): void
-  /** Treats the disk as a possibly older copy until the replica has caught up with a leader. */
+  /** Treats the data on disk as potentially stale until the replica has caught up with a leader. */
   markUnverified(): void
   /** Called when a node has connected. */
   connected(nodeId: NodeId): void

@@ -443,7 +443,7 @@ class Replica implements MetadataReplica {
   }
 
   /**
-   * Whether this replica has not known a leader since it started, so there is no leader whose timeout it must wait for.
+   * Whether this replica has not seen a leader since startup, in which case it need not wait for a leader to time out.
    */
   get #isStarting(): boolean {
     const { kind } = this.#raft.role

@@ -46,8 +46,8 @@ export async function restoreReplica(
   }
   const votedFor = votedForOf(saved)
   const named = voterSets.length > 0 || image.voters.voters.length > 0
-  // Detect the log of a single-node cluster from a release that did not record voters. That node has voted for itself,
-  // whereas an observer never has.
+  // Detect the log of a single-node cluster written by a release that did not record voters. Such a node has voted for
+  // itself, whereas an observer never has.
   const wasAlone = initialVoters.length === 0 && !named && store.endOffset > 0 && sameReplica(votedFor, self)
   const bootstrapVoters = wasAlone ? [self] : initialVoters
   const voters = voterSets.at(-1)?.voters ?? (named ? image.voters.voters : bootstrapVoters)

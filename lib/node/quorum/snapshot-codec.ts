@@ -59,7 +59,7 @@ function imageFrom(records: readonly MetadataRecord[], endOffset: Offset, epoch:
   }
 }
 
-/** Splits the bytes before each version field, the first of every slice. Malformed bytes are left to the decoder. */
+/** Splits the bytes into slices, each of which starts with a version field. Malformed bytes are left to the decoder. */
 function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   const versionTag = 0x08
   let from = 0

@@ -1,4 +1,4 @@
-/** Logs changes of this replica's role, epoch, leader and voters, and notifies listeners of them. */
+/** Logs changes to this replica's role, epoch, leader and voters, and notifies listeners of them. */
 import type { Epoch } from '../../common/ids.ts'
 import type { Logger } from '../../common/ports.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'

@@ -9,7 +9,7 @@ export interface HistoryEntry {
   /** Offset of the entry. */
   readonly offset: Offset
   readonly epoch: Epoch
-  /** Time at which the active controller wrote it; -1 if unknown. */
+  /** Time at which the active controller wrote the entry; -1 if unknown. */
   readonly timestamp: Timestamp
   readonly records: readonly MetadataRecord[]
 }

@@ -9,7 +9,7 @@ import type { Rejected } from './handshake.ts'
 import type { PeerConnection } from './peer-connection.ts'
 import type { PeerLimits } from './deps.ts'
 
-/** The check of one node. */
+/** Detects processes with a duplicate node id. */
 export class DuplicateCheck {
   readonly #limits: PeerLimits
   readonly #clock: Clock

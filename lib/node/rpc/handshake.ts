@@ -58,7 +58,7 @@ export interface Hello {
   readonly clusterId: string
   readonly peer: PeerIdentity
   readonly release: string
-  /** The node that the other side expects here; undefined if it only knows the address. */
+  /** The node id that the peer expects at this address, or undefined if the peer knows only the address. */
   readonly wantedNodeId: NodeId | undefined
   readonly history: PeerHistory | undefined
 }

@@ -1,5 +1,5 @@
 /**
- * The facts about metadata log entries that are needed without decoding them. The full decoder is in
+ * Inspects metadata log entries without decoding them. The full decoder is in
  * lib/node/quorum/record-codec.ts.
  */
 import protobuf from 'protobufjs/minimal.js'

@@ -399,7 +399,7 @@ export class PeerConnection {
     if (isBusy || this.#isFull()) {
       this.#respondError(correlationId, {
         kind: 'busy',
-        reason: `node ${this.#owner.local.nodeId} has too many requests of this connection in flight`,
+        reason: `node ${this.#owner.local.nodeId} has too many requests in flight on this connection`,
       })
       return
     }
@@ -430,7 +430,7 @@ export class PeerConnection {
 
   #respondError(id: number, failure: Refused): void {
     this.#write(frameKinds.error, undefined, id, { header: encodeRefusal(failure), attachments: [] })
-    // A peer that sends requests without reading would fill the memory with errors.
+    // A peer that sends requests without reading would otherwise exhaust memory with queued error responses.
     if (this.#socket.writableLength > 2 * this.#owner.limits.maxUnsentBytes)
       this.close('the peer does not read responses')
   }

@@ -95,7 +95,7 @@ export function encodeFrame(
   for (const { length } of attachments) cursor = own.writeUInt32BE(length, cursor)
   own.set(header, cursor)
   cursor += header.length
-  // Consecutive small attachments form one piece with the header or each other.
+  // Consecutive small attachments are merged into one buffer, together with the header if they follow it.
   const pieces: Uint8Array[] = []
   let begin = 0
   for (const attachment of attachments) {

@@ -7,7 +7,7 @@ import type { PeerIdentity } from './types.ts'
 
 /** The part of a data directory's history that other nodes need. */
 export const peerHistory = message({
-  /** Counts the starts of the directory. It is 0 on nodes that are not controllers. */
+  /** The run number, which increases at every startup. It is 0 on nodes that are not controllers. */
   runNumber: [1, uint64],
   /** Identifies the bootstrap of the cluster, which tells apart two clusters that were given the same id. */
   origin: [2, optional(text)],

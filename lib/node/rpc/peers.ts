@@ -250,7 +250,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     const { clock } = this.deps
     const { handshakeTimeoutMs } = this.limits
     if (this.#owner === undefined) {
-      // The other side will have timed out by then, but its close is not noticed while its hello is unread.
+      // The peer will have timed out by then, but the disconnect is not detected while its hello is unread.
       const timer = clock.after(handshakeTimeoutMs, () => socket.destroy())
       socket.on('error', () => undefined)
       socket.on('close', () => {

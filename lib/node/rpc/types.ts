@@ -17,7 +17,7 @@ export interface Payload {
 export interface PeerIdentity {
   readonly nodeId: NodeId
   readonly directoryId: DirectoryId
-  /** Identifies the process. It changes at every start. */
+  /** Identifies the process. It changes on every restart. */
   readonly incarnationId: Uuid
   /** The newest metadata entry version that the peer can read, or undefined for early releases. */
   readonly metadataVersion?: number | undefined
@@ -26,7 +26,7 @@ export interface PeerIdentity {
 /** The recipient. Negative ids stand for addresses of unknown nodes, such as bootstrap servers. */
 export interface PeerTarget {
   readonly nodeId: NodeId
-  /** host:port to connect to; undefined to use only connections made by the peer. */
+  /** The host:port to connect to, or undefined to use only connections made by the peer. */
   readonly address: string | undefined
 }
 

@@ -50,7 +50,7 @@ export class LocalNodeView implements LocalNode {
     this.chaosNews = chaosNews ?? (() => Promise.resolve(undefined))
   }
 
-  /** Adds parts that have started. */
+  /** Adds components that have started. */
   add(parts: NodeParts): void {
     this.#parts = { ...this.#parts, ...parts }
   }

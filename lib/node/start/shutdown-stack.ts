@@ -1,11 +1,11 @@
-/** Shuts down the components of a node, including when its start fails halfway. */
+/** Shuts down the components of a node, including when startup fails halfway. */
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/ports.ts'
 
 /** How long a shutdown waits for a component that is still being opened. A full disk may block it indefinitely. */
 const openingMs: Millis = 5000
 
-/** Stops the parts of a node in the reverse order of their start. */
+/** Stops the components of a node in reverse startup order. */
 export class ShutdownStack {
   readonly #clock: Clock
   readonly #logger: Logger
@@ -24,7 +24,7 @@ export class ShutdownStack {
   }
 
   /**
-   * Adds a shutdown step. A step that is pushed after `run` still runs, because the start may be in progress when the
+   * Adds a shutdown step. A step that is pushed after `run` still runs, because startup may be in progress when the
    * node is stopped.
    */
   push(step: () => void | Promise<void>): void {

@@ -44,7 +44,7 @@ const controlledShutdownMs: Millis = 3000
 const producerExpirationCheckMs: Millis = 600_000
 /** How long a fetch session must be unused before it can be evicted, as in Kafka. */
 const sessionEvictionMs: Millis = 120_000
-/** Kafka's class name of the one replica selector besides the default (KIP-392). */
+/** Kafka's class name for the only non-default replica selector (KIP-392). */
 const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
 /** Registers the broker, which stays fenced until its partitions are open. */
@@ -69,7 +69,7 @@ export async function registerBroker(context: BrokerContext): Promise<BrokerRegi
   return registration
 }
 
-/** Opens the logs of this broker's replicas; they replicate from now on. */
+/** Opens the logs of this broker's replicas and starts replication. */
 export async function openPartitions(context: BrokerContext, registration: BrokerRegistration): Promise<NodeBroker> {
   const { quorum, store, clock, logger, shutdown, settings, peers, peerRouter, fail } = context
   const { brokerEpoch } = registration

@@ -124,7 +124,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
 
 async function openStorage(context: NodeContext): Promise<NodeStorage> {
   const { config, settings, peers, clock, random, logger, shutdown, initialVoters = [] } = context
-  // Check before opening the store, so that a rejected start does not leave a directory behind.
+  // Check before opening the store, so that a rejected startup does not leave a directory behind.
   if (!existsSync(settings.dataDir)) checkNewNode(config)
   const store = await shutdown.opening(openNodeStore(context), (opened) => opened.close())
   const isNew = !isFormatted(store)
@@ -208,7 +208,7 @@ async function joinQuorum(
   const rejected = new Promise<never>((_, reject) =>
     peers.serve({ ...local, onDuplicate: (reason) => reject(duplicateNode(nodeId, reason)) }, peerRouter),
   )
-  // A node that has joined the cluster keeps running, whatever connects with its id later.
+  // A node that has joined the cluster keeps running, even if another process later connects with its id.
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger), rejected])
   directoryCheck.joined()
   reportStoredConfigs(quorum.image, nodeId, logger)

@@ -1,4 +1,4 @@
-/** The interface of a node to the code that starts it. */
+/** The node interface, as seen by the code that starts a node. */
 import type { NodeId, Uuid } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Random } from '../../common/ports.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
@@ -35,10 +35,10 @@ export interface NodeOptions {
   readonly chaosNews?: LocalNode['chaosNews']
   /** For tests: replaces the handler of a client API. */
   readonly wrapApi?: (api: ApiHandler) => ApiHandler
-  /** Aborts a start that is still in progress, which then throws StartError. */
+  /** Aborts a startup that is still in progress, which then throws StartError. */
   readonly stop?: AbortSignal
   readonly clock?: Clock
-  /** For tests: creates a clock by which stored data ages faster than by the node's `clock`. */
+  /** For tests: creates a clock that makes stored data age faster than the node's `clock` does. */
   readonly agingClockOf?: (clock: Clock) => AgingClock
   readonly random?: Random
 }
@@ -69,7 +69,7 @@ export class StartError extends Error {
   override readonly name = 'StartError'
 }
 
-/** Creates the error for a start that was aborted. */
+/** Creates the error for a startup that was aborted. */
 export function stoppedEarly(): StartError {
   return new StartError('the node was stopped while it was starting.')
 }

@@ -77,7 +77,7 @@ async function rewriteSnapshot(store: MetadataStore, options: CopyOptions): Prom
     )
 }
 
-/** Rewrites the log from the first entry with an address on, in one atomic write. */
+/** Atomically rewrites the log, starting at the first entry that contains an address. */
 async function rewriteLog(store: MetadataStore, options: CopyOptions): Promise<void> {
   let truncateTo: Offset | undefined
   const append: MetadataEntry[] = []

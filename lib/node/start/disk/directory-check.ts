@@ -39,14 +39,14 @@ type CheckedQuorum = Pick<NodeQuorum, 'raftStatus' | 'onStatus' | 'markUnverifie
 /** The maximum number of controller runs that are kept in case those controllers turn out to be voters. */
 const maxControllerRuns = 64
 
-/** Stores the start of this run, and returns the check. */
+/** Records this run in the directory history, and returns the check. */
 export async function beginRun(node: CheckedNode, deps: DirectoryCheckDeps): Promise<DirectoryCheck> {
   const history = withRun(deps.store.history ?? (await initialHistory(node, deps)), node.incarnationId)
   await deps.store.saveHistory(history)
   return new DirectoryCheck(node, deps, history)
 }
 
-/** A directory of an earlier release has no history, but its metadata log includes its last registration. */
+/** A directory written by an earlier release has no history, but its metadata log includes its last registration. */
 async function initialHistory(node: CheckedNode, { store }: DirectoryCheckDeps): Promise<DirectoryHistory> {
   const { brokers } = await storedImage(store.metadata)
   const { nodeId, directoryId } = node.identity

@@ -11,7 +11,7 @@ import { isFormatted } from '../membership/identity.ts'
 import { StartError } from '../types.ts'
 import { emptyHistory, supersede } from './history-rules.ts'
 
-/** A partition of which the surviving node may not have all acknowledged records. */
+/** A partition for which the surviving node may be missing acknowledged records. */
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
@@ -30,7 +30,7 @@ export interface RecoveryPlan {
     /** The node whose copy of the metadata is used. */
     readonly nodeId: NodeId
     readonly endOffset: Offset
-    /** The time of its last change; -1 if it is unknown. */
+    /** The time of the last metadata change, or -1 if unknown. */
     readonly timestamp: Timestamp
     /** True if the last entries of the metadata log were corrupt and are left out. */
     readonly isTruncated: boolean
@@ -106,7 +106,7 @@ async function lastChange({ metadata }: Store): Promise<Timestamp> {
 
 /**
  * The new log begins with a snapshot far beyond the end of every other node's log. Each of those nodes replaces its
- * metadata with that snapshot when it connects, whatever the old quorum had committed.
+ * metadata with that snapshot when it connects, regardless of what the old quorum had committed.
  */
 async function writeQuorum(store: Store, source: Store, image: MetadataImage, voter: MetadataVoter): Promise<void> {
   const epoch = Math.max(...[store, source].map(({ metadata }) => metadata.quorumState?.epoch ?? 0))

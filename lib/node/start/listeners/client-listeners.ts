@@ -1,4 +1,4 @@
-/** The listeners for clients, created from the configs, and their common limits on connections. */
+/** The listeners for clients, created from the configs, and their shared connection limits. */
 import { lookup } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
 import { isIP, SocketAddress } from 'node:net'
@@ -167,7 +167,7 @@ function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
  */
 const ownFiles = 256
 
-/** How many connections clients may have if the process may open `limit` files. */
+/** Returns the maximum number of client connections, given the process's open file `limit`. */
 export function maxClientSockets(limit: number): number {
   return Math.max(limit - ownFiles, Math.floor(limit / 4))
 }

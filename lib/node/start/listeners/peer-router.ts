@@ -17,7 +17,7 @@ export interface ReplicaHandlers extends ConnectionListener {
 /** Handles transaction requests from other brokers. */
 export type TransactionHandler = (payload: Payload) => Promise<Payload>
 
-/** Passes requests of other nodes to the quorum, or to the broker once it has started. */
+/** Passes requests from other nodes to the quorum, or to the broker once it has started. */
 export class PeerRouter implements PeerHandlers {
   readonly #quorum: PeerHandlers
   readonly #listeners: ConnectionListener[] = []

@@ -109,7 +109,7 @@ export class BrokerRegistration {
             directoryId,
             endpoints,
             rack,
-            // A controller of an earlier release knows only this field.
+            // A controller on an earlier release reads only this field.
             keptLogs: store.keptLogs && !isOutdated,
             isOutdated,
           },
@@ -199,7 +199,7 @@ export class BrokerRegistration {
   }
 
   /**
-   * Records that the registration has reported a possible data loss, so that the next start does not report it again.
+   * Records that the registration has reported a possible data loss, so that the next startup does not report it again.
    */
   async #recordReportedLoss(): Promise<void> {
     const { store, logger } = this.#deps

@@ -31,7 +31,7 @@ export interface BootstrapDeps {
   ask(address: string): Promise<Introduction | undefined>
   /** The clusters of the nodes that have tried to connect to this node since `introduce` was called. */
   callingClusters(): readonly Uuid[]
-  /** Whether the start has been aborted. */
+  /** Whether startup has been aborted. */
   isStopped(): boolean
 }
 
@@ -193,7 +193,7 @@ async function repeat(
   let logAt = clock.monotonic() + firstLogMs
   for (;;) {
     const result = await attempt()
-    // The start was aborted, and its store is closed.
+    // Startup was aborted, and the store is closed.
     if (isStopped()) return new Promise(() => undefined)
     if ('nodeId' in result) return result
     if (clock.monotonic() >= logAt) {

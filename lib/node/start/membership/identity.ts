@@ -1,6 +1,6 @@
 /**
  * The node and cluster that a data directory belongs to. This identity is written when the directory is formatted, and
- * verified at every start. cluster-bootstrap.ts describes how a new directory gets its cluster.
+ * verified at every startup. cluster-bootstrap.ts describes how a new directory gets its cluster.
  */
 import type { DirectoryId, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Random } from '../../../common/ports.ts'
@@ -25,7 +25,7 @@ export interface ConfiguredIdentity {
   /** The data directory, used in messages. */
   readonly dataDir: string
   readonly isController: boolean
-  /** host:port of the peer listener; empty without one. */
+  /** The host:port of the peer listener, or empty if there is none. */
   readonly address: string
   /** Whether the peer listener has a configured port, to which the nodes of an existing cluster may be connecting. */
   readonly hasFixedPort?: boolean

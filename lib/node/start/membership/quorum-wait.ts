@@ -34,7 +34,7 @@ export async function awaitQuorum(
   }
 }
 
-/** Resolves with true once the metadata before `endOffset` is replayed here, or with false if that takes long. */
+/** Resolves with true once the metadata before `endOffset` is replayed here, or with false on timeout. */
 export function replayed(
   quorum: Pick<Quorum, 'image' | 'subscribe'>,
   endOffset: Offset,

@@ -4,7 +4,7 @@
  *
  * - A broker that is disconnected but not fenced has probably crashed and is about to be fenced. Metadata that still
  *   listed it as a leader would cost the client another second, so the Metadata response waits for the fencing.
- * - A broker that is fenced but connected hangs, or cannot reach the controller. When a broker is no longer listed,
+ * - A broker that is fenced but connected is hung or cannot reach the controller. When a broker is no longer listed,
  *   librdkafka discards related state, including new leaders that it has just learned, so Metadata responses list the
  *   broker a little longer.
  */

@@ -4,7 +4,7 @@ import { type MetricFamily, single } from '../../http/metrics/families.ts'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 
-/** Counts changes of the ISR of partitions that a node leads. */
+/** Counts ISR changes for the partitions that a node leads. */
 export class IsrCounter {
   readonly #nodeId: NodeId
   #image: MetadataImage

@@ -42,7 +42,7 @@ export class NodeMetrics {
     this.throttledClients = new ThrottledClients(clock)
   }
 
-  /** Counts changes of the ISR from now on. `bufferBytes` returns the sizes of the node's buffers, by name. */
+  /** Starts counting ISR changes. `bufferBytes` returns the sizes of the node's buffers, by name. */
   watch(quorum: NodeQuorum, bufferBytes: () => Readonly<Record<string, number>>): void {
     this.#bufferBytes = bufferBytes
     const isr = new IsrCounter(nodeIdOf(this.#config), quorum.image)

@@ -19,7 +19,7 @@ export class ProcessMetrics {
       single(
         'process_start_time_seconds',
         'gauge',
-        'Start of the process, in seconds since 1970.',
+        'Process start time, in seconds since the Unix epoch.',
         Math.round(performance.timeOrigin / 1000),
       ),
       single('nodejs_heap_size_used_bytes', 'gauge', 'Heap in use.', heapUsed),

@@ -5,7 +5,7 @@ import type { Logger } from '../../../common/ports.ts'
 import { batchSizeBytes, recordCount } from '../../../common/record-batch.ts'
 import { observe } from '../../server/monitoring/observe.ts'
 
-/** Totals of one topic since the start of the node. */
+/** The totals for one topic since node startup. */
 export interface TopicTotals {
   recordsIn: number
   bytesIn: number
@@ -16,7 +16,7 @@ export interface TopicTotals {
   failedFetch: number
 }
 
-/** Ignores a rejection, which the API handler that awaits the result reports. */
+/** Ignores a rejection, because the API handler that awaits the result reports the error. */
 const failed = (): void => undefined
 
 /** The traffic counters of all topics. */

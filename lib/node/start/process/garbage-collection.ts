@@ -54,7 +54,7 @@ export function limitHeapGrowth(): void {
   setInterval(adjust, checkMs).unref()
 }
 
-/** The CPU usage, as a fraction of one core, above which a node is busy and below which it is idle. */
+/** The CPU usage thresholds, as fractions of one core, for considering a node busy or idle. */
 const busyShare = 0.2
 const quietShare = 0.06
 

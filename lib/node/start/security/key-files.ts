@@ -128,7 +128,7 @@ function readStore(key: string, location: string): Buffer {
 
 const isPem = (content: Buffer): boolean => content.includes('-----BEGIN ')
 
-/** In config files, the lines of a PEM text may be joined by spaces. */
+/** Normalizes a PEM string, whose lines may be joined by spaces in config files. */
 function pemText(text: string): string {
   return text.replace(
     /(-----BEGIN [A-Z ]+-----)([^-]*)(-----END [A-Z ]+-----)/g,
