@@ -59,7 +59,7 @@ t.test('the session of a disconnected broker expires after the grace period, unl
   t.end()
 })
 
-t.test('under a new controller brokers count as disconnected until their first heartbeat', (t) => {
+t.test('a new controller treats brokers as disconnected until their first heartbeat', (t) => {
   const sessions = new BrokerSessions(limits, [broker(1)], 0)
   t.equal(sessions.state(broker(1)), 'disconnected')
   t.equal(sessions.state(broker(2)), 'expired', 'an unregistered broker has no session')
@@ -78,7 +78,7 @@ t.test('without a heartbeat to a new controller, sessions expire after half the 
   t.end()
 })
 
-t.test('a connection of a new incarnation shows that the registered one is dead', (t) => {
+t.test('a connection from a new incarnation marks the registered incarnation as dead', (t) => {
   const sessions = new BrokerSessions(limits, [], 0)
   sessions.touch(1, 1, 0)
   sessions.connected(1, 'second')

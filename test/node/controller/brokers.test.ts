@@ -1,6 +1,6 @@
 /**
- * Registration, heartbeats, fencing, controlled shutdown and removal of brokers; producer ids, and the first records of
- * a cluster.
+ * Broker registration, heartbeats, fencing, controlled shutdown and removal, producer id allocation, and cluster
+ * bootstrap records.
  */
 import t from 'tap'
 import { configOf } from '../../../lib/config/resolve.ts'
@@ -41,7 +41,7 @@ t.test('the offset of a registration is the broker epoch; a repeated registratio
 })
 
 t.test(
-  'a new incarnation replaces a dead one: immediately with the same directory, otherwise once the session has expired',
+  'a new incarnation replaces a dead broker immediately if it has the same directory, or else after session expiry',
   (t) => {
     const cluster = new Cluster([{ id: 1 }])
     const attempt = (state: 'connected' | 'disconnected' | 'expired', directoryId: string): string => {
@@ -68,7 +68,7 @@ t.test(
   },
 )
 
-t.test('a partition that was created with too few replicas in sync survives the loss of their disks', (t) => {
+t.test('a partition created with too few in-sync replicas survives the loss of their disks', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2, fenced: true }, { id: 3, fenced: true }])
   const assignments = [{ partition: 0, replicas: [1, 2, 3] }]
   cluster.create([
@@ -83,7 +83,7 @@ t.test('a partition that was created with too few replicas in sync survives the 
   t.end()
 })
 
-t.test('a broker that restarts before its session expires leads nothing until it is unfenced', (t) => {
+t.test('a broker that restarts before its session expires leads no partitions until it is unfenced', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
   cluster.create([
     { name: 'alone', assignments: [{ partition: 0, replicas: [1, 2] }] },
@@ -142,7 +142,7 @@ t.test('a heartbeat unfences a broker that has replayed its own registration', (
 })
 
 t.test(
-  'a fenced broker leaves the ISR and leads nothing; the last member stays eligible, and leads again when it returns',
+  'a fenced broker loses its ISR membership and leaderships; the last ISR member stays eligible and leads on return',
   (t) => {
     const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
     const names = ['alone', 'led', 'followed']
@@ -185,7 +185,7 @@ t.test('if all replicas are fenced, the partition waits for the last member of t
   t.end()
 })
 
-t.test('a controlled shutdown transfers leadership first, and fences with the next heartbeat', (t) => {
+t.test('a controlled shutdown transfers leadership first, and fences the broker on the next heartbeat', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
   cluster.create([{ name: 'alone', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('alone', [1])
@@ -228,27 +228,30 @@ t.test('a controlled shutdown transfers leadership first, and fences with the ne
   t.end()
 })
 
-t.test('an unregistered broker leaves the ISR and leads nothing; if it returns, its data is not trusted', (t) => {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }])
-  cluster.create([
-    { name: 'both', assignments: [{ partition: 0, replicas: [1, 2] }] },
-    { name: 'alone', assignments: [{ partition: 0, replicas: [1] }] },
-  ])
-  cluster.setIsr('both', [1, 2])
-  t.strictSame(cluster.do({ kind: 'unregisterBroker', brokerId: 1 }), {})
-  t.notOk(cluster.image.brokers.has(1))
-  t.strictSame([cluster.partition('both'), cluster.partition('alone')], ['2 2/1,2', '-1 /1 elr 1 last 1'])
-  t.equal(
-    refusalOf(() => cluster.do({ kind: 'unregisterBroker', brokerId: 1 })),
-    'BROKER_ID_NOT_REGISTERED',
-  )
-  cluster.do(registration(1, 'back'))
-  cluster.heartbeat(1)
-  t.strictSame([cluster.partition('both'), cluster.partition('alone')], ['2 2/1,2', '-1 /1'])
-  cluster.do({ kind: 'electLeaders', election: 'unclean', partitions: null })
-  t.equal(cluster.partition('alone'), '1 1/1')
-  t.end()
-})
+t.test(
+  'an unregistered broker loses its ISR membership and leaderships, and its data is not trusted if it returns',
+  (t) => {
+    const cluster = new Cluster([{ id: 1 }, { id: 2 }])
+    cluster.create([
+      { name: 'both', assignments: [{ partition: 0, replicas: [1, 2] }] },
+      { name: 'alone', assignments: [{ partition: 0, replicas: [1] }] },
+    ])
+    cluster.setIsr('both', [1, 2])
+    t.strictSame(cluster.do({ kind: 'unregisterBroker', brokerId: 1 }), {})
+    t.notOk(cluster.image.brokers.has(1))
+    t.strictSame([cluster.partition('both'), cluster.partition('alone')], ['2 2/1,2', '-1 /1 elr 1 last 1'])
+    t.equal(
+      refusalOf(() => cluster.do({ kind: 'unregisterBroker', brokerId: 1 })),
+      'BROKER_ID_NOT_REGISTERED',
+    )
+    cluster.do(registration(1, 'back'))
+    cluster.heartbeat(1)
+    t.strictSame([cluster.partition('both'), cluster.partition('alone')], ['2 2/1,2', '-1 /1'])
+    cluster.do({ kind: 'electLeaders', election: 'unclean', partitions: null })
+    t.equal(cluster.partition('alone'), '1 1/1')
+    t.end()
+  },
+)
 
 t.test(
   'a large decision may be split anywhere: each part is consistent, and the next controller completes the rest',
@@ -289,7 +292,7 @@ t.test(
   },
 )
 
-t.test('blocks of producer ids never overlap', (t) => {
+t.test('producer id blocks never overlap', (t) => {
   const cluster = new Cluster([{ id: 1 }])
   const request = (brokerId: number, brokerEpoch: number) =>
     cluster.do({ kind: 'allocateProducerIds', brokerId, brokerEpoch })

@@ -1,4 +1,4 @@
-/** A controller for tests. Decisions are replayed immediately; ids and placement are counted instead of random. */
+/** A controller for tests. Decisions are replayed immediately; ids and placement are sequential instead of random. */
 import { ApiError } from '../../../lib/common/errors.ts'
 import type { Random } from '../../../lib/common/ports.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
@@ -14,7 +14,7 @@ import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/me
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
 
-/** Counts instead of choosing at random. */
+/** A random source that returns sequential values. */
 export class CountingRandom implements Random {
   #count = 0
 
@@ -176,7 +176,8 @@ export class Cluster {
   }
 
   /**
-   * A partition, as `leader isr/replicas` and eligible ones, where there are any: `1 1/1,2,3 elr 2`, `-1 /1,2 last 1`.
+   * Formats a partition as `leader isr/replicas`, followed by any ELR and last known ELR: `1 1/1,2,3 elr 2`, `-1 /1,2
+   * last 1`.
    */
   partition(topic: string, partition = 0): string {
     const { leader, isr, replicas, elr, lastKnownElr } = this.found(topic, partition)
@@ -190,7 +191,7 @@ export class Cluster {
     this.replay([{ ...noChange, topicId, partition: 0, leader, isr }])
   }
 
-  /** Creates topics. Returns the error of each, or `partitions×replicas`. */
+  /** Creates topics. Returns the error for each topic, or `partitions×replicas`. */
   create(topics: readonly (Partial<TopicToCreate> & { readonly name: string })[], validateOnly = false): string[] {
     const wanted = topics.map((topic): TopicToCreate => ({
       topicId: undefined,

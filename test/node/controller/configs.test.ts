@@ -36,7 +36,7 @@ function alter(
 const topic = ['topic', 'a'] as const
 const own = (cluster: Cluster, key = 'topic/a'): object => Object.fromEntries(cluster.image.configs.get(key) ?? [])
 
-t.test('set, append, subtract, delete', (t) => {
+t.test('applies the set, append, subtract and delete operations', (t) => {
   const cluster = withTopic()
   t.equal(alter(cluster, topic, [change('retention.ms', 'set', '1000'), change('segment.ms', 'set', '70000')]), 'ok')
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'append', 'compact')]), 'ok')
@@ -72,7 +72,7 @@ t.test('append starts from the effective value, wherever it is set', (t) => {
   t.end()
 })
 
-t.test('invalid changes are rejected with the messages of Kafka', (t) => {
+t.test("invalid changes are rejected with Kafka's error messages", (t) => {
   const cluster = withTopic()
   const refused: readonly (readonly [readonly [ConfigResourceType, string], readonly ConfigChange[], string])[] = [
     [
@@ -147,7 +147,7 @@ t.test('each resource succeeds or fails separately, and only differences are wri
   t.end()
 })
 
-t.test('a replacing request resets all other configs', (t) => {
+t.test('a non-incremental request resets all unlisted configs', (t) => {
   const cluster = withTopic()
   alter(cluster, topic, [change('retention.ms', 'set', '5'), change('segment.ms', 'set', '6')])
   t.equal(alter(cluster, topic, [change('segment.ms', 'set', '7')], { replace: true }), 'ok')
@@ -157,7 +157,7 @@ t.test('a replacing request resets all other configs', (t) => {
   t.end()
 })
 
-t.test('configs that an earlier release accepted do not block changes of others', (t) => {
+t.test('invalid configs that an earlier release accepted do not block changes to other configs', (t) => {
   const cluster = new Cluster([{ id: 1 }])
   const all = ['broker', ''] as const
   const stored = { type: 'config', resourceType: 'broker', resourceName: '', name: 'max.connections' } as const
@@ -169,7 +169,7 @@ t.test('configs that an earlier release accepted do not block changes of others'
   t.end()
 })
 
-t.test('configs of one broker and of all brokers', (t) => {
+t.test('per-broker and cluster-wide configs are stored separately', (t) => {
   const cluster = withTopic()
   t.equal(alter(cluster, ['broker', '1'], [change('message.max.bytes', 'set', '5')]), 'ok')
   t.equal(alter(cluster, ['broker', ''], [change('message.max.bytes', 'set', '6')]), 'ok')

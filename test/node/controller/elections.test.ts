@@ -187,7 +187,7 @@ t.test('only active replicas may join the ISR, and only with the broker epoch th
   t.end()
 })
 
-t.test('the first replica to join the ISR replaces a leader that shuts down or has a full disk', (t) => {
+t.test('the first replica to join the ISR replaces a leader that is shutting down or has a full disk', (t) => {
   const cluster = three()
   const alter = isrChanger(cluster)
   alter({})
@@ -198,7 +198,7 @@ t.test('the first replica to join the ISR replaces a leader that shuts down or h
   t.end()
 })
 
-t.test('automatic balancing elects preferred replicas for brokers out of balance, within a limit per round', (t) => {
+t.test('automatic balancing elects preferred replicas for imbalanced brokers, up to a per-round limit', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
   const assignments = (preferred: readonly number[], count: number) =>
     Array.from({ length: count }, (_, partition) => ({ partition, replicas: preferred }))

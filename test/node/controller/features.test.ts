@@ -1,4 +1,4 @@
-/** Changes of feature levels, and Kafka's messages for invalid ones. */
+/** Feature level updates, and Kafka's error messages for invalid updates. */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import { initialFeatures } from '../../../lib/node/controller/features.ts'
@@ -26,7 +26,7 @@ function update(
   }
 }
 
-t.test('levels can rise within the supported range; an unchanged level writes nothing', (t) => {
+t.test('features can be upgraded within the supported range; an unchanged level writes nothing', (t) => {
   const cluster = new Cluster([{ id: 1 }], {}, [])
   t.equal(
     update(
@@ -55,7 +55,7 @@ t.test('levels can rise within the supported range; an unchanged level writes no
   t.end()
 })
 
-t.test('one invalid level rejects all changes', (t) => {
+t.test('one invalid feature level fails the whole update', (t) => {
   const cluster = new Cluster([{ id: 1 }], { 'node.id': '7' })
   const before = cluster.image
   const refused: readonly (readonly [readonly [string, number, FeatureUpgradeType?], string])[] = [
@@ -87,7 +87,7 @@ t.test('one invalid level rejects all changes', (t) => {
   t.end()
 })
 
-t.test('enabling ELR sets a cluster-wide min.insync.replicas and removes those of single brokers', (t) => {
+t.test('enabling ELR sets a cluster-wide min.insync.replicas and removes per-broker overrides', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '2' }, [])
   cluster.replay([
     { type: 'config', resourceType: 'broker', resourceName: '1', name: 'min.insync.replicas', value: '3' },

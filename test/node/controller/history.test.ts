@@ -1,6 +1,6 @@
 /**
  * Random histories of a cluster: requests of every kind, and brokers that die, return with or without their logs, are
- * replaced, run out of space and shut down. At all times members of ISR and ELR have all acknowledged records, leaders
+ * replaced, run out of space and shut down. At all times ISR and ELR members have all acknowledged records, leaders
  * are alive and in sync, replaying the records gives the same image, and requests without an effect write nothing.
  */
 import t from 'tap'
@@ -151,7 +151,7 @@ class History {
   }
 }
 
-t.test('random histories', (t) => {
+t.test('controller invariants hold in random histories', (t) => {
   const seed = chooseSeed()
   const command = `SEED=${seed}`
   t.comment(`seed ${seed}; again: ${command}`)

@@ -35,7 +35,7 @@ export class Holders {
     if (isWiped || (this.#hasElr && !request.keptLogs)) this.#lost = request.brokerId
   }
 
-  /** The rules that `image` breaks, after these records were replayed. */
+  /** Returns the invariants that `image` violates after these records were replayed. */
   problems(image: MetadataImage, records: readonly MetadataRecord[]): string[] {
     const changes = new Map<string, PartitionChangeRecord>()
     for (const record of records) {
@@ -126,7 +126,7 @@ function effectiveMinIsr({ replicas, addingReplicas }: PartitionImage, configure
   return Math.min(configured, replicas.length - addingReplicas.length)
 }
 
-/** The rules for leader, ISR and ELR that a partition breaks. */
+/** Yields the leader, ISR and ELR invariants that a partition violates. */
 export function* partitionViolations(
   image: MetadataImage,
   partition: PartitionImage,

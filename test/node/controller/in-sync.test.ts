@@ -1,4 +1,4 @@
-/** ISR, ELR and leaders through failures of brokers (KIP-966). */
+/** ISR, ELR and leader changes during broker failures (KIP-966). */
 import t from 'tap'
 import type { ConfigChange, DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
@@ -52,7 +52,7 @@ t.test('if the last ISR member dies and loses its log, an eligible replica leads
   t.end()
 })
 
-t.test('eligibility ends when the ISR is large enough again', (t) => {
+t.test('the ELR is cleared when the ISR is large enough again', (t) => {
   const cluster = three()
   cluster.fence(3)
   cluster.fence(2)
@@ -73,7 +73,7 @@ t.test('eligibility ends when the ISR is large enough again', (t) => {
   t.end()
 })
 
-t.test('a replica that restarts leaves the ISR; without its log it is not eligible either', (t) => {
+t.test('a restarted replica leaves the ISR, and also the ELR if it has lost its log', (t) => {
   const cluster = three()
   cluster.fence(3)
   cluster.register(2)
@@ -98,7 +98,7 @@ t.test('a replica that restarts leaves the ISR; without its log it is not eligib
   t.end()
 })
 
-t.test('after a power loss of all brokers the last in-sync replica leads when it returns', (t) => {
+t.test('after all brokers lose power, the last in-sync replica leads when it returns', (t) => {
   const cluster = three()
   for (const id of [1, 2, 3]) cluster.register(id, { keptLogs: false })
   t.equal(cluster.partition('a'), '-1 /1,2,3 last 3')
@@ -108,58 +108,51 @@ t.test('after a power loss of all brokers the last in-sync replica leads when it
   t.end()
 })
 
-t.test(
-  'a lower min.insync.replicas ends eligibility if it makes the ISR large enough, not later than the config takes effect',
-  (t) => {
-    const cluster = three()
-    cluster.create([
-      { name: 'b', assignments: [{ partition: 0, replicas: [3, 2, 1] }] },
+t.test('lowering min.insync.replicas to the ISR size clears the ELR before the new value takes effect', (t) => {
+  const cluster = three()
+  cluster.create([
+    { name: 'b', assignments: [{ partition: 0, replicas: [3, 2, 1] }] },
+    {
+      name: 'own',
+      assignments: [{ partition: 0, replicas: [1, 2, 3] }],
+      configs: [{ name: 'min.insync.replicas', value: '3' }],
+    },
+  ])
+  cluster.fence(3)
+  cluster.fence(2)
+  const all = (): string[] => ['a', 'b', 'own'].map((name) => cluster.partition(name))
+  t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'])
+  configure(cluster, 'a', [['min.insync.replicas', '3']])
+  t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'], 'still nothing can be acknowledged')
+  const lower: DecidedRequest = {
+    kind: 'alterConfigs',
+    replace: false,
+    validateOnly: false,
+    resources: [
       {
-        name: 'own',
-        assignments: [{ partition: 0, replicas: [1, 2, 3] }],
-        configs: [{ name: 'min.insync.replicas', value: '3' }],
+        resourceType: 'topic',
+        resourceName: 'own',
+        changes: [{ name: 'min.insync.replicas', operation: 'set', value: '1' }],
       },
-    ])
-    cluster.fence(3)
-    cluster.fence(2)
-    const all = (): string[] => ['a', 'b', 'own'].map((name) => cluster.partition(name))
-    t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'])
-    configure(cluster, 'a', [['min.insync.replicas', '3']])
-    t.strictSame(
-      all(),
-      ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'],
-      'still nothing can be acknowledged',
-    )
-    const lower: DecidedRequest = {
-      kind: 'alterConfigs',
-      replace: false,
-      validateOnly: false,
-      resources: [
-        {
-          resourceType: 'topic',
-          resourceName: 'own',
-          changes: [{ name: 'min.insync.replicas', operation: 'set', value: '1' }],
-        },
-      ],
-    }
-    assertMatch(
-      t,
-      cluster.decide(lower).records,
-      [{ type: 'partitionChange', elr: [], reason: 'configChanged' }, { type: 'config' }],
-      'it comes first, in case the records are split',
-    )
-    t.strictSame(cluster.decide({ ...lower, validateOnly: true }).records, [])
-    cluster.do(lower)
-    t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3'])
-    configure(cluster, '', [['min.insync.replicas', '1']])
-    t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1', '1 1/1,2,3'])
-    cluster.fence(1)
-    t.strictSame(all(), ['-1 /1,2,3 elr 1,2 last 1', '-1 /3,2,1 elr 1 last 1', '-1 /1,2,3 elr 1 last 1'])
-    configure(cluster, 'a', [['min.insync.replicas', '1']])
-    t.equal(cluster.partition('a'), '-1 /1,2,3 elr 1,2 last 1', 'the ELR stays the same without a leader')
-    t.end()
-  },
-)
+    ],
+  }
+  assertMatch(
+    t,
+    cluster.decide(lower).records,
+    [{ type: 'partitionChange', elr: [], reason: 'configChanged' }, { type: 'config' }],
+    'it comes first, in case the records are split',
+  )
+  t.strictSame(cluster.decide({ ...lower, validateOnly: true }).records, [])
+  cluster.do(lower)
+  t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3'])
+  configure(cluster, '', [['min.insync.replicas', '1']])
+  t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1', '1 1/1,2,3'])
+  cluster.fence(1)
+  t.strictSame(all(), ['-1 /1,2,3 elr 1,2 last 1', '-1 /3,2,1 elr 1 last 1', '-1 /1,2,3 elr 1 last 1'])
+  configure(cluster, 'a', [['min.insync.replicas', '1']])
+  t.equal(cluster.partition('a'), '-1 /1,2,3 elr 1,2 last 1', 'the ELR stays the same without a leader')
+  t.end()
+})
 
 t.test(
   'unclean.leader.election.enable elects a leader, also for offline partitions, but never a replica that is being added',
@@ -190,7 +183,7 @@ t.test(
   },
 )
 
-t.test('a broker with a full disk leads only partitions that no other can lead, until it has space again', (t) => {
+t.test('a broker with a full disk leads only as a last resort, until it has space again', (t) => {
   const cluster = three()
   cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('b', [1], 1)
@@ -231,7 +224,7 @@ t.test('without ELR the last member stays in the ISR, unless its disk was replac
   t.end()
 })
 
-t.test('every change has its reason, the broker that caused it, and the kind of election', (t) => {
+t.test('every partition change records its reason, the broker that caused it, and the election kind', (t) => {
   const cluster = three()
   const { topicId = '' } = cluster.image.topicsByName.get('a') ?? {}
   const beat = (brokerId: number, wants: object = {}): DecidedRequest => {
@@ -349,7 +342,7 @@ t.test('every change has its reason, the broker that caused it, and the kind of 
   t.end()
 })
 
-t.test('a broker of 10,000 partitions is fenced in well under a second', (t) => {
+t.test('a broker with 10,000 partitions is fenced in well under a second', (t) => {
   const cluster = three()
   for (let topic = 0; topic < 100; topic++) {
     cluster.create([

@@ -1,4 +1,6 @@
-/** Elections of partitions whose replicas may have lost records, and challenges of leaders that are missing records. */
+/**
+ * Elections for partitions whose replicas may have lost records, and challenges to leaders that are missing records.
+ */
 import t from 'tap'
 import { rankByLog } from '../../../lib/node/controller/log-comparison.ts'
 import { Cluster } from './cluster.ts'
@@ -46,7 +48,7 @@ t.test('prefers committed records to uncommitted records of a later epoch', (t) 
   t.end()
 })
 
-t.test('elects a damaged log only if no other log has the committed records', (t) => {
+t.test('elects a corrupt log only if no other log has the committed records', (t) => {
   t.strictSame(rank(logOf([1, 1, 1], 2, true), logOf([1, 1], 2)), [2, 1])
   t.strictSame(rank(logOf([1, 1, 1], 3, true), logOf([], 0)), [1, 2])
   t.end()
@@ -80,7 +82,7 @@ t.test('waits for the logs of all replicas if the last complete replica has lost
   t.end()
 })
 
-t.test('elects the best log after a power loss of all brokers, not the last leader', (t) => {
+t.test('elects the replica with the best log, not the last leader, after all brokers lose power', (t) => {
   const { cluster, report } = threeBrokers()
   for (const id of [1, 2, 3]) cluster.register(id, { keptLogs: false })
   for (const id of [1, 2, 3]) cluster.heartbeat(id)
@@ -93,7 +95,7 @@ t.test('elects the best log after a power loss of all brokers, not the last lead
   t.end()
 })
 
-t.test('ignores the report of a process that has been replaced', (t) => {
+t.test('ignores a log report from a previous broker incarnation', (t) => {
   const { cluster, report, restart } = threeBrokers()
   for (const id of [1, 2, 3]) cluster.register(id, { keptLogs: false })
   for (const id of [1, 2, 3]) cluster.heartbeat(id)
@@ -120,7 +122,7 @@ t.test('an unclean election chooses the live replica with the best log', (t) => 
   t.end()
 })
 
-t.test('an only replica with an outdated directory waits for an operator', (t) => {
+t.test('a partition waits for an operator if its only replica has an outdated directory', (t) => {
   const { cluster, restart } = threeBrokers(1, [1])
   restart(1, { keptLogs: false })
   t.equal(cluster.partition('a'), '1 1/1', 'after a power loss it leads immediately')

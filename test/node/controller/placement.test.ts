@@ -1,4 +1,4 @@
-/** Properties of replica placement on random clusters, and its speed. */
+/** Replica placement properties and performance on random clusters. */
 import t from 'tap'
 import { type Candidate, placeReplicas } from '../../../lib/node/controller/placement.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
@@ -58,7 +58,7 @@ t.test('replicas are distinct and spread over racks, leaders are alive and balan
   t.end()
 })
 
-t.test('several brokers take over the partitions of a failed one', (t) => {
+t.test('the partitions of a failed broker are taken over by several brokers', (t) => {
   const candidates = Array.from({ length: 6 }, (_, i) => ({ brokerId: i, rack: undefined, fenced: false }))
   const placed = placeReplicas(candidates, 60, 3, 0)
   for (let gone = 0; gone < 6; gone++) {
@@ -75,7 +75,7 @@ t.test('topics with one partition are spread over the brokers', (t) => {
   t.end()
 })
 
-t.test('1,000 topics of 10 partitions, one request each, take less than a second of CPU time', (t) => {
+t.test('creating 1,000 10-partition topics in separate requests takes under 1 s of CPU time', (t) => {
   const cluster = new Cluster([
     { id: 1, rack: 'a' },
     { id: 2, rack: 'b' },

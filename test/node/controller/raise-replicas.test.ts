@@ -1,4 +1,4 @@
-/** The automatic increase of the replication factor of internal topics. */
+/** Automatic replication factor increases for internal topics. */
 import t from 'tap'
 import { isReassigning } from '../../../lib/node/controller/reassignment.ts'
 import { Cluster } from './cluster.ts'
@@ -47,7 +47,7 @@ function catchUp(on: Cluster): void {
 const shapes = (on: Cluster): readonly (readonly number[])[] =>
   (on.image.topicsByName.get(topic)?.partitions ?? []).map(({ replicas }) => replicas)
 
-t.test('a few partitions at a time get more replicas, until all have enough', (t) => {
+t.test('adds replicas to a few partitions at a time, until all reach the replication factor', (t) => {
   const on = grown([2, 3, 4])
   t.equal(raise(on), 10)
   t.equal(raise(on), 0, 'not while the limit of reassignments is reached')
@@ -68,7 +68,7 @@ t.test('a few partitions at a time get more replicas, until all have enough', (t
   t.end()
 })
 
-t.test('only active brokers count and get replicas', (t) => {
+t.test('only active brokers are counted and assigned new replicas', (t) => {
   const on = grown([2, 3])
   on.fence(3)
   t.equal(raise(on), 0, 'fenced')
@@ -85,7 +85,7 @@ t.test('only active brokers count and get replicas', (t) => {
   t.end()
 })
 
-t.test('partitions without a leader, or with a running reassignment, wait', (t) => {
+t.test('defers partitions that have no leader or are being reassigned', (t) => {
   const on = grown([2, 3, 4], 2)
   reassign(on, 1, [4])
   on.replay([
@@ -112,7 +112,7 @@ t.test('partitions without a leader, or with a running reassignment, wait', (t) 
   t.end()
 })
 
-t.test('a manual change of the replication factor disables the increase', (t) => {
+t.test('a manual replication factor change disables the automatic increase', (t) => {
   const lowered = grown([2, 3], 1)
   raise(lowered)
   catchUp(lowered)

@@ -102,7 +102,7 @@ t.test('a reassignment to in-sync replicas completes immediately', (t) => {
   t.end()
 })
 
-t.test('a reassignment completes only if min.insync.replicas of the target are in sync', (t) => {
+t.test('a reassignment completes only once min.insync.replicas target replicas are in sync', (t) => {
   const on = cluster({ 'min.insync.replicas': '2' })
   topic(on, 'a', [1, 2, 3])
   changeIsr(on, 'a', [1, 2])
@@ -175,7 +175,7 @@ t.test('a cancelled reassignment restores the original replicas', (t) => {
   t.end()
 })
 
-t.test('fenced brokers, deleted topics and elections during a reassignment', (t) => {
+t.test('a reassignment survives broker fencing and elections, and ends if the topic is deleted', (t) => {
   const on = cluster()
   topic(on, 'a', [1, 2])
   on.fence(5)
@@ -197,7 +197,7 @@ t.test('fenced brokers, deleted topics and elections during a reassignment', (t)
   t.end()
 })
 
-t.test('invalid reassignments are rejected separately', (t) => {
+t.test('invalid reassignments are rejected per partition', (t) => {
   const on = cluster()
   topic(on, 'a', [1, 2], [2, 3])
   t.strictSame(

@@ -1,4 +1,4 @@
-/** A replica with a damaged log gives up its place, but only where a complete replica can lead. */
+/** A replica with a corrupt log resigns from the ISR, but only if a complete replica can lead. */
 import t from 'tap'
 import { Cluster } from './cluster.ts'
 
@@ -16,7 +16,7 @@ function resign(cluster: Cluster, brokerId: number, isWritable: boolean, epochsA
   return cluster.partition('a')
 }
 
-t.test('leaders and followers leave the ISR without becoming eligible, but the last replica stays', async (t) => {
+t.test('resigning replicas leave the ISR without joining the ELR, but the last replica stays', async (t) => {
   const cluster = threeReplicas()
   t.equal(resign(cluster, 1, false), '2 2,3/1,2,3')
   t.equal(resign(cluster, 3, false), '2 2/1,2,3')
@@ -32,19 +32,19 @@ t.test('a leader resigns in favour of an eligible replica only once that replica
   t.equal(resign(cluster, 1, false), '2 2/1,2,3')
 })
 
-t.test('a log that accepts writes resigns only if min.insync.replicas others remain', async (t) => {
+t.test('a writable replica resigns only if min.insync.replicas other replicas stay in sync', async (t) => {
   const cluster = threeReplicas()
   t.equal(resign(cluster, 1, true), '2 2,3/1,2,3')
   t.equal(resign(cluster, 2, true), '2 2,3/1,2,3')
 })
 
-t.test('a log that accepts writes is not given up for a single other copy', async (t) => {
+t.test('a writable replica does not resign if only one other replica is in sync', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '1' })
   cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   t.equal(resign(cluster, 1, true), '1 1,2/1,2')
 })
 
-t.test('a replica outside the ISR gets a new partition epoch, and a late request changes nothing', async (t) => {
+t.test('resigning outside the ISR bumps the partition epoch, and a stale request is ignored', async (t) => {
   const cluster = threeReplicas()
   cluster.setIsr('a', [1, 2])
   const { partitionEpoch } = cluster.found('a')

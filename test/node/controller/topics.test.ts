@@ -7,7 +7,7 @@ import { Cluster, refusalOf } from './cluster.ts'
 const three = (): Cluster =>
   new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'num.partitions': '4', 'default.replication.factor': '2' })
 
-t.test('topics are created with default or given numbers', (t) => {
+t.test('creates topics with the default or requested partition count and replication factor', (t) => {
   const cluster = three()
   t.strictSame(cluster.create([{ name: 'a' }, { name: 'b', partitions: 6, replicationFactor: 3 }]), ['4×2', '6×3'])
   const b = cluster.image.topicsByName.get('b')
@@ -54,7 +54,7 @@ t.test('validates topic names', (t) => {
   t.end()
 })
 
-t.test('invalid numbers of partitions and replicas are rejected', (t) => {
+t.test('rejects invalid partition counts and replication factors', (t) => {
   const cluster = three()
   for (const partitions of [0, -2, -5])
     assertMatch(
@@ -97,7 +97,7 @@ t.test('invalid numbers of partitions and replicas are rejected', (t) => {
   t.end()
 })
 
-t.test('topics with explicit assignments', (t) => {
+t.test('creates topics with manual assignments, and rejects invalid assignments', (t) => {
   const cluster = three()
   const at = (partition: number, ...replicas: number[]): { partition: number; replicas: number[] } => ({
     partition,
@@ -180,7 +180,7 @@ t.test('validates configs at creation', (t) => {
   t.end()
 })
 
-t.test('validateOnly changes nothing; an invalid topic does not block the valid ones', (t) => {
+t.test('validateOnly changes nothing; an invalid topic does not block valid topics', (t) => {
   const cluster = three()
   const { records, response } = cluster.decide({
     kind: 'createTopics',
@@ -195,7 +195,7 @@ t.test('validateOnly changes nothing; an invalid topic does not block the valid 
   t.end()
 })
 
-t.test('a topic that is created again has a new id and higher leader epochs than its predecessor', (t) => {
+t.test('a recreated topic has a new id and higher leader epochs than its predecessor', (t) => {
   const cluster = three()
   cluster.create([{ name: 'a', partitions: 1 }])
   const topicId = cluster.image.topicsByName.get('a')?.topicId ?? ''
@@ -210,7 +210,7 @@ t.test('a topic that is created again has a new id and higher leader epochs than
 })
 
 t.test(
-  'a repeated request with the same topic id gets the same response; any other with that name is rejected',
+  'a retry with the same topic id gets the same response; other requests for that topic name are rejected',
   (t) => {
     const cluster = three()
     const request = { name: 'a', topicId: 'chosen', partitions: 3, replicationFactor: 2 }
@@ -242,7 +242,7 @@ t.test(
   },
 )
 
-t.test('colliding names are found among many topics, whatever their number of separators', (t) => {
+t.test('detects name collisions among many topics, with any number of separators', (t) => {
   const cluster = three()
   for (let i = 0; i < 20; i++) cluster.create([{ name: `t.${i}_x`, partitions: 1 }])
   cluster.create([{ name: 'a._b'.repeat(20), partitions: 1 }])
@@ -326,7 +326,7 @@ t.test('CreatePartitions adds partitions', (t) => {
   t.end()
 })
 
-t.test('CreateTopics may be split only between topics', async (t) => {
+t.test('the records of a CreateTopics request may be split only between topics', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
   const topic = (name: string, partitions: number) => ({
     name,

@@ -60,7 +60,7 @@ t.test('a draft without changes returns the same map', (t) => {
   t.end()
 })
 
-t.test('ten thousand entries, one after another, take less than a second of CPU time', (t) => {
+t.test('inserting 10,000 entries one at a time takes under 1 s of CPU time', (t) => {
   let map: ReadonlyMap<number, object> = new Map()
   const cpuTime = startCpuTime()
   for (let key = 0; key < 10_000; key++) {

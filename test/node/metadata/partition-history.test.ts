@@ -1,4 +1,7 @@
-/** The history of partitions: a failover, logs that start later, and random logs compared with replayed images. */
+/**
+ * Partition history for a failover, for logs whose start was deleted, and for random logs compared with replayed
+ * images.
+ */
 import t from 'tap'
 import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image.ts'
 import {
@@ -113,7 +116,7 @@ function at(answer: HistoryResult, offset: number): PartitionEvent {
   return found
 }
 
-t.test('the history has each leader and the reason of each change', (t) => {
+t.test('the history lists each leader and the reason for each change', (t) => {
   const history = failoverLog().request()
   t.strictSame(
     kinds(history),
@@ -160,7 +163,7 @@ t.test('the history has each leader and the reason of each change', (t) => {
   t.end()
 })
 
-t.test('if the log starts later, the earlier state is unknown, but not the epochs', (t) => {
+t.test('state before the log start is reported as unknown, but epochs are still derived', (t) => {
   const log = failoverLog()
   const history = log.request({}, 5)
   t.strictSame(kinds(history), ['changed@6', 'changed@7', 'configured@8', 'changed@10'])

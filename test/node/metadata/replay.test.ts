@@ -94,7 +94,7 @@ t.test('the newest voter set applies, and snapshots keep its offset', (t) => {
   t.end()
 })
 
-t.test("a partition's epochs increase with its changes", (t) => {
+t.test('partition changes increment the partition and leader epochs', (t) => {
   const before = after(emptyImage, ...topic('a'))
   const change = { ...noChange, topicId: 'id-a', partition: 0 }
   const shrunk = after(before, { ...change, isr: [1] })
@@ -122,7 +122,7 @@ t.test("a partition's epochs increase with its changes", (t) => {
   t.end()
 })
 
-t.test('deleting a topic removes its configs, and the delta has its last state', (t) => {
+t.test("deleting a topic removes its configs, and the delta contains the topic's last state", (t) => {
   const config = { type: 'config', resourceType: 'topic', resourceName: 'a', name: 'retention.ms', value: '1' } as const
   const image = after(emptyImage, ...topic('a'), config)
   t.equal(image.configs.get(configKey('topic', 'a'))?.get('retention.ms'), '1')
@@ -161,7 +161,7 @@ const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
   typeof value === 'object' && value !== null && 'entries' in value && !Array.isArray(value)
 
 t.test(
-  'random histories: images are immutable, snapshots survive a round trip, and replaying groups together or one by one is equal',
+  'in random histories, images are immutable, snapshots round-trip, and batched replay matches one-by-one replay',
   (t) => {
     const seed = chooseSeed()
     const random = seeded(seed)

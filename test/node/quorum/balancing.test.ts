@@ -67,7 +67,7 @@ t.test('a new active controller balances leaders too', async (t) => {
   t.not(leader, a)
 })
 
-t.test('without automatic balancing the leader stays', async (t) => {
+t.test('leadership does not move if automatic balancing is disabled', async (t) => {
   const { world, b, partition } = await unbalancedPartition({ 'auto.leader.rebalance.enable': 'false' })
   await world.clock.pass(60_000)
   t.equal(partition().leader, b)

@@ -84,7 +84,7 @@ t.test('a lost request or response is retried in time, and takes effect once', a
   t.strictSame(world.failures, [])
 })
 
-t.test('a copy of a request that arrives late does not undo newer changes', async (t) => {
+t.test('a late duplicate of a request does not undo newer changes', async (t) => {
   const { world, leader, others } = await three()
   const [sender, other] = others
   const config = 'log.retention.ms'
@@ -103,7 +103,7 @@ t.test('a copy of a request that arrives late does not undo newer changes', asyn
   t.equal(world.quorum(leader).image.configs.get('broker/')?.get(config), '2000')
 })
 
-t.test('a new controller soon fences a broker that died before its predecessor', async (t) => {
+t.test('a new controller promptly fences a broker that died just before the failover', async (t) => {
   const world = new QuorumWorld(seed)
   await world.form(3)
   await world.join(4, false)
@@ -119,7 +119,7 @@ t.test('a new controller soon fences a broker that died before its predecessor',
   t.ok(world.clock.monotonic() - killed < 1500)
 })
 
-t.test('requests during a controller failover are decided once, by the next controller', async (t) => {
+t.test('requests during a controller failover are processed once, by the next controller', async (t) => {
   const {
     world,
     leader,
@@ -163,7 +163,7 @@ t.test('requests do not wait for a hung controller once another is active', asyn
   )
 })
 
-t.test('without a majority a request times out and names the missing voters; with one it succeeds', async (t) => {
+t.test('a request times out without a majority, naming the missing voters, and succeeds with a majority', async (t) => {
   const {
     world,
     leader,
@@ -183,7 +183,7 @@ t.test('without a majority a request times out and names the missing voters; wit
   t.ok(world.quorum(a).image.topicsByName.has('n'))
 })
 
-t.test('a node does not report voters as unreachable that it never connected to', async (t) => {
+t.test('a node does not report voters that it never contacted as unreachable', async (t) => {
   const world = new QuorumWorld(seed)
   await world.form(3)
   const leader = await world.leader()
@@ -228,7 +228,7 @@ t.test('a leader that has lost its majority reports the outcome as unknown', asy
   assertMatch(t, error, /^REQUEST_TIMED_OUT: no majority .* may or may not have taken effect$/)
 })
 
-t.test('a killed broker is fenced soon, a hung one when its session expires; both return', async (t) => {
+t.test('a killed broker is fenced promptly and a hung broker on session expiry; both can rejoin', async (t) => {
   const {
     world,
     leader,
@@ -261,7 +261,7 @@ t.test('a killed broker is fenced soon, a hung one when its session expires; bot
   t.equal(leads(b), 2)
 })
 
-t.test('the next controller fences the broker of a dead controller', async (t) => {
+t.test("the next controller fences the broker on the failed controller's node", async (t) => {
   const {
     world,
     leader,

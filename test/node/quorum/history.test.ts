@@ -1,4 +1,4 @@
-/** The history of the metadata log: committed entries with their timestamps, from the log start on. */
+/** Reading the metadata log history: committed entries with their timestamps, starting at the log start. */
 import t from 'tap'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
@@ -88,7 +88,7 @@ t.test('the history has only committed entries', async (t) => {
   t.notOk([...settingsIn(all).values()].includes('lost'))
 })
 
-t.test('the history begins at the log start, even if a snapshot moves that during the read', async (t) => {
+t.test('the history begins at the log start, even if a snapshot advances it during the read', async (t) => {
   const world = new ReplicaWorld(33, { snapshotBytes: 100_000 })
   await world.form(1)
   const leader = await world.leader()
@@ -124,7 +124,7 @@ t.test('the history begins at the log start, even if a snapshot moves that durin
   t.equal(all.length, leader.image.endOffset - disk.startOffset)
 })
 
-t.test('if the disk still has truncated entries, the committed ones come from the cache', async (t) => {
+t.test('committed entries are read from the cache while the disk still has truncated entries', async (t) => {
   const disk = emptyDisk()
   disk.entries = ['a', 'lost'].map((name) => ({ epoch: 1, bytes: setting(name, '') }))
   const cache = new EntryCache(1000)
@@ -147,7 +147,7 @@ t.test('if the disk still has truncated entries, the committed ones come from th
   t.strictSame(await names(), ['a', 'b', 'c'])
 })
 
-t.test('entries have the time at which the active controller wrote them, except old ones', async (t) => {
+t.test('entries are timestamped by the active controller; old-format entries have no timestamp', async (t) => {
   const world = new QuorumWorld(1)
   await world.form(1)
   await world.leader()

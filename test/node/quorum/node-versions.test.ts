@@ -32,7 +32,7 @@ const peer = (nodeId: number, metadataVersion?: number) => ({
   metadataVersion,
 })
 
-t.test('an ACL requires all nodes to be connected and upgraded', (t) => {
+t.test('creating an ACL requires all nodes to be connected and upgraded', (t) => {
   const versions = new NodeVersions(1)
   const image = after(emptyImage, broker(1), broker(2), broker(3))
   const version = entryVersionOf([acl])
@@ -56,7 +56,7 @@ t.test('an ACL requires all nodes to be connected and upgraded', (t) => {
   t.end()
 })
 
-t.test('a broker without transactions is not admitted to a cluster with transactions', (t) => {
+t.test('a broker without transaction support cannot join a cluster that uses transactions', (t) => {
   const versions = new NodeVersions(1)
   const image = after(emptyImage, broker(1), broker(2, true), broker(3))
   const enabled = after(image, { type: 'featureLevel', name: 'transaction.version', level: 2 })

@@ -56,7 +56,7 @@ t.test('changes become visible, and responses are sent, only when durable', asyn
   assertMatch(t, await world.done('created', creation), { topics: [{ name: 'a', partitions: 2 }] })
 })
 
-t.test('decisions build on earlier ones that are not durable yet, and share writes', async (t) => {
+t.test('decisions build on earlier decisions that are not durable yet, and share disk writes', async (t) => {
   const { world, quorum, store } = await singleVoter()
   const writes = store.writes
   const first = quorum.request(create('a'))
@@ -69,7 +69,7 @@ t.test('decisions build on earlier ones that are not durable yet, and share writ
   t.equal(quorum.image.topicsById.size, 21)
 })
 
-t.test('an error rejects the whole request, and the next one is served', async (t) => {
+t.test('an error rejects the whole request, and the next request still succeeds', async (t) => {
   const { world, quorum, brokerEpoch } = await singleVoter()
   assertMatch(
     t,
@@ -89,7 +89,7 @@ t.test('an error rejects the whole request, and the next one is served', async (
   )
 })
 
-t.test('after a restart the epoch is higher and the state the same', async (t) => {
+t.test('a restart increases the epoch and preserves the state', async (t) => {
   const { world, quorum } = await singleVoter()
   for (const name of ['a', 'b', 'c']) await world.done(name, quorum.request(create(name)))
   await world.done(
@@ -107,7 +107,7 @@ t.test('after a restart the epoch is higher and the state the same', async (t) =
   t.strictSame(again.image.voters.voters, was.voters.voters)
 })
 
-t.test('snapshots are taken by size, and restarts load them', async (t) => {
+t.test('snapshots are triggered by log size and loaded on restart', async (t) => {
   const { world, quorum } = await singleVoter({ 'metadata.log.max.record.bytes.between.snapshots': '600' })
   for (let i = 0; i < 30; i++) await world.done(`topic ${i}`, quorum.request(create(`t${i}`)))
   await world.clock.pass(100)
@@ -122,7 +122,7 @@ t.test('snapshots are taken by size, and restarts load them', async (t) => {
   })
 })
 
-t.test('a failed write stops the node: pending requests have unknown outcomes, and later ones fail', async (t) => {
+t.test('a failed write stops the node: pending requests have unknown outcomes, and new requests fail', async (t) => {
   const { world, quorum, store } = await singleVoter()
   const before = quorum.image
   store.failures.push(new Error('no such disk'))
@@ -149,7 +149,7 @@ t.test('a closed quorum rejects requests', async (t) => {
   await assertRejects(t, quorum.request(create('b')), ApiError)
 })
 
-t.test('requests beyond the limit of pending ones are rejected immediately', async (t) => {
+t.test('requests beyond the pending request limit are rejected immediately', async (t) => {
   const { world, quorum } = await singleVoter()
   const all = Array.from({ length: 1001 }, (_, i) => refusal(quorum.request(create(`t${i}`))))
   const errors = await world.done('all are answered', Promise.all(all))
@@ -170,7 +170,7 @@ t.test('a node that was suspended does not fence its own broker', async (t) => {
   t.equal(quorum.image.endOffset, before, 'it was not fenced meanwhile')
 })
 
-t.test('a request for many topics is split into several entries, but no topic is', async (t) => {
+t.test('a request for many topics is split into several entries, but never within a topic', async (t) => {
   const { world, quorum } = await singleVoter()
   const request = create('many')
   const topics = Array.from({ length: 250 }, (_, i) => ({

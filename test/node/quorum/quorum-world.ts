@@ -46,7 +46,7 @@ export class QuorumWorld {
   readonly cut = new Set<string>()
   /** How many of the next requests and responses are lost while connections stay up. */
   readonly lose = { requests: 0, responses: 0 }
-  /** Nodes with a connection, as "from>to": those that have exchanged a message. */
+  /** Connected node pairs, as "from>to". A pair is connected once it has exchanged a message. */
   readonly #connections = new Set<string>()
   /** Extra latency of Raft messages to a node. */
   readonly slowMs = new Map<number, number>()

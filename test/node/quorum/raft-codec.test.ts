@@ -174,7 +174,7 @@ t.test('invalid messages are rejected', async (t) => {
   assertThrows(t, () => decodeMessage({ header: Buffer.from([0xff, 0xff]), attachments: [] }), MalformedMessageError)
 })
 
-/** A corrupted message, close enough to a valid one that some are accepted. */
+/** A corrupted message, similar enough to a valid message that it is sometimes accepted. */
 function corruptedMessage(random: Seeded): Payload {
   const [message, attached] = random.pick(samples)
   const small = (): number => random.pick([0, 1, 2, 3, 7, 30, 31, 32, 100, 2 ** 31, 2 ** 52])

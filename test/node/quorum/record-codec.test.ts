@@ -1,4 +1,4 @@
-/** Metadata records survive a round trip; unknown ones of later releases are rejected, not skipped. */
+/** Metadata records survive a round trip. Unknown records from later releases are rejected, not skipped. */
 import t from 'tap'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import type { ElectionKind, MetadataRecord, PartitionChangeReason } from '../../../lib/node/metadata/records.ts'
@@ -164,7 +164,7 @@ t.test('the records of random histories survive a round trip', (t) => {
   t.end()
 })
 
-t.test('unknown formats of later releases are errors', (t) => {
+t.test('unknown formats from later releases are rejected', (t) => {
   const plain = encodeRecords([{ type: 'noOp' }])
   t.equal(decodeRecords(plain).length, 1)
   const later = (bytes: number[]): Uint8Array => Uint8Array.from(bytes)

@@ -29,7 +29,7 @@ t.test('the retry succeeds with the topic that the first attempt created', async
   t.strictSame(created, [{ name: 'a', topicId: firstId, partitions: 1, replicationFactor: 1 }])
 })
 
-t.test('the retry creates a topic with another id if that topic was deleted', async (t) => {
+t.test("the retry uses a new topic id if the first attempt's topic was deleted", async (t) => {
   const { created, id } = await createWithFailover('delete')
   t.not(id, firstId)
   t.strictSame(created, [{ name: 'a', topicId: id, partitions: 1, replicationFactor: 1 }])

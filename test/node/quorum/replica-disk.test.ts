@@ -1,4 +1,6 @@
-/** Three replicas with real disks and clocks: commits, restarts and snapshots, with their times as comments. */
+/**
+ * Three replicas with real disks and clocks: commits, restarts and snapshots, with timings reported as TAP comments.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -73,7 +75,7 @@ async function stop(id: number): Promise<void> {
 const leader = (): Promise<MetadataReplica> =>
   until('a leader', () => [...nodes.values()].find(({ replica }) => replica.status().isActive)?.replica)
 
-/** Keeps the process alive, which the clock's timers do not. */
+/** Keeps the process alive, because the clock's timers do not. */
 const alive = setInterval(() => undefined, 1000)
 
 t.teardown(() => {
@@ -83,7 +85,7 @@ t.teardown(() => {
 
 t.setTimeout(480_000)
 
-t.test('commits on three disks', async (t) => {
+t.test('three replicas commit entries on real disks', async (t) => {
   const opened = performance.now()
   await Promise.all(voters.map(start))
   const first = await leader()
@@ -139,7 +141,7 @@ t.test('a snapshot of 10,000 partitions blocks the event loop only for milliseco
     if (topic % 100 === 99) await active.committed(proposed.baseOffset + 1, proposed.epoch)
   }
   t.equal(active.image.topicsById.size, 1000)
-  // A new replica loads the snapshot, or else the entries; both in slices.
+  // A new replica loads either the snapshot or the entries, in slices in both cases.
   let longest = 0
   let last = performance.now()
   const watch = setInterval(() => {

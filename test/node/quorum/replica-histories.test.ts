@@ -1,5 +1,5 @@
 /**
- * Random histories of replicas: lost messages, crashes, lost and damaged disks, voter changes, isolated leaders. In the
+ * Random histories of replicas: lost messages, crashes, lost and corrupt disks, voter changes, isolated leaders. In the
  * end all images are equal and have every acknowledged entry.
  */
 import t from 'tap'
@@ -108,7 +108,7 @@ class History {
     }
   }
 
-  /** Loses or damages one disk at a time, which is what three voters survive. */
+  /** Wipes or corrupts only one disk at a time, because three voters cannot survive more. */
   async #lose(id: number): Promise<void> {
     const { world } = this
     if (this.#damaged !== undefined && !this.#isHealed(this.#damaged)) return
@@ -228,7 +228,7 @@ function fingerprint(image: MetadataReplica['image']): string {
 
 t.setTimeout(600_000)
 
-t.test(`${count} histories`, async (t) => {
+t.test(`replicas converge and keep acknowledged entries in ${count} random histories`, async (t) => {
   const tally: Tally = {
     acknowledged: 0,
     unknown: 0,

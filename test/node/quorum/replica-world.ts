@@ -1,6 +1,6 @@
 /**
- * Simulates replicas of the metadata log in one process, with their clocks, disks and network. A seed repeats a
- * history.
+ * Simulates replicas of the metadata log in one process, with their clocks, disks and network. The same seed reproduces
+ * the same history.
  */
 import type { Logger, Random } from '../../../lib/common/ports.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
@@ -29,7 +29,7 @@ export interface SimulatedNode {
   failures: Error[]
 }
 
-/** Faults of the network. */
+/** Network faults. */
 export interface NetworkFaults {
   lossPercent: number
   repeatPercent: number
@@ -191,7 +191,7 @@ export class ReplicaWorld {
     }
   }
 
-  /** Waits for an active leader; returns that of the newest epoch. */
+  /** Waits for an active leader, and returns the leader with the highest epoch. */
   async leader(limitMs?: number): Promise<MetadataReplica> {
     return this.clock.until('a leader', () => this.activeLeader(), limitMs)
   }

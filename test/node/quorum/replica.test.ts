@@ -32,7 +32,7 @@ async function finish<T>(world: ReplicaWorld, what: string, promise: Promise<T>)
   return promise
 }
 
-t.test('a single voter leads immediately, also after a restart', async (t) => {
+t.test('a single voter leads immediately, including after a restart', async (t) => {
   const world = new ReplicaWorld(1)
   await world.form(1)
   const leader = await world.leader(200)
@@ -109,7 +109,7 @@ t.test('an isolated leader is replaced, and resigns', async (t) => {
   t.equal(settings(first.image).get('b'), 'b')
 })
 
-t.test('a replica does not replay entries again that it has proposed', async (t) => {
+t.test('a replica does not replay its own proposed entries twice', async (t) => {
   const world = new ReplicaWorld(5)
   await world.form(3)
   const leader = await world.leader()
@@ -136,7 +136,7 @@ t.test('all replicas restart from their disks', async (t) => {
   t.equal(settings(again.image).size, 20)
 })
 
-t.test('a lagging follower gets a snapshot, and the log is kept from the end of the previous one', async (t) => {
+t.test('a lagging follower gets a snapshot, and the log is retained back to the previous snapshot', async (t) => {
   const world = new ReplicaWorld(7, { snapshotBytes: 3000, maxSnapshotChunkBytes: 500, maxFetchBytes: 700 })
   await world.form(3)
   const leader = await world.leader()
@@ -200,7 +200,7 @@ t.test('a node with a wiped directory is a new replica, which replaces the old v
   t.ok(held >= highWatermark, 'with the third voter dead, commits depend on the new one')
 })
 
-t.test('from one voter to three and back, while entries are committed', async (t) => {
+t.test('the quorum grows from one voter to three and shrinks back while committing entries', async (t) => {
   const world = new ReplicaWorld(9)
   await world.form(1)
   const leader = await world.leader()
@@ -311,7 +311,7 @@ t.test('leadership is transferred on request, and before a shutdown', async (t) 
   t.comment(`another leader ${Math.round(world.clock.monotonic() - began)} ms after one resigned`)
 })
 
-t.test('a data directory without voter records opens', async (t) => {
+t.test('a replica starts from a data directory that has no voter records', async (t) => {
   const world = new ReplicaWorld(16)
   await world.form(1)
   const node = world.node(1)
@@ -373,7 +373,7 @@ t.test('messages for another directory are dropped', async (t) => {
   )
 })
 
-t.test('added voters are known after a restart', async (t) => {
+t.test('added voters persist across a restart', async (t) => {
   const world = new ReplicaWorld(19)
   await world.form(1)
   const leader = await world.leader()
@@ -404,7 +404,7 @@ t.test('a leader with a slow disk takes snapshots only of durable entries', asyn
   t.equal(world.activeLeader(), leader)
 })
 
-t.test('a proposal fails if an entry of a later epoch has replaced it', async (t) => {
+t.test('a proposal fails if an entry from a later epoch has replaced it', async (t) => {
   const waits = new PendingCommits()
   const log = { highWatermark: 9, leaderEpoch: undefined, epochAt: () => 2 }
   await assertRejects(t, waits.committed(5, 1, log), LeadershipLostError)

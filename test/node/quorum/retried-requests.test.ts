@@ -1,4 +1,4 @@
-/** A request that took effect although its response was lost succeeds when it is repeated. */
+/** A request that took effect although its response was lost succeeds when it is retried. */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import type { DecidedRequest } from '../../../lib/node/controller/requests.ts'

@@ -1,6 +1,6 @@
 /**
- * Changes of the voters in a live quorum: by request, automatic joins, replaced directories; leadership transfer;
- * random histories.
+ * Voter changes in a live quorum (manual, auto-join and directory replacement), leadership transfer, and random
+ * histories.
  */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
@@ -92,7 +92,7 @@ t.test("invalid voter changes are rejected with Kafka's errors", async (t) => {
   t.equal(await world.leader(), leader, 'there was no election')
 })
 
-t.test('any node describes the quorum', async (t) => {
+t.test('any node can describe the quorum', async (t) => {
   const world = new QuorumWorld(seed)
   await world.form(3)
   await world.join(4, false)
@@ -162,7 +162,7 @@ t.test('a node that has lost its directory replaces its old voter', async (t) =>
   t.ok(world.quorum(lost).image.topicsByName.has('before'))
 })
 
-t.test('a voter is not removed if the remaining ones have no live majority', async (t) => {
+t.test('a voter is not removed if the remaining voters have no live majority', async (t) => {
   const world = new QuorumWorld(seed)
   await world.form(3)
   const leader = await world.leader()

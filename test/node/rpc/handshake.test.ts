@@ -31,7 +31,7 @@ function hello(as: Partial<LocalPeer> = {}, wanted?: number, versions?: { oldest
   return read
 }
 
-t.test("a hello has the peer's identity", (t) => {
+t.test("a hello carries the peer's identity", (t) => {
   t.strictSame(hello({ nodeId: 7, release: '1.2.3' }, 1), {
     oldestVersion: 1,
     newestVersion: 1,
@@ -46,7 +46,7 @@ t.test("a hello has the peer's identity", (t) => {
   t.end()
 })
 
-t.test('accepts or rejects handshakes', (t) => {
+t.test('accepts compatible peers and rejects incompatible peers', (t) => {
   const table: readonly [title: string, said: Hello, wanted: number | undefined, verdict: object | RegExp][] = [
     ['another node of the cluster', hello(), undefined, { version: 1 }],
     ['the expected node', hello(), 2, { version: 1 }],

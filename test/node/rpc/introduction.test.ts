@@ -48,7 +48,7 @@ t.test('a node introduces itself before and after serve()', async (t) => {
   t.strictSame(await ask(port), formatted)
 })
 
-t.test('connections abandoned before serve() do not block new ones', async (t) => {
+t.test('connections abandoned before serve() do not block new connections', async (t) => {
   const deps = { clock: systemClock, random: systemRandom, logger: silentLogger }
   const peers = createPeers({ maxPendingHandshakes: 2, handshakeTimeoutMs: 100 }, deps)
   t.teardown(() => peers.cut())
@@ -62,7 +62,7 @@ t.test('connections abandoned before serve() do not block new ones', async (t) =
   t.strictSame(await until('a connection slot is free', () => ask(port)), own)
 })
 
-t.test('fails if there is no response', async (t) => {
+t.test('an introduction request fails if there is no response', async (t) => {
   const { port, peers } = await startPeer(t.teardown)
   t.equal(await ask(port), undefined, 'the node does not introduce itself, like those of earlier releases')
   peers.cut()

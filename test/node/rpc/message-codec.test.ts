@@ -85,7 +85,7 @@ function protoOf(shape: Shape, name: string): string {
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
-t.test('random messages are encoded as by protobufjs', async (t) => {
+t.test('random messages encode to the same bytes as with protobufjs', async (t) => {
   const random = seeded(seed)
   for (let round = 0; round < 200; round++) {
     const type = message(randomFields(random, 2))

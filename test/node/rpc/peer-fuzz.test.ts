@@ -50,7 +50,7 @@ function brokenFrame(random: Seeded): Buffer {
   }
 }
 
-t.test('survives random input', async (t) => {
+t.test('a node survives random input from peers', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const one = await startPeer((close) => t.teardown(close), { nodeId: 1 })

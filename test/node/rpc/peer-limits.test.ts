@@ -20,7 +20,7 @@ async function request(from: TestPeer, to: TestPeer, request: string, timeoutMs 
     .then(textOf, (error: PeerError) => error.kind)
 }
 
-t.test('connections without a hello are closed, and do not block others for long', async (t) => {
+t.test('connections that send no hello are closed, and block new connections only briefly', async (t) => {
   const [one, two] = [
     await start(t, 1, { limits: { maxPendingHandshakes: 2, handshakeTimeoutMs: 1000 } }),
     await start(t, 2),
@@ -35,7 +35,7 @@ t.test('connections without a hello are closed, and do not block others for long
   t.equal(await request(two, one, 'x'), 'x')
 })
 
-t.test('other clients get no response', async (t) => {
+t.test('clients that are not nodes are disconnected without a response', async (t) => {
   const one = await start(t, 1, { limits: { handshakeTimeoutMs: 60_000 } })
   const kafka = Buffer.from('00000017001200030000000100076b61666b612d7800', 'hex')
   const longHello = Buffer.from('00002000', 'hex')
@@ -101,7 +101,7 @@ t.test('limits connections per node and in total', async (t) => {
   t.strictSame(one.events, ['connected 8', 'connected 20', 'connected 21'])
 })
 
-t.test('a peer that does not read gets no requests, and messages are dropped', async (t) => {
+t.test('requests fail as busy and messages are dropped while a peer is not reading', async (t) => {
   const one = await start(t, 1, { limits: { maxUnsentBytes: 3_000_000 } })
   const raw = await openRaw(t, one)
   await raw.greet()
@@ -215,7 +215,7 @@ t.test('faults: an isolated node is disconnected until it is healed', async (t) 
   t.equal(await request(one, two, 'x'), 'x')
 })
 
-t.test('faults: one way only', async (t) => {
+t.test('faults: a one-way fault drops frames in only one direction', async (t) => {
   const faults = new Faults()
   const [one, two] = [await start(t, 1, { faults }), await start(t, 2)]
   t.equal(await request(one, two, 'x'), 'x')
@@ -229,7 +229,7 @@ t.test('faults: one way only', async (t) => {
   t.notOk(one.events.includes('raft from 2: unheard'))
 })
 
-t.test('faults: a slow connection keeps the order', async (t) => {
+t.test('faults: a slow connection preserves frame order', async (t) => {
   const faults = new Faults()
   const [one, two] = [await start(t, 1, { faults }), await start(t, 2)]
   t.equal(await request(one, two, 'x'), 'x')
@@ -249,7 +249,7 @@ t.test('faults: a delayed hello also delays later frames', async (t) => {
   const faults = new Faults()
   faults.hears = { delayMs: 80 }
   const [one, two] = [await start(t, 1, { faults }), await start(t, 2)]
-  // The other side considers the connection established once it has answered the hello, and sends its queued frames.
+  // The peer considers the connection established once it has responded to the hello, and sends its queued frames.
   for (let i = 0; i < 3; i++) two.peers.send({ nodeId: 1, address: undefined }, 'raft', text('too early'))
   const answer = request(one, two, 'first')
   await until('two sees one', () => two.events.includes('connected 1'))

@@ -59,12 +59,12 @@ t.test('requests use an outgoing connection once there is one', async (t) => {
   void send(one, two.target, 'first')
   t.equal(textOf((await accepted.next('request')).payload), 'first')
   await until('node 1 has connected', () => two.events.includes('connected 1'))
-  // Node 1 has finished the handshake when it answers.
+  // Node 1 has finished the handshake by the time it responds.
   await send(two, { nodeId: 1, address: undefined }, 'ready?')
   t.equal(await send(one, two.target, 'second'), 'second')
 })
 
-t.test('messages arrive in order, including queued ones', async (t) => {
+t.test('messages arrive in order, including queued messages', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   for (let i = 0; i < 50; i++) one.peers.send(two.target, 'raft', text(String(i)))
   await until('all', () => two.events.length === 51)
@@ -76,7 +76,7 @@ t.test('messages arrive in order, including queued ones', async (t) => {
   )
 })
 
-t.test('only the newest messages are queued for a connection', async (t) => {
+t.test('only the newest messages stay queued while waiting for a connection', async (t) => {
   const [one, two] = [await start(t, 1, { limits: { maxQueuedMessages: 5, maxQueuedBytes: 1000 } }), await start(t, 2)]
   for (let i = 0; i < 20; i++) one.peers.send(two.target, 'raft', text(String(i)))
   one.peers.send(two.target, 'raft', text('too large', Buffer.alloc(2000)))
@@ -87,7 +87,7 @@ t.test('only the newest messages are queued for a connection', async (t) => {
   )
 })
 
-t.test('both nodes connect at the same time', async (t) => {
+t.test('two nodes can connect to each other at the same time', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   t.strictSame(await Promise.all([send(one, two.target, 'a'), send(two, one.target, 'b')]), ['a', 'b'])
   t.strictSame(await Promise.all([send(one, two.target, 'c'), send(two, one.target, 'd')]), ['c', 'd'])
@@ -116,7 +116,7 @@ t.test('a negative id refers to whichever node is at an address', async (t) => {
   assertMatch(t, await send(one, bootstrap, 'nobody', 500), /^unreachable: node -3 at /)
 })
 
-t.test('a host name with two addresses: each gets a share of the timeout, and errors list both', async (t) => {
+t.test("splits the connect timeout between a host's two addresses, and lists both in errors", async (t) => {
   const [one, two] = [await start(t, 1, { limits: { connectTimeoutMs: 10_000 } }), await start(t, 2)]
   const unused = await freePort()
   resolveBoth(t, keepBusy)
@@ -128,7 +128,7 @@ t.test('a host name with two addresses: each gets a share of the timeout, and er
   )
 })
 
-t.test('failed requests have a reason', async (t) => {
+t.test('failed requests report the reason', async (t) => {
   const late: (() => void)[] = []
   const one = await start(t, 1, { limits: { maxFrameBytes: 100_000 } })
   const two = await start(t, 2, {
@@ -204,7 +204,7 @@ t.test('failed handshakes are logged once by both sides', async (t) => {
   t.equal(one.warnings.length, 2, 'the bootstrap servers may include this node, so there is no warning')
 })
 
-t.test('nodes of different releases use their common version', async (t) => {
+t.test('nodes on different releases negotiate a common protocol version', async (t) => {
   const one = await start(t, 1)
   const later = await openRaw(t, one)
   later.hello({ nodeId: 8, versions: { oldest: 1, newest: 7 } })
@@ -238,7 +238,7 @@ t.test('a restarted node replaces its old connections once they are silent', asy
   t.ok(one.peers.isConnected(2))
 })
 
-t.test('a second process with the id of a running node is rejected, and the first stays connected', async (t) => {
+t.test("a second process with a running node's id is rejected, and the original stays connected", async (t) => {
   const one = await start(t, 1)
   const [original, clone] = [await start(t, 2), await start(t, 2)]
   await send(original, one.target, 'x')
@@ -250,7 +250,7 @@ t.test('a second process with the id of a running node is rejected, and the firs
   t.equal(await send(original, one.target, 'still here'), 'still here')
 })
 
-t.test('messages before a stop arrive, later ones do not', async (t) => {
+t.test('messages sent before stop() are delivered, and later messages are not', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   await send(one, two.target, 'x')
   const large = Buffer.alloc(3_000_000)
@@ -393,7 +393,7 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
   }
   await new Promise((done) => server.close(done))
   const two = await start(t, 2, { port, limits: { maxBackoffMs: 0 } })
-  // An incoming connection needs no attempt.
+  // An incoming connection does not require a connection attempt.
   await send(two, one.target, 'x')
   t.equal(await send(one, target, 'x'), 'x')
   await clock.pass(1050)
@@ -403,7 +403,7 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
   t.equal(await within('immediately, without advancing the clock', send(one, three.target, 'x')), 'x')
 })
 
-t.test('a connection without a hello in response times out', async (t) => {
+t.test('connecting times out if the peer does not respond with a hello', async (t) => {
   const server: Server = createServer()
   const port = await new Promise<number>((done) =>
     server.listen(0, '127.0.0.1', () => done((server.address() as { port: number }).port)),

@@ -34,7 +34,7 @@ const links = (faults: NodeFaults, peer: number | undefined): unknown[] => [
   faults.incoming(peer),
 ]
 
-t.test('without faults everything passes', async (t) => {
+t.test('all frames are delivered when no faults are injected', async (t) => {
   const faults = made()
   t.strictSame(
     [links(faults, 2), links(faults, undefined), faults.write(), faults.skewMs, faults.faults],
@@ -85,7 +85,7 @@ t.test('frames are lost at the given rate', async (t) => {
   t.equal(faults.incoming(2), 'pass')
 })
 
-t.test('a fault replaces an earlier one of the same kind', async (t) => {
+t.test('a fault replaces an earlier fault of the same kind', async (t) => {
   const faults = made(
     { kind: 'diskSlow', delayMs: 10 },
     { kind: 'skew', skewMs: 5 },
@@ -106,7 +106,7 @@ t.test('a fault replaces an earlier one of the same kind', async (t) => {
   t.equal(faults.write(), 'full', 'full takes precedence over slow')
 })
 
-t.test('healing all faults, or only those of links to some nodes', async (t) => {
+t.test('heals all faults, or only the link faults for selected nodes', async (t) => {
   const faults = made(
     { kind: 'cut', peers: [2, 3], direction: 'both' },
     { kind: 'slow', peers: 'all', direction: 'both', delayMs: 9, lossRate: 0 },
@@ -143,7 +143,7 @@ t.test('clock skew changes only the wall clock', async (t) => {
   t.equal(clock.now(), 100_000)
 })
 
-t.test('faults survive encoding', async (t) => {
+t.test('faults survive an encoding round trip', async (t) => {
   const all: Fault[] = [
     { kind: 'cut', peers: 'all', direction: 'in' },
     { kind: 'cut', peers: [1, 2], direction: 'both' },

@@ -1,4 +1,4 @@
-/** Flush settings of partitions, from the configs of topic, cluster and node. */
+/** Partition flush settings, derived from topic, cluster and node configs. */
 import t from 'tap'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import { configOf } from '../../../lib/config/resolve.ts'

@@ -7,7 +7,7 @@ import { startNode } from '../../../lib/node/start/start.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.test('can be stopped after each startup phase', async (t) => {
+t.test('a node can be stopped after each startup phase', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const config = configOf({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dir': folder, 'samsa.disk.reserve.bytes': '0' })

@@ -8,7 +8,7 @@ import { MemoryDisk } from '../../../../storage/memory-disk.ts'
 import { openStore } from '../../../../storage/open.ts'
 import { testNode } from '../../server/node.ts'
 
-t.test('rewrites the addresses in a copy', async (t) => {
+t.test('rewrites the node addresses in a copied data directory', async (t) => {
   const original = new MemoryDisk()
   const node = await testNode(t, { 'samsa.http.listener': 'http://127.0.0.1:0' }, { storage: original })
   await node.stop()

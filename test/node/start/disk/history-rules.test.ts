@@ -12,7 +12,7 @@ import {
 const afterRuns = (...ids) => ids.reduce(withRun, emptyHistory)
 const run = (runNumber, incarnationId, directoryId = 'd') => ({ nodeId: 1, directoryId, runNumber, incarnationId })
 
-t.test('a run that another node has seen is unknown to an older copy and to an empty directory', (t) => {
+t.test('an older copy and an empty directory do not recognize a run that a peer has seen', (t) => {
   t.equal(isUnknownRun(afterRuns('a', 'b', 'c'), run(2, 'b')), false)
   t.equal(isUnknownRun(afterRuns('a', 'restored'), run(2, 'b')), true)
   t.equal(isUnknownRun(afterRuns('a', 'restored', 'restarted', 'again'), run(2, 'b')), true)
@@ -20,7 +20,7 @@ t.test('a run that another node has seen is unknown to an older copy and to an e
   t.end()
 })
 
-t.test('a node that was offline for many restarts does not report the directory as outdated', (t) => {
+t.test('a peer that missed many restarts does not cause the directory to be reported as outdated', (t) => {
   const history = afterRuns(...Array.from({ length: 100 }, (_, index) => `run ${index + 1}`))
   t.equal(history.recentRuns.length, 32)
   t.strictSame(
@@ -38,7 +38,7 @@ t.test('a directory that has caught up is not reported as outdated again for the
   t.end()
 })
 
-t.test('a broker has missed a registration unless it stored its epoch or its run', (t) => {
+t.test('detects a missed registration unless the directory recorded its broker epoch or run', (t) => {
   const history = { ...afterRuns('a', 'killed', 'b'), brokerEpoch: 10 }
   t.equal(missedRegistration(history, undefined), false)
   t.equal(missedRegistration(history, { brokerEpoch: 10, incarnationId: 'earlier release' }), false)
@@ -48,7 +48,7 @@ t.test('a broker has missed a registration unless it stored its epoch or its run
   t.end()
 })
 
-t.test('the run of an older copy does not replace the later run that a node has seen', (t) => {
+t.test('a run from an older copy does not replace a later recorded run', (t) => {
   const history = withVoterRun(emptyHistory, run(2, 'b'))
   t.equal(withVoterRun(history, run(2, 'restored')), history)
   t.strictSame(withVoterRun(history, run(3, 'c')).voterRuns, [run(3, 'c')])

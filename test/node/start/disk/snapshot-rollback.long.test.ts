@@ -93,7 +93,7 @@ for (const minInSync of [1, 2]) {
   })
 }
 
-t.test('the follower quarantines its records if the snapshot has committed other records', async (t) => {
+t.test('the follower quarantines its records if the rolled-back leader has committed others', async (t) => {
   const { disks, start, stop, write, inSync, values } = await rolledBackLeader(t, 1)
   await write('new')
   await start(2)

@@ -1,4 +1,4 @@
-/** Logs of a stopped node: topic names, also from a damaged metadata log. */
+/** Reading the logs of a stopped node, including topic names from a corrupt metadata log. */
 import { join } from 'node:path'
 import t from 'tap'
 import type { MetadataRecord } from '../../../../lib/node/metadata/records.ts'
@@ -37,7 +37,7 @@ async function namesIn(directory: string): Promise<(string | null)[]> {
   return names
 }
 
-t.test('reads topic names', async (t) => {
+t.test('reads topic names from the metadata log of a stopped node', async (t) => {
   const directory = await threeLogs()
   t.strictSame(await namesIn(directory), ['topic-1', 'topic-2', 'topic-3'])
   const sizes = {

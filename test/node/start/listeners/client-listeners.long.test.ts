@@ -34,7 +34,7 @@ async function outcomes(port: number, answered = 6): Promise<string> {
   return text
 }
 
-t.test('applies limits from the config file, the cluster and the broker', async (t) => {
+t.test('applies connection limits from static, cluster-wide and per-broker configs', async (t) => {
   const node = await testNode(t, { 'max.connections.per.ip': '4' })
   t.equal(await outcomes(node.port), '4 served, 2 closed, 0 wait')
 
@@ -76,7 +76,7 @@ t.test('applies limits from the config file, the cluster and the broker', async 
   t.equal(await set('', { 'max.connections': null, 'max.connection.creation.rate': '1' }), 0)
   const begun = performance.now()
   assertMatch(t, await outcomes(node.port, 3), /, 0 closed,/)
-  // The first two may come at the end of one second and the start of the next.
+  // The first two connections may arrive at the end of one second and the start of the next.
   t.ok(performance.now() - begun >= 1000, 'the third connection is delayed by the rate limit')
 
   const invalid = errorCode('INVALID_CONFIG')

@@ -1,6 +1,6 @@
 /**
- * What a broker reports about its logs and its disk, and when it counts as in contact with the controller. Contact
- * lasts for one session timeout after the last answered heartbeat was sent. A broker with a full disk is never in
+ * Log and disk state reporting by a broker, and its contact with the controller. Contact
+ * lasts for one session timeout after the last successful heartbeat was sent. A broker with a full disk is never in
  * contact.
  */
 import t from 'tap'
@@ -102,7 +102,7 @@ function testBroker() {
   }
 }
 
-t.test('registration reports whether logs are complete, and records that it did', async (t) => {
+t.test('registration reports whether logs are complete, and records that a loss was reported', async (t) => {
   const whole = testBroker()
   await whole.broker.register()
   assertMatch(t, whole.requests, [{ kind: 'registerBroker', keptLogs: true }])
@@ -119,7 +119,7 @@ t.test('registration reports whether logs are complete, and records that it did'
   t.equal(full.broker.brokerEpoch, 5, 'registered, though the loss will be reported again at the next start')
 })
 
-t.test('a change of the disk state is reported immediately', async (t) => {
+t.test('a disk state change is reported immediately', async (t) => {
   const { broker, requests, advance, start, setDisk } = testBroker()
   await start()
   const heartbeats = (): readonly boolean[] =>
@@ -140,23 +140,26 @@ t.test('a change of the disk state is reported immediately', async (t) => {
   broker.stop()
 })
 
-t.test('contact is lost a session timeout after the last answered heartbeat, and regained with the next', async (t) => {
-  const { broker, controller, contactLost, advance, start } = testBroker()
-  await start()
-  await advance(10_000)
-  t.strictSame(contactLost, [])
-  controller.answers = false
-  await advance(2400)
-  t.strictSame(contactLost, [], 'the session has not expired')
-  await advance(700)
-  t.strictSame(contactLost, [true])
-  controller.answers = true
-  await advance(4000)
-  t.strictSame(contactLost, [true, false])
-  broker.stop()
-})
+t.test(
+  'controller contact is lost one session timeout after the last successful heartbeat, until the next succeeds',
+  async (t) => {
+    const { broker, controller, contactLost, advance, start } = testBroker()
+    await start()
+    await advance(10_000)
+    t.strictSame(contactLost, [])
+    controller.answers = false
+    await advance(2400)
+    t.strictSame(contactLost, [], 'the session has not expired')
+    await advance(700)
+    t.strictSame(contactLost, [true])
+    controller.answers = true
+    await advance(4000)
+    t.strictSame(contactLost, [true, false])
+    broker.stop()
+  },
+)
 
-t.test('the session expires by the clock, before its timer fires', async (t) => {
+t.test('session expiry is detected from the clock, before the timer fires', async (t) => {
   const { broker, controller, clock, contactLost, advance, start } = testBroker()
   t.equal(broker.isSessionExpired, false, 'no session yet')
   await start()
@@ -171,7 +174,7 @@ t.test('the session expires by the clock, before its timer fires', async (t) => 
   broker.stop()
 })
 
-t.test('responses that are late or report the broker as fenced do not restore contact', async (t) => {
+t.test('the session stays expired if a heartbeat response is late or reports the broker as fenced', async (t) => {
   const { broker, controller, contactLost, advance, start } = testBroker()
   await start()
   controller.isFenced = true
@@ -187,7 +190,7 @@ t.test('responses that are late or report the broker as fenced do not restore co
   broker.stop()
 })
 
-t.test('a full disk means no contact, even though heartbeats succeed', async (t) => {
+t.test('a broker with a full disk loses controller contact, even though heartbeats succeed', async (t) => {
   const { broker, store, contactLost, advance, start } = testBroker()
   await start()
   store.logs.state = 'full'

@@ -108,7 +108,7 @@ t.test('rejects a directory that does not match the config', async (t) => {
   )
 })
 
-t.test('controller.quorum.voters', (t) => {
+t.test('derives bootstrap addresses from controller.quorum.voters, unless the node is the only voter', (t) => {
   const listeners = 'PLAINTEXT://:9092,CONTROLLER://:9093'
   const several = quorumSettings(configOf({ listeners, 'controller.quorum.voters': '1@a:1,2@b:1' }))
   t.strictSame(several.bootstrap, ['a:1', 'b:1'])
@@ -190,15 +190,18 @@ t.test('a voter that stopped before its directory was formatted is still one of 
   t.strictSame(identity, { clusterId, nodeId: 2, directoryId, initialVoters: voters })
 })
 
-t.test('controller.quorum.bootstrap.servers without cluster.id', async (t) => {
-  const network: Network = new Map()
-  const changes = { ...wanted, clusterId: undefined, bootstrap: ['a:1'] }
-  const alone = await establishIdentity(await freshStore(), changes, portsOf(network, 'a:1'))
-  t.equal(alone.initialVoters[0]?.id, 2, 'a controller that finds only itself bootstraps a cluster')
-  network.set('a:1', () => ({ ...alone, isFormatted: true, voters: alone.initialVoters }))
-  const joined = await establishIdentity(await freshStore(), { ...changes, nodeId: 3 }, portsOf(network, 'b:1'))
-  assertMatch(t, joined, { clusterId: alone.clusterId, initialVoters: [] }, 'another node joins it')
-})
+t.test(
+  'nodes bootstrap or join a cluster through controller.quorum.bootstrap.servers without cluster.id',
+  async (t) => {
+    const network: Network = new Map()
+    const changes = { ...wanted, clusterId: undefined, bootstrap: ['a:1'] }
+    const alone = await establishIdentity(await freshStore(), changes, portsOf(network, 'a:1'))
+    t.equal(alone.initialVoters[0]?.id, 2, 'a controller that finds only itself bootstraps a cluster')
+    network.set('a:1', () => ({ ...alone, isFormatted: true, voters: alone.initialVoters }))
+    const joined = await establishIdentity(await freshStore(), { ...changes, nodeId: 3 }, portsOf(network, 'b:1'))
+    assertMatch(t, joined, { clusterId: alone.clusterId, initialVoters: [] }, 'another node joins it')
+  },
+)
 
 t.test('a node can be stopped while it waits for its cluster', async (t) => {
   const stop = new AbortController()

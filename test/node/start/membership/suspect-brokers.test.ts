@@ -39,7 +39,7 @@ async function isOver(wait: Promise<void> | undefined): Promise<boolean> {
   return over
 }
 
-t.test('no wait while all brokers are connected', async (t) => {
+t.test('does not wait while all brokers are connected', async (t) => {
   const { suspects } = suspectBrokers()
   t.equal(suspects.settled(), undefined)
 })
@@ -72,7 +72,7 @@ t.test('a wait ends when the broker is unregistered or reconnects, or the node s
   }
 })
 
-t.test('a wait for two brokers ends with the last of them', async (t) => {
+t.test('a wait for two brokers ends only when both are settled', async (t) => {
   const { suspects } = suspectBrokers()
   suspects.disconnected(2)
   suspects.disconnected(3)
@@ -83,7 +83,7 @@ t.test('a wait for two brokers ends with the last of them', async (t) => {
   t.ok(await isOver(wait))
 })
 
-t.test('a wait ends after a second, also if attempts to reconnect fail', async (t) => {
+t.test('a wait times out after a second, even if reconnect attempts keep failing', async (t) => {
   const { clock, suspects } = suspectBrokers()
   suspects.disconnected(2)
   const wait = suspects.settled()
@@ -96,7 +96,7 @@ t.test('a wait ends after a second, also if attempts to reconnect fail', async (
   t.equal(suspects.settled(), undefined, 'another failed attempt changes nothing')
 })
 
-t.test('no wait for a broker that is already fenced or was never connected', async (t) => {
+t.test('does not wait for a broker that is already fenced or was never connected', async (t) => {
   const { suspects } = suspectBrokers()
   suspects.apply(imageWith({ 1: false, 2: true, 3: false, 7: false }))
   suspects.disconnected(2)
@@ -105,7 +105,7 @@ t.test('no wait for a broker that is already fenced or was never connected', asy
 })
 
 t.test(
-  'a broker that is fenced while connected counts as hung: for 8 seconds, until it is unfenced, unregistered or disconnected',
+  'a broker fenced while connected is considered hung for 8 seconds, or until it is unfenced, unregistered or disconnected',
   async (t) => {
     const ends: readonly ((suspects: SuspectBrokers, clock: HeldClock) => void)[] = [
       (suspects) => suspects.disconnected(2),
@@ -129,7 +129,7 @@ t.test(
   },
 )
 
-t.test('a broker that is disconnected or shuts down in a controlled way does not count as hung', async (t) => {
+t.test('a broker that disconnects or completes a controlled shutdown is not considered hung', async (t) => {
   const dead = new SuspectBrokers(new HeldClock(), imageWith({ 1: false, 2: false }))
   dead.apply(imageWith({ 1: false, 2: true }))
   t.strictSame([...dead.hung], [])

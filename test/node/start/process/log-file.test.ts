@@ -24,7 +24,7 @@ t.test('rotates a full log, even if other processes write to it, and keeps one o
 })
 
 t.test(
-  'a full disk loses lines but does not stop the writer; their number is logged later',
+  'a full disk drops lines without stopping the writer, and the count is logged later',
   { skip: noSmallDisk },
   async (t) => {
     const dir = await temporaryFolder()
@@ -42,7 +42,7 @@ t.test(
   },
 )
 
-t.test('repeated messages do not push out other lines', async (t) => {
+t.test('repeated messages do not crowd out other log lines', async (t) => {
   const written: string[] = []
   const logger = await createLogger({
     level: 'info',
