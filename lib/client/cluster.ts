@@ -192,7 +192,7 @@ export class Cluster {
 
   async #refresh(name: string): Promise<TopicInfo> {
     const cached = this.#topics.get(name)
-    // Prefer another broker: one that is partitioned from the cluster keeps returning stale metadata.
+    // Prefer another broker, because a broker that is partitioned from the cluster keeps returning stale metadata.
     const view = await this.#metadata(
       [name],
       this.options.allowAutoTopicCreation,
@@ -247,7 +247,7 @@ export class Cluster {
 
   /**
    * Waits for a connection to open. A hung broker accepts connections but never responds, so this gives up as soon as
-   * the broker disappears from the cluster metadata, which means that others have taken over its work.
+   * the broker disappears from the cluster metadata, which means that other brokers have taken over its work.
    */
   async #whileListed(info: BrokerInfo, opening: Promise<Connection>): Promise<Connection> {
     let giveUp = (): void => undefined

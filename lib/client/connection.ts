@@ -1,6 +1,7 @@
 /**
- * A connection to a broker: requests are pipelined, responses arrive in order. It starts with ApiVersions in the newest
- * version; an older broker responds in version 0 with UNSUPPORTED_VERSION and the versions that it supports (KIP-511).
+ * A connection to a broker: requests are pipelined, responses arrive in order. The first request is ApiVersions at the
+ * newest version; an older broker responds in version 0 with UNSUPPORTED_VERSION and the versions that it supports
+ * (KIP-511).
  */
 import { errorCode } from '../common/errors.ts'
 import { FrameSplitter } from '../common/frame-splitter.ts'
@@ -79,7 +80,7 @@ export class Connection {
   /** Pending during SASL authentication. Other requests wait for it. */
   #authenticating: Promise<void> | undefined
   #reauthenticateAt: Millis = Infinity
-  /** Whether the broker has responded to a request other than ApiVersions, which needs no authentication. */
+  /** Whether the broker has responded to any request other than ApiVersions (which needs no authentication). */
   #isServed = false
 
   private constructor(
@@ -151,7 +152,7 @@ export class Connection {
     return oldest !== undefined && this.#deps.clock.monotonic() - Math.max(oldest.sentAt, this.#lastDataAt) >= ms
   }
 
-  /** Whether client and broker have a common version of the API. */
+  /** Whether the client and the broker support a common version of the API. */
   supports(api: ApiSchema, minVersion: number = api.versions.min): boolean {
     const range = this.#versions.get(api.key)
     return (
@@ -239,7 +240,7 @@ export class Connection {
     this.#fail(new ClientError('stopped', `The connection to ${this.address} was closed by this client.`))
   }
 
-  /** Closes the connection to a hung broker; pending requests fail with `closed` and this reason. */
+  /** Closes the connection to a hung broker; pending requests fail with `closed` and the given reason. */
   abandon(reason: string): void {
     this.#fail(new ClientError('closed', `Broker ${this.address} is not responding, ${reason}.`))
   }

@@ -13,7 +13,7 @@ export interface ChannelListener {
 /** A byte stream to a broker. */
 export interface Channel {
   /**
-   * Writes the pieces in one flush; they must not be modified afterwards. `sent` is called once the operating system
+   * Writes the buffers in one flush; they must not be modified afterwards. `sent` is called once the operating system
    * has accepted all of them, or never.
    */
   write(pieces: readonly Buffer[], sent?: () => void): void

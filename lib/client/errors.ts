@@ -224,7 +224,7 @@ export function isTransient(error: unknown): boolean {
 
 /**
  * Like `isTransient`, but returns false for an unknown topic, which is probably a typo. Do not use it for a topic that
- * was just created, because some brokers may not know that topic yet.
+ * was just created, because some brokers may not have its metadata yet.
  */
 export function shouldRetry(error: unknown): boolean {
   return (

@@ -7,7 +7,7 @@ export class InterruptibleDelay {
   readonly #clock: Clock
   #timer: Timer | undefined
   #resolve: (() => void) | undefined
-  /** `wake` was called without a waiter, so the next `wait` returns immediately. */
+  /** True if `wake` was called without a waiter, so the next `wait` returns immediately. */
   #woken = false
 
   constructor(clock: Clock) {

@@ -146,7 +146,7 @@ const table = {
   SHARE_SESSION_LIMIT_REACHED: { code: 133, retriable: true },
 } as const satisfies Record<string, ErrorEntry>
 
-/** Name of an error, as in Kafka. */
+/** A Kafka error name. */
 export type ErrorName = keyof typeof table
 
 const names = new Map<number, ErrorName>(Object.entries(table).map(([name, entry]) => [entry.code, name as ErrorName]))

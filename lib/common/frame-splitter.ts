@@ -47,7 +47,7 @@ export class FrameSplitter {
     this.#maxBytes = maxBytes
   }
 
-  /** Bytes received of an incomplete frame. */
+  /** Number of bytes received so far for the incomplete frame. */
   get pendingBytes(): number {
     return this.#lengthBytes + this.#filled
   }

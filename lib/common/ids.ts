@@ -6,10 +6,10 @@
 declare const unit: unique symbol
 type Unit<T, Name extends string> = T & { readonly [unit]?: Name }
 
-/** Id of a node (`node.id`), for its broker and its controller. */
+/** Id of a node (`node.id`), shared by its broker and its controller. */
 export type NodeId = Unit<number, 'NodeId'>
 
-/** Offset of a record, from 0. Ranges are half-open: end offsets are exclusive. */
+/** Offset of a record, starting at 0. Ranges are half-open: end offsets are exclusive. */
 export type Offset = Unit<number, 'Offset'>
 
 /** Raft epoch of the metadata log. */
@@ -18,7 +18,7 @@ export type Epoch = Unit<number, 'Epoch'>
 /** Leader epoch of a partition; -1 in the protocol means unknown. */
 export type LeaderEpoch = Unit<number, 'LeaderEpoch'>
 
-/** Incremented by every change of a partition in the metadata log. */
+/** The partition epoch, which every change to the partition in the metadata log increments. */
 export type PartitionEpoch = Unit<number, 'PartitionEpoch'>
 
 /** Id of one incarnation of a broker: the metadata offset of its registration. */
@@ -36,7 +36,7 @@ export type Millis = Unit<number, 'Millis'>
 /** Logical time in the pure cores. */
 export type Ticks = Unit<number, 'Ticks'>
 
-/** A 128-bit id in the format of Kafka: 22 characters of URL-safe base64. */
+/** A 128-bit id in Kafka's format: 22 characters of URL-safe base64. */
 export type Uuid = Unit<string, 'Uuid'>
 
 /** Id of a topic. A topic that is deleted and recreated gets a new id. */
@@ -54,7 +54,7 @@ export interface TopicPartition {
   readonly partition: number
 }
 
-/** Some partitions of one topic, identified by topic name. */
+/** A topic name and a list of its partitions. */
 export interface NamedPartitions {
   readonly topic: string
   readonly partitions: readonly number[]

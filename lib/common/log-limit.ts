@@ -1,7 +1,7 @@
 /** The rate limit for log messages that may repeat. */
 import type { Millis } from './ids.ts'
 
-/** Bounds the memory if messages contain variable parts. */
+/** Bounds memory use if messages contain variable parts. */
 const maxMessages = 1000
 
 interface Period {

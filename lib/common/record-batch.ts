@@ -9,7 +9,7 @@ import type { LeaderEpoch, Offset, ProducerId, Timestamp } from './ids.ts'
 export const batchHeaderBytes = 61
 /** Size of base offset and batch length, which the batch length does not include. */
 export const batchOverheadBytes = 12
-/** The only version that is written since Kafka 4.0. */
+/** The only format version that Kafka 4.0 and later write. */
 export const currentMagic = 2
 
 const attributesAt = 21
@@ -105,7 +105,7 @@ export function nextOffset(batch: Buffer): Offset {
   return lastOffset(batch) + 1
 }
 
-/** Base of the timestamp deltas of the records. */
+/** The base timestamp, to which the records' timestamp deltas are added. */
 export function baseTimestamp(batch: Buffer): Timestamp {
   return batch.readInt32BE(27) * 4294967296 + batch.readUInt32BE(31)
 }

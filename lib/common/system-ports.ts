@@ -47,7 +47,7 @@ export function beforeProcessEnds(callback: () => void): () => void {
 }
 
 const uuidBytes = 16
-/** Fetching random bytes in bulk is much cheaper than per uuid. */
+/** Fetching random bytes in bulk is much cheaper than fetching them for each UUID. */
 let spare = Buffer.alloc(0)
 
 /** A cryptographically secure random source. */

@@ -25,7 +25,7 @@ interface TakenNames {
   keys(): Iterable<string>
 }
 
-/** The existing name that `name` collides with. Equal names are not a collision. */
+/** The existing name that `name` collides with. An identical name is not a collision. */
 export function collidingTopic(taken: TakenNames, name: string): string | undefined {
   const separators = name.match(/[._]/g)?.length ?? 0
   // Trying all variants is faster than comparing all topics, unless the name has very many separators.

@@ -24,7 +24,7 @@ export function apiByKey(key: number): ApiSchema | undefined {
 
 /**
  * Returns the versions that ApiVersions advertises. These are the supported versions, except that Produce starts at 0:
- * older librdkafka disables compression otherwise, and no client prefers version 0 to 3 (KAFKA-18659).
+ * older librdkafka disables compression otherwise, and no client prefers version 0 over version 3 (KAFKA-18659).
  */
 export function advertised(schema: ApiSchema): VersionRange {
   return schema.key === schemas.produce.key ? produceAdvertised : schema.versions

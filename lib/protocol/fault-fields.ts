@@ -1,4 +1,4 @@
-/** Converts faults to and from InjectFaults (10001), which has one struct for all kinds. */
+/** Converts faults to and from InjectFaults (10001), which has one struct for all fault kinds. */
 import { unreachable } from '../common/assert.ts'
 import { type Fault, type FaultDirection, faultProblem } from '../common/faults.ts'
 import type { RequestOf } from './schema.ts'

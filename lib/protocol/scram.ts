@@ -5,7 +5,7 @@
  */
 import { createHash, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto'
 
-/** Hash of each mechanism. */
+/** The hash function of each mechanism. */
 const hashes = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const
 
 /** A supported SCRAM mechanism. */

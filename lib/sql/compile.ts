@@ -170,7 +170,7 @@ function path(parts: readonly (string | number)[], { sources, fields, elements =
     if (record === null || record === undefined) return null
     return field(own === undefined ? record.value : own(record), rest)
   }
-  // In a join, an unqualified name means the first topic with that field.
+  // In a join, an unqualified name refers to the first topic with that field.
   const compute: Compute =
     element >= 0
       ? (row) => field(row.elements?.[element] ?? null, from)

@@ -89,7 +89,7 @@ export interface Join {
   readonly source: Source
   /** Whether only the latest value of each key is joined. */
   readonly isTable: boolean
-  /** Rows without a match are kept. */
+  /** Whether rows without a match are kept. */
   readonly isLeft: boolean
   readonly left: Expression
   readonly right: Expression
@@ -102,7 +102,7 @@ export interface Unnest {
   readonly of: Expression
   /** The alias of the element. */
   readonly name: string
-  /** Rows without elements are kept. */
+  /** Whether rows without elements are kept. */
   readonly isLeft: boolean
 }
 

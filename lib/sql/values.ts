@@ -46,7 +46,7 @@ export function timeOf(value: Value, nowMs: number): Date | null {
   return ms === undefined ? null : dateOf(ms)
 }
 
-/** Converts milliseconds to a Date, or returns null if they are out of range, like a timestamp in nanoseconds. */
+/** Converts milliseconds to a Date, or returns null if they are out of range, as with a timestamp in nanoseconds. */
 export function dateOf(ms: number): Date | null {
   const date = new Date(ms)
   return Number.isNaN(date.getTime()) ? null : date

@@ -1,4 +1,4 @@
-/** Admin requests: the choice of the broker, retries, and brokers that die or hang. */
+/** Tests admin requests: broker selection, retries, and brokers that die or hang. */
 import t from 'tap'
 import { createPartitions, createTopics, deleteTopics } from '../../lib/client/admin/topics.ts'
 import { electLeaders, unregisterBroker, updateFeatures } from '../../lib/client/admin/brokers.ts'
@@ -38,7 +38,7 @@ function topicMetadata(name: string, topicId: string, partitions: number) {
   return { errorCode: 0, name, topicId, partitions: Array.from({ length: partitions }, (_, index) => partition(index)) }
 }
 
-t.test('topics fail independently, and a request is sent to the controller after NOT_CONTROLLER', async (t) => {
+t.test('errors are reported per topic, and a request is resent to the controller after NOT_CONTROLLER', async (t) => {
   const fake = new FakeCluster(2)
   const requested: number[] = []
   fake.intercept(createTopicsApi, ({ topics }, broker) => {
@@ -63,7 +63,7 @@ t.test('topics fail independently, and a request is sent to the controller after
 })
 
 t.test(
-  'after a lost response, the change is retried with another broker, and an earlier success is recognized',
+  'after a lost response, the change is retried on another broker, and an earlier success is recognized',
   async (t) => {
     const fake = new FakeCluster(3)
     const cluster = fake.client({ bootstrap })
@@ -175,7 +175,7 @@ t.test('topics are deleted by id, so that a retry cannot delete a new topic of t
   ])
 })
 
-t.test('a deletion by name without a response is not retried', async (t) => {
+t.test('a deletion by name is not retried if its response is lost', async (t) => {
   const fake = new FakeCluster(1)
   let deletions = 0
   fake.intercept(deleteTopicsApi, () => (deletions++, 'close'))
@@ -242,7 +242,7 @@ t.test('a broker that accepts connections but never responds is skipped', async 
   })
 })
 
-t.test('a hung leader delays the offsets from other leaders by at most the timeout', async (t) => {
+t.test('a hung leader delays offset lookups on other leaders by at most the timeout', async (t) => {
   const fake = new FakeCluster(2)
   fake.addTopic('orders', 2)
   fake.stop(2)
@@ -375,7 +375,7 @@ t.test('the client elects leaders and updates features', async (t) => {
   })
 })
 
-t.test("without a majority, the broker's message is returned after the timeout", async (t) => {
+t.test("without a quorum majority, the broker's error message is returned after the timeout", async (t) => {
   const fake = new FakeCluster(3)
   fake.intercept(createTopicsApi, ({ topics }) => ({
     topics: topics.map(({ name }) => ({

@@ -52,7 +52,7 @@ t.test('bootstrap lists are parsed, and invalid ones are rejected', async (t) =>
     t.type(parseBootstrap(bad), 'string', `"${bad}" is rejected with a message`)
 })
 
-t.test("ApiVersions falls back to the broker's version", async (t) => {
+t.test('ApiVersions is retried with an older version if the broker requires it', async (t) => {
   const versions: number[] = []
   const { open } = setup((frame, side) => {
     const { apiVersion, correlationId } = readRequestHeader(frame)
@@ -102,7 +102,7 @@ t.test('connection errors include the address and the pending request', async (t
   await assertRejects(t, shuffled.open(), { kind: 'corrupt', message: /out of order/ })
 })
 
-t.test('requests are pipelined, and all pending ones fail with the connection', async (t) => {
+t.test('requests are pipelined, and all pending requests fail when the connection closes', async (t) => {
   const waiting: (() => void)[] = []
   const { open, network, clock } = setup(
     negotiating((frame, side) => {
@@ -139,7 +139,7 @@ t.test('requests are pipelined, and all pending ones fail with the connection', 
   await assertRejects(t, request(), { kind: 'closed', message: /./ }, 'later requests fail immediately')
 })
 
-t.test('one reachable bootstrap address is enough; the error lists all of them', async (t) => {
+t.test('one reachable bootstrap address is enough; otherwise the error lists every address', async (t) => {
   const fake = new FakeCluster(2)
   const bootstrap = [
     { host: 'gone', port: 1 },
@@ -175,7 +175,7 @@ t.test('connecting to many brokers causes no listener leak warning', async (t) =
   t.strictSame(warnings, [])
 })
 
-t.test('unreachable advertised and bootstrap addresses have different errors', async (t) => {
+t.test('the error for an unreachable advertised address points to advertised.listeners', async (t) => {
   const fake = new FakeCluster(1)
   fake.advertised.set(1, { host: 'kafka.internal', port: 9092 })
   fake.addTopic('t', 1)
@@ -191,7 +191,7 @@ t.test('unreachable advertised and bootstrap addresses have different errors', a
   })
 })
 
-t.test('requests follow new leaders', async (t) => {
+t.test('requests are sent to the new leader after a leader change', async (t) => {
   const fake = new FakeCluster(3)
   const partitions = fake.addTopic('t', 3)
   const cluster = fake.client()
@@ -221,7 +221,7 @@ t.test('requests follow new leaders', async (t) => {
   )
 })
 
-t.test('unknown topics, partitions and brokers are errors', async (t) => {
+t.test('requests for unknown topics, partitions and brokers fail', async (t) => {
   const fake = new FakeCluster(1)
   fake.addTopic('t', 1)
   const cluster = fake.client()

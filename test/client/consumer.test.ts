@@ -71,7 +71,7 @@ async function take(consumer: Fetcher, count: number): Promise<Map<number, numbe
 
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index)
 
-t.test('partitions of several leaders are read from the given offsets', async (t) => {
+t.test('the consumer reads partitions from several leaders, starting at the given offsets', async (t) => {
   const { logs, consumer } = setup(2, 3)
   for (const log of logs) fill(log, 7, 10)
   consumer.assign([
@@ -91,7 +91,7 @@ t.test('partitions of several leaders are read from the given offsets', async (t
   t.equal(await consumer.next(), undefined)
 })
 
-t.test('control records and gaps from compaction are skipped', async (t) => {
+t.test('control records and compaction gaps are skipped', async (t) => {
   const { logs, consumer } = setup(1, 1)
   fill(logs[0], 1, 3)
   logs[0]?.batches.push(
@@ -151,7 +151,7 @@ t.test('readCommitted omits only aborted transactions', async (t) => {
   consumer.close()
 })
 
-t.test('a flipped bit is reported, and the batch is not returned', async (t) => {
+t.test('a batch with a flipped bit is reported as corrupt and is not returned', async (t) => {
   const { logs, consumer } = setup(1, 1)
   fill(logs[0], 3, 4)
   const bad = logs[0]?.batches[2]
@@ -164,7 +164,7 @@ t.test('a flipped bit is reported, and the batch is not returned', async (t) => 
   })
 })
 
-t.test('an offset out of range is an error with partition and offset', async (t) => {
+t.test('an offset-out-of-range error includes the partition and the offset', async (t) => {
   const { logs, consumer } = setup(1, 1)
   fill(logs[0], 1, 4)
   consumer.assign([{ topic: 't', partition: 0, offset: 9 }])
@@ -189,7 +189,7 @@ t.test('no record is lost or repeated when leaders move and connections break', 
   consumer.close()
 })
 
-t.test('a hung leader is abandoned once there is a new one', async (t) => {
+t.test('the consumer abandons a hung leader once a new leader is elected', async (t) => {
   const { fake, logs, consumer } = setup(3, 1)
   fill(logs[0], 30, 5)
   fake.intercept(fetch, (_, broker) => (broker === 1 ? 'silence' : undefined))
@@ -247,73 +247,86 @@ t.test('no records are delivered from a partition after it is unassigned', async
   consumer.close()
 })
 
-t.test("a broker's configs are requested from that broker; older brokers can describe the cluster", async (t) => {
-  const fake = new FakeCluster(3)
-  const cluster = fake.client()
-  const asked: number[] = []
-  fake.intercept(describeConfigsApi, (_, broker) => {
-    asked.push(broker)
-    const config = { name: 'b', value: '1', readOnly: false, configSource: 4, isSensitive: false, documentation: null }
-    return {
-      throttleTimeMs: 0,
-      results: [
-        {
-          errorCode: 0,
-          errorMessage: null,
-          resourceType: 4,
-          resourceName: '3',
-          configs: [config, { ...config, name: 'a', configSource: 5 }],
-        },
+t.test(
+  "a broker's configs are requested from that broker; describing the cluster works with older brokers",
+  async (t) => {
+    const fake = new FakeCluster(3)
+    const cluster = fake.client()
+    const asked: number[] = []
+    fake.intercept(describeConfigsApi, (_, broker) => {
+      asked.push(broker)
+      const config = {
+        name: 'b',
+        value: '1',
+        readOnly: false,
+        configSource: 4,
+        isSensitive: false,
+        documentation: null,
+      }
+      return {
+        throttleTimeMs: 0,
+        results: [
+          {
+            errorCode: 0,
+            errorMessage: null,
+            resourceType: 4,
+            resourceName: '3',
+            configs: [config, { ...config, name: 'a', configSource: 5 }],
+          },
+        ],
+      }
+    })
+    const configs = await describeConfigs(cluster, { type: 'broker', name: '3' }, 1000)
+    t.strictSame(
+      configs.map(({ name, source }) => [name, source]),
+      [
+        ['a', 'default'],
+        ['b', 'static'],
       ],
-    }
-  })
-  const configs = await describeConfigs(cluster, { type: 'broker', name: '3' }, 1000)
-  t.strictSame(
-    configs.map(({ name, source }) => [name, source]),
-    [
-      ['a', 'default'],
-      ['b', 'static'],
-    ],
-  )
-  t.strictSame(asked, [3])
-  await assertRejects(t, describeConfigs(cluster, { type: 'broker', name: '9' }, 1000), {
-    error: 'BROKER_ID_NOT_REGISTERED',
-    message: 'Broker 9 is not registered.',
-  })
-  let change: unknown
-  fake.intercept(incrementalAlterConfigs, (request) => {
-    change = request.resources[0]
-    return { throttleTimeMs: 0, responses: [{ errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 't' }] }
-  })
-  await alterConfigs(
-    cluster,
-    { type: 'topic', name: 't' },
-    [
-      { name: 'x', value: '1' },
-      { name: 'y', value: null },
-    ],
-    1000,
-  )
-  assertMatch(t, change, {
-    resourceType: 2,
-    configs: [
-      { name: 'x', configOperation: 0, value: '1' },
-      { name: 'y', configOperation: 1, value: null },
-    ],
-  })
-  fake.intercept(describeClusterApi, () => ({
-    throttleTimeMs: 0,
-    errorCode: 0,
-    clusterId: 'c',
-    controllerId: 2,
-    brokers: [{ brokerId: 2, host: 'h', port: 1, isFenced: true }],
-  }))
-  assertMatch(t, await describeCluster(cluster, 1000), {
-    clusterId: 'c',
-    controllerId: 2,
-    brokers: [{ id: 2, fenced: true }],
-  })
-})
+    )
+    t.strictSame(asked, [3])
+    await assertRejects(t, describeConfigs(cluster, { type: 'broker', name: '9' }, 1000), {
+      error: 'BROKER_ID_NOT_REGISTERED',
+      message: 'Broker 9 is not registered.',
+    })
+    let change: unknown
+    fake.intercept(incrementalAlterConfigs, (request) => {
+      change = request.resources[0]
+      return {
+        throttleTimeMs: 0,
+        responses: [{ errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 't' }],
+      }
+    })
+    await alterConfigs(
+      cluster,
+      { type: 'topic', name: 't' },
+      [
+        { name: 'x', value: '1' },
+        { name: 'y', value: null },
+      ],
+      1000,
+    )
+    assertMatch(t, change, {
+      resourceType: 2,
+      configs: [
+        { name: 'x', configOperation: 0, value: '1' },
+        { name: 'y', configOperation: 1, value: null },
+      ],
+    })
+    fake.intercept(describeClusterApi, () => ({
+      throttleTimeMs: 0,
+      errorCode: 0,
+      clusterId: 'c',
+      controllerId: 2,
+      brokers: [{ brokerId: 2, host: 'h', port: 1, isFenced: true }],
+    }))
+    assertMatch(t, await describeCluster(cluster, 1000), {
+      clusterId: 'c',
+      controllerId: 2,
+      brokers: [{ id: 2, fenced: true }],
+    })
+  },
+)
 
 t.test(
   'stale metadata is refreshed from another broker, and an older leader epoch does not replace a newer one',

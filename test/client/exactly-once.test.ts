@@ -28,7 +28,7 @@ const cluster = await createCluster({
     'log.roll.ms': 300,
     'log.cleaner.backoff.ms': 200,
     'log.cleaner.min.cleanable.ratio': 0.01,
-    // Time advances by 25 hours at a time. If the producer state expired, retries would be written twice.
+    // Time advances by 25 hours at a time. If the producer state expired, retried batches would be written twice.
     'producer.id.expiration.ms': 2 ** 31 - 1,
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
   },
@@ -83,7 +83,7 @@ async function copy(id: number, ended: AbortSignal): Promise<void> {
         await transaction.commit()
       }
     } catch {
-      // The next instance continues from the offsets that are committed.
+      // The next instance continues from the committed offsets.
     }
     if (own.below(2) === 0) left.push(producer) // simulates a crash: the next instance aborts the open transaction
     await Promise.allSettled([consumer.close(), left.includes(producer) ? undefined : producer.close()])

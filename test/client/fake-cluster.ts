@@ -32,7 +32,7 @@ export interface FakePartition {
   leader: number
   readonly batches: Buffer[]
   startOffset: number
-  /** State for the sequence check. */
+  /** Producer state for validating sequence numbers. */
   readonly producers: Map<
     number,
     { epoch: number; next: number; readonly recent: { readonly sequence: number; readonly base: number }[] }
@@ -295,7 +295,7 @@ function endOffset(partition: FakePartition): number {
   return last === undefined ? partition.startOffset : nextOffset(last)
 }
 
-/** Appends a batch after the sequence check. */
+/** Appends a batch after validating its sequence number. */
 function append(partition: FakePartition, records: Buffer): { readonly error: ErrorName; readonly base: number } {
   const [batch] = splitBatches(records).batches
   if (batch === undefined) return { error: 'INVALID_RECORD', base: -1 }
@@ -304,7 +304,7 @@ function append(partition: FakePartition, records: Buffer): { readonly error: Er
   if (id >= 0) {
     const sequence = baseSequence(batch)
     const epoch = producerEpoch(batch)
-    // An unknown producer may start with any sequence number, a new epoch only with 0.
+    // An unknown producer may start with any sequence number, but a new epoch must start at 0.
     let producer = partition.producers.get(id) ?? { epoch, next: sequence, recent: [] }
     if (epoch < producer.epoch) return { error: 'INVALID_PRODUCER_EPOCH', base: -1 }
     if (epoch > producer.epoch) producer = { epoch, next: 0, recent: [] }

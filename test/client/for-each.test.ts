@@ -134,7 +134,7 @@ t.test('forEach resumes where a loop stopped, and a loop resumes where forEach s
   await consumer.close()
 })
 
-t.test('an aborted signal stops forEach after the in-flight records', async (t) => {
+t.test('an aborted signal stops forEach after the in-flight records finish', async (t) => {
   await fill(10)
   const stop = new AbortController()
   const consumer = new Consumer({ ...options, signal: stop.signal })
@@ -152,7 +152,7 @@ t.test('an aborted signal stops forEach after the in-flight records', async (t) 
   t.equal((await admin.describeGroup('g')).members.length, 0, 'the consumer has left the group')
 })
 
-t.test('close starts no new records, and keeps the partitions until in-flight handlers finish', async (t) => {
+t.test('close stops delivering records, and keeps the partitions until in-flight handlers finish', async (t) => {
   await fill(10)
   const events: string[] = []
   const consumer = new Consumer({ ...options, onRevoked: () => void events.push('revoked') })

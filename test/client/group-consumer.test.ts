@@ -98,7 +98,7 @@ for (const protocol of ['consumer', 'classic'] as const) {
   )
 }
 
-t.test('classic: a topic that is created after the member has joined is assigned soon', async (t) => {
+t.test('classic: a topic that is created after the member has joined is assigned promptly', async (t) => {
   const world = new World('classic', 1)
   const member = world.member({ topics: ['t', 'later'] })
   await world.until('it has the first topic', () => member.assignment.length === 1)
@@ -114,7 +114,7 @@ t.test('classic: a topic that is created after the member has joined is assigned
 
 for (const protocol of ['consumer', 'classic'] as const)
   t.test(
-    `${protocol}: an offset of a deleted topic is not committed for a recreated topic of the same name`,
+    `${protocol}: an offset from a deleted topic is not committed for a recreated topic of the same name`,
     async (t) => {
       const world = new World(protocol, 1)
       const old = world.member({ autoCommitMs: 1_000_000 })
@@ -218,7 +218,7 @@ t.test('only processed records are committed, even in the middle of a chunk', as
   world.end()
 })
 
-t.test('a seek or pause during an offset reset takes effect', async (t) => {
+t.test('a seek or pause during an offset reset is not lost', async (t) => {
   const world = new World('consumer', 1)
   const [log] = world.fake.topics.get('t') ?? []
   world.write(20)
@@ -255,7 +255,7 @@ t.test('a seek or pause during an offset reset takes effect', async (t) => {
 })
 
 t.test(
-  'random histories: members join, hang, leave and die, coordinators move; every record is consumed, commits never decrease',
+  'every record is consumed and commits never decrease under random membership changes, hangs and coordinator moves',
   async (t) => {
     const seed = chooseSeed()
     const sums = { joined: 0, left: 0, died: 0, moved: 0, hung: 0, records: 0 }

@@ -1,4 +1,4 @@
-/** Members of a group that read a fake cluster, with the real coordinator, in virtual time. */
+/** Runs group members that consume from a fake cluster, with the real coordinator, in virtual time. */
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { GroupConsumer } from '../../lib/client/consumer/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../lib/client/consumer/group-options.ts'
@@ -8,7 +8,7 @@ import { FakeGroups } from './fake-groups.ts'
 
 type Protocol = 'consumer' | 'classic'
 
-/** A cluster with a topic of some partitions, and members that read it. */
+/** A cluster with a multi-partition topic, and members that read it. */
 export class World {
   readonly fake: FakeCluster
   readonly groups: FakeGroups

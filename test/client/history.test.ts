@@ -1,4 +1,4 @@
-/** Partition histories: pages, unknown values, nodes that die, brokers without the API. */
+/** Tests partition histories: paging, unknown values, nodes that die, brokers without the API. */
 import t from 'tap'
 import { describeHistory, isHistoryUnsupported } from '../../lib/client/admin/history.ts'
 import { errorCode } from '../../lib/common/errors.ts'
@@ -36,7 +36,7 @@ function paged(events: readonly Event[], size: number) {
   }
 }
 
-t.test('pages are combined, oldest first, up to the limit', async (t) => {
+t.test('history pages are combined, oldest first, up to the event limit', async (t) => {
   const fake = new FakeCluster(2)
   fake.intercept(
     describePartitionHistory,
@@ -68,7 +68,7 @@ t.test('a node that repeats a page does not cause an endless loop', async (t) =>
   t.equal(requests, 2)
 })
 
-t.test('unknown values are null; unknown events are an error', async (t) => {
+t.test('unknown values are returned as null, and an unknown event kind throws', async (t) => {
   const fake = new FakeCluster(2)
   const none = {
     leader: -2,

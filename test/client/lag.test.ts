@@ -113,7 +113,7 @@ t.test('lag is correct when the last batches exceed the fetch size limit', async
   )
 })
 
-t.test('an unknown lag comes with an explanation', async (t) => {
+t.test('the reason is reported when the lag is unknown', async (t) => {
   await using producer = new Producer({ bootstrapServers, transactionalId: 'bills' })
   await using transaction = await producer.beginTransaction()
   const group = { groupId: 'held', memberId: '', groupInstanceId: null, generationId: -1 }

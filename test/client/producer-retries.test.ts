@@ -25,7 +25,7 @@ t.test('a lost response does not cause duplicates', async (t) => {
   )
 })
 
-t.test('a hung leader is abandoned once there is a new one, without duplicates', async (t) => {
+t.test('the producer abandons a hung leader for the new leader without duplicates', async (t) => {
   for (const stored of [true, false]) {
     const { producer, fake, logs } = setup(3, 3, { batchBytes: 300 })
     await Promise.all([0, 1, 2].map((partition) => producer.send('t', { value: value('before'), partition })))
@@ -54,7 +54,7 @@ t.test('a hung leader is abandoned once there is a new one, without duplicates',
   }
 })
 
-t.test('batches in flight to a hung leader are sent to the new one before any others', async (t) => {
+t.test('batches in flight to a hung leader are resent to the new leader before later batches', async (t) => {
   const { producer, fake, logs, cluster } = setup(3, 1, { batchBytes: 300 })
   const send = (from: number, to: number) =>
     Promise.all(
@@ -68,7 +68,7 @@ t.test('batches in flight to a hung leader are sent to the new one before any ot
   await after(fake, 100)
   const [log] = logs
   if (log !== undefined) log.leader = 2
-  // The client learns of the new leader long before it abandons the old one.
+  // The client learns of the new leader long before it abandons the old leader.
   await cluster.metadata(['t'])
   const later = send(10, 30)
   await after(fake, 500)
@@ -116,7 +116,7 @@ t.test('the first batch to a leader that does not know the producer is sent alon
   )
 })
 
-t.test('a rejected record does not renumber batches of other partitions', async (t) => {
+t.test('a rejected record does not change the sequence numbers in other partitions', async (t) => {
   const { producer, fake } = setup(2, 2)
   await Promise.all([0, 1].map((partition) => producer.send('t', { value: value(0), partition })))
   let answers = 0
@@ -167,7 +167,7 @@ t.test('records that time out are reported as possibly stored, and not sent with
 })
 
 t.test(
-  'a producer whose state the partition has lost bumps its epoch, or gets a new id after the last epoch',
+  'if a partition loses the producer state, the producer bumps its epoch, or gets a new id if epochs are exhausted',
   async (t) => {
     const { producer, fake, logs } = setup(1, 1, { batchBytes: 100 })
     fake.intercept(initProducerId, () => ({ throttleTimeMs: 0, errorCode: 0, producerId: 7, producerEpoch: 0x7ffe }))
@@ -191,7 +191,7 @@ t.test(
 )
 
 t.test(
-  'after a log has lost acknowledged records, a batch that may be stored fails and later ones succeed',
+  'after a log has lost acknowledged records, a batch that may have been written fails and later batches succeed',
   async (t) => {
     const { producer, fake, logs, outcomes } = setup(1, 1)
     await producer.send('t', { value: value(0) })

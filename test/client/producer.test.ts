@@ -7,7 +7,7 @@ import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.t
 import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
-t.test('send returns partition and offset', async (t) => {
+t.test("send resolves with the record's partition and offset", async (t) => {
   const { producer, fake } = setup(2, 2)
   const deliveries = await Promise.all(
     [0, 1, 2].map((index) =>
@@ -37,7 +37,7 @@ t.test('send returns partition and offset', async (t) => {
   })
 })
 
-t.test('records that wait for a new topic keep their order', async (t) => {
+t.test("records keep their order while the producer waits for a new topic's metadata", async (t) => {
   for (let seed = 1; seed <= 10; seed++) {
     const { producer, fake } = setup(1, 1, {}, seed)
     const offsets: Promise<number | undefined>[] = []
@@ -223,7 +223,7 @@ t.test('the delivery timeout applies whether a record waits for a response, a co
   t.ok(none.fake.clock.monotonic() <= 3000)
 })
 
-t.test('acks=0 does not wait for responses; acks=1 keeps the order without idempotence', async (t) => {
+t.test('acks=0 does not wait for responses; acks=1 preserves ordering without idempotence', async (t) => {
   const none = setup(1, 1, { acks: 0, batchBytes: 300 })
   assertMatch(t, await none.producer.send('t', { value: value(1) }), { offset: -1 })
   for (let index = 0; index < 20; index++) await none.producer.append('t', { value: value('x'.repeat(50)) })

@@ -39,7 +39,7 @@ const placeOf = ({ partition, offset }: ConsumerRecord<unknown, unknown, unknown
 const committed = async (): Promise<number> =>
   (await admin.listGroupOffsets('g')).reduce((sum, { nextOffset }) => sum + nextOffset, 0)
 
-t.test('only records that the loop has finished are committed', async (t) => {
+t.test('only records that the loop has finished processing are committed', async (t) => {
   await fill()
   const first = new Consumer(options)
   const seen = await take(first, 5)
@@ -54,7 +54,7 @@ t.test('only records that the loop has finished are committed', async (t) => {
   await second.close()
 })
 
-t.test('without autoCommit only commit() commits', async (t) => {
+t.test('without autoCommit, offsets are committed only by commit()', async (t) => {
   await fill()
   const consumer = new Consumer({ ...options, autoCommit: false })
   const [, second] = await take(consumer, 2)

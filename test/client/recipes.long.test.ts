@@ -19,7 +19,7 @@ t.test('the recipes in docs/client.md print the documented output', async (t) =>
   await checkExamples(t, 'client/recipes', recipes)
 })
 
-t.test('the program of README.md works on a new cluster, twice in a row', async (t) => {
+t.test('the example in README.md runs twice in a row on a new cluster', async (t) => {
   const [, code = ''] = /```js\n([^]*?)```/.exec(pageSection('README.md', '## Connect a client')) ?? []
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())

@@ -184,7 +184,7 @@ t.test('partitions are read in pages; a repeated cursor does not cause an endles
   t.strictSame(await describeTopics(cluster, [], 5000), [], 'an empty list of names returns no topics')
 })
 
-t.test('brokers without eligible leader replicas return the other fields', async (t) => {
+t.test('topics are described with a null ELR if the broker does not support ELRs', async (t) => {
   const fake = new FakeCluster(1)
   fake.addTopic('a', 2)
   fake.intercept(apiVersions, () => ({

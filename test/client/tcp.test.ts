@@ -1,4 +1,4 @@
-/** Connections to host names with two addresses. */
+/** Tests connections to host names with two addresses. */
 import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
 import { connectTcp } from '../../lib/client/tcp.ts'
@@ -31,7 +31,7 @@ t.test('a busy event loop does not make the client abandon the reachable address
   t.equal(await connectTo((server.address() as AddressInfo).port), undefined)
 })
 
-t.test('if no address is reachable, the error lists the reason for each', async (t) => {
+t.test('if no address is reachable, the error lists why each address failed', async (t) => {
   const port = await freePort()
   resolveBoth(t)
   assertMatch(t, (await connectTo(port))?.message, /^connect ECONNREFUSED 127\.0\.0\.1:\d+.*; connect E.* ::1:\d+/)

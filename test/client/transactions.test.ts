@@ -1,4 +1,4 @@
-/** Transactions of the public client, on a cluster in this process. */
+/** Tests the public client's transactions on an in-process cluster. */
 import t from 'tap'
 import { fetchOffsets } from '../../lib/client/admin/group-offsets.ts'
 import { openCluster } from '../../lib/client/api/open-cluster.ts'
@@ -53,7 +53,7 @@ t.test('records and offsets are committed or aborted together', async (t) => {
   await producer.close()
 })
 
-t.test('a newer instance aborts the open transaction of the older one and fences it', async (t) => {
+t.test('a new producer instance fences the old instance and aborts its open transaction', async (t) => {
   await using old = new Producer({ bootstrapServers, transactionalId: 'twice' })
   const left = await old.beginTransaction()
   await left.send('bills', { value: 'left' })
@@ -66,7 +66,7 @@ t.test('a newer instance aborts the open transaction of the older one and fences
   await transaction.commit()
 })
 
-t.test('a short transactionTimeoutMs leaves time to begin while the coordinator moves', async () => {
+t.test('a transaction can begin during a coordinator move, even with a short transactionTimeoutMs', async () => {
   await using producer = new Producer({ bootstrapServers, transactionalId: 'short', transactionTimeoutMs: 50 })
   cluster.fail({ api: 'InitProducerId', error: 'NOT_COORDINATOR', times: 3 })
   await (await producer.beginTransaction()).abort()
@@ -102,7 +102,7 @@ t.test('offsets of records, batches and positions are committed with the leader 
   }
 })
 
-t.test("beginning a transaction respects the producer's timeouts while all brokers hang", async (t) => {
+t.test("beginning a transaction respects the producer's timeouts when all brokers hang", async (t) => {
   for (const [retryMs, deliveryTimeoutMs] of [
     [3000, 120_000],
     [60_000, 3000],
@@ -129,7 +129,7 @@ t.test("beginning a transaction respects the producer's timeouts while all broke
   }
 })
 
-t.test('a coordinator that hangs during connection setup is abandoned as soon as there is a new one', async (t) => {
+t.test('a coordinator that hangs during connection setup is abandoned once a new coordinator exists', async (t) => {
   const fake = new FakeCluster(3)
   const groups = new FakeGroups(fake)
   groups.move(2)

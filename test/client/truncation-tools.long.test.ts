@@ -1,6 +1,6 @@
 /**
  * Checks that everything built on the consumer (mirrors, streams, sinks, the REST proxy and commands) reads the records
- * that replace truncated ones.
+ * that are written after a truncation.
  */
 import { join } from 'node:path'
 import t from 'tap'
@@ -188,7 +188,7 @@ function command(...args: readonly string[]): Reader {
   }
 }
 
-t.test('every user of the consumer reads each record once after unclean elections and topic recreation', async (t) => {
+t.test('every consumer-based tool reads each record once after unclean elections and topic recreation', async (t) => {
   const topic = new TruncatingTopic(cluster, 't')
   t.teardown(() => topic.close())
   const readers = {

@@ -1,4 +1,7 @@
-/** Tests log truncation (KIP-320): consumers report it and read the records that replace the truncated ones. */
+/**
+ * Tests log truncation (KIP-320): consumers report it and read the records that are written in place of the truncated
+ * records.
+ */
 import t, { type Test } from 'tap'
 import { Consumer, type ConsumerOptions, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'

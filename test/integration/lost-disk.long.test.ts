@@ -124,7 +124,7 @@ t.test('the last in-sync replica loses its disk: the best remaining log leads, a
   assertMatch(
     t,
     stdout,
-    containing(`node ${last.id} started from a data directory that is not the one of its last run`),
+    containing(`node ${last.id} started from a data directory other than the one from its last run`),
   )
   const elected = /node (\d) has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/.exec(stdout)?.[1]
   t.ok(

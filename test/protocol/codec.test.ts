@@ -196,7 +196,7 @@ t.test('schema features that no API uses yet, such as nullable tagged fields, ma
   t.strictSame(encode(codec(schema, 0), value), hex('3ff8000000000000 ffff 0001 6f'))
 })
 
-t.test('uuids that share a slot of the cache are distinguished', async (t) => {
+t.test('UUIDs that collide in the string cache are decoded correctly', async (t) => {
   for (let round = 0; round < 2; round++) {
     for (let index = 0; index < 16; index++) {
       const raw = Buffer.from('00112233445566778899aabbccddeeff', 'hex')
@@ -265,7 +265,7 @@ t.test('int64 values beyond 2^53 are rounded, and values beyond 64 bits are clam
   assertThrows(t, () => written(NaN), AssertionError)
 })
 
-t.test('unsigned varints have at most 32 bits', async (t) => {
+t.test('unsigned varints are limited to 32 bits', async (t) => {
   for (const value of [0, 127, 128, 16383, 16384, 2 ** 21, 2 ** 28 - 1, 2 ** 28, 0xffffffff]) {
     const writer = new Writer()
     writer.uvarint(value)
@@ -287,7 +287,7 @@ t.test('a writer keeps its content when its buffer grows', async (t) => {
   t.strictSame(Buffer.concat(writer.finish()), Buffer.from(expected))
 })
 
-t.test('records are not copied', async (t) => {
+t.test('record buffers are referenced instead of copied', async (t) => {
   const [first, second] = [Buffer.alloc(4096, 1), Buffer.alloc(4096, 2)]
   const writer = new Writer()
   codec(produce.request, 9).encode(writer, {
@@ -343,7 +343,7 @@ function mutated(bytes: Buffer, below: (bound: number) => number): Buffer {
   return below(3) === 0 ? copy.subarray(0, below(copy.length + 1)) : copy
 }
 
-t.test('mutated input yields the same message or DecodeError as in the reference interpreter', async (t) => {
+t.test('mutated input yields the same message or DecodeError as the reference interpreter', async (t) => {
   const below = seeded(seed).below
   let rejected = 0
   for (const { name, schema, version } of subjects) {

@@ -1,4 +1,4 @@
-/** Compression: round trips, framings of other clients, invalid data, decompression bombs. */
+/** Compression: round trips, other clients' framing formats, invalid data, decompression bombs. */
 import { deepStrictEqual } from 'node:assert'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
@@ -52,7 +52,7 @@ t.test('codec ids and names map to each other', async (t) => {
   assertThrows(t, () => codecName(5), CodecError)
 })
 
-t.test('data survives a round trip; the output limit is exact', async (t) => {
+t.test('data survives a round trip, and the output size limit is enforced exactly', async (t) => {
   for (const codec of packed) {
     const property = fc.property(arbitraryBytes, (bytes) => {
       const small = compress(codec, bytes)
@@ -117,7 +117,7 @@ t.test('both zstd implementations handle unknown content sizes, multiple frames 
     })
     const skipped = Buffer.concat([Buffer.from('502a4d1803000000616263', 'hex'), frame])
     t.ok(zstdDecompress(zstd, skipped, mebibyte).equals(bytes))
-    // A frame without content size, of one raw block "abc" and one of 5 times "x".
+    // A frame without a content size. It has a raw block ("abc") and a block that repeats "x" five times.
     const unsized = Buffer.from('28b52ffd0058180000616263' + '2b000078', 'hex')
     t.equal(String(zstdDecompress(zstd, unsized, 100)), 'abcxxxxx')
     assertThrows(t, () => zstdDecompress(zstd, unsized, 7), { name: 'CodecError', kind: 'tooLarge' })
@@ -128,7 +128,7 @@ t.test('both zstd implementations handle unknown content sizes, multiple frames 
   }
 })
 
-t.test('decompression bombs are stopped early, without much memory', async (t) => {
+t.test('decompression bombs are rejected early, without allocating much memory', async (t) => {
   const zeros = Buffer.alloc(256 * mebibyte)
   const bombs: readonly [CodecName, Buffer][] = [
     ['gzip', gzipSync(zeros)],

@@ -32,14 +32,14 @@ t.test('requests with both header versions match their golden bytes', async (t) 
   assertMatch(t, decodeRequest(metadata, 9, second.body), { topics: null, allowAutoTopicCreation: true })
 })
 
-t.test('tagged fields in headers are skipped; unknown later versions have flexible headers', async (t) => {
+t.test('tagged fields in headers are skipped; unknown newer versions use flexible headers', async (t) => {
   const tagged = readRequestHeader(hex('0012 0003 00000001 0001 61 02 00 02 ffff 05 00 02 61 02 62 00'))
   assertMatch(t, decodeRequest(apiVersions, 3, tagged.body), { clientSoftwareName: 'a', clientSoftwareVersion: 'b' })
   assertMatch(t, readRequestHeader(hex('0012 0063 00000001 0001 61 00')), { apiVersion: 99, clientId: 'a' })
   assertThrows(t, () => readRequestHeader(hex('0012 0063 00000001 0001 61')), DecodeError)
 })
 
-t.test('unknown API keys are returned, and truncated headers throw', async (t) => {
+t.test('a header with an unknown API key is decoded, and a truncated header throws', async (t) => {
   assertMatch(t, readRequestHeader(hex('03e7 0000 00000001')), { apiKey: 999, api: undefined, correlationId: 1 })
   const whole = hex('0003 0001 00000007 0003 6b6361')
   for (let end = 0; end < whole.length; end++)

@@ -209,7 +209,7 @@ function arrayPair(element: Pair, flexible: boolean, nullable: boolean): Pair {
         if (!nullable) throw new DecodeError('null where an array must be')
         return null
       }
-      // Every element takes at least one byte, so this check prevents large allocations for a false count.
+      // Every element takes at least one byte, so this check prevents large allocations for an invalid count.
       if (count > reader.remaining) throw new DecodeError(`an array of ${count} with ${reader.remaining} bytes left`)
       const values: unknown[] = []
       for (let i = 0; i < count; i++) values.push(element.decode(reader))

@@ -1,5 +1,5 @@
 /**
- * Record batches: building, splitting, checking and reading them, including invalid ones and batches from other
+ * Record batches: building, splitting, checking and reading them, including invalid batches and batches from other
  * clients.
  */
 import { deepStrictEqual } from 'node:assert'
@@ -137,7 +137,7 @@ t.test('the builder sets the header fields from its options', async (t) => {
   )
 })
 
-t.test('a builder reports its size', async (t) => {
+t.test("a builder's sizeBytes equals the size of the batch that it builds", async (t) => {
   const builder = new BatchBuilder(1)
   t.equal(builder.sizeBytes, batchHeaderBytes)
   for (let i = 0; i < 300; i++) t.equal(builder.append({ value: Buffer.alloc(i) }), i)
@@ -146,7 +146,7 @@ t.test('a builder reports its size', async (t) => {
   t.equal(builder.build().length, sizeBytes)
 })
 
-t.test('a records field is split into batches; a truncated one at its end is reported', async (t) => {
+t.test('a records field is split into batches; a truncated last batch is reported', async (t) => {
   const [a, b] = [
     buildBatch([{ value: Buffer.from('a') }]),
     buildBatch([{ value: Buffer.from('b') }], { baseOffset: 1 }),
@@ -233,7 +233,7 @@ t.test('timestamp deltas of every varlong size survive a round trip', async (t) 
   }
 })
 
-t.test('mutated records that pass the structure check can be read, and others throw only DecodeError', async (t) => {
+t.test('mutated records either pass the structure check and are readable, or throw only DecodeError', async (t) => {
   const random = seeded(seed)
   let passed = 0
   let rejected = 0
@@ -262,7 +262,7 @@ t.test('mutated records that pass the structure check can be read, and others th
   t.ok(passed > 100 && rejected > 100, `${passed} passed, ${rejected} rejected`)
 })
 
-t.test('a key or value that reaches into the next record is rejected', async (t) => {
+t.test('a key or value that extends into the next record is rejected', async (t) => {
   for (const section of ['0c 00 00 00 0e 01 00', '0c 00 00 00 01 0e 00']) {
     const batch = batchOf(`${section} 0c 00 00 02 01 01 00`, 2)
     assertThrows(t, () => readRecords(batch), DecodeError)

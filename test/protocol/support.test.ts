@@ -14,7 +14,7 @@ t.test('docs/protocol-support.md is up to date', async (t) => {
   t.equal(written, supportPage(), `rewrite it with: ${rewrite}`)
 })
 
-t.test('no key is both served and missing, and none is listed twice', async (t) => {
+t.test('no API key is listed twice, or as both supported and missing', async (t) => {
   const keys = [...apis.map((api) => api.key), ...missing.flatMap((area) => area.apis.map(([key]) => key))]
   t.strictSame(
     [...keys].sort((a, b) => a - b),
@@ -27,7 +27,7 @@ const skip = existsSync(join(folder, 'messages.json'))
   ? false
   : "Kafka's protocol tables are missing: set SAMSA_KAFKA_PROTOCOL to a folder with messages.json"
 
-t.test('every API of Kafka is either served or listed as missing', { skip }, async (t) => {
+t.test('every Kafka API is either supported or listed as missing', { skip }, async (t) => {
   const theirs = JSON.parse(readFileSync(join(folder, 'messages.json'), 'utf8')) as {
     apis: readonly { apiKey: number; name: string; validVersions: string }[]
   }

@@ -9,7 +9,7 @@ import type { Cluster } from '../cluster.ts'
 import { ResponseError, checkCode } from '../errors.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 
-/** Removes a broker that will not come back. Throws BROKER_ID_NOT_REGISTERED if there is none with this id. */
+/** Removes a broker that will not come back. Throws BROKER_ID_NOT_REGISTERED if no broker has this id. */
 export async function unregisterBroker(cluster: Cluster, id: NodeId, timeoutMs: Millis): Promise<void> {
   await retryChange(cluster, timeoutMs, async (connection, attempt) => {
     const response = await connection.request(unregisterBrokerApi, { brokerId: id }, responseTimeout(attempt))
@@ -65,7 +65,7 @@ export async function electLeaders(
   })
 }
 
-/** The finalized level of a feature (0: disabled), and the levels that the responding broker supports. */
+/** The finalized level of a feature (0 if it is disabled), and the levels that the responding broker supports. */
 export interface FeatureState {
   readonly name: string
   readonly level: number

@@ -31,7 +31,7 @@ export interface Attempt {
 /** Extra time for the response after the broker's own timeout. */
 const responseGraceMs = 1000
 
-/** Timeout for the response to a change. */
+/** Response timeout for a change request. */
 export function responseTimeout({ timeoutMs }: Attempt): { readonly timeoutMs: Millis } {
   return { timeoutMs: timeoutMs + responseGraceMs }
 }

@@ -54,7 +54,7 @@ function typeNumber(resource: ConfigResource): number {
   return typeNumbers[resource.type]
 }
 
-/** Connects to the broker in question for broker configs, because only that broker knows its static configs. */
+/** Connects to the target broker for broker configs, because only that broker knows its static configs. */
 async function connectionFor(cluster: Cluster, resource: ConfigResource): Promise<Connection> {
   if (resource.type !== 'broker' || resource.name === '') return cluster.anyBroker()
   const id = Number(resource.name)
@@ -64,7 +64,7 @@ async function connectionFor(cluster: Cluster, resource: ConfigResource): Promis
   return cluster.broker(id)
 }
 
-/** Topics per DescribeConfigs request. */
+/** Maximum number of topics per DescribeConfigs request. */
 const topicsPerRequest = 500
 
 /**

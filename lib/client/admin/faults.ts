@@ -29,7 +29,7 @@ export async function describeFaults(cluster: Cluster, nodeId: NodeId): Promise<
 
 async function commandFaults(connection: Connection, { heal, faults = [] }: FaultCommand): Promise<readonly Fault[]> {
   const healPeers = heal === undefined || heal === 'all' ? null : [...heal]
-  // Apache Kafka does not know this API and closes the connection.
+  // Apache Kafka does not support this API and closes the connection.
   const response = await connection.request(
     injectFaultsApi,
     { heal: heal === 'all', healPeers, faults: faults.map(faultFields) },

@@ -14,7 +14,7 @@ import { ResponseError, checkCode, ClientError, shouldRetry } from '../errors.ts
 /** Maximum number of groups to process concurrently. */
 const maxParallel = 16
 
-/** An entry of the list of groups. */
+/** An entry in the group list. */
 export interface ListedGroup {
   readonly groupId: string
   /** `consumer` for consumer groups, or an empty string for a group that only has committed offsets. */
@@ -228,7 +228,7 @@ export async function deleteGroups(
   })
 }
 
-/** Runs a function for each group with bounded concurrency. An ResponseError becomes that group's outcome. */
+/** Runs a function for each group with bounded concurrency. A ResponseError becomes that group's outcome. */
 export async function eachGroup<T>(
   groupIds: readonly string[],
   run: (groupId: string) => Promise<T>,

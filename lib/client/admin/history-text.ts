@@ -144,7 +144,7 @@ function causeOf(
     case 'brokerLostLog':
       return `${node} may have lost records (its machine went down, or its disk was replaced or damaged), and must catch up first`
     case 'brokerOutdatedDisk':
-      return `${node} started from a data directory that is not the one of its last run (an older copy, or an empty one), and must catch up first`
+      return `${node} started from a data directory other than the one from its last run (an older copy or an empty directory), and must catch up first`
     case 'leaderLackedRecords':
       return `${node} holds committed records that the leader${before.leader === null ? '' : `, node ${before.leader},`} was missing`
     case 'longerLog':

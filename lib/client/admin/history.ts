@@ -1,4 +1,4 @@
-/** The history of a topic's partitions, from the metadata log of a Samsa node. */
+/** Reads the history of a topic's partitions from the metadata log of a Samsa node. */
 import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { describePartitionHistory as describePartitionHistoryApi } from '../../protocol/schemas/10002-describe-partition-history.ts'

@@ -18,7 +18,7 @@ export interface GroupState {
   readonly committed: readonly CommittedOffset[]
 }
 
-/** The first API versions that accept firstBatchedVersion groups in one request. */
+/** The first API versions that accept multiple groups in one request. */
 const firstBatchedVersion = { findCoordinator: 4, offsetFetch: 8 } as const
 /** Later versions of OffsetFetch have topic ids instead of names. */
 const offsetsByName = 9

@@ -16,7 +16,7 @@ export interface TopicDescription extends Omit<TopicInfo, 'partitions'> {
   readonly partitions: readonly PartitionDescription[]
 }
 
-/** Partitions per response. */
+/** Maximum number of partitions per response. */
 const pageSize = 2000
 
 /**

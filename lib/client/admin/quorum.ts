@@ -145,7 +145,7 @@ export async function transferLeadership(
   timeoutMs: Millis,
 ): Promise<{ readonly leaderId: NodeId; readonly leaderEpoch: Epoch }> {
   return retryChange(cluster, timeoutMs, async (connection, attempt) => {
-    // Kafka has no such API; its brokers close the connection.
+    // Apache Kafka does not support this API and closes the connection.
     const settings = { ...responseTimeout(attempt), unadvertised: true } as const
     const response = await connection.request(
       transferLeadershipApi,

@@ -26,7 +26,7 @@ export async function listQuotas(cluster: Cluster, timeoutMs: Millis): Promise<r
 }
 
 /**
- * Sets the given quotas of an entity and leaves its others unchanged. An undefined value removes a quota. With
+ * Sets the given quotas of an entity and leaves its other quotas unchanged. An undefined value removes a quota. With
  * `validateOnly`, nothing is changed.
  */
 export async function setQuotas(

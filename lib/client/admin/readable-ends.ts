@@ -211,7 +211,7 @@ function finish(result: ScanResult, readable: Offset): 'done' {
 async function endOfRecords(batch: FetchedBatch, { from, scanned }: Search): Promise<Offset | undefined> {
   if (batch.skipped || recordCount(batch.bytes) === 0) return undefined
   if (recordCount(batch.bytes) === lastOffsetDelta(batch.bytes) + 1) return lastOffset(batch.bytes) + 1
-  // Compaction has removed some of its records.
+  // Compaction has removed some of the batch's records.
   const { records } = await decodedBatch({ ...batch, from, to: scanned.end })
   const last = records.at(-1)
   return last === undefined ? undefined : last.offset + 1

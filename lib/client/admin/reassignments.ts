@@ -90,7 +90,7 @@ export async function reassignmentsIfSupported(cluster: Cluster, timeoutMs: numb
   }
 }
 
-/** Partitions per request. */
+/** Maximum number of partitions per request. */
 const requestSize = 1000
 
 /** Starts reassignments in batches, and returns the errors keyed by partition. */

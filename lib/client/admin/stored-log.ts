@@ -39,7 +39,7 @@ export interface StoredSegment {
   readonly maxTimestamp: Timestamp
 }
 
-/** Some batches of a replica, with the state of its log. */
+/** A page of a replica's batches, with the state of its log. */
 export interface LogPage {
   readonly nodeId: NodeId
   readonly logStartOffset: Offset

@@ -8,7 +8,7 @@ export interface ThrottledClient {
   readonly broker: number
   readonly user: string
   readonly clientId: string
-  /** Kafka's name of the quota, such as `producer_byte_rate`. */
+  /** Kafka's name for the quota, such as `producer_byte_rate`. */
   readonly quota: string
   /** How long the client has been throttled. */
   readonly forMs: Millis

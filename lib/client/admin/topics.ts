@@ -1,4 +1,4 @@
-/** Topics, partitions, and the cluster as a whole. All functions throw ResponseError and ClientError. */
+/** Admin operations for topics, partitions and the cluster. All functions throw ResponseError and ClientError. */
 import type { Millis, NodeId, Offset, TopicId } from '../../common/ids.ts'
 import { zeroUuid } from '../../common/ids.ts'
 import { createTopics as createTopicsApi } from '../../protocol/schemas/19-create-topics.ts'

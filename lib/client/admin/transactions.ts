@@ -28,7 +28,7 @@ export interface OpenPartition extends NamedPartition {
 
 /** An open or completed transaction. */
 export interface TransactionInfo {
-  /** The transactional id, or null if no coordinator knows the transaction. */
+  /** The transactional id, or null if no coordinator is tracking the transaction. */
   readonly transactionalId: string | null
   /** Kafka's name for the state, such as Ongoing or CompleteCommit, or Hanging if no coordinator will complete it. */
   readonly state: string
@@ -130,7 +130,7 @@ async function openAt(
   )
 }
 
-/** Lists the transactions that the coordinators know, including the partitions of open ones. */
+/** Lists the transactions that the coordinators are tracking, including the partitions of open transactions. */
 async function knownTransactions(cluster: Cluster) {
   const { brokers } = await cluster.metadata([])
   const all = await Promise.all(

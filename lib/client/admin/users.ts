@@ -14,7 +14,7 @@ const mechanisms = [
   { name: 'SCRAM-SHA-512', code: 2 },
 ] as const
 
-/** Kafka's default. */
+/** The PBKDF2 iteration count for new credentials. */
 const iterations = 8192
 
 /** A user and the SCRAM mechanisms for which it has credentials. */
@@ -80,7 +80,7 @@ export function scramCredentials({ name, password, salt }: NewPassword) {
   })
 }
 
-/** Deletes a user with all credentials. */
+/** Deletes a user and all of the user's credentials. */
 export async function deleteUser(cluster: Cluster, user: User, timeoutMs: Millis): Promise<void> {
   for (const { name, code } of mechanisms) {
     if (!user.mechanisms.includes(name)) continue

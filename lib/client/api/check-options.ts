@@ -12,7 +12,7 @@ type Kind = 'string' | 'number' | 'boolean' | 'function' | 'any' | readonly (str
 
 type AnyOptions = AdminOptions & ProducerOptions<unknown, unknown, unknown> & ConsumerOptions<unknown, unknown, unknown>
 
-/** The options of all clients are accepted by each client, so that they can share one options object. */
+/** Each client accepts the options of all clients, so that they can share one options object. */
 const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   bootstrapServers: 'any',
   ssl: 'any',

@@ -53,7 +53,10 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   /** Number of processed records in the chunk. The next `#inFlight` records have been delivered to the application. */
   #processed = 0
   #inFlight = 0
-  /** Number of records in flight when the last loop exited. They are redelivered unless `commit` is called first. */
+  /**
+   * Number of records in flight when the last loop exited. These records are redelivered unless `commit` is called
+   * first.
+   */
   #abandoned = 0
   #onIdle: (() => void) | undefined
   /** Whether a loop is waiting for records. */
@@ -108,7 +111,9 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     return metadata
   }
 
-  /** Prefers the epoch of the current chunk, because a truncation may have removed it from the epoch history. */
+  /**
+   * Prefers the epoch of the current chunk, because a truncation may have removed that epoch from the epoch history.
+   */
   readonly #epochBefore: EpochBefore = (partition, offset) => {
     const chunk = this.#isCurrent(partition) ? this.#chunk : undefined
     const first = chunk?.records[0]?.offset ?? Infinity

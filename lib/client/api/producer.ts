@@ -142,7 +142,7 @@ export class Producer<
 
   /**
    * Sends all buffered records immediately, and resolves when they have been acknowledged. Throws the first KafkaError
-   * of an enqueued record.
+   * from an enqueued record.
    */
   async flush(): Promise<void> {
     await this.#lifetime.during(async () => this.#producer?.flush())

@@ -67,7 +67,7 @@ export interface Truncation extends TopicPartition {
   readonly from: number
   /** The offset at which the consumer resumes. It is lower than `from`. */
   readonly to: number
-  /** True if the topic was deleted and recreated. False if a replica that did not have the records became leader. */
+  /** True if the topic was deleted and recreated. False if a replica that was missing the records became leader. */
   readonly isNewTopic: boolean
 }
 

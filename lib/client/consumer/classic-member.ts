@@ -1,6 +1,6 @@
 /**
- * A group member with the classic protocol: the group's leader assigns partitions, by default ranges, and in each
- * rebalance all members revoke everything and rejoin (eager rebalancing).
+ * A group member that uses the classic protocol: the group leader assigns partitions (by default with the range
+ * assignor), and in each rebalance all members revoke everything and rejoin (eager rebalancing).
  */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -26,10 +26,10 @@ import { InterruptibleDelay } from '../interruptible-delay.ts'
 const protocolType = 'consumer'
 const memberIdRequired = errorCode('MEMBER_ID_REQUIRED')
 
-/** Why a generation ended: the group rebalances, or this member was removed. */
+/** The reason why a generation ended: the group is rebalancing, or this member was removed. */
 type GenerationEnd = 'rebalance' | 'lost'
 
-/** Uses JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
+/** A group member that uses JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
 export class ClassicMember implements GroupMember {
   readonly #deps: MemberDeps
   readonly #delay: InterruptibleDelay
@@ -61,8 +61,8 @@ export class ClassicMember implements GroupMember {
     const { cluster, coordinator: joining, options } = this.#deps
     // A static member does not send LeaveGroup, because it may return within its session timeout.
     if (this.#memberId === '' || options.instanceId !== undefined) return
-    // Use another connection: on this one, the broker would respond to the pending JoinGroup first, which can take
-    // minutes.
+    // Use another connection: on the current connection, the broker would respond to the pending JoinGroup first, which
+    // can take minutes.
     const coordinator = this.#isJoining ? new GroupCoordinator(cluster, joining.groupId) : joining
     const member = { memberId: this.#memberId, groupInstanceId: null, reason }
     const input = { groupId: coordinator.groupId, memberId: this.#memberId, members: [member] }
@@ -173,7 +173,7 @@ export class ClassicMember implements GroupMember {
     const { listener } = this.#deps
     const flat = assigned.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
     const ending = this.#sendHeartbeats(() => false)
-    // Reconciling may wait for the application; losing the member ends that wait.
+    // Reconciling may wait for the application; that wait ends if the member is removed from the group.
     const [end] = await Promise.all([
       ending.then((how) => (how === 'lost' ? listener.lost().then(() => how) : how)),
       listener.reconcile(flat),

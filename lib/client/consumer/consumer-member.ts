@@ -1,7 +1,8 @@
 /**
- * A group member with the consumer protocol (KIP-848). It sends only heartbeats, and the responses contain its target
- * assignment. It revokes partitions first and acknowledges that; the coordinator assigns new ones once other members
- * have revoked them. After any failure the next heartbeat is a full one, so lost responses do no harm.
+ * A group member that uses the consumer protocol (KIP-848). It sends only heartbeats, and the responses contain its
+ * target assignment. It revokes partitions first and acknowledges that; the coordinator assigns new partitions once
+ * other members have revoked them. After any failure the next heartbeat includes all fields, so lost responses do no
+ * harm.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Millis, TopicId } from '../../common/ids.ts'
@@ -19,7 +20,7 @@ const leaveStaticEpoch = -2
 
 type Assigned = readonly { readonly topicId: TopicId; readonly partitions: readonly number[] }[]
 
-/** Uses ConsumerGroupHeartbeat. */
+/** A group member that uses ConsumerGroupHeartbeat. */
 export class ConsumerMember implements GroupMember {
   readonly #deps: MemberDeps
   readonly #memberId: string
@@ -33,7 +34,7 @@ export class ConsumerMember implements GroupMember {
   #reconciling = false
   /** The next heartbeat must contain `#owned`. */
   #mustAcknowledge = false
-  /** The next heartbeat must have all fields, since the coordinator may not know them. */
+  /** The next heartbeat must include all fields, since the coordinator may not know them. */
   #mustSendFull = true
   /** Increases when the member is fenced and rejoins; work for an earlier incarnation is dropped. */
   #incarnation = 0
@@ -140,7 +141,7 @@ export class ConsumerMember implements GroupMember {
     return this.#owned.map(({ topicId, partitions }) => ({ topicId, partitions: [...partitions] }))
   }
 
-  /** Reconciles with the target assignment, again if that changes in the meantime. */
+  /** Reconciles with the target assignment, and repeats if the target changes in the meantime. */
   async #reconcile(): Promise<void> {
     if (this.#reconciling) return
     this.#reconciling = true

@@ -10,10 +10,10 @@ export interface ConsumerOptions {
   /** How long a broker may wait for `minBytes`. */
   readonly maxWaitMs: Millis
   readonly minBytes: number
-  /** Limit for one response; a larger batch is still returned whole. */
+  /** Maximum size of a response. A larger batch is still returned in full. */
   readonly maxBytes: number
   readonly partitionMaxBytes: number
-  /** Fetching stops while this much is buffered. */
+  /** Fetching stops while this many bytes are buffered. */
   readonly maxBufferedBytes: number
   /** The consumer's rack, for fetching from a nearby replica (KIP-392). If it is empty, only leaders are used. */
   readonly rackId: string

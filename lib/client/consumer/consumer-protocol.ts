@@ -8,7 +8,7 @@ import type { Decoded, Encodable, Fields, MessageSchema } from '../../protocol/s
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../protocol/schemas/consumer-protocol.ts'
 import { Writer } from '../../protocol/writer.ts'
 
-/** Some partitions of a topic. */
+/** A topic and a list of its partitions. */
 export interface NamedPartitions {
   readonly topic: string
   readonly partitions: readonly number[]

@@ -1,4 +1,4 @@
-/** OffsetForLeaderEpoch: asks a leader where epochs end in its log (KIP-320). */
+/** OffsetForLeaderEpoch: queries a leader for the end offsets of leader epochs (KIP-320). */
 import { errorName } from '../../common/errors.ts'
 import { offsetForLeaderEpoch } from '../../protocol/schemas/23-offset-for-leader-epoch.ts'
 import type { Connection } from '../connection.ts'

@@ -9,7 +9,7 @@ import type { RequestInput, ResponseOf } from '../../protocol/schema.ts'
 import type { fetch as fetchApi } from '../../protocol/schemas/01-fetch.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 
-/** The epoch of a full request that asks for a session. */
+/** The epoch of a full request that creates a session. */
 const newSession = 0
 const maxEpoch = 0x7fffffff
 
@@ -96,7 +96,8 @@ export class FetchSession<F extends PartitionFetch> {
   }
 
   /**
-   * Updates the session from a response. Returns false after a session error, and the next request is then a full one.
+   * Updates the session from a response. Returns false after a session error, in which case the next request is a full
+   * fetch.
    */
   accepts({ errorCode, sessionId }: ResponseOf<typeof fetchApi>): boolean {
     if (sessionErrors.has(errorName(errorCode))) {
@@ -119,7 +120,7 @@ export class FetchSession<F extends PartitionFetch> {
     return this.#usesIds ? (this.#names.get(topicId) ?? '') : topic
   }
 
-  /** Replaces the session with the next request, for example because the broker may have missed the last one. */
+  /** Replaces the session with the next request, for example because the broker may have missed the last request. */
   reset(): void {
     this.#epoch = newSession
   }

@@ -29,7 +29,10 @@ export interface RecordChunk {
   readonly topic: string
   readonly partition: number
   readonly records: readonly ConsumedRecord[]
-  /** Where to continue. Not always the last record's offset + 1, since compaction and control records leave gaps. */
+  /**
+   * The next offset to fetch. It is not always the last record's offset + 1, since compaction and control records leave
+   * gaps.
+   */
   readonly nextOffset: Offset
   /** The partition's high watermark at the time of the fetch. */
   readonly highWatermark: Offset
@@ -55,7 +58,7 @@ export interface FetchedBatch {
   /** Records at or after this offset are also dropped. */
   readonly to: Offset
   readonly highWatermark: Offset
-  /** A control batch, or one of an aborted transaction: it only advances the offset. */
+  /** True for a control batch or a batch from an aborted transaction. Such a batch only advances the offset. */
   readonly skipped: boolean
 }
 

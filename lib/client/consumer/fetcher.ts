@@ -75,7 +75,7 @@ export class Fetcher {
     this.#options = { ...defaultConsumerOptions, ...options }
   }
 
-  /** Adds partitions, or seeks in those already assigned, which drops their buffered records. */
+  /** Adds partitions, or seeks in partitions that are already assigned and drops their buffered records. */
   assign(assignments: readonly Assignment[]): void {
     for (const assignment of assignments) {
       const { topic, partition, offset, epochs } = assignment
@@ -90,7 +90,7 @@ export class Fetcher {
     this.#fetchMore()
   }
 
-  /** As `assign`, but has no effect on a partition that is not assigned. */
+  /** Like `assign`, but has no effect on a partition that is not assigned. */
   seek({ topic, partition }: NamedPartition, offset: Offset): void {
     if (this.#positions.has(partitionKey({ topic, partition }))) this.assign([{ topic, partition, offset }])
   }
@@ -300,7 +300,10 @@ export class Fetcher {
     this.#fetchMore()
   }
 
-  /** Rewinds a position that has diverged from the leader's log. `end` is the leader's end of its last epoch. */
+  /**
+   * Rewinds a position that has diverged from the leader's log. `end` is the leader's end offset for the position's
+   * last epoch.
+   */
   #compare(position: Position, leaderEpoch: LeaderEpoch, end: EpochEnd): void {
     if (end.epoch < 0 || end.endOffset < 0) return this.#outOfRange(position, '')
     const { epochs, offset } = position

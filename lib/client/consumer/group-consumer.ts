@@ -1,7 +1,7 @@
 /**
  * Reads topics as a member of a group. Delivery is at least once: a chunk counts as processed when the next one is
- * requested, and only processed records are committed: at intervals, before partitions are revoked, and on close. A
- * change of the coordinator does not cause records to be read again.
+ * requested. Only processed records are committed, which happens periodically, before partitions are revoked, and on
+ * close. A coordinator change does not cause records to be read again.
  */
 import type { LeaderEpoch, Millis, Offset } from '../../common/ids.ts'
 import type { Timer } from '../../common/ports.ts'
@@ -97,8 +97,8 @@ export class GroupConsumer {
   }
 
   /**
-   * Marks the previous chunk as processed and waits for the next; undefined once the consumer is closed. Throws
-   * ResponseError and ClientError after a fatal error.
+   * Marks the previous chunk as processed and waits for the next chunk. Returns undefined once the consumer is closed.
+   * Throws ResponseError and ClientError after a fatal error.
    */
   async next(): Promise<RecordChunk | undefined> {
     this.#finishProcessing()
@@ -194,7 +194,9 @@ export class GroupConsumer {
     this.#inFlight.last = chunk
   }
 
-  /** Continues at `offset`, which the next commit may commit. Has no effect on partitions that are not assigned. */
+  /**
+   * Moves the position to `offset`, which the next commit may store. Has no effect on partitions that are not assigned.
+   */
   seek(partition: NamedPartition, offset: Offset): void {
     const held = this.#assigned.get(partition)
     if (held === undefined || held.isRevoked) return
@@ -222,12 +224,12 @@ export class GroupConsumer {
     this.#consumer.resume(partition)
   }
 
-  /** Replaces the assignment, by default all partitions of the topics. Only with the protocol `manual`. */
+  /** Replaces the assignment, which defaults to all partitions of the topics. Requires the `manual` protocol. */
   assign(partitions: readonly NamedPartition[]): void {
     if (this.#member instanceof ManualMember) this.#member.assign(partitions)
   }
 
-  /** Throws ResponseError if the application has lost its partitions since it asked for records. */
+  /** Throws ResponseError if the application has lost its partitions since it last polled. */
   assertNotLost(): void {
     if (this.#loss !== undefined) throw this.#loss
   }

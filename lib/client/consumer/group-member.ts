@@ -29,9 +29,9 @@ export interface MemberOptions {
 export interface MemberListener {
   /** Revokes partitions that are not in this assignment, then adds new ones. Resolves once both are done. */
   reconcile(partitions: readonly NamedPartition[]): Promise<void>
-  /** The member was removed from the group; others may already read its partitions. */
+  /** The member was removed from the group; other members may already be reading its partitions. */
   lost(): Promise<void>
-  /** A fatal error: the member does not rejoin. */
+  /** Called after a fatal error. The member does not rejoin. */
   failed(error: Error): void
   /** Called with each error that is retried. */
   retrying(error: Error): void

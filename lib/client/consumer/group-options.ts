@@ -17,10 +17,7 @@ export interface GroupConsumerOptions extends Partial<Omit<MemberOptions, 'topic
    * `manual` does not join the group; see `assign`.
    */
   readonly protocol?: 'newest' | 'consumer' | 'classic' | 'manual'
-  /**
-   * Where to start without a committed offset, or with one that is no longer in the log; `none` throws
-   * OFFSET_OUT_OF_RANGE.
-   */
+  /** Where to start if there is no committed offset or it is out of range; `none` throws OFFSET_OUT_OF_RANGE. */
   readonly offsetReset?: 'earliest' | 'latest' | 'none'
   /** Interval between automatic commits, or undefined to disable periodic commits. */
   readonly autoCommitMs?: Millis | undefined

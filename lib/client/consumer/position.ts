@@ -11,10 +11,10 @@ export interface Assignment extends NamedPartition {
   readonly epochs?: LeaderEpochs
 }
 
-/** Where the consumer is in an assigned partition. */
+/** The consumer's position in an assigned partition. */
 export interface Position extends NamedPartition {
   readonly key: string
-  /** Offset of the next fetch; buffered records are below. */
+  /** Offset of the next fetch. Buffered records have lower offsets. */
   offset: Offset
   readonly epochs: LeaderEpochs
   /** The leader epoch in which this position was validated, or -1 if it has not been validated. */
@@ -26,7 +26,7 @@ export interface Position extends NamedPartition {
   nearby: { readonly replica: NodeId; readonly until: Millis } | undefined
   lastFetch: Fetch | undefined
   isPaused: boolean
-  /** Backoff: monotonic time of the next attempt. */
+  /** The monotonic time at which the backoff ends. */
   notBefore: Millis
   /** Number of consecutive failures. */
   failures: number

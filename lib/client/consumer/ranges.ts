@@ -18,7 +18,10 @@ export type Start =
   | { readonly kind: 'offset'; readonly offset: Offset }
   | { readonly kind: 'time'; readonly timestamp: Timestamp }
 
-/** Integers from this value on are timestamps (September 2001 in milliseconds). No log has offsets this large. */
+/**
+ * Integers at or above this value are treated as timestamps (September 2001 in milliseconds). No log has offsets this
+ * large.
+ */
 const firstTimestamp = 1e12
 
 /**

@@ -1,4 +1,4 @@
-/** Where a consumer starts to read newly assigned partitions. */
+/** Determines the start offsets of newly assigned partitions. */
 import { type TopicId, zeroUuid } from '../../common/ids.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../admin/offsets.ts'
 import { fetchOffsets, type Membership } from '../admin/group-offsets.ts'

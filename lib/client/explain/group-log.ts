@@ -55,7 +55,7 @@ export interface GroupLog {
 }
 
 const offsetsTopic = '__consumer_offsets'
-/** Only this many of the latest records are read, which amounts to a few megabytes. */
+/** Maximum number of recent records to read, which amounts to a few megabytes. */
 const maxOffsets = 50_000
 const types = { offsetCommit: 1, groupMetadata: 2, consumerMember: 5, currentAssignment: 8 } as const
 

@@ -27,7 +27,7 @@ export interface BatchOutcome {
   readonly topic: string
   readonly partition: number
   readonly records: number
-  /** Bytes before compression. */
+  /** Size in bytes before compression. */
   readonly bytes: number
   /** The offset of the first record, or -1 if it is unknown. */
   readonly baseOffset: Offset
@@ -35,7 +35,7 @@ export interface BatchOutcome {
   readonly logAppendTime: Timestamp
   /** The delivery error, or undefined if the batch was acknowledged. */
   readonly error: Error | undefined
-  /** The batch failed, but its records may be in the log. */
+  /** True if the batch failed but its records may be in the log. */
   readonly mayBeStored: boolean
   /** False if the batch contains records from `append`, whose failure is reported only through this outcome. */
   readonly isObserved: boolean
@@ -55,7 +55,7 @@ export interface Batch {
   readonly openedAt: Millis
   /** Monotonic time at which the delivery times out. */
   readonly deadline: Millis
-  /** Position in its queue. */
+  /** The batch's position in its queue. */
   readonly order: number
   /** Sequence number of the first record; -1 before the batch is sent and without idempotence. */
   sequence: number
@@ -63,7 +63,7 @@ export interface Batch {
   mayBeStored: boolean
   bytes: Buffer | undefined
   attempts: number
-  /** Error of the last attempt. */
+  /** The error from the last attempt. */
   lastError: Error | undefined
   isObserved: boolean
   /** Whether the linger time has passed. The batch still accepts records until it can be sent. */
@@ -83,7 +83,7 @@ export interface BatchQueue {
   open: OpenBatch | undefined
   ready: Batch[]
   inFlight: Batch[]
-  /** Producer id and epoch of its sequence; undefined until the first batch is sent. */
+  /** The producer id and epoch that the sequence numbers belong to; undefined until the first batch is sent. */
   identity: ProducerIdentity | undefined
   nextSequence: number
   nextOrder: number
@@ -96,9 +96,9 @@ export interface BatchQueue {
   renumberFrom: number
   /** The connection on which the in-flight batches were sent. */
   connection: Connection | undefined
-  /** The last response on `connection` was a success. */
+  /** Whether the last response on `connection` was a success. */
   lastSucceeded: boolean
-  /** Backoff: monotonic time of the next attempt. */
+  /** The monotonic time at which the backoff ends. */
   notBefore: Millis
 }
 
@@ -160,7 +160,7 @@ export function closeBatch(queue: BatchQueue): void {
   queue.open = undefined
 }
 
-/** How batches are encoded. */
+/** Settings for encoding batches. */
 interface BatchFormat {
   readonly codec: CodecName
   readonly codecLevel: number | undefined
@@ -169,8 +169,8 @@ interface BatchFormat {
 }
 
 /**
- * Moves the first ready batch in flight and encodes it with its sequence number. `fresh` is the identity for a queue
- * without one.
+ * Marks the first ready batch as in flight and encodes it with its sequence number. `fresh` is the identity to use if
+ * the queue has none yet.
  */
 export function takeBatch(
   queue: BatchQueue,
@@ -211,7 +211,7 @@ function stampIdentity(bytes: Buffer, identity: ProducerIdentity, sequence: numb
   rewriteCrc(bytes)
 }
 
-/** Moves a failed batch back to its position among the ready ones. */
+/** Moves a failed batch back to its position among the ready batches. */
 export function requeue(queue: BatchQueue, batch: Batch): void {
   queue.inFlight = queue.inFlight.filter((other) => other !== batch)
   queue.ready.push(batch)
@@ -233,7 +233,7 @@ export function abandonSequence(queue: BatchQueue, batch: Batch): void {
   queue.renumberFrom = Math.min(queue.renumberFrom, from)
 }
 
-/** Whether the next batch needs a new sequence number and no earlier one is in flight. */
+/** Whether the next batch needs a new sequence number and no earlier batch is in flight. */
 export function mustRenumber({ ready, inFlight, renumberFrom }: BatchQueue): boolean {
   return inFlight.length === 0 && ready[0] !== undefined && ready[0].order >= renumberFrom
 }

@@ -2,9 +2,9 @@
  * Sends a producer's batches to the partition leaders, with up to five requests in flight per broker.
  *
  * With idempotence, a partition can also have five batches in flight, all on one connection. Batches that a hung leader
- * has not acknowledged are resent to the next leader before any others. If a batch fails and is retried, the later ones
- * are rejected as out of order and are also retried, in order. Without idempotence, a partition has only one batch in
- * flight, so that a retry cannot reorder records.
+ * has not acknowledged are resent to the next leader before any other batches. If a batch fails and is retried, the
+ * later batches are rejected as out of order and are also retried, in order. Without idempotence, a partition has only
+ * one batch in flight, so that a retry cannot reorder records.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import { type ErrorName, errorName } from '../../common/errors.ts'
@@ -41,7 +41,8 @@ import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 const produceByName = 12
 
 /**
- * A broker remembers the last five batches of a producer per partition; it would not recognize a retry of an older one.
+ * A broker remembers the last five batches of a producer per partition; it would not recognize a retry of an older
+ * batch.
  */
 const maxInSequence = 5
 
@@ -59,7 +60,7 @@ export interface SenderTransaction {
   /** The highest usable Produce version, if the client must add partitions to the transaction itself. */
   readonly maxVersion: number | undefined
   includes(partition: NamedPartition): boolean
-  /** Makes partitions part of the transaction. Throws ResponseError and ClientError. */
+  /** Adds partitions to the transaction. Throws ResponseError and ClientError. */
   join(partitions: readonly NamedPartition[]): Promise<void>
 }
 
@@ -117,7 +118,7 @@ export class BatchSender {
     this.#codecsLoaded = options.codec === 'none' || options.codec === 'gzip'
   }
 
-  /** Sends the batches that can be sent now, and schedules itself for the others. */
+  /** Sends the batches that can be sent now, and schedules another run for the remaining batches. */
   drain(): void {
     const sendable = this.#sendableByLeader()
     if (sendable.size === 0 || !this.#isReady()) return
@@ -308,8 +309,8 @@ export class BatchSender {
     const { acks, idempotent, maxInFlight } = this.#options
     if (next.order >= queue.renumberFrom) return false
     if (queue.inFlight.length === 0 || acks === 0) return true
-    // A leader accepts any sequence number from a producer that it does not know. So the first batch on a connection
-    // must succeed before a second one is sent.
+    // A leader accepts any sequence number from a producer for which it has no state, so the first batch on a
+    // connection must succeed before a second one is sent.
     return (
       idempotent &&
       queue.connection === connection &&
@@ -380,7 +381,7 @@ export class BatchSender {
   #succeed(queue: BatchQueue, batch: Batch, baseOffset: number, logAppendTime: number): void {
     this.#progressAt = Math.max(this.#progressAt, this.#now())
     queue.inFlight = queue.inFlight.filter((other) => other !== batch)
-    // An earlier batch that must be retried is sent alone.
+    // If an earlier batch must be retried, send it with no other batch in flight.
     queue.lastSucceeded = queue.ready[0] === undefined || queue.ready[0].order > batch.order
     this.#finish(queue, batch, { error: undefined, mayBeStored: false, baseOffset, logAppendTime })
   }

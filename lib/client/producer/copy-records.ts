@@ -68,7 +68,7 @@ function runsOf(records: readonly ConsumedRecord[]): readonly CopiedRun[] {
     const last = runs.at(-1)
     if (last !== undefined && offset === last.source + last.length && target === last.target + last.length)
       last.length++
-    // If one source record produced several, its offset maps to the first of them.
+    // If one source record produced several records, its offset maps to the first of them.
     else if (last === undefined || offset >= last.source + last.length) runs.push({ source: offset, target, length: 1 })
   }
   return runs

@@ -1,5 +1,5 @@
 /**
- * Collects records into a batch per partition, which is sent when it is full or `lingerMs` old. Memory is bounded:
+ * Collects records into one batch per partition, which is sent when it is full or `lingerMs` old. Memory is bounded:
  * `append` returns a promise while too much is buffered. Idempotent by default, so that retries do not store records
  * twice.
  */
@@ -31,7 +31,7 @@ export interface ProducerRecord extends RecordInput {
   readonly partition?: number
 }
 
-/** Codec for batches. */
+/** The compression codec for batches. */
 export type Compression = CodecName
 
 /** Producer settings. See `defaultProducerOptions` for the defaults. */
@@ -46,7 +46,7 @@ export interface ProducerOptions {
   /** A batch is sent when it reaches this size. A single record may be larger. */
   readonly batchBytes: number
   readonly lingerMs: Millis
-  /** When more than this is buffered, `append` returns a promise to apply backpressure. */
+  /** When more than this many bytes are buffered, `append` returns a promise to apply backpressure. */
   readonly maxBufferedBytes: number
   readonly maxRequestBytes: number
   /** Maximum number of in-flight requests per broker. Idempotence allows at most 5. */

@@ -48,10 +48,10 @@ const fatalErrors: ReadonlySet<KafkaError['code']> = new Set([
   'CLIENT_CLOSED',
 ])
 
-/** Errors of EndTxn that prove that the transaction was not committed. */
+/** EndTxn errors that prove that the transaction was not committed. */
 const notCommittedErrors: ReadonlySet<KafkaError['code']> = new Set(['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'])
 
-/** Whether the cluster has transactions. Throws ClientError. */
+/** Whether the cluster supports transactions. Throws ClientError. */
 export async function hasTransactions(cluster: Cluster): Promise<boolean> {
   return (await cluster.anyBroker()).supports(txnOffsetCommit, 0)
 }
@@ -68,7 +68,8 @@ export class TransactionalProducer {
   /** Whether InitProducerId must be sent before the next transaction. */
   #needsEpoch = true
   /**
-   * Serializes InitProducerId requests, because a delayed one that arrived after a newer one would fence this producer.
+   * Serializes InitProducerId requests, because a delayed request that arrived after a newer request would fence this
+   * producer.
    */
   #gettingEpoch: Promise<void> = Promise.resolve()
   #hasOwnEpochs = false
@@ -76,7 +77,7 @@ export class TransactionalProducer {
   #isOpen = false
   /** Partitions and groups of the open transaction. */
   readonly #joined = new Set<string>()
-  /** Failure of a record or request in the open transaction, which then cannot be committed. */
+  /** The error from a failed record or request. Once it is set, the open transaction cannot be committed. */
   #failure: Error | undefined
   /** Set when no more transactions are possible, because a commit's outcome is unknown or the producer was fenced. */
   #fatal: TransactionError | undefined
@@ -119,7 +120,7 @@ export class TransactionalProducer {
     return (this.#producer ??= this.#newProducer())
   }
 
-  /** Commits offsets of a consumer group with the transaction. Throws TransactionError. */
+  /** Commits a consumer group's offsets as part of the transaction. Throws TransactionError. */
   async sendOffsets(offsets: readonly OffsetInTransaction[], member: GroupMember): Promise<void> {
     await this.#inTransaction(async (identity) => {
       const { groupId, memberId, groupInstanceId, generationId } = member

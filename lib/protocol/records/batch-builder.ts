@@ -65,7 +65,7 @@ export class BatchBuilder {
     const { value } = record
     const headers = record.headers ?? []
     const offsetDelta = this.#count
-    if (!Number.isSafeInteger(timestamp)) throw new TypeError(`A timestamp is a whole number, not ${timestamp}.`)
+    if (!Number.isSafeInteger(timestamp)) throw new TypeError(`A timestamp must be a whole number, not ${timestamp}.`)
     const baseTimestamp = offsetDelta === 0 ? timestamp : this.#baseTimestamp
     const timestampDelta = timestamp - baseTimestamp
     let size =

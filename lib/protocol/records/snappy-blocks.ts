@@ -1,6 +1,6 @@
 /**
  * Finds the blocks of snappy data. The Java client and kafkajs write a 16-byte header and blocks with an int32 length;
- * librdkafka writes one raw block. The output size in a block is checked before it is decompressed.
+ * librdkafka writes one raw block. Each block's declared output size is checked before the block is decompressed.
  */
 import { CodecError } from './codec-error.ts'
 
@@ -8,7 +8,7 @@ const magic = 0x82534e41
 const magicRest = 0x50505900
 const headerBytes = 16
 
-/** A copy instruction of 3 bytes yields at most 64. */
+/** A copy instruction of 3 bytes yields at most 64 bytes. */
 const maxExpansion = 22
 
 /** Returns the raw blocks as views. Throws CodecError if a size is invalid or the output exceeds `maxOutputBytes`. */
@@ -38,7 +38,7 @@ function framed(bytes: Buffer): Buffer[] {
   let position = headerBytes
   while (position < bytes.length) {
     if (isFramed(bytes, position)) {
-      position += headerBytes // Concatenated streams have a header each.
+      position += headerBytes // Each concatenated stream has its own header.
       continue
     }
     if (bytes.length - position < 4) throw new CodecError('garbage', 'snappy: truncated block length')

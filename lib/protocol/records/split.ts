@@ -10,7 +10,7 @@ export interface SplitRecords {
    * Views of the complete batches. They may be messages of an older format, whose length field is in the same position.
    */
   readonly batches: readonly Buffer[]
-  /** Bytes after the last complete batch: a fetch may end with a truncated one. */
+  /** Bytes after the last complete batch: a fetch may end with a truncated batch. */
   readonly trailingBytes: number
   /** True if an invalid length was found, in which case the rest cannot be read. */
   readonly corrupt: boolean

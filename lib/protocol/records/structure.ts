@@ -10,15 +10,15 @@ export type RecordsFault =
   | 'length'
   /** A length or count exceeds its enclosing structure, or a record's fields do not match its length. */
   | 'malformed'
-  /** There are fewer records than the header's count, or bytes after them. */
+  /** There are fewer records than the header's count, or there are trailing bytes. */
   | 'count'
   /** Offset deltas are not 0, 1, 2 … */
   | 'offsets'
 
-/** The result of `checkStructure`; the other fields are valid only without a fault. */
+/** The result of `checkStructure`; the other fields are valid only if no error was found. */
 export interface RecordsStructure {
   readonly fault: RecordsFault
-  /** Index of the record at fault, or -1. */
+  /** Index of the invalid record, or -1. */
   readonly faultAt: number
   /** The largest timestamp, relative to the batch's base timestamp. */
   readonly maxTimestampDelta: number

@@ -1,6 +1,6 @@
 /**
- * Zstandard, from Node (22.15 and later) or WebAssembly. Before decompression, the output size of each frame is taken
- * from its header or estimated from its blocks, and checked against the caller's limit.
+ * Zstandard compression, using Node.js (22.15 and later) or WebAssembly. Before decompression, the output size of each
+ * frame is taken from its header or estimated from its blocks, and checked against the caller's limit.
  */
 import * as zlib from 'node:zlib'
 import { CodecError } from './codec-error.ts'
@@ -101,7 +101,7 @@ function decompressScanned(
     if (output.length <= left) return output
   } catch (error) {
     // If the estimate is within the limit, the data must be invalid. Otherwise it may be too large instead; the
-    // libraries report both cases alike.
+    // libraries report both cases the same way.
     if (boundBytes <= left) throw error
   }
   throw tooLarge(maxOutputBytes)

@@ -1,4 +1,4 @@
-/** OffsetCommit (8), versions 2–10 (topic ids from 10). */
+/** OffsetCommit (8), versions 2–10. Version 10 uses topic ids. */
 import { api, array, int16, int32, int64, string, uuid } from '../schema.ts'
 
 export const offsetCommit = api(8, 'OffsetCommit', '2-10', '8+', {

@@ -1,4 +1,4 @@
-/** OffsetFetch (9), versions 1–10 (several groups from 8, topic ids from 10). */
+/** OffsetFetch (9), versions 1–10. Version 8 adds batching of groups, and version 10 uses topic ids. */
 import { api, array, bool, int16, int32, int64, listOf, string, uuid } from '../schema.ts'
 
 export const offsetFetch = api(9, 'OffsetFetch', '1-10', '6+', {

@@ -1,6 +1,6 @@
 /**
- * DumpLog (10003), version 0, a Samsa extension: batches stored by one replica of a partition, leader or follower,
- * including uncommitted ones.
+ * DumpLog (10003), version 0, a Samsa extension: returns the batches stored by one replica (leader or follower),
+ * including uncommitted batches.
  */
 import { api, array, bool, int16, int32, int64, records, string } from '../schema.ts'
 
@@ -10,7 +10,7 @@ export const dumpLog = api(10003, 'DumpLog', '0', '0+', {
     partition: int32('0+'),
     /** The first offset to return, or -1 for the log start offset. */
     fromOffset: int64('0+', { default: -1 }),
-    /** The size limit. Nodes may apply a lower one, but always return at least one batch. */
+    /** The size limit. Nodes may apply a lower limit, but always return at least one batch. */
     maxBytes: int32('0+', { default: 1048576 }),
   },
   response: {

@@ -21,7 +21,7 @@ export const describeGroupActivity = api(10005, 'DescribeGroupActivity', '0', '0
     throttleTimeMs: int32('0+', { default: 0 }),
     errorCode: int16('0+'),
     errorMessage: string('0+', { nullable: '0+', default: null }),
-    /** Members that have not been seen to leave. `agoMs` is the time since their last request. */
+    /** Members that are not known to have left. `agoMs` is the time since their last request. */
     members: array('0+', { memberId: string('0+'), ...client, isConnected: bool('0+') }),
     /** Former members, oldest first. */
     ended: array('0+', {

@@ -13,7 +13,7 @@ export const describeThrottledClients = api(10006, 'DescribeThrottledClients', '
     clients: array('0+', {
       user: string('0+'),
       clientId: string('0+'),
-      /** Kafka's name of the quota. */
+      /** Kafka's name for the quota. */
       quota: string('0+'),
       /** Time since the throttling started. */
       agoMs: int64('0+'),

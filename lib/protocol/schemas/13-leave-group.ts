@@ -1,4 +1,4 @@
-/** LeaveGroup (13), versions 0–5 (several members from 3). */
+/** LeaveGroup (13), versions 0–5. Version 3 adds batching of members. */
 import { api, array, int16, int32, string } from '../schema.ts'
 
 export const leaveGroup = api(13, 'LeaveGroup', '0-5', '4+', {

@@ -1,4 +1,4 @@
-/** EndTxn (26), versions 0–5: the response has the producer's next epoch from 5 (KIP-890). */
+/** EndTxn (26), versions 0–5. From version 5, the response contains the producer's next epoch (KIP-890). */
 import { api, bool, int16, int32, int64, string } from '../schema.ts'
 
 export const endTxn = api(26, 'EndTxn', '0-5', '3+', {

@@ -1,4 +1,7 @@
-/** ListTransactions (66), versions 0–2 (KIP-664): duration from 1 (KIP-994), pattern from 2 (KIP-1152). */
+/**
+ * ListTransactions (66), versions 0–2 (KIP-664). Version 1 adds a duration filter (KIP-994), and version 2 adds a
+ * pattern filter (KIP-1152).
+ */
 import { api, array, int16, int32, int64, listOf, string } from '../schema.ts'
 
 export const listTransactions = api(66, 'ListTransactions', '0-2', '0+', {

@@ -1,4 +1,4 @@
-/** The schemas of all APIs, one line each, by key. lib/node/server/apis/index.ts has the handler of each. */
+/** The schemas of all APIs, ordered by API key. Their handlers are in lib/node/server/apis/index.ts. */
 export { produce } from './00-produce.ts'
 export { fetch } from './01-fetch.ts'
 export { listOffsets } from './02-list-offsets.ts'

@@ -26,7 +26,8 @@ const retryMs = { first: 500, max: 60_000 }
 const slowWriteMs = 10_000
 /**
  * How long records that violate a constraint wait for the records they depend on: `next` per additional batch, and
- * `max` in total. A single partition uses `alone`, because those records follow within the source's next transaction.
+ * `max` in total. A task with a single partition uses `alone`, because those records follow within the source's next
+ * transaction.
  */
 const orderMs = { next: 1000, alone: 2000, max: 10_000 }
 const orderRecords = 20_000
@@ -129,8 +130,8 @@ class SinkTask {
 
   /**
    * Positions newly assigned partitions. A sink that stores offsets can be at most one write ahead of the group's
-   * committed offset, and then resumes from its own. Any other committed offset was set deliberately and takes
-   * precedence.
+   * committed offset, and then resumes from its stored offset. Any other committed offset was set deliberately and
+   * takes precedence.
    */
   async #assigned(consumer: GroupConsumer, sink: Sink, partitions: readonly NamedPartition[]): Promise<void> {
     for (const partition of partitions)
@@ -245,7 +246,7 @@ class SinkTask {
     return this.#held.get(partitionKey(held)) === held
   }
 
-  /** Writes a batch and commits its offsets, retrying for as long as the sink asks for it. */
+  /** Writes a batch and commits its offsets, retrying for as long as the sink requests retries. */
   async #write(
     consumer: GroupConsumer,
     sink: Sink,

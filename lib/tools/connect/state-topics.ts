@@ -11,7 +11,7 @@ import { ensureTopic } from './topics.ts'
 
 const timeoutMs = 30_000
 
-/** Called with each record. A null value deletes the key. It throws if a record is malformed. */
+/** Called with each record. A null value deletes the key. The callback throws if a record is malformed. */
 type RecordListener = (topic: string, key: string, value: unknown) => void
 
 /** A reader of the state topics. `start` must be called first. */
@@ -97,7 +97,7 @@ export class StateTopics {
 
   #offsets(timestamp: number, isolation: Isolation) {
     const queries = this.#partitions.map((partition) => ({ ...partition, timestamp }))
-    // Retry, because some brokers may not know about newly created topics yet.
+    // Retry, because some brokers may not have the metadata of newly created topics yet.
     return this.#cluster.retryTopic(timeoutMs, () => listOffsets(this.#cluster, queries, timeoutMs, isolation))
   }
 

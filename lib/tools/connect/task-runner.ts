@@ -26,7 +26,7 @@ export class TaskRunner {
     return this.#end.signal.aborted
   }
 
-  /** Stops the task, and resolves once its work in flight has finished. */
+  /** Stops the task, and resolves once its in-flight work has finished. */
   async stop(): Promise<void> {
     this.#end.abort()
     await this.#done

@@ -43,7 +43,7 @@ export interface MirrorStatus {
 interface Task {
   readonly from: NamedPartition
   readonly mirror: PartitionMirror
-  /** End of the partition when the copy began. */
+  /** The partition's end offset when the copy began. */
   end: Offset
 }
 
@@ -62,7 +62,9 @@ export class Mirror {
   readonly #members: GroupConsumer
   readonly #translator: GroupTranslator
   readonly #tasks = new Map<string, Task>()
-  /** The latest mirror of each partition. An older one whose startup outlasted a rebalance must not copy anything. */
+  /**
+   * The latest mirror of each partition. An older mirror whose startup outlasted a rebalance must not copy anything.
+   */
   readonly #newest = new Map<string, PartitionMirror>()
   readonly #failures = new Map<string, number>()
   #records = 0

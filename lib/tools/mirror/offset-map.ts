@@ -1,7 +1,7 @@
 /**
- * Translates offsets of a source partition to offsets of its copy. They differ because transactions and compaction
- * leave gaps in logs. Recent offsets are translated exactly. For older ones the map is sparse and returns an earlier
- * offset, so a group may read some records twice but never misses any.
+ * Translates offsets of a source partition to offsets in its copy. They differ because transactions and compaction
+ * leave gaps in logs. Recent offsets are translated exactly. For older offsets, the map is sparse and returns an
+ * earlier offset, so a group may read some records twice but never misses any.
  */
 import type { Offset } from '../../common/ids.ts'
 import type { CopiedRun } from '../../client/producer/copy-records.ts'
@@ -24,7 +24,7 @@ export class OffsetMap {
     return new OffsetMap([{ source, target, length: 0 }])
   }
 
-  /** Parses what `toString` returned; undefined for any other text. */
+  /** Parses the output of `toString`. Returns undefined for any other string. */
   static parse(text: string): OffsetMap | undefined {
     const runs: CopiedRun[] = []
     for (const part of text.split(';')) {

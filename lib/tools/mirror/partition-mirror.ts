@@ -39,7 +39,7 @@ export class PartitionMirror {
   /** The source offset at which the next step starts. `epochs` holds the leader epochs of the preceding records. */
   position: Offset = -1
   epochs = new LeaderEpochs()
-  /** End of the partition when its last batch was fetched. */
+  /** The partition's end offset when its last batch was fetched. */
   highWatermark: Offset = -1
   readonly #options: PartitionMirrorOptions
   #offsets = OffsetMap.from(0, 0)

@@ -4,7 +4,7 @@ import type { Expression, Query } from '../../sql/syntax.ts'
 import { textOf, type Value } from '../../sql/values.ts'
 import { meaningOf } from './groups.ts'
 
-/** Expands the `unnest` calls of a query: first the ones in `from`, then the ones in the select list. */
+/** Expands the `unnest` calls of a query: first the calls in `from`, then the calls in the select list. */
 export class Elements {
   /** The scope for expressions over the expanded rows. */
   readonly scope: Scope
@@ -17,7 +17,7 @@ export class Elements {
   constructor({ unnests, items, groupBy, orderBy }: Query, scope: Scope) {
     const names = unnests.map(({ name }) => name)
     this.#from = unnests.map(({ of, name, isLeft }, index) => {
-      // An `unnest` can refer to the elements of earlier ones.
+      // An `unnest` can refer to the elements of an earlier `unnest`.
       return { name, isLeft, of: compile(of, { ...scope, elements: names.slice(0, index) }) }
     })
     const inFrom = { ...scope, elements: names }
@@ -86,7 +86,7 @@ function withElements(row: Row, more: readonly Value[]): Row {
 
 type Call = Expression & { readonly kind: 'call' }
 
-/** The calls of `unnest` in an expression. */
+/** Returns the `unnest` calls in an expression. */
 function callsIn(part: unknown): readonly Call[] {
   if (typeof part !== 'object' || part === null) return []
   const { kind, name } = part as { readonly kind?: string; readonly name?: string }

@@ -34,7 +34,7 @@ export class Groups {
   readonly #windowAt: number
   readonly #calls: AggregateCall[] = []
   readonly #callMeanings: string[] = []
-  /** The number of non-numeric arguments and the first of them, keyed by function name. */
+  /** The number of non-numeric arguments and the first such argument, keyed by function name. */
   readonly #nonNumeric = new Map<string, { count: number; readonly first: Value }>()
   /** Groups keyed by window start and grouping keys. All sessions with the same keys share one list. */
   readonly #groups = new Map<string, Group[]>()

@@ -13,7 +13,7 @@ export type ResultRow = Readonly<Record<string, Value>>
 
 interface Result {
   readonly row: ResultRow
-  /** Values of `order by`. */
+  /** The values of the `order by` expressions. */
   readonly sort: readonly Value[]
 }
 
@@ -73,7 +73,7 @@ export class QueryRun {
     return this.#taken >= limit || (this.#isStreaming && this.#taken + this.#results.length >= limit)
   }
 
-  /** Number of rows to produce, including the ones that `offset` skips. */
+  /** Number of rows to produce, including the rows that `offset` skips. */
   get #limit(): number {
     const { limit = Infinity, offset } = this.#query
     return limit + offset

@@ -15,7 +15,8 @@ interface Draft {
   /** The steps that supply its input topics. */
   readonly sources: Step[]
   /**
-   * The partition count of its source topics, or undefined while it reads only repartition topics, whose count is free.
+   * The partition count of its source topics, or undefined while it reads only repartition topics, which can have any
+   * partition count.
    */
   partitions: number | undefined
 }
@@ -146,7 +147,8 @@ class Drafts {
     }
     if (step.kind === 'join' && isDownstream)
       throw new ProgramError(`"${left.name}" cannot be joined with "${right.name}": its records come from that table.`)
-    // A table is never repartitioned. Of two streams, repartition the upstream one, or the one with fewer partitions.
+    // A table is never repartitioned. When joining two streams, repartition the upstream stream, or the stream with
+    // fewer partitions.
     const movesLeft = step.kind === 'join' || isUpstream || (!isDownstream && aCount < bCount)
     const moved = movesLeft ? left : right
     const rekey: StepOf<'keyBy'> = {
@@ -180,8 +182,8 @@ class Drafts {
 }
 
 /**
- * Computes the partition count of each sub-topology. One that reads only repartition topics uses their count if they
- * exist, and otherwise the highest count of its upstream sub-topologies.
+ * Computes the partition count of each sub-topology. A sub-topology that reads only repartition topics uses their count
+ * if they exist, and otherwise the highest count of its upstream sub-topologies.
  */
 function partitionCounts(
   parts: readonly Draft[],

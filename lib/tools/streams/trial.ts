@@ -83,7 +83,7 @@ export class Trial {
     )
   }
 
-  /** Number of records that came too late for a window or a join. */
+  /** Number of records that arrived too late for a window or a join. */
   get late(): number {
     return this.#late
   }

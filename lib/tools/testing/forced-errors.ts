@@ -16,7 +16,7 @@ interface ForcedError {
 
 const message = 'Forced by the test.'
 
-/** The errors that a test has injected, shared by all nodes of its cluster. */
+/** The errors that a test has injected, shared by all nodes of the test cluster. */
 export class ForcedErrors {
   readonly #topicIdOf: (name: string) => TopicId | undefined
   #errors: ForcedError[] = []

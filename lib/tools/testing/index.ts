@@ -60,11 +60,11 @@ export interface DeedOptions {
 
 /** An error to inject into requests. */
 export interface RequestError {
-  /** Kafka's name of the API, such as `Produce`, `Fetch` or `JoinGroup`. */
+  /** Kafka's name for the API, such as `Produce`, `Fetch` or `JoinGroup`. */
   readonly api: string
   /** Limits the error to requests for this topic. By default, it applies to all requests. */
   readonly topic?: string
-  /** Kafka's name of the error, such as `NOT_LEADER_OR_FOLLOWER`. */
+  /** Kafka's name for the error, such as `NOT_LEADER_OR_FOLLOWER`. */
   readonly error: string
   /** Number of requests that fail. Defaults to 1. */
   readonly times?: number
@@ -160,7 +160,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       )
     const create = topics === undefined ? undefined : await (await import('./topics.ts')).prepareTopics(topics, count)
     if (from !== undefined && !(from instanceof SavedNodes && from.nodes === count))
-      throw usageFailure("from must be what a cluster's save() returned, with the same number of nodes.")
+      throw usageFailure("from must be a snapshot from a cluster's save(), with the same number of nodes.")
     const nodes = await TestNodes.create(count, set, from, port)
     const finish = async (): Promise<void> => {
       try {

@@ -34,7 +34,7 @@ const maxStarts = 5
 /** A placeholder for the data directory. Nothing is written there. */
 const directory = 'memory'
 
-/** To its peers, a hung node looks like an isolated one. */
+/** To its peers, a hung node looks like an isolated node. */
 const hanging: Fault = { kind: 'cut', peers: 'all', direction: 'both' }
 
 /** Broker configs by name. */
@@ -193,7 +193,7 @@ export class TestNodes {
     await this.#sessions.expire(silentClient)
   }
 
-  /** Waits until every node has applied the latest metadata that any node has. */
+  /** Waits until every node has applied the latest metadata that is known to any node. */
   async synchronize(): Promise<void> {
     const quorums = [...this.#running.values()].map(({ quorum }) => quorum)
     const endOffset = Math.max(...quorums.map(({ image }) => image.endOffset))

@@ -26,7 +26,9 @@ export interface DatabaseServer {
 }
 
 const ports = Number(process.env['DATABASE_PORTS'] ?? 0)
-/** If DATABASE_PORTS is set, ports are allocated from there. Each process gets ten of the next thousand. */
+/**
+ * If DATABASE_PORTS is set, ports are allocated from there. Each process gets ten ports out of the following thousand.
+ */
 let firstPort = ports === 0 ? 0 : ports + 10 * (process.pid % 100)
 
 async function nextPort(): Promise<number> {
@@ -134,7 +136,7 @@ async function startServer(
   const connect = () => openDatabase(parseAddress(url))
   const begin = (): Promise<void> =>
     until(`${start[0]} accepts connections`, async () => {
-      // Retry the start, because after a crash the old child processes may still lock the data directory.
+      // Retry startup, because after a crash the old child processes may still lock the data directory.
       if (child === undefined || child.ending() !== undefined)
         child = await startChild(start[0] ?? '', start.slice(1), { ...options, stdio: 'ignore' })
       const database = await connect().catch(() => undefined)

@@ -45,7 +45,7 @@ t.teardown(() => {
   return Promise.all([cluster.stop(), removeFolder(folder)])
 })
 
-t.test('a file source writes each line once when its worker hangs and the successor is then killed', async (t) => {
+t.test('a file source writes each line once when its worker hangs and the replacement is killed', async (t) => {
   const file = join(folder, 'numbers')
   const config = join(folder, 'numbers.properties')
   const own = join(folder, 'worker.properties')
@@ -85,7 +85,7 @@ t.test('a file source writes each line once when its worker hangs and the succes
   await Promise.all(workers.map(({ child }) => child.ended))
 })
 
-t.test('a sink that stores offsets writes each record once, wherever it fails', async (t) => {
+t.test('a sink that stores offsets writes each record once, regardless of when it fails', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const count = 3000
   for (let start = 0; start < count; start += 100)
@@ -133,7 +133,7 @@ t.test('a sink that stores offsets writes each record once, wherever it fails', 
   )
 })
 
-t.test('splits large records over several writes', async (t) => {
+t.test('spreads large records over several writes', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const value = Buffer.alloc(900_000)
   await producer.send(
@@ -273,7 +273,7 @@ t.test(
   },
 )
 
-t.test('reports in the status that records were deleted before the sink consumed them', async (t) => {
+t.test('reports in the task status that records were deleted before the sink consumed them', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const send = (...values: readonly string[]) =>
     producer.send(

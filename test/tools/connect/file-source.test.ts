@@ -113,7 +113,7 @@ t.test('reads lines and NDJSON with Windows line breaks and a byte-order mark', 
   )
 })
 
-t.test('the sink appends whole lines, and asks for a retry when the disk is full', async (t) => {
+t.test('the sink appends whole lines, and requests a retry when the disk is full', async (t) => {
   const write = async (path: string): Promise<void> => {
     const sink = await fileSink.open({
       ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },

@@ -135,7 +135,7 @@ t.test('does not resend records that were accepted before a failure', async (t) 
   )
 })
 
-t.test('fetches an OAuth token, and a new one when it expires', async (t) => {
+t.test('fetches an OAuth token, and refreshes it when it expires', async (t) => {
   let token = 0
   const server = await serve(t, ({ line, headers }) => {
     if (line === 'POST /token') return { status: 200, body: `{"access_token":"t${++token}"}` }

@@ -24,7 +24,7 @@ function shares(connectors: Readonly<Record<string, number>>, workers: number): 
   })
 }
 
-t.test('no worker is idle while another has two tasks', (t) => {
+t.test('no worker is idle while another worker has two tasks', (t) => {
   for (let workers = 1; workers <= 8; workers++)
     for (let tasks = 1; tasks <= 30; tasks++) {
       const names = Object.fromEntries(Array.from({ length: tasks }, (_, index) => [`c${index}`, 1]))

@@ -152,7 +152,7 @@ await send(
   { key: key(2), value: null },
 )
 
-t.test('runs published configs of the file, SQLite, HTTP and search sinks', async (t) => {
+t.test('runs published configs for the file, SQLite, HTTP and search sinks', async (t) => {
   await send('connect-test', { value: 'foo' })
   await add(published.fileSink)
   await until(

@@ -13,7 +13,7 @@ const server = await startPostgres()
 t.teardown(() => server?.stop())
 
 t.test(
-  'random tables are equal to their copies',
+  'replicated copies of random tables match the originals',
   { skip: server === undefined && 'PostgreSQL is not installed' },
   async (t) => {
     if (server === undefined) return

@@ -96,7 +96,8 @@ class Run {
    */
   #compactedFrom = Infinity
   /**
-   * The timestamps to choose from. In some runs none is close to today, so the sink cannot infer their unit from one.
+   * The timestamps to choose from. In some runs none is close to the current date, so the sink cannot use one to infer
+   * their unit.
    */
   readonly #times: readonly number[]
 

@@ -262,7 +262,7 @@ function testExistingTables(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('uses one time unit for all schemaless numbers in a column', async (t) => {
+  t.test('infers a single time unit for all schemaless numbers in a column', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run(`create table moments (id int, at ${kind === 'mysql' ? 'datetime' : 'timestamp'})`)
     const sink = await open(url, { 'auto.evolve': 'false' })
@@ -281,7 +281,7 @@ function testDialectDetails(t: Test, url: string): void {
   const { kind } = parseAddress(url)
 
   if (kind === 'postgresql')
-    t.test('writes infinite, BC and far-future times to PostgreSQL', async (t) => {
+    t.test('writes infinite, BC and far-future timestamps to PostgreSQL', async (t) => {
       const database = await openDatabase(parseAddress(url))
       await database.run('create table ages (id text primary key, at timestamp, zoned timestamptz, day date)')
       const sink = await open(url, upsert)

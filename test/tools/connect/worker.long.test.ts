@@ -192,7 +192,7 @@ t.test('restarts a failed task automatically', async (t) => {
   await hasState('later', 'RUNNING')
 })
 
-t.test('picks up a password that was changed in its file', async (t) => {
+t.test('picks up a new password when the password file changes', async (t) => {
   const logins: (string | undefined)[] = []
   const server = createServer(({ headers: { authorization } }, response) => {
     logins.push(authorization)

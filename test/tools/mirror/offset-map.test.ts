@@ -1,9 +1,9 @@
-/** Translated offsets are exact or too low, never too high. */
+/** Tests that translated offsets are exact or too low, never too high. */
 import t from 'tap'
 import type { CopiedRun } from '../../../lib/client/producer/copy-records.ts'
 import { OffsetMap } from '../../../lib/tools/mirror/offset-map.ts'
 
-void t.test('offsets are never translated too high, even with thousands of runs and gaps on both sides', (t) => {
+void t.test('translated offsets never skip records, even with thousands of runs and gaps in both logs', (t) => {
   let map = OffsetMap.from(100, 7)
   const truth = new Map<number, number>()
   let [source, target] = [100, 7]

@@ -43,7 +43,7 @@ async function setup(t: Test) {
   return { bootstrapServers: servers[1].bootstrap, here, there, producer, failures, start }
 }
 
-t.test('a restarted mirror resumes where the previous one stopped, and translates group offsets', async (t) => {
+t.test('a restarted mirror resumes where it stopped, and translates group offsets', async (t) => {
   const { bootstrapServers, here, there, producer, failures, start } = await setup(t)
   for (const round of [1, 2]) {
     await producer.send(

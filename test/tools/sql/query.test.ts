@@ -1,4 +1,4 @@
-/** Queries over records in memory. */
+/** Tests queries over in-memory records. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import type { SqlRecord } from '../../../lib/sql/compile.ts'
@@ -217,7 +217,7 @@ t.test('table, left and windowed joins return the matching rows', (t) => {
   t.end()
 })
 
-t.test('a continuous query emits windows when they close, and other groups when they change', (t) => {
+t.test('a continuous query emits windows when they close, and unwindowed groups when they change', (t) => {
   const windows = new QueryRun(parseQuery('select tumble(1m) m, count(*) n from orders group by m'), true, now)
   for (const order of orders) windows.add(order)
   assertMatch(t, windows.close(now + 120_000), [{ n: 2 }, { n: 1 }])

@@ -27,7 +27,7 @@ t.test('offset metadata is compatible with earlier versions in both directions',
   t.end()
 })
 
-t.test('keeps compatible state, starts new state empty, and rejects incompatible state', async (t) => {
+t.test('keeps compatible state, starts new stores empty, and rejects incompatible state', async (t) => {
   await using cluster = await createCluster({ topics: { orders: {}, payments: {}, customers: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()
@@ -113,7 +113,7 @@ t.test('keeps compatible state, starts new state empty, and rejects incompatible
   )
   assertMatch(t, messages, [
     'State "orders-count" is kept: aggregate continues from the values that count stored.',
-    'State "new" is new. It starts empty, from the next records.',
+    'State "new" is new. It starts empty and includes only records processed from now on.',
     'No longer used: "orders-count-every", "minutes", "visits", "paid". The state is kept, and an operator with the same name would continue from it.',
     /^Running 1 of 1/,
   ])

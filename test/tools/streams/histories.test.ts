@@ -14,7 +14,7 @@ t.test('random programs produce the same results as a reference computation', (t
   t.end()
 })
 
-t.test('joins each record with the row as of its time, or else with a row that is already in the topic', (t) => {
+t.test('joins each record with the table row as of its timestamp, or else with a later row in the topic', (t) => {
   const random = seeded(chooseSeed())
   for (let round = 0; round < 50; round++) {
     const streams = program('random')

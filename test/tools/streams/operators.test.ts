@@ -91,7 +91,7 @@ t.test('passes the previous value to updates even if the aggregate is mutated in
   t.end()
 })
 
-t.test('joins records with the current rows of a table as rows change and are deleted', (t) => {
+t.test('joins records with the current table rows while rows are updated and deleted', (t) => {
   const run = start((streams) => {
     const names = streams.table('customers', text)
     const orders = streams.stream('orders', json<Order>()).keyBy('customer', ({ customer }) => customer)
@@ -146,7 +146,7 @@ t.test('joins a stream with an aggregate of itself', (t) => {
   t.end()
 })
 
-t.test('finds all matches of a key that has many buffered records', (t) => {
+t.test('finds all join matches for a key that has many buffered records', (t) => {
   const run = start((streams) => {
     const orders = streams.stream('orders', json<number>())
     orders.leftJoin(streams.stream('views', json<number>()), '1m', (order, view) => [order, view]).to('out', json())
@@ -238,7 +238,7 @@ t.test('keeps a window closed after a crash, even if the only input is a table',
   t.end()
 })
 
-t.test('advances time only with records if idleAfter is false', (t) => {
+t.test('advances stream time only from record timestamps if idleAfter is false', (t) => {
   const build = (streams: Program): void =>
     streams
       .stream('in', text)

@@ -1,4 +1,7 @@
-/** The on-disk state must behave like a plain map whenever commits happen, and must be restored after it is lost. */
+/**
+ * The on-disk state must behave like a plain map regardless of when commits happen, and must be restored after it is
+ * lost.
+ */
 import { join } from 'node:path'
 import t from 'tap'
 import { deleteRecords } from '../../../lib/client/admin/topics.ts'
@@ -25,7 +28,7 @@ import { until, within } from '../../support/waiting.ts'
 const textOf = (entries: readonly StateEntry[]): readonly string[] =>
   entries.map(({ bucket, key, value }) => `${bucket} ${key} ${String(value)}`)
 
-t.test('behaves like a map under random changes, commits and restarts', async (t) => {
+t.test('the state store behaves like a map under random changes, commits and restarts', async (t) => {
   const random = seeded(chooseSeed())
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
@@ -149,7 +152,7 @@ t.test('restores state from disk, from a standby or from the changelog', async (
     }
     return { messages, restored, stop }
   }
-  /** Expires the sessions of stopped processes, so that others can take over. */
+  /** Expires the sessions of stopped processes, so that other processes can take over. */
   const endSessions = (): Promise<void> => cluster.advance('15s')
 
   const producer = new Producer({ bootstrapServers: cluster.bootstrap })

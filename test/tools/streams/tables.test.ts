@@ -76,7 +76,7 @@ t.test('reads a table to its end before the first join', async (t) => {
   await consumer.close()
 })
 
-t.test('does not let a record overtake a row that was written before it', async (t) => {
+t.test('does not let a stream record overtake a table row that was written before it', async (t) => {
   const visits = program('visits')
   const people = visits.table('people', text)
   visits

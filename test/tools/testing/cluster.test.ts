@@ -1,4 +1,4 @@
-/** Clusters of `samsa/testing`, with kafkajs as the client. */
+/** Tests `samsa/testing` clusters, with kafkajs as the client. */
 import { type Admin, Kafka, logLevel, type Producer } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { type Cluster, createCluster } from '../../../lib/tools/testing/index.ts'
@@ -62,7 +62,7 @@ t.test('a single-node cluster serves clients, injects errors and can be reset', 
   t.equal(await firstValue(kafka, 'orders'), 'cake', 'connected clients keep working')
 })
 
-t.test('a cluster of three survives the loss of a leader', async (t) => {
+t.test('a three-node cluster survives the loss of a leader', async (t) => {
   const cluster = await createCluster({ nodes: 3, topics: { orders: {} } })
   t.teardown(() => cluster.stop())
   t.equal(cluster.bootstrap, cluster.brokers.join())
@@ -108,7 +108,7 @@ t.test('nodes can be paused, partitioned and given clock skew', async (t) => {
   t.ok(Number(await sending) < Date.now() + 1000)
 })
 
-t.test('a copy of a saved cluster has the saved records and groups, and is independent', async (t) => {
+t.test('a cluster created from a snapshot has the saved records and groups, and is independent', async (t) => {
   const cluster = await createCluster({ nodes: 3, topics: { orders: { partitions: 1 } }, set: { 'num.partitions': 2 } })
   t.teardown(() => cluster.stop())
   const { kafka, admin, producer } = await clientsOf(t, cluster)

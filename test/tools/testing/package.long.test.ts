@@ -12,7 +12,7 @@ const { exports: entries } = JSON.parse(readFileSync('package.json', 'utf8')) as
   readonly exports: Readonly<Record<string, string | Readonly<Record<string, string>>>>
 }
 
-t.test('the package has the files of every entry, and neither source maps nor compiled code', async (t) => {
+t.test('the package contains the files for every entry point, but no source maps or compiled code', async (t) => {
   const { stdout } = await runChild('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'])
   const [packed] = JSON.parse(stdout) as readonly Packed[]
   const paths = (packed?.files ?? []).map(({ path }) => `./${path}`)

@@ -22,8 +22,8 @@ interface Ended extends ClientName {
 const usualCommitMs = 6000
 
 /**
- * Returns the partition's owners that were removed since it stalled. Samsa's nodes add how each of them ended, which
- * the offsets topic does not record.
+ * Returns the partition's owners that were removed since it stalled. Samsa's nodes also report how each membership
+ * ended, which the offsets topic does not record.
  */
 function endedMembers({ log, clients }: Case, { partition, since: begun }: Stalled): readonly Ended[] {
   const key = partitionKey(partition)
@@ -207,7 +207,7 @@ export const rebalances: Rule = (group) => {
   const byClient = new Map<string, number>()
   for (const life of lives) byClient.set(formatClient(life), (byClient.get(formatClient(life)) ?? 0) + 1)
   const [worst] = [...byClient].sort(([, a], [, b]) => b - a)
-  // If there is only one client, its rebalances do not disrupt any other.
+  // If there is only one client, its rebalances do not disrupt any other client.
   if (worst === undefined || worst[1] < minEnded || byClient.size < 2) return undefined
   return {
     cause: 'rebalances',

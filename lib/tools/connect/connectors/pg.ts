@@ -47,7 +47,7 @@ export async function loadPg(): Promise<Pg> {
   return (await loadLibrary<{ readonly default: Pg }>('pg', 8)).default
 }
 
-/** Opens a connection with additional `pg` options. Errors of the library are passed on. */
+/** Opens a connection with additional `pg` options. Errors from the library are propagated. */
 export async function connectPostgres({ kind: _, ...login }: DatabaseAddress, extraOptions: object): Promise<PgClient> {
   const { Client } = await loadPg()
   const client = new Client({

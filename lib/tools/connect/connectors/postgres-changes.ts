@@ -162,7 +162,8 @@ class PostgresChanges implements Source {
     const unread = readsRows && isLogOffset(this.#offset) ? this.#unread(this.#offset, captured, missing) : []
     if (isLogOffset(this.#offset) && unread.length > 0) {
       yield* this.#record([{ events: [], offset: { ...this.#offset, unread: JSON.stringify(unread.map(quoted)) } }])
-      // Commit the list first. Once the tables are in the publication, it is the only record that they need a snapshot.
+      // Commit the table list first. Once the tables are in the publication, that list is the only record that they
+      // need a snapshot.
       while (this.#stored !== this.#offset && !signal.aborted) await pause(storedMs, signal, clock)
     }
     for (const text of statements)
@@ -299,7 +300,10 @@ class PostgresChanges implements Source {
     this.#context.report([...this.#notes.values()].join('; '))
   }
 
-  /** Reports the slot's retained WAL or what blocks its creation, and detects new tables, until `signal` is aborted. */
+  /**
+   * Reports the slot's retained WAL or whatever is blocking the slot's creation, and detects new tables, until `signal`
+   * is aborted.
+   */
   async #reportState(client: PgClient, backend: number, signal: AbortSignal): Promise<void> {
     const { config, clock, report } = this.#context
     const name = config['slot.name']

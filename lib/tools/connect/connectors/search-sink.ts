@@ -87,7 +87,7 @@ const onlyCreates = /op_type of create/
 class SearchSink implements Sink {
   readonly #context: Context
   readonly #indexes: ReadonlyMap<string, string>
-  /** The index in `connection.url` of the node in use. */
+  /** The index of the current node in `connection.url`. */
   #node = 0
   readonly #streams = new Set<string>()
 
@@ -113,8 +113,8 @@ class SearchSink implements Sink {
   }
 
   /**
-   * Sends operations. Throws RetryError if some must be retried because the server is overloaded, full or blocks the
-   * index.
+   * Sends operations. Throws RetryError if some must be retried because the server is overloaded or full, or the index
+   * is blocked.
    */
   async #send(operations: readonly Operation[]): Promise<void> {
     const outcomes = await this.#bulk(operations)

@@ -88,7 +88,7 @@ export function entryOf(entries: readonly Entry[], name: string): Entry {
   return entries.find(([field]) => field === name) ?? [name, null]
 }
 
-/** Adds entries, or replaces those with the same names. */
+/** Adds entries, or replaces existing entries with the same names. */
 export function withEntries(entries: readonly Entry[], added: readonly Entry[]): readonly Entry[] {
   return [...entries.filter(([name]) => added.every(([field]) => field !== name)), ...added]
 }

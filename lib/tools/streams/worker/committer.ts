@@ -98,7 +98,7 @@ export class Committer {
   }
 
   /**
-   * Deletes processed records from repartition topics, and records that the state of these tasks is still up to date.
+   * Deletes processed records from repartition topics, and marks the local state of these tasks as still up to date.
    */
   async cleanUp(tasks: Iterable<RunningTask>): Promise<void> {
     const { cluster, database } = this.#deps

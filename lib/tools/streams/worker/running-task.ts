@@ -178,7 +178,7 @@ export class RunningTask {
       hasMoved ||= input?.takenOffset !== nextOffset
       if (input !== undefined) input.takenOffset = nextOffset
       const { partitions } = this.part
-      // Data about the whole task is committed only with its first input.
+      // Task-level metadata is committed only with the task's first input.
       const notes =
         index === 0
           ? formatNotes({ ...this.#counts, partitions, metadata }, this.#startedWith)

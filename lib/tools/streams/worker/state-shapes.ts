@@ -43,7 +43,10 @@ function shapeOf(step: Step): readonly (readonly [string, StateShape])[] | undef
 
 /** The state shapes that a program had when it started. */
 export interface StartedWith {
-  /** The start time. The latest start wins, because idle partitions keep the metadata of earlier runs. */
+  /**
+   * The start time. The most recent start time takes precedence, because idle partitions keep the metadata of earlier
+   * runs.
+   */
   readonly at: Timestamp
   readonly shapes: StateShapes
 }
@@ -65,7 +68,8 @@ export function compareShapes(plan: Plan, before: StateShapes): readonly string[
   for (const [name, shape] of Object.entries(now)) {
     const last = before[name]
     if (last === undefined) {
-      if (shape.by !== 'table') messages.push(`State "${name}" is new. It starts empty, from the next records.`)
+      if (shape.by !== 'table')
+        messages.push(`State "${name}" is new. It starts empty and includes only records processed from now on.`)
     } else if (layoutOf(last) !== layoutOf(shape))
       throw new ProgramError(
         `State "${name}" was created by ${describeShape(last)} and is incompatible with ${describeShape(shape)}. Rename the operator, or start over with "samsa stream reset".`,

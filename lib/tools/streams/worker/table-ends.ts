@@ -26,7 +26,10 @@ export interface TableEndsDeps {
 /** Backpressure starts when more than this many batches are held. */
 const maxHeld = 100
 
-/** Holds batches back. Only one request is in flight at a time, and it covers all batches held since the last one. */
+/**
+ * Holds batches back. Only one request is in flight at a time, and it covers all batches held since the previous
+ * request.
+ */
 export class TableEnds {
   readonly #deps: TableEndsDeps
   #held: Held[] = []

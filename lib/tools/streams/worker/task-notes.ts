@@ -7,7 +7,7 @@ import type { StartedWith } from './state-shapes.ts'
 
 /** Record counts since the program first ran. */
 export interface TaskCounts {
-  /** Records that came too late for a window. */
+  /** Records that arrived too late for a window. */
   readonly late: number
   /** Records for which a join found no match. */
   readonly unmatched: number

@@ -304,7 +304,10 @@ export class Worker {
     })
   }
 
-  /** Handles an input that lost records which were already processed. Its tables are rebuilt without those records. */
+  /**
+   * Handles an input whose log lost records that were already processed. The task's tables are rebuilt without those
+   * records.
+   */
   async #truncated(truncation: Truncation): Promise<void> {
     const round = this.#round
     this.#byInput.get(partitionKey(truncation))?.goBack(truncation.topic, truncation.to)

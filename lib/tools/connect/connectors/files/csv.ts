@@ -17,11 +17,11 @@ export interface CsvEnds {
   readonly mayStayOpen: boolean
 }
 
-/** The options for a text that is complete. */
+/** The options for complete input. */
 const whole: CsvEnds = { isLast: true, mayStayOpen: true }
 
 /**
- * Yields the complete records of a text. A quoted field that spans lines counts as unclosed if its closing quote is
+ * Yields the complete records in a string. A quoted field that spans lines counts as unclosed if its closing quote is
  * followed by more text.
  */
 export function* csvRecords(text: string, delimiter: string, ends = whole): Generator<CsvRecord, undefined> {

@@ -75,7 +75,7 @@ export class RotatedFiles {
 
   /** Adds the new file, and any files that were created and rotated between the old file and the new one. */
   async #add(next: FollowedFile, old: Entry | undefined): Promise<void> {
-    // Add it first, because it may be rotated during the search for the other files.
+    // Add the new file first, because it may be rotated during the search for the other files.
     this.#files.push(next)
     if (old !== undefined) this.#files.splice(this.#files.indexOf(next), 0, ...(await this.#openSuccessors(old)))
   }
@@ -104,7 +104,9 @@ export class RotatedFiles {
     for (const file of this.#files.splice(0)) await file.close()
   }
 
-  /** Reopens the previous run's files under their current names. `inode` identifies the file now at the path. */
+  /**
+   * Reopens the previous run's files under their current names. `inode` identifies the file that is now at the path.
+   */
   async #resume(inode: number | undefined): Promise<void> {
     const mark = this.#marks.at(-1) ?? { position: 0 }
     let match: Match | undefined

@@ -91,7 +91,7 @@ class FileSource {
       if (bytes === undefined) {
         this.#readers.delete(file)
         await this.#files.restart(file)
-        return [] // The unread lines in its copy must be read first.
+        return [] // The unread lines in the copy of the file must be read first.
       }
       if (reader === undefined || bytes.length === 0) return undefined
       const quietMs = clock.monotonic() - file.activeAt

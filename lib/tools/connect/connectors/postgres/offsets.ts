@@ -1,4 +1,4 @@
-/** The connector's source offsets, and the check that the server still has all changes after an offset. */
+/** The connector's source offsets, and the check that the server still retains all changes after an offset. */
 import type { PgClient } from '../pg.ts'
 import { endOfTimeline, type Server, type Slot } from './catalog.ts'
 
@@ -19,7 +19,7 @@ export type LogOffset = {
   /** This field and the following ones are missing from offsets written by Debezium or earlier versions of Samsa. */
   readonly server?: string
   readonly timeline?: number
-  /** The table selection settings as JSON. Tables that they excluded have never been read. */
+  /** The table selection settings as JSON. Tables that these settings excluded have never been read. */
   readonly choice?: string
   /**
    * The end of the WAL when the last snapshot finished. Earlier changes are streamed too, including changes to rows

@@ -4,7 +4,7 @@ import type { Data, Schema } from '../../types.ts'
 const text = '__debezium_unavailable_value'
 const bytes = Buffer.from(text)
 const codes = [...bytes]
-/** The form that the bytes have in schemaless JSON. */
+/** The placeholder bytes as they appear in schemaless JSON. */
 const encoded = bytes.toString('base64')
 
 /** Returns the placeholder in the form that a schema requires, or undefined if its type cannot represent one. */

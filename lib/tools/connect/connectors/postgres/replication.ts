@@ -70,7 +70,8 @@ export class ReplicationStream {
     const isKeepalive = chunk[0] === 0x6b
     if (isKeepalive) {
       this.#serverEnd = readLsn(chunk, 1)
-      // Reply immediately if asked: a server that is shutting down waits until all changes are confirmed.
+      // Reply immediately if the server requests it: a server that is shutting down waits until all changes are
+      // confirmed.
       const isUrgent = chunk[17] === 1
       if (isUrgent) this.#reply()
       return

@@ -46,7 +46,9 @@ class StepWriter {
   /** The errors of deferred rows, keyed by row id. */
   readonly #errors = new Map<string, Error>()
   readonly #rejected = new Set<SinkRecord>()
-  /** Failures with an unclassified error. They are blamed on their records only if other records could be written. */
+  /**
+   * Failures with an unclassified error. They are attributed to their records only if other records could be written.
+   */
   readonly #unknown: Failure[] = []
   #hasWritten = false
 

@@ -19,7 +19,7 @@ export class OffsetTable {
     this.#sink = sink
   }
 
-  /** Creates the table if it does not exist. Database errors are passed on. */
+  /** Creates the table if it does not exist. Database errors are propagated. */
   async create(database: Database): Promise<void> {
     const columns =
       'sink varchar(200), topic varchar(249), topic_partition integer, from_offset bigint, to_offset bigint'

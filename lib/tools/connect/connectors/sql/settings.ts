@@ -1,4 +1,4 @@
-/** Settings of the SQL sink. They have the names of Confluent's JDBC sink, and Debezium's as aliases. */
+/** Settings of the SQL sink. They use the same names as Confluent's JDBC sink, with Debezium's names as aliases. */
 import { fixed, setting } from '../../types.ts'
 
 /** The setting definitions. See docs/connect.md. */

@@ -88,7 +88,7 @@ function likelyUnit(size: number, kind: TimeKind): bigint {
 
 const notation =
   /^\s*(?:([+-]?\d{4,})(-\d\d-\d\d))?[T ]?(?:(\d\d:\d\d)(:\d\d)?(?:[.,](\d{1,9}))?)?\s*(?:Z|([+-])(\d\d):?(\d\d)?)?( BC)?\s*$/i
-/** PostgreSQL's last year. In string form, Debezium represents infinity as a later year. */
+/** The latest year that PostgreSQL supports. In string form, Debezium represents infinity as a later year. */
 const lastYear = 294_276
 
 function microsOfText(text: string, kind: TimeKind): bigint | string | undefined {
