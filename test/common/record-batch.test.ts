@@ -10,7 +10,7 @@ function sample(): Buffer {
       '00000034', // length: 52 bytes follow this field
       '00000007', // leader epoch
       '02', // magic
-      '00000000', // CRC, below
+      '00000000', // CRC, computed below
       '0033', // lz4, transactional, control
       '00000004', // last offset delta
       '0000018bcfe56800', // base timestamp 1,700,000,000,000
@@ -18,7 +18,7 @@ function sample(): Buffer {
       '0000000200000003', // producer 2^33 + 3
       '0005', // producer epoch
       '7ffffffd', // sequence, wraps after three
-      '00000005', // records
+      '00000005', // record count
       'aabbcc',
     ].join(''),
     'hex',

@@ -119,7 +119,7 @@ t.test('synonyms are broker configs of the same type, default and limits', (t) =
     )
     if (broker?.default !== null) t.equal(broker?.default, topic?.default, name)
     t.equal(broker?.scope, 'cluster-wide', `${first.name} can be changed dynamically`)
-    // If the first synonym has no default, one in a larger unit has it; both tables must agree.
+    // If the first synonym has no default, a synonym with a larger unit provides it. Both tables must agree.
     const slower = others
       .map((other) => ({ ...other, standard: brokerConfigs[other.name as BrokerConfigName].default }))
       .find(({ standard }) => standard !== null)

@@ -1,7 +1,7 @@
 import t, { type Test } from 'tap'
 import { assertExcludes, assertMatch, assertRejects, assertThrows, containing, findMismatches } from './assertions.ts'
 
-/** Stands in for a test, so that a failed assertion only returns false. */
+/** A fake test object, so that a failed assertion only returns false. */
 const silent = { pass: () => true, fail: () => false } as unknown as Test
 
 /** Each row has a pattern, a value that matches it, and values that do not. */

@@ -70,7 +70,7 @@ function report(t: Test, mismatches: readonly string[], message: string, diagnos
   return mismatches.length === 0 ? t.pass(message) : t.fail(message, { ...diagnostics, mismatches })
 }
 
-/** Returns a RegExp that matches any string that contains `text`. Use it for a part of an output that has variables. */
+/** Returns a RegExp that matches any string that contains `text`. Use it when the rest of an output varies. */
 export function containing(text: string): RegExp {
   return new RegExp(text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`))
 }

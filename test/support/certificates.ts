@@ -1,4 +1,4 @@
-/** A certificate authority and certificates for tests, made with the openssl program. */
+/** A certificate authority and certificates for tests, generated with the openssl command. */
 import { execFile } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 
 const run = promisify(execFile)
 
-/** Reason to skip a test, or false. */
+/** The reason to skip tests that need openssl, or false if it is installed. */
 export const withoutOpenssl = ['/usr/bin', '/usr/local/bin', '/opt/homebrew/bin'].some((folder) =>
   existsSync(`${folder}/openssl`),
 )
@@ -16,7 +16,7 @@ export const withoutOpenssl = ['/usr/bin', '/usr/local/bin', '/opt/homebrew/bin'
 
 const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes']
 
-/** A certificate authority in a folder. */
+/** A certificate authority that keeps its files in a folder. */
 export class Authority {
   readonly #folder: string
   readonly #name: string
@@ -26,7 +26,6 @@ export class Authority {
     this.#name = name
   }
 
-  /** Makes one. */
   static async create(folder: string, name = 'authority'): Promise<Authority> {
     const authority = new Authority(folder, name)
     await authority.#openssl([
@@ -38,12 +37,12 @@ export class Authority {
     return authority
   }
 
-  /** File with its own certificate. */
+  /** Path of the CA certificate. */
   get path(): string {
     return join(this.#folder, `${this.#name}.pem`)
   }
 
-  /** Signs a certificate for 127.0.0.1; returns the path of a PEM file with it and its key. */
+  /** Signs a certificate for 127.0.0.1, and returns the path of a PEM file with the certificate and its key. */
   async sign(
     subject: string,
     file: string,

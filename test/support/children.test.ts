@@ -1,4 +1,4 @@
-/** A test file that is killed leaves no process: neither its children nor what they left behind, and nobody else's. */
+/** Tests that killing a test process also kills its children and their detached processes, but no other process. */
 import { resolve } from 'node:path'
 import t from 'tap'
 import { isRunning, startChild } from './children.ts'
@@ -6,7 +6,7 @@ import { removeFolder, temporaryFolder } from './node-process.ts'
 import { until } from './waiting.ts'
 
 for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-  t.test(`a test file that ends by ${signal} takes all with it`, async (t) => {
+  t.test(`all processes of a test file exit when it is killed with ${signal}`, async (t) => {
     const own = await temporaryFolder()
     t.teardown(() => removeFolder(own))
     const other = await startChild(process.execPath, ['-e', 'setInterval(() => undefined, 1000)', own])

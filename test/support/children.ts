@@ -1,31 +1,35 @@
 /**
- * Child processes of tests. None outlives the tests: a watchdog in a process group of its own holds the other end of a
- * pipe and kills what is left when the pipe closes, however the test process ended. What children leave behind on
- * purpose, as `samsa up` does with its nodes, is known by the temporary folder that their command line names.
+ * Starts child processes that never outlive the test. A watchdog in a separate process group reads a pipe from the test
+ * process, and kills the remaining children when the pipe closes, no matter how the test process exited. Processes that
+ * a child detaches on purpose, such as the nodes of `samsa up`, are identified by the temporary folder in their command
+ * line.
  */
 import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import type { Writable } from 'node:stream'
 
-/** How a process ended. */
+/** The exit status of a process. */
 export interface Ending {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
 }
 
-/** A running or ended child. */
+/** A child process, which may have exited. */
 export interface Child {
   readonly pid: number
   readonly process: ChildProcess
-  /** Resolves when it has ended and its output is complete. */
+  /** Resolves when the process has exited and all its output has been read. */
   readonly ended: Promise<Ending>
-  /** undefined while it runs. */
+  /** Returns the exit status, or undefined while the process is running. */
   ending(): Ending | undefined
   stdout(): string
   stderr(): string
 }
 
-/** Starters go first, so that they start nothing more; then whatever works in a folder, until nothing does. */
+/**
+ * Kills the direct children first, so that they cannot start more processes. Then kills the processes that use a
+ * registered folder, until none is left.
+ */
 const watchdogScript = `
 pids=" "
 folders=""
@@ -62,21 +66,21 @@ function tellWatchdog(change: '+' | '-' | 'in', what: number | string): void {
     const dog = spawn('/bin/sh', ['-c', watchdogScript], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
     dog.unref()
     dog.stdin.on('error', () => undefined)
-    ;(dog.stdin as unknown as { unref(): void }).unref() // A pipe is a socket, which the types do not say.
+    ;(dog.stdin as unknown as { unref(): void }).unref() // The pipe is a socket, but is not typed as one.
     watchdog = dog.stdin
   }
   watchdog.write(`${change} ${what}\n`)
 }
 
 /**
- * Whatever process names this folder in its command line ends with the test process, whoever started it. The folder's
- * name is one that nobody else has.
+ * Kills every process whose command line contains `folder` when the test process exits, regardless of which process
+ * started it. The folder's name must be unique.
  */
 export function endWithTest(folder: string): void {
   tellWatchdog('in', folder)
 }
 
-/** Whether there is such a process. One that has ended and that nobody has waited for yet does not run. */
+/** Returns whether the process is running. A zombie process counts as not running. */
 export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0)
@@ -86,7 +90,7 @@ export function isRunning(pid: number): boolean {
   }
 }
 
-/** Starts a process that the watchdog looks after. Raises if the command cannot be started. */
+/** Starts a process and registers it with the watchdog. Throws if the command cannot be started. */
 export async function startChild(command: string, args: readonly string[], options: SpawnOptions = {}): Promise<Child> {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...options })
   const stdout: Buffer[] = []
@@ -119,7 +123,7 @@ export async function startChild(command: string, args: readonly string[], optio
   }
 }
 
-/** Runs a process to its end, with `input` on its stdin. */
+/** Runs a process to completion, and writes `input` to its stdin. */
 export async function runChild(
   command: string,
   args: readonly string[],

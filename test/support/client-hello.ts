@@ -1,8 +1,7 @@
-/** The first message of a TLS client. */
 import { Duplex } from 'node:stream'
 import { connect } from 'node:tls'
 
-/** Makes one, for connections that go no further. */
+/** Returns a TLS ClientHello message, for connections that never complete the handshake. */
 export function clientHello(): Promise<Buffer> {
   return new Promise((resolve) => {
     const socket = new Duplex({ read: () => undefined, write: (chunk: Buffer) => resolve(chunk) })

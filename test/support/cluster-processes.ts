@@ -1,6 +1,6 @@
 /**
- * A cluster of real processes: `samsa node start --config FILE` for each node, on free ports, with data under a
- * temporary folder.
+ * Runs a cluster of real processes. Each node is started with `samsa node start --config FILE`, listens on free ports,
+ * and keeps its data in a temporary folder.
  */
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,24 +14,23 @@ import { program, removeFolder, temporaryFolder } from './node-process.ts'
 import { until, within } from './waiting.ts'
 import { Wire } from './wire.ts'
 
-/** How a cluster is made. */
 export interface ClusterOptions {
-  /** Roles of nodes 1, 2, …; three combined ones if not given. Controllers among them are the first voters. */
+  /** Roles of nodes 1, 2, …. The default is three combined nodes. The controllers are the initial voters. */
   readonly roles?: readonly string[]
-  /** More of Kafka's keys, for every node. */
+  /** Additional configs for every node. */
   readonly set?: Readonly<Record<string, string>>
-  /** And for one node. */
+  /** Returns additional configs for one node. */
   readonly setOf?: (id: number) => Readonly<Record<string, string>>
   /** Arguments to Node.js itself, such as --cpu-prof. */
   readonly nodeArgs?: readonly string[]
-  /** Another program with the same command line. */
+  /** An alternative executable that accepts the same arguments. */
   readonly program?: string
 }
 
-/** What became of a creation: the topic's id, or the error's code and message. */
+/** The result of creating a topic: its id, or an error code and message. */
 export type Creation = { readonly topicId: string } | { readonly code: number; readonly message: string }
 
-/** A node, running or not. */
+/** A node of the cluster, which may be running or stopped. */
 export class ClusterNode {
   readonly id: number
   readonly roles: string
@@ -70,12 +69,12 @@ export class ClusterNode {
     return this.#child !== undefined && this.#child.ending() === undefined
   }
 
-  /** Of the process of now, or the last one; undefined before the first. */
+  /** The id of the current or most recent process. Undefined before the first start. */
   get pid(): number | undefined {
     return this.#child?.pid
   }
 
-  /** What the process of now, or the last one, has said. */
+  /** The output of the current or most recent process. */
   get log(): string {
     return this.#child === undefined ? '' : this.#child.stdout() + this.#child.stderr()
   }
@@ -98,7 +97,6 @@ export class ClusterNode {
     this.#child = await startChild(process.execPath, args, { env: { ...process.env, NO_COLOR: '1' } })
   }
 
-  /** Resolves when the node is ready. */
   async ready(): Promise<void> {
     await until(`node ${this.id} is ready`, () => {
       if (!this.running) throw new Error(`node ${this.id} ended:\n${this.log}`)
@@ -106,24 +104,23 @@ export class ClusterNode {
     })
   }
 
-  /** The same node again. */
+  /** Starts or restarts the node, and waits until it is ready. */
   async start(): Promise<void> {
     await this.begin()
     await this.ready()
   }
 
-  /** Sends a signal. */
   signal(signal: NodeJS.Signals): void {
     this.#child?.process.kill(signal)
   }
 
-  /** SIGKILL; resolves when it is gone. */
+  /** Sends SIGKILL, and resolves when the process has exited. */
   async kill(): Promise<void> {
     this.signal('SIGKILL')
     await this.#gone()
   }
 
-  /** SIGTERM; resolves with how it ended. */
+  /** Sends SIGTERM, and resolves with the exit status. */
   async stop(): Promise<Ending> {
     this.signal('SIGTERM')
     return this.#gone()
@@ -137,18 +134,18 @@ export class ClusterNode {
       : within(`node ${this.id} ends\n${this.log}`, this.#child.ended)
   }
 
-  /** Loses all its data. */
+  /** Deletes the node's data directory. */
   async wipe(): Promise<void> {
     await rm(this.dataDir, { recursive: true, force: true })
   }
 
-  /** A connection that is kept. Raises what the socket raises. */
+  /** Returns a cached connection to the node, and reconnects if it has closed. Throws if the connection fails. */
   async wire(): Promise<Wire> {
     if (this.#wire === undefined || this.#wire.socket.destroyed) this.#wire = await Wire.open(this.port)
     return this.#wire
   }
 
-  /** Creates a topic through this node. Raises when the connection closes first. */
+  /** Creates a topic through this node. Throws if the connection closes before the response arrives. */
   async create(name: string, timeoutMs = 10_000, replicationFactor = 1, partitions = 1): Promise<Creation> {
     const wire = await this.wire()
     const topics = [{ name, numPartitions: partitions, replicationFactor, assignments: [], configs: [] }]
@@ -159,7 +156,7 @@ export class ClusterNode {
       : { code: topic.errorCode, message: topic.errorMessage ?? '' }
   }
 
-  /** What this node tells clients of the cluster. */
+  /** Returns this node's Metadata response for all topics. */
   async metadata() {
     return (await this.wire()).request(metadata, 12, { topics: null })
   }
@@ -171,7 +168,7 @@ export class ClusterNode {
   }
 }
 
-/** Nodes that belong together. */
+/** The nodes of one cluster. */
 export class ClusterProcesses {
   readonly nodes: readonly ClusterNode[]
   readonly clusterId = systemRandom.uuid()
@@ -190,7 +187,7 @@ export class ClusterProcesses {
     return node
   }
 
-  /** Writes the config files; who is no first voter joins. */
+  /** Writes the config files. Nodes that are not initial voters join the existing cluster. */
   async configure(): Promise<void> {
     const controllers = this.nodes.filter(({ roles }) => roles.includes('controller'))
     const bootstrap = controllers.map(({ peerPort }) => `127.0.0.1:${peerPort}`).join(',')
@@ -214,7 +211,7 @@ export class ClusterProcesses {
     }
   }
 
-  /** The node whose own log last said that it is the active controller, of the highest epoch. */
+  /** The running node that has logged becoming the active controller with the highest epoch. */
   get controller(): ClusterNode {
     const epochs = this.nodes
       .filter(({ running }) => running)
@@ -224,7 +221,7 @@ export class ClusterProcesses {
     return newest.node
   }
 
-  /** Ends everything and removes the folder. */
+  /** Kills all nodes and removes the folder. */
   async end(): Promise<void> {
     for (const node of this.nodes) node.signal('SIGCONT')
     await Promise.all(this.nodes.map((node) => node.kill()))

@@ -1,4 +1,4 @@
-/** Runs commands one after the other, each as a `samsa` process would; the program is loaded only once. */
+/** Runs `samsa` commands sequentially, as separate processes would, but loads the program only once. */
 import { Readable } from 'node:stream'
 import { runCommandLine } from '../../lib/tools/cli/run.ts'
 import { program } from './node-process.ts'
@@ -34,6 +34,6 @@ async function answer({ args, input, cwd, env }: CommandRequest): Promise<void> 
   process.send?.(result)
 }
 
-// Commands start nodes with this program.
+// Commands that start nodes use this path as the executable.
 process.argv[1] = program
 process.on('message', (request: CommandRequest) => void answer(request))

@@ -1,6 +1,6 @@
 /**
- * Commands of `samsa` in processes that keep the program loaded, which takes a fraction of the CPU time. For tests of
- * results and output; those of the process itself use `samsa` of node-process.ts.
+ * Runs `samsa` commands in reusable processes that keep the program loaded, which saves most of the CPU time. Use it to
+ * test results and output. To test the behaviour of the process itself, use `samsa` from node-process.ts.
  */
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -8,7 +8,7 @@ import { makeProgram } from '../../lib/tools/cli/program.ts'
 import { type Child, startChild } from './children.ts'
 import { samsa } from './node-process.ts'
 
-/** What a command server is asked to run. */
+/** A command for the command server to run. */
 export interface CommandRequest {
   readonly args: readonly string[]
   readonly input: string
@@ -16,7 +16,7 @@ export interface CommandRequest {
   readonly env: Readonly<NodeJS.ProcessEnv>
 }
 
-/** How a command ended. */
+/** The exit code and output of a command. */
 export interface CommandResult {
   readonly code: number | null
   readonly stdout: string
@@ -25,7 +25,7 @@ export interface CommandResult {
 
 const idle: Child[] = []
 const { commands } = makeProgram()
-/** Has a folder for each command that has run in a process of its own since the tests were built. */
+/** Contains a folder for each command that has run in a dedicated process since the tests were built. */
 const known = resolve('dist-test/known-commands')
 
 /** The name of a command, such as "topic create". */
@@ -43,8 +43,8 @@ async function startServer(): Promise<Child> {
 }
 
 /**
- * Runs a command, beside others if they are still running. The first run of each in all tests has a process of its own,
- * which shows that it ends.
+ * Runs a command, possibly concurrently with others. The first use of each command in a test run gets a dedicated
+ * process, which verifies that the command exits.
  */
 export async function runCommand(
   args: readonly string[],

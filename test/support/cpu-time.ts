@@ -1,8 +1,8 @@
-/** Time that this process computed for, which others that keep the machine busy do not lengthen. */
+/** Measures the CPU time of this process. Unlike elapsed time, it does not grow when the machine is busy. */
 
 /**
- * Begins to measure: what it gives tells how many milliseconds of a processor the process has taken since, on all of
- * its threads.
+ * Starts a measurement. The returned function reports the CPU time that all threads of this process have used since
+ * then, in milliseconds.
  */
 export function startCpuTime(): () => number {
   const before = process.cpuUsage()

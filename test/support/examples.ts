@@ -1,6 +1,6 @@
 /**
- * Examples in the documentation: type-checked, and run one after another in a program that imports the built package.
- * They must print what their comments say.
+ * Type-checks the examples in the documentation, and runs them sequentially in a program that imports the built
+ * package. Each example must print the output that its comments show.
  */
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -10,13 +10,13 @@ import { runChild } from './children.ts'
 
 const separator = '-- next example --'
 
-/** An example, and what a failure names it by. */
+/** A code example. The title identifies it in failure messages. */
 export interface Example {
   readonly title: string
   readonly code: string
 }
 
-/** `name` is a folder below dist-test, so that the examples can import the package around it. */
+/** Checks the examples in the folder `name` below dist-test, from where they can import the enclosing package. */
 export async function checkExamples(t: Test, name: string, examples: readonly Example[]): Promise<void> {
   const folder = resolve('dist-test', name)
   await mkdir(folder, { recursive: true })

@@ -1,6 +1,6 @@
 /**
- * Stands for a test file that is killed: says on its first line the pid of a child of its own, the pid of a process
- * that a child has left behind, and the folder in which that one works; then it waits.
+ * Simulates a test file that is about to be killed. Prints one line with the pid of its child, the pid of a process
+ * that another child has detached, and the folder that the detached process uses. Then it waits.
  */
 import { runChild, startChild } from './children.ts'
 import { temporaryFolder } from './node-process.ts'

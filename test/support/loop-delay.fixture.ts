@@ -1,8 +1,9 @@
 /**
- * Loaded into a node with --import: writes to the file LOOP_DELAY_FILE each time its event loop was held for over 10
- * ms: for how many milliseconds, and how many of them the loop's thread computed; in the rest it was blocked. Time in
- * which the thread could have run and had no processor is taken off, so that a busy machine does not fail a test; Linux
- * alone tells that time, elsewhere nothing is taken off and all counts as computing.
+ * Reports event loop delays of a node that loads this file with --import. Whenever the loop is blocked for more than 10
+ * ms, it appends a line to LOOP_DELAY_FILE with the delay and the part of it that the thread spent computing. For the
+ * rest of the delay, the thread was blocked. Time spent waiting for a CPU is subtracted, so that a busy machine does
+ * not fail a test. Only Linux reports that time. On other systems, nothing is subtracted and the whole delay counts as
+ * computing.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 
@@ -11,13 +12,13 @@ const schedule = `/proc/self/task/${process.pid}/schedstat`
 const toldByLinux = existsSync(schedule)
 const everyMs = 5
 
-/** Milliseconds so far. */
+/** Cumulative times, in milliseconds. */
 interface Sample {
   readonly wall: number
-  /** In which the thread ran, and in which it was ready and another ran. */
+  /** Time that the thread spent running. `waited` is the time that it was runnable but had no CPU. */
   readonly ran: number
   readonly waited: number
-  /** By processor: in which the host of a virtual machine did not run it. Linux charges most of that to the thread. */
+  /** Steal time of each CPU, during which the hypervisor did not run it. Linux charges most of it to the thread. */
   readonly stolen: readonly number[]
 }
 
@@ -34,7 +35,7 @@ if (file !== undefined) {
   let before = sample()
   let [from, to] = [before, before]
   const timer = setInterval(() => {
-    // A pause of the host may fall between the reads of one sample, so its neighbours tell how much was stolen.
+    // The hypervisor may pause the machine in the middle of a sample, so take steal time from the adjacent samples.
     const after = sample()
     const stolen = Math.max(0, ...after.stolen.map((ms, at) => ms - (before.stolen[at] ?? ms)))
     const held = to.wall - from.wall - (to.waited - from.waited) - stolen - everyMs

@@ -2,27 +2,30 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 
-/** Megabytes (2²⁰) that a process holds in memory now. Raises if there is no such process. */
+/** Returns the current resident memory of a process, in MiB. Throws if the process does not exist. */
 export function residentMegabytes(pid: number): number {
   return read(pid, 'VmRSS')
 }
 
-/** Megabytes it held at most, where the system says so, else now. Raises if there is no such process. */
+/**
+ * Returns the peak resident memory in MiB, or the current value if the system does not report the peak. Throws if the
+ * process does not exist.
+ */
 export function peakResidentMegabytes(pid: number): number {
   return read(pid, 'VmHWM')
 }
 
 /**
- * Megabytes of what it holds now that are files, which the system may take back at any time; 0 where it does not say.
- * Raises if there is no such process.
+ * Returns the file-backed part of the resident memory in MiB, which the system can reclaim at any time. Returns 0 if
+ * /proc has no status for the process.
  */
 export function mappedMegabytes(pid: number): number {
   return existsSync(`/proc/${pid}/status`) ? read(pid, 'RssFile') : 0
 }
 
 /**
- * Megabytes that a process holds, of which those that it shares with others count in part, so that the sum of several
- * is right. Linux only.
+ * Returns the proportional set size (PSS) in MiB. Shared pages are divided among the processes that use them, so the
+ * values of several processes can be added up. Linux only.
  */
 export function proportionalMegabytes(pid: number): number {
   const match = /^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))

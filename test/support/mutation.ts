@@ -1,21 +1,21 @@
-/** Plants bugs in what is bundled, so that tests can show what they notice. */
+/** Injects bugs into the source while it is bundled, to verify that the tests detect them (mutation testing). */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build, type BuildOptions } from 'esbuild'
 
-/** What stands once in a file, named from the project's folder, and what takes its place. */
+/** A text replacement. `find` must occur exactly once in `file`, which is relative to the project root. */
 export interface Edit {
   readonly file: string
   readonly find: string
   readonly replace: string
 }
 
-/** How all bundles of mutants are made. */
+/** Build options for all mutants. */
 const common = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'error' } as const
 
-/** Bundles with these edits. Raises Error when a text to change is not there exactly once. */
+/** Builds a bundle with the edits applied. Throws if a text to replace does not occur exactly once. */
 export async function bundleMutant(name: string, edits: readonly Edit[], options: BuildOptions): Promise<void> {
   const found = new Map<Edit, number>()
   const change = (path: string): string => {
@@ -40,7 +40,7 @@ export async function bundleMutant(name: string, edits: readonly Edit[], options
   }
 }
 
-/** What the module at `entry` exports with these edits in it. Raises Error as `bundleMutant` does. */
+/** Imports the module `entry` with the edits applied. Throws in the same cases as `bundleMutant`. */
 export async function loadMutant(name: string, edits: readonly Edit[], entry: string): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-mutant-'))
   try {

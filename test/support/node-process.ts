@@ -1,6 +1,6 @@
 /**
- * A real node as a process of its own: `samsa node start` of the built program, on a free port, with data under a
- * temporary folder.
+ * Runs a real node in a separate process, with `samsa node start` from the build. The node listens on a free port and
+ * keeps its data in a temporary folder.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,42 +15,41 @@ import { nodeFlags } from '../../lib/node/start/process/garbage-collection.ts'
 /** The built program. */
 export const program = resolve('dist/bin/samsa.js')
 
-/** How a node is started. */
 export interface NodeOptions {
-  /** A fresh temporary folder if not given. */
+  /** Defaults to a new temporary folder. */
   readonly dataDir?: string
-  /** A free one if not given. */
+  /** Defaults to a free port. */
   readonly port?: number
   /** Kafka's configuration keys. */
   readonly set?: Readonly<Record<string, string | number | boolean>>
   /** Arguments to Node.js itself, such as --cpu-prof. */
   readonly nodeArgs?: readonly string[]
   readonly env?: Readonly<Record<string, string>>
-  /** Another program with the same command line. */
+  /** An alternative executable that accepts the same arguments. */
   readonly program?: string
 }
 
-/** A node that listens. */
+/** A node that has started and accepts requests. */
 export interface NodeProcess {
   readonly port: number
   /** host:port */
   readonly address: string
   readonly pid: number
   readonly dataDir: string
-  /** From the start of the process until it answered. */
+  /** Time from the start of the process to its first response. */
   readonly startMs: number
   readonly child: Child
-  /** SIGKILL; resolves when it is gone. */
+  /** Sends SIGKILL, and resolves when the process has exited. */
   kill(): Promise<void>
-  /** SIGTERM; resolves with how it ended. */
+  /** Sends SIGTERM, and resolves with the exit status. */
   stop(): Promise<Ending>
-  /** The same node again: same port, same data. */
+  /** Starts the node again with the same port and data directory. */
   restart(options?: Pick<NodeOptions, 'set' | 'nodeArgs' | 'env'>): Promise<NodeProcess>
 }
 
 /**
- * A temporary folder; whoever asks removes it, `t.teardown(() => removeFolder(folder))`. No process that it is named to
- * outlives the test.
+ * Creates a temporary folder. The caller must remove it, with `t.teardown(() => removeFolder(folder))`. Any process
+ * whose command line contains the folder is killed when the test process exits.
  */
 export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-test-'))
@@ -58,12 +57,12 @@ export async function temporaryFolder(): Promise<string> {
   return folder
 }
 
-/** Removes a folder with all that is in it. */
+/** Removes a folder recursively. */
 export function removeFolder(folder: string): Promise<void> {
   return rm(folder, { recursive: true, force: true, maxRetries: 5 })
 }
 
-/** Whether a node answers there: a port is open before the node behind it is ready. */
+/** Returns whether a node responds to requests on the port. The port opens before the node is ready. */
 async function answers(port: number): Promise<boolean> {
   let wire: Wire | undefined
   try {
@@ -83,7 +82,7 @@ export function nodeArguments(dataDir: string, port: number, set: NodeOptions['s
   return ['node', 'start', '--data', dataDir, '--port', String(port), ...settings]
 }
 
-/** Starts a node and waits until it answers. Raises, with what the node said, if it ends before that. */
+/** Starts a node and waits until it responds. If the node exits first, throws an error with its output. */
 export async function startNodeProcess(options: NodeOptions = {}): Promise<NodeProcess> {
   const dataDir = options.dataDir ?? (await temporaryFolder())
   const port = options.port ?? (await freePort())
@@ -119,7 +118,7 @@ export async function startNodeProcess(options: NodeOptions = {}): Promise<NodeP
   }
 }
 
-/** Runs a command of the built program to its end. */
+/** Runs a command of the built program to completion. */
 export function samsa(
   args: readonly string[],
   options: { readonly input?: string; readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},

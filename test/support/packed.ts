@@ -1,12 +1,12 @@
-/** The package as `npm pack` makes it of this clone, and the package managers that install it. */
+/** Creates the package with `npm pack`, and supports tests that install it with a package manager. */
 import { cp, mkdir, readdir, symlink } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { runChild } from './children.ts'
 
-/** The environment of package managers: no messages but those about the installation. */
+/** Environment for package managers. It suppresses all messages that are not about the installation. */
 export const installing = {
   ...process.env,
-  // The runner takes them out of the environment.
+  // The test runner removes NODE_EXTRA_CA_CERTS from the environment, and passes it as NPM_CA_CERTS.
   NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? process.env['NPM_CA_CERTS'],
   CI: 'true',
   NO_COLOR: '1',
@@ -15,7 +15,7 @@ export const installing = {
   npm_config_update_notifier: 'false',
 }
 
-/** Makes the package in a copy of the clone: its build replaces dist/, from which other tests run. */
+/** Packs a copy of the clone, because packing rebuilds dist/, which other tests are using. */
 export async function packSamsa(folder: string): Promise<{ readonly tarball: string; readonly files: string[] }> {
   const copy = join(folder, 'clone')
   await mkdir(copy)
@@ -25,14 +25,14 @@ export async function packSamsa(folder: string): Promise<{ readonly tarball: str
   await symlink(resolve('node_modules'), join(copy, 'node_modules'))
   const packed = await runChild('npm', ['pack', '--json', '--pack-destination', folder], { cwd: copy, env: installing })
   if (packed.code !== 0) throw new Error(`npm pack failed: ${packed.stderr}`)
-  // Scripts may print before the list.
+  // Lifecycle scripts may print output before the JSON array.
   const [made] = JSON.parse(packed.stdout.slice(packed.stdout.indexOf('['))) as [
     { readonly filename: string; readonly files: readonly { readonly path: string }[] },
   ]
   return { tarball: join(folder, made.filename), files: made.files.map((file) => file.path) }
 }
 
-/** Whether a package manager failed since it reaches no registry, and has no copies of what it needs. */
+/** Returns whether a package manager failed because the registry is unreachable and the packages are not cached. */
 export function isOffline({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): boolean {
   return /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ETIMEDOUT|ENOTCACHED|network/i.test(stdout + stderr)
 }

@@ -1,9 +1,9 @@
 /**
- * Files as Linux keeps them, in memory: pages in the page cache, and what the disk has of them.
+ * An in-memory model of files on Linux, with separate contents in the page cache and on the disk.
  *
- * While the disk fails, some pages are not written. The next sync reports that, once; from then on these pages count as
- * written, so later syncs succeed without them. Reads return the page cache until its memory is needed. On ext4, the
- * disk never gets these pages, even if they are written again.
+ * While the disk is failing, some page writes fail. Only the next sync reports the error. The pages are then marked
+ * clean, so later syncs succeed without writing them. Reads return the cached pages until they are evicted. As on ext4,
+ * these pages never reach the disk, even if they are written again.
  */
 import { type FileFolder, type GrowingFile, readParts } from '../../storage/journal/folder.ts'
 import type { Seeded } from './seed.ts'
@@ -37,7 +37,7 @@ export class CachedFile implements GrowingFile {
       const [page, start] = [Math.floor((offset + at) / pageBytes), (offset + at) % pageBytes]
       const piece = bytes.subarray(at, at + pageBytes - start)
       const before = this.cached.pages.get(page) ?? Buffer.alloc(pageBytes)
-      // The disk shares pages that are not dirty.
+      // A clean page shares its buffer with the disk, so copy it before changing it.
       const after = this.#dirty.has(page) ? before : Buffer.from(before)
       piece.copy(after, start)
       this.cached.pages.set(page, after)
@@ -103,7 +103,7 @@ export class CachedFile implements GrowingFile {
       bytes?.writeUInt8(bytes.readUInt8(at) ^ (1 << bit), at)
   }
 
-  /** Whether some pages count as written, or will, but are not on the disk. */
+  /** Whether some pages are missing from the disk although they are marked clean, or will be after writeback. */
   get hasLostPages(): boolean {
     return [...this.cached.pages].some(
       ([page, bytes]) =>
@@ -111,7 +111,7 @@ export class CachedFile implements GrowingFile {
     )
   }
 
-  /** The system writes some dirty pages. */
+  /** Simulates kernel writeback of the dirty pages that `chooses` selects. */
   writeBack(chooses: (page: number) => boolean): void {
     const { random, isFailing } = this.#disk
     for (const page of [...this.#dirty].filter(chooses)) {
@@ -126,7 +126,7 @@ export class CachedFile implements GrowingFile {
     }
   }
 
-  /** The memory of some pages is needed: all that count as written may go. */
+  /** Simulates memory pressure by evicting the clean pages that `chooses` selects. */
   evict(chooses: (page: number) => boolean): void {
     for (const page of [...this.cached.pages.keys()].filter((one) => !this.#dirty.has(one) && chooses(one))) {
       const bytes = this.stored.pages.get(page)
@@ -135,7 +135,7 @@ export class CachedFile implements GrowingFile {
     }
   }
 
-  /** Nothing has the file open, and its memory is needed, too: even its length is that on the disk. */
+  /** Simulates the eviction of a file that no process has open. Even its size reverts to the size on the disk. */
   forget(): void {
     this.writeBack(() => true)
     this.cached = copyOf(this.stored)
@@ -149,12 +149,12 @@ export class CachedFile implements GrowingFile {
   }
 }
 
-/** A folder of such files. */
+/** A folder of `CachedFile`s. */
 export class CachedDisk implements FileFolder {
   readonly random: Seeded
-  /** Some writes of pages fail. */
+  /** While true, some page writes fail. */
   isFailing = false
-  /** There is no space for copies. */
+  /** While true, creating a `.copy` file fails with ENOSPC. */
   isFull = false
   readonly #files = new Map<string, CachedFile>()
 
@@ -166,7 +166,7 @@ export class CachedDisk implements FileFolder {
     return Promise.resolve([...this.#files.keys()].map((name) => ({ name, bytes: this.sizeOf(name) ?? 0 })))
   }
 
-  /** In bytes; undefined if there is no such file. */
+  /** Returns the size in bytes, or undefined if the file does not exist. */
   sizeOf(name: string): number | undefined {
     return this.#files.get(name)?.cached.size
   }
@@ -180,7 +180,7 @@ export class CachedDisk implements FileFolder {
     return this.#files.get(name)
   }
 
-  /** Makes the name refer to `file`, or to nothing. */
+  /** Links the name to `file`, or unlinks it if `file` is undefined. */
   link(name: string, file: CachedFile | undefined): void {
     if (file === undefined) this.#files.delete(name)
     else this.#files.set(name, file)
@@ -210,7 +210,7 @@ export class CachedDisk implements FileFolder {
     return Promise.resolve(file)
   }
 
-  /** File systems keep names in a journal of their own, and accept no more changes once that fails. */
+  /** Always succeeds. File systems journal directory changes separately, and reject all changes once that fails. */
   sync(): Promise<void> {
     return Promise.resolve()
   }
@@ -219,27 +219,27 @@ export class CachedDisk implements FileFolder {
     // Another process may open the same files.
   }
 
-  /** Whether some pages count as written, but are not on the disk. */
+  /** Whether some pages are marked clean but are missing from the disk. */
   get hasLostPages(): boolean {
     return [...this.#files.values()].some((file) => file.hasLostPages)
   }
 
-  /** The system writes pages in the background. */
+  /** Simulates background writeback of a random half of the dirty pages. */
   writeSome(): void {
     for (const file of this.#files.values()) file.writeBack(() => this.random.below(2) === 0)
   }
 
-  /** Memory is needed, `share` of it, from 0 to 1. */
+  /** Evicts the fraction `share`, from 0 to 1, of the clean pages. */
   evict(share: number): void {
     for (const file of this.#files.values()) file.evict(() => this.random.below(100) < share * 100)
   }
 
-  /** Memory is needed while no process runs: nothing is left but the disk. */
+  /** Drops the whole page cache, as can happen while no process is running. Only the data on the disk remains. */
   forget(): void {
     for (const file of this.#files.values()) file.forget()
   }
 
-  /** The system has written `share`, from 0 to 1, of the dirty pages before. */
+  /** Simulates a power loss. The fraction `share`, from 0 to 1, of the dirty pages reaches the disk first. */
   losePower(share = 0.5): void {
     for (const file of this.#files.values()) file.losePower(share)
   }

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of a documentation page in their order, in one shell and on a cluster that the page itself starts.
- * What a page prints must be what the commands print, but for numbers that differ from run to run.
+ * Runs the commands of a documentation page in order, in one shell, against a cluster that the page itself starts.
+ * Their output must match the output on the page, except for numbers that vary between runs.
  */
 import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -13,26 +13,26 @@ import { program, removeFolder, temporaryFolder } from './node-process.ts'
 import { type PageCommand, pageCommands } from './pages.ts'
 import { until } from './waiting.ts'
 
-/** What a test needs to know of a page. The test fails when a command named here is no longer in the page. */
+/** Settings for testing a page. The test fails if `instead` or `omitted` names a command that is not on the page. */
 export interface PageRun {
-  /** Commands that a reader has run before. */
+  /** Setup commands that the page assumes the reader has already run. */
   readonly before?: readonly string[]
-  /** By name, with their text. */
+  /** Contents of files to create, by file name. */
   readonly files?: Readonly<Record<string, string>>
-  /** What runs in place of a command, such as one with a placeholder, or one that would never end. */
+  /** Replacements for commands, such as those that contain a placeholder or never exit. */
   readonly instead?: Readonly<Record<string, string>>
   /** Commands that cannot run in a test, with the reason. */
   readonly omitted?: Readonly<Record<string, string>>
 }
 
-/** These only show something, so they can be repeated until the cluster has got there. */
+/** Read-only commands, which can be retried until the cluster reaches the expected state. */
 const shows =
   /^samsa (?:status|explain|group (?:list|lag|members|describe)|storage dump|(?:topic|cluster|quorum) describe) ?/
 
-/** The output of these is made of records, whose numbers are exact. */
+/** Commands that print records. The numbers in their output must match exactly. */
 const printsRecords = /\b(?:samsa (?:consume|sql)|wc -l)\b/
 
-/** The command `samsa` takes free ports, and npx has nothing to look for. */
+/** Wrapper scripts that make `samsa up` use free ports, and make `npx` run a command without a package lookup. */
 const commands = {
   samsa: `#!/bin/sh
 case "$1 $*" in
@@ -44,7 +44,7 @@ exec "${process.execPath}" "${program}" "$@"
   npx: '#!/bin/sh\nexec "$@"\n',
 }
 
-/** They need no shell, so that processes which keep the program loaded can run them. That saves CPU time. */
+/** Commands that need no shell. They run in processes that keep the program loaded, which saves CPU time. */
 const isSimple =
   /^samsa (?:config|group|topic|quorum|cluster|transaction|explain|status|storage|reassign|consume|save|down|chaos (?!run|app)\w+)(?: [\w./:=,-]+)*$/
 
@@ -64,7 +64,7 @@ class Shell {
       const { code, stdout, stderr } = await runCommand(command.split(' ').slice(1), { cwd: this.#folder, env })
       return { code, output: (stdout + stderr).replaceAll(this.#folder, '/tmp/tour') }
     }
-    // What writes to a file in the background may say at any time that it waits.
+    // A background command that writes to a file may report on stderr at any time that it is waiting.
     const errors = / > \w+ &$/.test(command) ? '2> /dev/null' : '2>&1'
     this.#child.process.stdin?.write(`{ ${command}\n} < /dev/null ${errors}; echo "[ended: $?]"\n`)
     const [all, output = '', code] = await until(
@@ -77,7 +77,10 @@ class Shell {
   }
 }
 
-/** Without what differs from run to run. Numbers that count something stay, but for the partitions that got records. */
+/**
+ * Masks the parts of an output that vary between runs. Counts are kept, except for the number of partitions that
+ * received records.
+ */
 function plain(output: string, isExact: boolean): string {
   const text = output
     .replaceAll(/(records to "\w+"), \d partitions/g, '$1')
@@ -94,7 +97,10 @@ function plain(output: string, isExact: boolean): string {
 
 const sorted = (text: string): string => text.split('\n').sort().join('\n')
 
-/** `…` in a page stands for any text. Which node is the first to be in some state differs, and so does the order. */
+/**
+ * Returns whether the output matches. `…` on a page matches any text. Lines may appear in any order, because nodes
+ * reach a state in a different order in each run.
+ */
 function fits(output: string, expected: string): boolean {
   if (sorted(output) === sorted(expected)) return true
   const parts = expected.split('…').map((part) => part.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`))
@@ -120,7 +126,7 @@ async function check(t: Test, shell: Shell, shown: PageCommand, command: string)
   }
 }
 
-/** Runs a whole page. Files that it prints with `cat` are there. */
+/** Runs all commands of a page. Files that the page shows with `cat` are created with the contents shown. */
 export async function runPage(t: Test, path: string, page: PageRun): Promise<void> {
   const { before = [], files = {}, instead = {}, omitted = {} } = page
   const folder = await temporaryFolder()

@@ -1,7 +1,7 @@
 /** Reads the documentation, for tests that compare it with the code. */
 import { readFileSync } from 'node:fs'
 
-/** The text below a heading, up to the next heading. Raises Error when the page has no such heading. */
+/** Returns the text between a heading and the next heading. Throws if the page has no such heading. */
 export function pageSection(path: string, heading: string): string {
   const parts = readFileSync(path, 'utf8').split(/^(#+ .*)$/m)
   const at = parts.indexOf(heading)
@@ -12,13 +12,13 @@ export function pageSection(path: string, heading: string): string {
 /** A command that a page shows. */
 export interface PageCommand {
   readonly text: string
-  /** What it prints; undefined where the page does not say. */
+  /** The expected output, or undefined if the page does not show it. */
   readonly output?: string
-  /** It stands between two backticks, where arguments may be missing. */
+  /** Whether the command is inline code, which may omit required arguments. */
   readonly isInline?: true
 }
 
-/** Words that a command in a block begins with; other lines are files, programs or output. */
+/** Matches the lines of a code block that are commands. Other lines are file contents, source code or output. */
 const programs = /^(?:samsa|npx|npm|seq|echo|kcat|node) /
 
 function blockCommands(block: string): PageCommand[] {
@@ -37,8 +37,8 @@ function blockCommands(block: string): PageCommand[] {
 }
 
 /**
- * All commands of a page in their order: those of its blocks, and those of `samsa` in its tables and sentences, once
- * each. There, the name of a command without arguments is only a name.
+ * Returns the commands of a page in order: all commands in code blocks, and each distinct inline `samsa` command in
+ * tables and sentences. An inline command name without arguments is only a mention, and is skipped.
  */
 export function pageCommands(path: string): PageCommand[] {
   const seen = new Set<string>()

@@ -1,7 +1,8 @@
 /**
- * Power losses for stores on disk. A machine that loses power keeps what was synced and any part of what was not. So
- * the index and the journal record how far each file is synced, and `losePower` removes some of the rest after the
- * process was killed. LevelDB itself syncs its tables and manifests before it depends on them.
+ * Simulates power loss for on-disk stores. A machine that loses power keeps all synced data and an arbitrary part of
+ * the unsynced data. Wrappers around the index and the journal therefore record how much of each file is synced, and
+ * `losePower` removes some of the rest after the process is killed. LevelDB syncs its own tables and manifests before
+ * it depends on them.
  */
 import { closeSync, openSync, statSync, writeSync } from 'node:fs'
 import { open, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
@@ -11,28 +12,28 @@ import type { Database, KeyRange, Operation } from '../../storage/database.ts'
 import { changedFile, type FileFolder, wrapFolder } from '../../storage/journal/folder.ts'
 import type { Seeded } from './seed.ts'
 
-/** Where it is noted what of a data directory is synced. */
+/** Returns the path of the file that records how much of each file in the data directory is synced. */
 export function syncedFile(dataDir: string): string {
   return `${dataDir}.synced`
 }
 
-/** Where it stands which boot of the machine this is. */
+/** Returns the path of the file that holds the simulated boot id. */
 export function bootFile(dataDir: string): string {
   return `${dataDir}.boot`
 }
 
-/** Lengths of the write-ahead logs of LevelDB, or of the files of the journal, by name. */
+/** Returns the name and length of each LevelDB write-ahead log or journal file in the directory. */
 async function logLengths(directory: string): Promise<[string, number][]> {
   const lengths: [string, number][] = []
   for (const name of (await readdir(directory)).filter((one) => /\.(log|journal)$/.test(one)).sort()) {
-    // One that is gone meanwhile is in a table.
+    // If a log has been deleted in the meantime, LevelDB has moved its contents into a table.
     const found = await stat(join(directory, name)).catch(() => undefined)
     if (found !== undefined) lengths.push([name, found.size])
   }
   return lengths
 }
 
-/** One LevelDB of a data directory that notes what is synced. */
+/** Wraps the LevelDB index of a data directory, and records how much of its log is synced. */
 export class NotingDatabase implements Database {
   readonly #database: Database
   readonly #directory: string
@@ -60,7 +61,7 @@ export class NotingDatabase implements Database {
   write(operations: Operation[], sync: boolean): Promise<void> {
     return this.#alone(async () => {
       await this.#database.write(operations, sync)
-      // LevelDB syncs the log that it writes to, and no other.
+      // LevelDB syncs only its current log.
       if (sync) this.#note((await logLengths(this.#directory)).slice(-1))
     })
   }
@@ -78,7 +79,7 @@ export class NotingDatabase implements Database {
     closeSync(this.#notes)
   }
 
-  /** One write at a time, so that a log's length says what was written to it. */
+  /** Serializes writes, so that the length of a log after a write shows exactly which data it contains. */
   #alone(write: () => Promise<void>): Promise<void> {
     const done = this.#writing.then(write)
     this.#writing = done.catch(() => undefined)
@@ -90,10 +91,10 @@ export class NotingDatabase implements Database {
   }
 }
 
-/** Begins a note of a file that takes the place of earlier ones with its name. */
+/** Prefix of an entry for a new file. It invalidates earlier entries with the same file name. */
 const newFile = 'new:'
 
-/** The files of a journal; records what is synced. */
+/** Wraps the journal's folder, and records how much of each file is synced. */
 export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
   const notes = openSync(syncedFile(dataDir), 'a')
   const lengths = new Map<string, number>()
@@ -102,7 +103,7 @@ export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
     changedFile(file, {
       write(parts, offset, now) {
         const end = offset + parts.reduce((sum, part) => sum + part.length, 0)
-        // Some writes end only after a sync that began later.
+        // Make some writes asynchronous, so that they can complete after a sync that started later.
         const writing = file.write(parts, offset, now && ++writes % 3 > 0)
         if (writing !== undefined) return writing.then(() => void lengths.set(name, end))
         lengths.set(name, end)
@@ -146,8 +147,9 @@ export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
 }
 
 /**
- * Share of unsynced data that survives. `beginning`: systems write pages to the disk about in the order
- * in which they were written to. Nothing binds them to it: with `scattered`, each log keeps a part of its own.
+ * The part of the unsynced data that survives a power loss. `beginning` keeps a prefix, because operating systems
+ * usually flush pages in about the order in which they were written. That order is not guaranteed, so with `scattered`,
+ * each log keeps an independently chosen part.
  */
 export type Survival = 'nothing' | 'everything' | 'beginning' | 'scattered'
 
@@ -160,8 +162,8 @@ interface Unsynced {
 }
 
 /**
- * What a power loss leaves of a data directory whose process was killed; a log may end in zeros then. Answers with the
- * bytes that are gone.
+ * Applies a power loss to a data directory whose process was killed. A log may end in zeros afterwards. Returns the
+ * number of bytes lost.
  */
 export async function losePower(dataDir: string, survival: Survival, random: Seeded): Promise<number> {
   const synced = new Map<string, number>()
@@ -182,13 +184,13 @@ export async function losePower(dataDir: string, survival: Survival, random: See
     lost += await cutFiles(files, survival, random)
     if (folder === 'index' || survival === 'everything') continue
     for (const file of files) {
-      // The directory was not synced since the file was created.
+      // The directory has not been synced since the file was created.
       const isNew = file.synced === 0 && !synced.has(`created:${basename(file.path)}`)
       if (isNew && random.below(2) === 0) await rm(file.path)
       else if (survival === 'scattered') await dropPages(file, random)
     }
   }
-  // What is there after a power loss is on the disk.
+  // Everything that survived the power loss is now durable.
   let notes = ''
   for (const folder of ['journal', 'index'])
     for (const [name, length] of await logLengths(join(dataDir, folder)))
@@ -213,7 +215,7 @@ async function cutFiles(files: readonly Unsynced[], survival: Survival, random: 
   return lost
 }
 
-/** Pages that were not synced reach the disk in any order. */
+/** Zeroes random unsynced pages, because such pages can reach the disk in any order. */
 async function dropPages({ path, synced }: Unsynced, random: Seeded): Promise<void> {
   const file = await open(path, 'r+')
   const { size } = await file.stat()

@@ -1,7 +1,6 @@
-/** A connection from any address, as far as its address matters. */
 import { Socket } from 'node:net'
 
-/** Is connected to nothing. */
+/** An unconnected socket with a given remote address, for tests in which only the address matters. */
 export class RemoteSocket extends Socket {
   override readonly remoteAddress: string
 

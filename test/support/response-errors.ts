@@ -1,6 +1,6 @@
 /**
- * The errors that Kafka 4.3 returns, by API. Clients may end on any other, or on one that is newer than the version of
- * the request. Tests check every response that they decode.
+ * The errors that Kafka 4.3 returns, by API. Clients may treat an error as fatal if it is not listed, or if it is newer
+ * than the request version. Tests check every response that they decode against this list.
  */
 import { type ErrorName, errorName } from '../../lib/common/errors.ts'
 import { decodeResponse } from '../../lib/protocol/frames.ts'
@@ -13,10 +13,10 @@ type Before = `${ErrorName}<${number}`
 const coordinator = ['COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'] as const
 const loading = [...coordinator, 'COORDINATOR_LOAD_IN_PROGRESS'] as const
 const leader = ['UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR'] as const
-/** Of requests that brokers forward to the controller. */
+/** Errors for requests that brokers forward to the controller. */
 const controller = ['NOT_CONTROLLER', 'REQUEST_TIMED_OUT', 'INVALID_REQUEST'] as const
 const members = ['INVALID_GROUP_ID', 'UNKNOWN_MEMBER_ID'] as const
-/** Of requests about a producer's transaction. */
+/** Errors for requests that belong to a producer's transaction. */
 const transactions = [
   'INVALID_REQUEST',
   'INVALID_PRODUCER_ID_MAPPING',
@@ -27,7 +27,9 @@ const transactions = [
   'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
 ] as const
 
-/** `X@5`: X from version 5 on; `X<5`: X before version 5. NONE and UNKNOWN_SERVER_ERROR have no version. */
+/**
+ * `X@5` allows X in version 5 and later, and `X<5` before version 5. NONE and UNKNOWN_SERVER_ERROR are always allowed.
+ */
 const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> = {
   0: [
     ...leader,
@@ -90,7 +92,7 @@ const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> =
     'STALE_MEMBER_EPOCH@9',
     'UNSUPPORTED_VERSION<9',
   ],
-  // Java consumers before 3.9 end on COORDINATOR_NOT_AVAILABLE.
+  // Java consumers before 3.9 treat COORDINATOR_NOT_AVAILABLE as fatal.
   9: [
     'NOT_COORDINATOR',
     'COORDINATOR_LOAD_IN_PROGRESS',
@@ -114,7 +116,7 @@ const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> =
   // sarama ends its session on COORDINATOR_LOAD_IN_PROGRESS.
   12: [...coordinator, ...members, 'ILLEGAL_GENERATION', 'REBALANCE_IN_PROGRESS', 'FENCED_INSTANCE_ID@3'],
   13: [...loading, ...members, 'FENCED_INSTANCE_ID@3'],
-  // Java consumers end on COORDINATOR_LOAD_IN_PROGRESS.
+  // Java consumers treat COORDINATOR_LOAD_IN_PROGRESS as fatal.
   14: [
     ...coordinator,
     ...members,
@@ -261,10 +263,10 @@ const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> =
   81: [...controller, 'INCONSISTENT_CLUSTER_ID', 'VOTER_NOT_FOUND', 'UNSUPPORTED_VERSION'],
 }
 
-/** APIs from this key on are Samsa's own. */
+/** API keys at or above this value are specific to Samsa. */
 const firstOwnKey = 10_000
 
-/** Decodes a response. Raises a Violation for an error that clients do not expect in it. */
+/** Decodes a response. Throws a Violation if it contains an error that clients do not expect from this API. */
 export function decodeKnown<A extends ApiSchema>(api: A, version: number, frame: Buffer): ResponseOf<A> {
   const response = decodeResponse(api, version, frame)
   const unknown = api.key >= firstOwnKey ? [] : errorsIn(response).filter((each) => !isKnown(api.key, version, each))

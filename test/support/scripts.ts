@@ -1,18 +1,18 @@
 /**
- * Scripts that show what a core does: text files of commands, and behind a line of dashes what they print. UPDATE=1
- * writes what is printed into the scripts: read the difference, and commit only what you can explain. SCRIPT=name runs
- * one.
+ * Runs test scripts against a core. A script is a text file of commands, followed by a line of dashes and the expected
+ * output. UPDATE=1 writes the actual output into the scripts. Review the diff, and commit only changes that you can
+ * explain. SCRIPT=name runs a single script.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'tap'
 
-/** What commands are given to; each answers with the lines that it prints. */
+/** Executes the commands of a script, and returns the output lines of each. */
 export interface Stage {
   run(command: string): readonly string[]
 }
 
-/** The script as it would read if it printed what it prints now. */
+/** Runs a script, and returns its text with the expected output replaced by the actual output. */
 function replay(stage: Stage, text: string): string {
   return text
     .split(/\n\n+/)
@@ -26,7 +26,7 @@ function replay(stage: Stage, text: string): string {
     .join('\n\n')
 }
 
-/** A test that runs every script of the folder, each on a stage of its own, and compares what it prints. */
+/** Defines a test that runs every script in the folder on a new stage, and compares the output. */
 export function testScripts(title: string, folder: string, open: () => Stage): void {
   const wanted = process.env['SCRIPT'] ?? ''
   const names = readdirSync(folder).filter((name) => name.endsWith('.txt') && name.includes(wanted))

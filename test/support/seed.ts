@@ -5,12 +5,12 @@
  */
 import { relative } from 'node:path'
 
-/** Numbers from a seed. */
+/** A seeded pseudorandom number generator. */
 export interface Seeded {
   readonly seed: number
-  /** A whole number from 0 up to and without `bound`. */
+  /** Returns an integer from 0 (inclusive) to `bound` (exclusive). */
   below(bound: number): number
-  /** One of the list. */
+  /** Returns a random element of the list. */
   pick<T>(list: readonly T[]): T
   bytes(count: number): Buffer
 }
@@ -38,7 +38,7 @@ export function repeatRoundCommand(seed: number): string {
   return `SEED=${seed} ROUNDS_FACTOR=0 npm run unit ${name}`
 }
 
-/** Mulberry32: small, fast, and the same everywhere. */
+/** Creates a Mulberry32 generator, which is small, fast, and gives the same sequence on every platform. */
 export function seeded(seed: number): Seeded {
   let state = seed >>> 0
   const next = (): number => {

@@ -1,14 +1,14 @@
 /**
- * A file system of its own for a test, which it can fill: a tmpfs that only the commands of a script see, where the
- * system lets users make one.
+ * Supports tests that fill a disk. They mount a tmpfs in a private mount namespace, if the system allows unprivileged
+ * users to create one.
  */
 import { spawnSync } from 'node:child_process'
 
-/** Words before a shell command that lets it mount what nobody else sees. */
+/** Command prefix that runs a shell command in a private mount namespace. */
 export const withOwnMounts = ['unshare', '-Urm', 'sh', '-c'] as const
 
 const tried = spawnSync(withOwnMounts[0], [...withOwnMounts.slice(1), 'mount -t tmpfs none /tmp'], { encoding: 'utf8' })
 
-/** For `skip` of a test: false, or why there is none. */
+/** Value for a test's `skip` option: the reason why a tmpfs cannot be mounted, or false if it can. */
 export const noSmallDisk: string | false =
   tried.status === 0 ? false : `cannot mount a file system: ${(tried.error?.message ?? tried.stderr).trim()}`

@@ -1,9 +1,9 @@
-/** Record batches that only a store looks at: a right header and CRC around an opaque payload. */
+/** Record batches for storage tests, with a valid header and CRC around an opaque payload. */
 import * as recordBatch from '../../lib/common/record-batch.ts'
 
 export interface TinyBatch {
   readonly base: number
-  /** Number of records, 1 unless told. */
+  /** Number of records. Defaults to 1. */
   readonly count?: number
   readonly payload?: Uint8Array
   readonly epoch?: number
@@ -11,11 +11,11 @@ export interface TinyBatch {
   readonly producerId?: number
   readonly producerEpoch?: number
   readonly sequence?: number
-  /** Bits, see recordBatch.attributes. */
+  /** Attribute bits; see recordBatch.attributes. */
   readonly attributes?: number
 }
 
-/** Bytes of a batch of magic 2. */
+/** Encodes a batch in the magic 2 format. */
 export function tinyBatch(options: TinyBatch): Buffer {
   const { base, count = 1, payload = new Uint8Array(0), epoch = 0, timestamp = 1_000_000 + base } = options
   const batch = Buffer.alloc(recordBatch.batchHeaderBytes + payload.length)

@@ -1,4 +1,4 @@
-/** Topics over a bare wire: create one, write batches to it, read all of it back, batch by batch as it is stored. */
+/** Creates topics, writes batches and reads them back as they are stored, using raw protocol requests. */
 import { splitBatches } from '../../lib/protocol/records/split.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'
@@ -9,7 +9,7 @@ import { computedCrc, nextOffset, storedCrc } from '../../lib/common/record-batc
 import type { Wire } from './wire.ts'
 import { until } from './waiting.ts'
 
-/** An answer with an error code where a test wanted none. */
+/** Thrown when a response has an unexpected error code. */
 export class ResponseError extends Error {
   override readonly name = 'ResponseError'
   readonly code: number
@@ -20,7 +20,7 @@ export class ResponseError extends Error {
   }
 }
 
-/** Creates a topic and waits until every partition has a leader; one that exists is taken as it is. */
+/** Creates a topic and waits until every partition has a leader. An existing topic is left unchanged. */
 export async function createTopic(
   wire: Wire,
   name: string,
@@ -55,7 +55,7 @@ export async function createTopic(
       ? { topicId: found.topicId }
       : undefined
   })
-  // Metadata may be ahead of the leader itself.
+  // Metadata can name a leader before that broker is ready to serve the partition.
   for (let partition = 0; partition < partitions; partition++) {
     await until(`the leader of ${name}-${partition} answers`, () =>
       endOffset(wire, name, partition).then(
@@ -67,7 +67,7 @@ export async function createTopic(
   return found
 }
 
-/** Writes batches to a partition in one request; resolves with the base offset. Raises ResponseError. */
+/** Writes batches to a partition in one request, and resolves with the base offset. Throws ResponseError. */
 export async function writeBatches(
   wire: Wire,
   topic: string,
@@ -87,10 +87,7 @@ export async function writeBatches(
   return result.baseOffset
 }
 
-/**
- * One answer of a fetch from one partition. Batches are whole, and each has the CRC that it claims. Raises
- * ResponseError.
- */
+/** Fetches once from a partition. Returns only complete batches, and verifies the CRC of each. Throws ResponseError. */
 export async function fetchOnce(
   wire: Wire,
   topic: string,
@@ -117,7 +114,7 @@ export async function fetchOnce(
   return { batches, highWatermark: result.highWatermark }
 }
 
-/** Every batch of a partition from `from` up to its high watermark. Raises ResponseError. */
+/** Reads every batch of a partition from `from` up to the high watermark. Throws ResponseError. */
 export async function readPartition(wire: Wire, topic: string, partition: number, from = 0): Promise<Buffer[]> {
   const all: Buffer[] = []
   let offset = from
@@ -132,12 +129,12 @@ export async function readPartition(wire: Wire, topic: string, partition: number
   }
 }
 
-/** The offset behind the last record of a partition. Raises ResponseError. */
+/** Returns the offset after the last record of a partition. Throws ResponseError. */
 export function endOffset(wire: Wire, topic: string, partition: number): Promise<number> {
   return offsetAt(wire, topic, partition, -1)
 }
 
-/** The first offset of a partition that can be read. Raises ResponseError. */
+/** Returns the log start offset of a partition. Throws ResponseError. */
 export function startOffset(wire: Wire, topic: string, partition: number): Promise<number> {
   return offsetAt(wire, topic, partition, -2)
 }

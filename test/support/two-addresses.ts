@@ -1,8 +1,8 @@
-/** Host names with two addresses, as `localhost` often has. Only the resolver is fake. */
+/** Simulates host names with two addresses, as `localhost` often has. Only the DNS lookup is faked. */
 import dns from 'node:dns'
 import type { Test } from 'tap'
 
-/** Gives every name both loopback addresses. `found` runs right after the first attempt to connect. */
+/** Resolves every host name to both loopback addresses. Calls `found` right after the first connection attempt. */
 export function resolveBoth(t: Test, found: () => void = () => undefined): void {
   const original = dns.lookup
   t.teardown(() => (dns.lookup = original))
@@ -17,7 +17,7 @@ export function resolveBoth(t: Test, found: () => void = () => undefined): void 
   dns.lookup = lookup as unknown as typeof dns.lookup
 }
 
-/** Keeps this process busy for longer than Node.js gives an address by default. */
+/** Blocks the event loop for longer than Node.js's default timeout for a connection attempt to one address. */
 export function keepBusy(): void {
   const until = performance.now() + 300
   while (performance.now() < until);

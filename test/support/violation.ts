@@ -1,6 +1,4 @@
-/** What simulations raise. */
-
-/** Something that must hold does not: `rule` is its name or number in the list of invariants. */
+/** Thrown by simulations when an invariant is violated. `rule` is the invariant's name or number. */
 export class Violation extends Error {
   override readonly name = 'Violation'
   readonly rule: string

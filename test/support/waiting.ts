@@ -1,8 +1,8 @@
-/** Waits for conditions, with a limit after which the wait says what it was for. */
+/** Waits for conditions, with a timeout whose error message names the condition. */
 
 /**
- * Resolves with what `condition` gives once that is not undefined or false. Asks again after some milliseconds, or
- * after twice the time that the condition takes: a command that is run again and again would keep a core busy.
+ * Polls `condition`, and resolves with its first result that is neither undefined nor false. The poll interval is twice
+ * the duration of the check, between 10 and 200 ms, so that an expensive check does not keep a core busy.
  */
 export async function until<T>(
   what: string,
@@ -20,7 +20,7 @@ export async function until<T>(
   }
 }
 
-/** Fails with `what` unless the promise settles in time. */
+/** Waits for a promise. If it does not settle in time, throws an error that mentions `what`. */
 export async function within<T>(what: string, promise: Promise<T>, limitMs = 60_000): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {

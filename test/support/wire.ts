@@ -1,6 +1,6 @@
 /**
- * A connection for tests and benchmarks: frames of lib/protocol over a socket and nothing in between, answers matched
- * in order.
+ * A minimal connection for tests and benchmarks. It sends lib/protocol frames directly over a socket, and matches
+ * responses to requests in order.
  */
 import { connect, type Socket } from 'node:net'
 import { FrameSplitter } from '../../lib/common/frame-splitter.ts'
@@ -20,7 +20,7 @@ export class Wire {
   readonly #waiting: Waiting[] = []
   #correlationId = 0
   #broken: Error | undefined
-  /** Resolves when the socket is closed, by whichever side. */
+  /** Resolves when either side has closed the socket. */
   readonly closed: Promise<void>
 
   private constructor(socket: Socket) {
@@ -36,7 +36,7 @@ export class Wire {
     })
   }
 
-  /** Connects to a port of this machine, from the address `from` if given. Raises what the socket raises. */
+  /** Connects to a local port, from the source address `from` if given. Rejects with the socket's error. */
   static open(port: number, host = '127.0.0.1', from?: string): Promise<Wire> {
     return new Promise((resolve, reject) => {
       const socket = connect({ host, port, ...(from === undefined ? {} : { localAddress: from }) })
@@ -48,22 +48,22 @@ export class Wire {
     })
   }
 
-  /** Requests that have no answer yet. */
+  /** Number of requests that are waiting for a response. */
   get inFlight(): number {
     return this.#waiting.length
   }
 
-  /** Sends a request and resolves with its decoded answer. Raises when the connection closes first. */
+  /** Sends a request and resolves with the decoded response. Rejects if the connection closes first. */
   async request<A extends ApiSchema>(api: A, version: number, value: RequestInput<A>): Promise<ResponseOf<A>> {
     return decodeKnown(api, version, await this.requestFrame(this.encode(api, version, value)))
   }
 
-  /** The pieces of a request's frame, with the next correlation id. */
+  /** Encodes a request with the next correlation id, and returns the buffers of its frame. */
   encode<A extends ApiSchema>(api: A, version: number, value: RequestInput<A>): Buffer[] {
     return encodeRequest(api, version, this.#correlationId++, 'samsa-test', value)
   }
 
-  /** Sends a frame that an answer belongs to. */
+  /** Sends an encoded request, and resolves with the response frame. */
   requestFrame(pieces: readonly Buffer[]): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       if (this.#broken !== undefined) {
@@ -75,14 +75,14 @@ export class Wire {
     })
   }
 
-  /** Sends bytes, whatever they are. */
+  /** Sends arbitrary bytes, without waiting for a response. */
   sendRaw(pieces: readonly Buffer[]): void {
     this.socket.cork()
     for (const piece of pieces) this.socket.write(piece)
     this.socket.uncork()
   }
 
-  /** Closes at once. */
+  /** Closes the connection immediately. */
   close(): void {
     this.socket.destroy()
   }
