@@ -1,13 +1,12 @@
 /**
- * One client in a process of its own, so that its CPU time can be told from that of others. Takes a `Job` as JSON and
- * prints a `Result` as JSON. Each client does the same work, in the fastest way that its documentation shows.
+ * Runs one client in a separate process, so that its CPU time can be measured in isolation. Takes a `Job` as JSON and
+ * prints a `Result` as JSON. Each client does the same work, in the fastest way that its documentation describes.
  */
 import { createRequire } from 'node:module'
 import * as platformatic from '@platformatic/kafka'
 import { Kafka, logLevel } from 'kafkajs'
 import { Consumer, Producer } from '../../lib/client/index.ts'
 
-/** What to do. */
 export interface Job {
   readonly client: keyof typeof clients
   readonly deed: 'produce' | 'consume' | 'latency'
@@ -17,15 +16,15 @@ export interface Job {
   readonly bytes: number
 }
 
-/** Without the time to connect and to join a group. */
+/** Measurements of one job. They exclude the time to connect and to join a group. */
 export interface Result {
   readonly seconds: number
   readonly cpuSeconds: number
-  /** Of each send, in ms. */
+  /** Latency of each send, in ms. */
   readonly latencies: readonly number[]
 }
 
-/** A new one for each process, so that each reads everything. */
+/** Each process uses a new group, so that it reads the whole topic. */
 const group = `bench-${Date.now()}`
 
 interface Client {
@@ -93,7 +92,7 @@ const clients = {
         readAll(kafka.consumer({ groupId: group }), { topic, fromBeginning: true }, onRecord),
     }
   },
-  /** Must be installed, or its folder be in CONFLUENT: it is no dependency of this package. */
+  /** This client is not a dependency of the project. Install it, or set CONFLUENT to its folder. */
   confluent(bootstrap: string): Client {
     const load = createRequire(import.meta.url)
     const { KafkaJS } = load(process.env['CONFLUENT'] ?? '@confluentinc/kafka-javascript') as Confluent
@@ -129,7 +128,7 @@ const clients = {
   },
 }
 
-/** Its methods are those of kafkajs, and its options stand in `kafkaJS`. */
+/** Confluent's client has the same methods as kafkajs, but its options are nested under `kafkaJS`. */
 interface Confluent {
   readonly KafkaJS: {
     readonly Kafka: new (options: object) => {
@@ -151,7 +150,7 @@ async function produce(client: Client, { topic, records, bytes }: Job): Promise<
   await Promise.all(Array.from({ length: sendsAtOnce }, sending))
 }
 
-/** One record each ms, whatever the time of the earlier ones. */
+/** Sends one record per millisecond, without waiting for earlier sends to complete. */
 async function measureLatency(client: Client, { topic, records, bytes }: Job): Promise<number[]> {
   const value = Buffer.alloc(bytes, 'x')
   const latencies: number[] = []
@@ -185,7 +184,7 @@ async function run(job: Job): Promise<Result> {
       return seen < job.records
     })
   } else {
-    // Connections, metadata and compiled code are there when the measurement begins.
+    // Warm up, so that connecting, fetching metadata and JIT compilation are not measured.
     await produce(client, { ...job, records: 100 * recordsPerSend })
     start()
     if (job.deed === 'produce') await produce(client, job)

@@ -1,8 +1,8 @@
 /**
- * `node dist-test/bench/clients.bench.js --bootstrap HOST:PORT[,…]`: this client beside others for Node.js on any Kafka
- * cluster, in turn, with the same work.
+ * `node dist-test/bench/clients.bench.js --bootstrap HOST:PORT[,…]`: compares Samsa's client with other Node.js clients
+ * on any Kafka cluster. The clients take turns and run the same workload.
  *
- *   --clients samsa,kafkajs   --deeds produce,consume,latency   --rounds 3   --seconds 5 of records at a guess
+ *   --clients samsa,kafkajs   --deeds produce,consume,latency   --rounds 3   --megabytes 100
  */
 import { parseArgs } from 'node:util'
 import { fileURLToPath } from 'node:url'

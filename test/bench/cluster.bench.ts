@@ -1,10 +1,10 @@
 /**
- * `npm run bench`: measures a cluster of Samsa and, in turn, another one, each alone on the machine and new in each
- * round. It prints the median of the rounds with the smallest and largest figure, and the same of the ratios.
+ * `npm run bench`: measures a Samsa cluster, optionally alternating with another cluster. Only one cluster runs at a
+ * time, and each round starts a new one. Prints the median, minimum and maximum of each result and of its ratio.
  *
- *   npm run bench -- --peer PROGRAM       in pairs with Kafka, which the program starts and ends (see clusters.ts)
- *   npm run bench -- --peer FOLDER        in pairs with another build of Samsa
- *   npm run bench -- --librdkafka PYTHON  with that client, through a Python that has confluent-kafka
+ *   npm run bench -- --peer PROGRAM       compare with Kafka, which the program starts and stops (see clusters.ts)
+ *   npm run bench -- --peer FOLDER        compare with another build of Samsa
+ *   npm run bench -- --librdkafka PYTHON  use librdkafka, through a Python interpreter with confluent-kafka
  *   npm run bench -- --only produce,read --rounds 5 --nodes 1 --seconds 10 --cpu-prof DIR
  *   npm run bench -- --only steady --rate 12000 --steady-seconds 100
  *   npm run bench -- --nodes 1 --program dist-test/bench/null-node.fixture.js   a node without a store
@@ -42,7 +42,7 @@ const nodes = Number(options.nodes)
 const readBytes = 600e6
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
 
-/** By what they are of and their unit. */
+/** Results of one round, keyed by a label that names the measurement and its unit. */
 type Figures = Map<string, number>
 
 const usual: Omit<Load, 'topic'> = {
@@ -53,7 +53,7 @@ const usual: Omit<Load, 'topic'> = {
   seconds: Number(options.seconds),
 }
 
-/** Notes the speed of some work, and the CPU time of the nodes until they are idle again. */
+/** Records the throughput of `work`, and the CPU time that the nodes use until they are idle again. */
 async function measureWork(
   cluster: Cluster,
   figures: Figures,
@@ -73,7 +73,7 @@ async function measureWriting(cluster: Cluster, figures: Figures, what: string, 
   await measureWork(cluster, figures, what, () => client.write(cluster, { ...usual, topic, ...change }, leaders))
 }
 
-/** Each cluster gets far more than its own cache holds. The first reading lets it compile its code. */
+/** Writes far more data than a cluster's own cache holds, and reads it twice. The first read warms up the JIT. */
 async function measureReading(cluster: Cluster, figures: Figures): Promise<void> {
   const topic = 'read'
   const leaders = await createTopicOn(cluster, topic, partitions)
@@ -106,7 +106,7 @@ async function measureSteadyLoad(cluster: Cluster, figures: Figures): Promise<vo
   }
 }
 
-/** From the death of a partition's leader to the next acknowledged write. */
+/** Measures the time from killing a partition's leader to the next acknowledged write. */
 async function measureKill(cluster: Cluster, figures: Figures): Promise<void> {
   const [leader] = await createTopicOn(cluster, 'kill', 1)
   const nodeId = 1 + cluster.addresses.indexOf(leader?.address ?? '')
@@ -148,7 +148,7 @@ async function measure(cluster: Cluster, figures: Figures): Promise<void> {
   if (wanted.has('kill') && nodes > 1) await measureKill(cluster, figures)
 }
 
-/** The median, with the smallest and largest value. NaN stands for what an interrupted round has not measured. */
+/** Formats the median, minimum and maximum. Ignores NaN, which marks results missing from an interrupted round. */
 function spread(values: readonly number[], digits: number): string {
   const known = values.filter((value) => !Number.isNaN(value))
   if (known.length === 0) return '–'
@@ -184,7 +184,7 @@ process.once('SIGINT', () => {
   void Promise.resolve(cluster?.end()).finally(() => process.exit(130))
 })
 for (let round = 0; round < Number(options.rounds); round++) {
-  // Another one begins in each round.
+  // Alternate which cluster runs first.
   for (const which of round % 2 === 0 ? [...starts.keys()] : [...starts.keys()].reverse()) {
     const figures: Figures = new Map()
     results[which]?.push(figures)

@@ -1,4 +1,4 @@
-/** Clusters that a bench starts and ends: Samsa from a build, or any other through a program that controls it. */
+/** Starts and stops clusters for benchmarks: a build of Samsa, or any other cluster through a control program. */
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
@@ -7,7 +7,7 @@ import { runChild } from '../support/children.ts'
 import { startCluster } from '../support/cluster-processes.ts'
 import type { Target } from './target.ts'
 
-/** A cluster that nothing else uses. */
+/** A cluster that is dedicated to the benchmark. */
 export interface Cluster extends Target {
   kill(nodeId: number): Promise<unknown>
   start(nodeId: number): Promise<unknown>
@@ -18,7 +18,7 @@ export interface Cluster extends Target {
 export interface Build {
   readonly name: string
   readonly nodes: number
-  /** Its command, such as bin/samsa.cjs. */
+  /** Path of the executable, such as bin/samsa.cjs. */
   readonly program: string
   readonly set?: Readonly<Record<string, string>>
   /** Arguments to Node.js itself. */
@@ -43,7 +43,7 @@ export async function startSamsa({ name, nodes, program, set, nodeArgs }: Build)
     kill: (nodeId) => cluster.node(nodeId).kill(),
     start: (nodeId) => cluster.node(nodeId).start(),
     async end() {
-      // A clean end also writes the profiles that Node.js was asked for.
+      // A graceful shutdown lets Node.js write any profiles that were requested.
       await Promise.all(cluster.nodes.map((node) => node.stop()))
       await cluster.end()
     },
@@ -51,13 +51,14 @@ export async function startSamsa({ name, nodes, program, set, nodeArgs }: Build)
 }
 
 /**
- * Starts another cluster. `peer` is the folder of another build of Samsa, or a program: `up NODES` starts a new cluster
- * and prints its addresses last, `down` ends it, and `pid ID`, `kill ID` and `start ID` are about one node.
+ * Starts the cluster to compare with. `peer` is the folder of another build of Samsa, or a control program with these
+ * commands: `up NODES` starts a new cluster and prints its comma-separated addresses on the last line, `down` stops the
+ * cluster, and `pid ID`, `kill ID` and `start ID` act on one node.
  */
 export async function startPeer(peer: string, nodes: number): Promise<Cluster> {
   if (statSync(peer).isDirectory()) return startSamsa({ name: 'peer', nodes, program: resolve(peer, 'bin/samsa.cjs') })
   const control = async (...args: readonly string[]): Promise<string> => {
-    // What it starts may keep its output open, so that goes through a file.
+    // Processes that the program starts could keep its output pipe open, so the output goes through a file.
     const { code, stdout } = await runChild('/bin/sh', [
       '-c',
       'out=$(mktemp); "$@" >"$out" 2>&1; code=$?; cat "$out"; rm "$out"; exit $code',

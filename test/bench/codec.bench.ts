@@ -1,6 +1,6 @@
 /**
- * Compares the speed of the generated codecs with that of the plain interpreter from the tests, for frequent messages:
- * nanoseconds per message and ratios, from the best of alternating rounds.
+ * Compares the speed of the generated codecs with the tests' plain interpreter, for the most frequent messages. Prints
+ * nanoseconds per message and their ratio, using the best of several alternating rounds.
  *
  *   npm run build:test && node dist-test/bench/codec.bench.js
  */
@@ -150,7 +150,7 @@ function nanoseconds(work: () => void, budgetMs: number): number {
   }
 }
 
-/** The best of several alternating rounds, so that load on the machine affects both sides. */
+/** Returns the best time of each side. The rounds alternate, so that load on the machine affects both sides. */
 function compare(left: () => void, right: () => void): { left: number; right: number } {
   const best = { left: Infinity, right: Infinity }
   for (let round = 0; round < 4; round++) {

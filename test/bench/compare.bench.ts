@@ -1,6 +1,6 @@
 /**
- * Compares the CPU time of this checkout with that of another commit, layer by layer. Both run in turn, so that a busy
- * machine slows them alike.
+ * Compares the CPU time of this checkout with another commit, layer by layer. The two run alternately, so that other
+ * load on the machine affects them equally.
  *
  *   npm run bench:compare -- COMMIT [pairs]
  */
@@ -22,7 +22,7 @@ const parent = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
 const other = join(parent, 'checkout')
 const times = join(parent, 'times')
 
-/** Every process of a bench adds its CPU time to a file. */
+/** A script that makes every benchmark process append its CPU time to a file when it exits. */
 const report = `import { appendFileSync } from 'node:fs'
 process.on('exit', () => {
   const { user, system } = process.cpuUsage()
@@ -30,11 +30,11 @@ process.on('exit', () => {
 })`
 const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(report)}` }
 
-/** CPU seconds of a bench, with its child processes. */
+/** Runs a benchmark and returns the CPU seconds that it used, including its child processes. */
 async function cpuSeconds(checkout: string, words: readonly string[]): Promise<number> {
   rmSync(times, { force: true })
   execFileSync(process.execPath, words, { cwd: checkout, env, stdio: 'ignore' })
-  // The followers of the replication bench end shortly after it.
+  // The followers of the replication benchmark exit shortly after the main process.
   await sleep(500)
   return readFileSync(times, 'utf8')
     .trim()

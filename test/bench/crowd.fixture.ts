@@ -1,6 +1,6 @@
 /**
- * A crowd of connections to a node on this machine that never log in, at a constant rate. Takes a `Crowd` as JSON, runs
- * at the lowest priority, since real crowds have machines of their own, and prints a `CrowdResult` when its stdin ends.
+ * Floods a local node with connections that never authenticate, at a constant rate. Takes a `Crowd` as JSON, and prints
+ * a `CrowdResult` when stdin ends. Runs at the lowest priority, because a real flood comes from other machines.
  */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { connect as connectPlain, type Socket } from 'node:net'
@@ -13,17 +13,17 @@ import { inRange } from '../../lib/protocol/schema.ts'
 import { clientFirstMessage } from '../../lib/protocol/scram.ts'
 import { clientHello } from '../support/client-hello.ts'
 
-/** What to do. */
+/** Parameters of the connection flood. */
 export interface Crowd {
   readonly kind: keyof typeof kinds
   readonly port: number
   readonly connections: number
   readonly perSecond: number
-  /** Certificate of the authority, in PEM. */
+  /** The CA certificate, in PEM format. */
   readonly ca: string
 }
 
-/** What became of them. */
+/** The total and the peak number of open connections. */
 export interface CrowdResult {
   readonly opened: number
   readonly mostAtOnce: number
@@ -31,7 +31,9 @@ export interface CrowdResult {
 
 const crowd = JSON.parse(process.argv[2] ?? '') as Crowd
 const secureContext = createSecureContext({ ca: crowd.ca })
-/** Other clients come from another address. Only Linux has more than one of them without a setup. */
+/**
+ * The flood uses a different source address than other clients. Only Linux has several loopback addresses by default.
+ */
 const place = {
   host: '127.0.0.1',
   port: crowd.port,
@@ -54,7 +56,7 @@ const kinds = {
   },
 }
 
-/** Does without the salted password, which would take the crowd more time than it takes the node. */
+/** Sends a random SCRAM proof. Deriving a salted password would cost this process more CPU time than the node. */
 async function guessPassword(socket: Socket): Promise<void> {
   const splitter = new FrameSplitter(1_000_000)
   const authenticate = async (exchange: (message: string) => Promise<string>): Promise<void> => {
@@ -80,7 +82,7 @@ let [opened, open, mostAtOnce] = [0, 0, 0]
 const startedAt = performance.now()
 setInterval(() => {
   const due = Math.min(((performance.now() - startedAt) * crowd.perSecond) / 1000, crowd.connections)
-  // What the crowd had no time for is not made up for at once.
+  // Limit the burst size when this process has fallen behind its schedule.
   for (let batch = 0; opened < due && batch < crowd.perSecond / 50; batch++) {
     opened++
     open++

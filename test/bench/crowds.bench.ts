@@ -1,9 +1,9 @@
 /**
- * `node dist-test/bench/crowds.bench.js`: what crowds of connections that never log in cost others. Starts a node with
- * `samsa up --secure` and measures a client that sends a record every 10 ms, and new logins: alone, and beside each
- * crowd.
+ * `node dist-test/bench/crowds.bench.js`: measures how a flood of unauthenticated connections affects other clients.
+ * Starts a node with `samsa up --secure`, and measures the latency of new logins and of a producer that sends a record
+ * every 10 ms, first without a flood and then during each kind of flood.
  *
- *   --connections 10000   --per-second 1000   --seconds 12   of each crowd
+ *   --connections 10000   --per-second 1000   --seconds 12   (for each flood)
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,9 +28,9 @@ const { values: options } = parseArgs({
 })
 const seconds = Number(options.seconds)
 const sendEveryMs = 10
-/** New logins come one after the other, once the client has sent its records. */
+/** Duration of the login phase. Logins run sequentially, after the producer has sent its records. */
 const loginsMs = 3000
-/** A login that takes longer has failed. */
+/** Timeout of a login. */
 const loginLimitMs = 5000
 const crowdProgram = fileURLToPath(new URL('crowd.fixture.js', import.meta.url))
 
@@ -41,7 +41,7 @@ const run = async (...args: string[]): Promise<void> => {
   if (code !== 0) throw new Error(`samsa ${args.join(' ')}: ${stderr}`)
 }
 
-/** Milliseconds that a call takes, again and again for a time, but at most one every `everyMs`. */
+/** Repeats `call` for `forMs`, at most once every `everyMs`, and returns the duration of each call in ms. */
 async function times(forMs: number, everyMs: number, call: () => Promise<unknown>): Promise<readonly number[]> {
   const taken: number[] = []
   const end = performance.now() + forMs

@@ -1,7 +1,7 @@
 /**
- * Latency to the acknowledgement, and to a consumer, under a constant load: an open loop, in which a slow response does
- * not delay later records. As with a client, at most five requests to a node are in flight; records that are due
- * meanwhile go into the next one.
+ * Measures acknowledgement latency and end-to-end latency under a constant load. The load is open-loop: a slow response
+ * does not delay later records. As in a real client, at most five requests per node are in flight, and records that
+ * become due in the meantime go into the next request.
  */
 import { nextOffset } from '../../lib/common/record-batch.ts'
 import { splitBatches } from '../../lib/protocol/records/split.ts'
@@ -18,13 +18,13 @@ export interface Latencies {
   readonly consumed: readonly number[]
 }
 
-/** The load: some records every `everyMs`, to one partition after another. */
+/** A constant load that sends a few records every `everyMs`, rotating through the partitions. */
 export interface SteadyLoad {
   readonly topic: string
   readonly partitions: number
   readonly recordBytes: number
   readonly recordsPerSecond: number
-  /** Records of the first seconds do not count. */
+  /** Records sent during the warm-up are excluded from the results. */
   readonly warmUpSeconds: number
   readonly seconds: number
 }
@@ -47,7 +47,7 @@ class SteadyProducer {
   readonly #wire: Wire
   readonly #load: SteadyLoad
   readonly #recordsPerPortion: number
-  /** Limit of portions in one batch. */
+  /** Maximum number of portions in one batch. */
   readonly #maxPortions: number
   readonly #due = new Map<number, Portion[]>()
   readonly #batches = new Map<number, Buffer>()
@@ -62,7 +62,7 @@ class SteadyProducer {
     for (let portions = 1; portions <= 10; portions++) this.#batchOf(portions)
   }
 
-  /** Throws the first error so far. */
+  /** Whether all records have been acknowledged. Throws if a request has failed. */
   get isDone(): boolean {
     if (this.#failure !== undefined) throw this.#failure
     return this.#inFlight === 0 && this.#due.size === 0

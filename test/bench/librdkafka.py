@@ -1,4 +1,4 @@
-"""Load from librdkafka, on which the clients of most languages are built. Takes a job as JSON, and prints the result as JSON."""
+"""Generates load with librdkafka, which many Kafka clients are built on. Takes a job and prints its result as JSON."""
 
 import json
 import os
@@ -77,7 +77,7 @@ def consume(servers, topic, partitions, bytes):
 
 
 def latency(servers, topic, partitions, recordBytes, recordsPerSecond, warmUpSeconds, seconds):
-    """Writes at a constant rate. A record's time begins when it is due, so a pause counts for all that it delays."""
+    """Writes at a constant rate. Latency counts from when a record is due, so a pause affects every delayed record."""
     consumer = Consumer({"bootstrap.servers": servers, "group.id": topic, "enable.auto.commit": False})
     consumer.assign([TopicPartition(topic, partition, 0) for partition in range(partitions)])
     skipped = int(recordsPerSecond * warmUpSeconds)
@@ -86,7 +86,7 @@ def latency(servers, topic, partitions, recordBytes, recordsPerSecond, warmUpSec
 
     def read():
         for _ in range(total):
-            # One by one: consume() would wait for a whole list.
+            # Poll one message at a time, because consume() would wait for a full batch.
             while (message := consumer.poll(1)) is None or message.error() is not None:
                 if ended.is_set():
                     return

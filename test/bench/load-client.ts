@@ -6,7 +6,7 @@ import { type Latencies, type SteadyLoad, writeSteadily } from './latency.ts'
 import type { Leader, Target } from './target.ts'
 import { type Amount, type Load, readFast, writeFast } from './throughput.ts'
 
-/** Topics exist, and all their leaders respond. */
+/** A load generator. The topic must already exist, and all its leaders must be ready. */
 export interface LoadClient {
   write(target: Target, load: Load, leaders: readonly Leader[]): Promise<Amount>
   /** Reads what `write` has written. */
@@ -14,13 +14,13 @@ export interface LoadClient {
   writeSteadily(target: Target, load: SteadyLoad, leaders: readonly Leader[]): Promise<Latencies>
 }
 
-/** Costs little, because it only passes on bytes. */
+/** The benchmark's minimal client. It uses little CPU time, because it only sends and receives bytes. */
 export const ownClient: LoadClient = { write: writeFast, read: readFast, writeSteadily }
 
 const partitionsOf = (leaders: readonly Leader[]): number =>
   leaders.reduce((sum, { partitions }) => sum + partitions.length, 0)
 
-/** librdkafka, through a Python that has the package confluent-kafka. */
+/** Returns a client that runs librdkafka through a Python interpreter with the confluent-kafka package. */
 export function librdkafka(python: string): LoadClient {
   const run = async <T>(deed: string, { addresses }: Target, job: object): Promise<T> => {
     const words = [resolve('test/bench/librdkafka.py'), JSON.stringify({ deed, servers: addresses.join(','), ...job })]

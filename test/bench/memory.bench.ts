@@ -1,6 +1,6 @@
 /**
- * The memory of three nodes under a sustained load, with occasional readers and leader changes. It prints the resident
- * memory of each node after every GB, and exits with 1 if that keeps growing. It needs Linux.
+ * Measures the memory of three nodes under sustained load, with occasional consumers and leader changes. Prints the
+ * resident memory of each node after every GB, and exits with 1 if it keeps growing. Requires Linux.
  *
  *   --gb 10        how much the producers write
  */
@@ -15,7 +15,9 @@ const topic = 'memory'
 const partitions = [0, 1, 2]
 const value = Buffer.alloc(50_000, 'x')
 const recordsPerGb = 1e9 / value.length
-/** The growth per GB, after the first one, that counts as a leak. A node that keeps what it stores grows by 1,000. */
+/**
+ * Growth per GB, after the first GB, that counts as a leak. A node that kept all data in memory would grow by 1,000.
+ */
 const maxGrowthMb = 20
 
 const cluster = await startSamsa({

@@ -1,8 +1,10 @@
 /**
- * `node dist-test/bench/moving.bench.js --megabytes 1000`: dumps a topic of one node and restores it in another, by
- * file and by pipe, and compares the records.
+ * `node dist-test/bench/moving.bench.js --megabytes 1000`: dumps a topic from one node and restores it on another,
+ * through a file and through a pipe, and compares the records.
  *
- *   --from, --to   clusters instead of new nodes   --folder   for the file   --steps fill,batches,json,pipe,compare
+ *   --from, --to   use existing clusters instead of new nodes
+ *   --folder       where to write the dump file
+ *   --steps fill,batches,json,pipe,compare
  */
 import { createHash } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
@@ -29,7 +31,7 @@ const megabytes = Number(options.megabytes)
 const partitions = 6
 const topic = 'moving'
 
-/** Records of 1000 bytes. */
+/** Creates the source topic and fills it with records of 1000 bytes. */
 async function fill(): Promise<void> {
   await using admin = new Admin({ bootstrapServers: from })
   await admin.createTopic(topic, { partitions })
@@ -41,7 +43,7 @@ async function fill(): Promise<void> {
   }
 }
 
-/** Runs a command line of `samsa`, and prints what it took. */
+/** Runs a `samsa` command line, and prints its duration, throughput, peak memory and CPU time. */
 async function run(name: string, line: string): Promise<void> {
   const startedAt = performance.now()
   const shell = `samsa() { exec "${process.execPath}" "${program}" "$@"; }\n${line}`
@@ -58,7 +60,7 @@ async function run(name: string, line: string): Promise<void> {
         pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0),
       )
     } catch {
-      // One has just ended.
+      // One of the processes has just exited.
     }
   }, 100)
   const { code } = await child.ended
@@ -79,7 +81,7 @@ function cpuSeconds(pid: number): number {
   return (user + system) / 100
 }
 
-/** Of all records with their keys and timestamps, by partition. */
+/** Returns a hash for each partition, computed from the timestamp, key and value of every record. */
 async function digest(bootstrapServers: string, name: string): Promise<string> {
   const places = Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))
   await using admin = new Admin({ bootstrapServers })

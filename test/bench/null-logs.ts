@@ -6,7 +6,7 @@ import { ProducerStates } from '../../storage/log/producer-states.ts'
 import { TransactionIndex } from '../../storage/log/transaction-index.ts'
 import type { LogSegment, LogSlice, LogStore, PartitionLog } from '../../storage/types.ts'
 
-/** The log of one partition: only its end offset. */
+/** A partition log that tracks offsets but stores no batches. */
 class NullLog implements PartitionLog {
   readonly topicPartition: TopicPartition
   readonly epochs = new LeaderEpochs()

@@ -1,6 +1,6 @@
 /**
- * A node like `samsa node start --data DIR --port N --set K=V …`, with metadata in memory and logs that discard all
- * batches.
+ * A node that takes the arguments of `samsa node start --data DIR --port N --set K=V …`, but keeps its metadata in
+ * memory and discards all batches.
  */
 import { parseArgs } from 'node:util'
 import { configOf } from '../../lib/config/resolve.ts'

@@ -1,4 +1,4 @@
-/** Replicas without logs, to measure replication between nodes alone. */
+/** Replicas without logs, for measuring replication between nodes in isolation. */
 import type { NodeId, Offset, TopicPartition } from '../../lib/common/ids.ts'
 import { ReplicationService } from '../../lib/node/broker/replication/replication-service.ts'
 import type { Replica, Replicator } from '../../lib/node/broker/replication/replicator.ts'
@@ -11,7 +11,7 @@ import { silentLogger } from '../node/rpc/peer-nodes.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
 
-/** Each batch has one offset. A leader keeps batches until all followers have them, a follower keeps none. */
+/** A replica in which each batch has one offset. Only the leader keeps batches, until all followers have them. */
 export class NullReplica implements Replica {
   readonly topicPartition: TopicPartition
   readonly topicName = 'bench'
@@ -101,7 +101,6 @@ export class NullReplica implements Replica {
   }
 }
 
-/** A node of the benchmark. */
 export interface BenchNode {
   readonly port: number
   readonly replicas: readonly NullReplica[]

@@ -1,10 +1,10 @@
 /**
- * `node dist-test/bench/pausing-disk.bench.js`: three nodes under a steady load, on one disk that stands still for
- * 0.5 s every 10 s, and for 5 s every 5 minutes. Needs Linux and root: the disk is an image on a file system of its
- * own, which `fsfreeze` stops. Fails if a leader changed, a member lost its partitions, or a record is missing.
+ * `node dist-test/bench/pausing-disk.bench.js`: runs three nodes under a steady load on one disk that stalls for 0.5 s
+ * every 10 s, and for 5 s every 5 minutes. Requires Linux and root, because the disk is an image on a separate file
+ * system that `fsfreeze` suspends. Fails if a leader changes, a member loses its partitions, or a record is missing.
  *
  *   --minutes 30   --rate 5000 (records of 1 KB per second)   --program FILE
- *   --long-every 30 (pauses)   --flush (acknowledgements wait for the disk, so every pause reaches them)
+ *   --long-every 30 (pauses)   --flush (acknowledgements wait for the disk, so every stall delays them)
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,7 +34,7 @@ const periodMs = 10_000
 const periodsPerLongPause = Number(options['long-every'])
 const sendEveryMs = 20
 
-/** What to undo at the end, last first. */
+/** Cleanup steps, which run in reverse order at the end. */
 const undo: (() => Promise<unknown>)[] = []
 
 async function run(command: string, ...args: string[]): Promise<void> {
@@ -42,7 +42,7 @@ async function run(command: string, ...args: string[]): Promise<void> {
   if (code !== 0) throw new Error(`${command} ${args.join(' ')}: ${stderr}`)
 }
 
-/** Mounts a new file system in a file of this folder, and returns where. */
+/** Creates a file system in an image file in `folder`, mounts it, and returns the mount point. */
 async function mountIn(folder: string, size: string): Promise<string> {
   const [image, mounted] = [join(folder, 'image'), join(folder, 'mounted')]
   mkdirSync(mounted)
@@ -52,13 +52,13 @@ async function mountIn(folder: string, size: string): Promise<string> {
   return mounted
 }
 
-/** The longest times since the start of the last pause, in ms. */
+/** Maximum latencies since the start of the latest stall, in ms. */
 const longest = { acknowledgement: 0, metadata: 0 }
 const counts = { acknowledged: 0, failed: 0, read: 0, revoked: 0 }
 let isOver = false
 process.once('SIGINT', () => (isOver = true))
 
-/** A record's time begins when it is due. */
+/** Produces at a constant rate. Latency is measured from the time at which a record is due. */
 async function write(bootstrapServers: string): Promise<void> {
   await using producer = new Producer({ bootstrapServers, lingerMs: 5, bufferMemory: 256 << 20 })
   const value = Buffer.alloc(1000, 'x')
@@ -137,7 +137,7 @@ async function measure(): Promise<boolean> {
   for (let period = 1; period <= (Number(options.minutes) * 60_000) / periodMs && !isOver; period++) {
     Object.assign(longest, { acknowledgement: 0, metadata: 0 })
     const begun = performance.now()
-    // Stopping a file system flushes it first, so a pause is longer than what is asked for.
+    // Freezing a file system flushes it first, so the stall lasts longer than requested.
     const seconds = period % periodsPerLongPause === periodsPerLongPause >> 1 ? 5 : 0.5
     await run('sh', '-c', 'fsfreeze -f "$0" && sleep "$1"; fsfreeze -u "$0"', outer, String(seconds))
     const pauseMs = performance.now() - begun

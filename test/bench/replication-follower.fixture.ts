@@ -1,6 +1,6 @@
 /**
- * A follower node of the replication benchmark: arguments are cluster id, node id, the leader's address, partitions.
- * "cpu" on its input prints its CPU time.
+ * A follower node of the replication benchmark. The arguments are the cluster id, the node id, the leader's address and
+ * the number of partitions. Prints its CPU time whenever it reads "cpu" from stdin.
  */
 import { startBenchNode } from './null-replicas.ts'
 

@@ -1,6 +1,6 @@
 /**
  * Measures replication between three nodes without stores. One node leads all partitions; a batch is acknowledged when
- * both followers have it. CPU time is that of all three processes.
+ * both followers have it. CPU time is the total of all three processes.
  *
  *   npm run build:test && node dist-test/bench/replication.bench.js
  */

@@ -34,7 +34,7 @@ async function measured(bytes: number, work: () => Promise<void>): Promise<Used>
   }
 }
 
-/** Resident memory, its peak, and the part that is mapped files, in megabytes. */
+/** Formats the resident memory, its peak, and the part used by mapped files, in megabytes. */
 function resident(): string {
   const status = readFileSync('/proc/self/status', 'utf8')
   const field = (name: string): string =>
@@ -64,7 +64,7 @@ async function append(logs: readonly PartitionLog[], batchBytes: number): Promis
   const payloads = Array.from({ length: 16 }, () => random.bytes(batchBytes - 61))
   const latencies: number[] = []
   let sent = 0
-  // As many appends in flight as those of six producers with five requests each.
+  // Keep as many appends in flight as six producers with five requests each would.
   const writer = async (log: PartitionLog): Promise<void> => {
     for (; sent < total;) {
       sent += batchBytes

@@ -1,4 +1,4 @@
-/** The clusters to measure: Samsa or a peer, by the addresses of the nodes and, if known, their processes. */
+/** Functions for measuring a cluster, which is identified by its node addresses and, if known, its process ids. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
@@ -9,12 +9,11 @@ import { endOffset } from '../support/topics.ts'
 import { until } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 
-/** A cluster to measure. */
 export interface Target {
   readonly name: string
   /** host:port of every node. */
   readonly addresses: readonly string[]
-  /** Processes to measure CPU time and memory of; empty if unknown. */
+  /** Processes whose CPU time and memory are measured. Empty if they are unknown. */
   readonly pids: readonly number[]
 }
 
@@ -31,8 +30,9 @@ export function connectTo(address: string): Promise<Wire> {
 }
 
 /**
- * Creates a topic with a replica on each node, but at most three. Resolves when all are in sync and every leader
- * responds. The name must be new: if the topic exists, an earlier attempt of a broker to create it has succeeded.
+ * Creates a topic with one replica per node, up to three. Resolves when all replicas are in sync and every leader
+ * responds. The name must be new, because TOPIC_ALREADY_EXISTS is taken to mean that a broker's earlier attempt
+ * succeeded.
  */
 export async function createTopicOn(target: Target, name: string, partitions: number): Promise<readonly Leader[]> {
   const [first] = target.addresses
@@ -59,7 +59,7 @@ export async function createTopicOn(target: Target, name: string, partitions: nu
     return isReady ? leadersOf(answer.brokers, found) : undefined
   })
   wire.close()
-  // Metadata may be ahead of the leaders themselves.
+  // Metadata can name a leader before that broker is ready to serve the partition.
   for (const leader of leaders) {
     const asked = await connectTo(leader.address)
     for (const partition of leader.partitions) {
@@ -103,8 +103,8 @@ export function cpuSeconds(pids: readonly number[]): number {
 }
 
 /**
- * The same once the processes are nearly idle, or after half a minute: followers may still copy what a leader has
- * acknowledged.
+ * Returns `cpuSeconds` once the processes are nearly idle, or after 30 seconds. Followers may still be replicating
+ * records that the leader has already acknowledged.
  */
 export async function settledCpuSeconds(pids: readonly number[]): Promise<number> {
   let before = cpuSeconds(pids)
@@ -117,12 +117,11 @@ export async function settledCpuSeconds(pids: readonly number[]): Promise<number
   return before
 }
 
-/** The median. */
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5)
 }
 
-/** The value below which this share of the values lies. */
+/** Returns the value below which the given fraction of the values lies. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? NaN

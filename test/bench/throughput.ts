@@ -1,6 +1,6 @@
 /**
- * Measures the highest write and read rates of a cluster. The batches are built in advance, so that the client costs
- * little.
+ * Measures the maximum write and read throughput of a cluster. Batches are built in advance, so that the client uses
+ * little CPU time.
  */
 import { createHash } from 'node:crypto'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
@@ -17,7 +17,6 @@ export interface Amount {
   readonly seconds: number
 }
 
-/** The load. */
 export interface Load {
   readonly topic: string
   readonly acks: number
@@ -27,11 +26,11 @@ export interface Load {
   readonly seconds: number
 }
 
-/** To each leader, as many as with librdkafka at its limit of requests. */
+/** Connections per leader. The resulting number of requests in flight matches librdkafka at its limit. */
 const connections = 2
 const inFlight = 5
 
-/** A batch of `count` incompressible records, the same in every run. */
+/** Builds a batch of `count` incompressible records, whose values are the same in every run. */
 export function makeBatch(recordBytes: number, count: number, codec: CodecName = 'none'): Buffer {
   return buildBatch(
     Array.from({ length: count }, (_, index) => ({ value: noise(recordBytes, index), timestamp: Date.now() })),
@@ -47,8 +46,8 @@ function noise(bytes: number, salt: number): Buffer {
 }
 
 /**
- * Writes to an existing topic. Like those of a busy client, every request has a batch for each partition that its node
- * leads.
+ * Writes to an existing topic as fast as possible. As with a busy client, every request has a batch for each partition
+ * that the receiving node leads.
  */
 export async function writeFast(target: Target, load: Load, leaders: readonly Leader[]): Promise<Amount> {
   const count = Math.max(1, Math.floor(load.batchBytes / (load.recordBytes + 12)))
@@ -79,8 +78,8 @@ export async function writeFast(target: Target, load: Load, leaders: readonly Le
 }
 
 /**
- * Reads a whole topic. Like a consumer, it has one connection to each leader, and one fetch at a time for all its
- * partitions.
+ * Reads a whole topic. Like a consumer, it opens one connection per leader, and has one fetch in flight for all of that
+ * leader's partitions.
  */
 export async function readFast(target: Target, topic: string, leaders: readonly Leader[]): Promise<Amount> {
   const begun = performance.now()

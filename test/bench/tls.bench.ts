@@ -1,6 +1,7 @@
 /**
- * `node dist-test/bench/tls.bench.js`: what TLS costs one node, in turn with a plain listener of the same node: new
- * connections, reading, and how long one batch of 100 MB holds the event loop.
+ * `node dist-test/bench/tls.bench.js`: measures the overhead of TLS by alternating between a TLS listener and a
+ * plaintext listener of one node. Reports the CPU time for new connections and for reading, and how long a batch of 100
+ * MB blocks the event loop.
  *
  *   --program FILE   another build   --rounds 5   --set KEY=VALUE
  */
@@ -51,14 +52,14 @@ const ssl = { ca: readFileSync(authority.path, 'utf8') }
 const ways = { plain: { bootstrapServers: node.address }, TLS: { bootstrapServers: `${host}:${tlsPort}`, ssl } }
 type Way = (typeof ways)[keyof typeof ways]
 
-/** CPU seconds of the node. */
+/** Returns the CPU seconds that the node uses during `work`. */
 async function cpuOf(work: () => Promise<void>): Promise<number> {
   const before = cpuSeconds(target.pids)
   await work()
   return cpuSeconds(target.pids) - before
 }
 
-/** CPU ms of the node for each connection. */
+/** Opens TLS connections, and returns the node's CPU time per connection, in ms. */
 async function connect(): Promise<number> {
   const ports = clientDeps({ ssl })
   const seconds = await cpuOf(async () => {
@@ -77,7 +78,7 @@ async function read(way: Way, topic: string, bytes: number): Promise<void> {
   for await (const { value } of consumer) if ((left -= value?.length ?? 0) <= 0) break
 }
 
-/** The longest time for which the event loop was held, in ms. */
+/** Returns the longest time for which the node's event loop was blocked during `work`, in ms. */
 async function longestHold(work: () => Promise<void>): Promise<number> {
   writeFileSync(delays, '')
   await work()

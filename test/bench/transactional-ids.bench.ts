@@ -1,8 +1,8 @@
 /**
- * `node dist-test/bench/transactional-ids.bench.js`: what many transactional ids cost three nodes, and how long new
- * coordinators take to load them.
+ * `node dist-test/bench/transactional-ids.bench.js`: measures the memory that many transactional ids use on three
+ * nodes, and how long new coordinators take to load them.
  *
- *   --ids 10000   --open 100   transactions that stay open, each in a partition of its own
+ *   --ids 10000   --open 100   transactions that stay open, each in a separate partition
  */
 import { parseArgs } from 'node:util'
 import { Producer } from '../../lib/client/index.ts'
@@ -28,7 +28,7 @@ const memory = (): string =>
     .flatMap(({ running, pid }) => (running && pid !== undefined ? residentMegabytes(pid).toFixed(0) : []))
     .join(' + ')
 
-/** Transactional ids that the running nodes coordinate; throws while some are not loaded. */
+/** Counts the transactional ids that the running nodes coordinate. Throws while a coordinator is still loading. */
 async function known(): Promise<number> {
   let count = 0
   for (const node of cluster.nodes.filter(({ running }) => running)) {

@@ -1,10 +1,10 @@
 /**
- * `npm run bench:transactions`: transactions on three nodes of Samsa and then, alone as well, on another cluster.
+ * `npm run bench:transactions`: measures transactions on three Samsa nodes, and then separately on another cluster.
  *
- *   --peer PROGRAM        starts and ends the other cluster and its nodes (see clusters.ts)
- *   --seconds 5           for each load
- *   --kills 5             how often a coordinator is killed; 0: never
- *   --only peer           without Samsa
+ *   --peer PROGRAM        starts and stops the other cluster and its nodes (see clusters.ts)
+ *   --seconds 5           duration of each workload
+ *   --kills 5             number of times that a coordinator is killed; may be 0
+ *   --only peer           skips Samsa
  */
 import { parseArgs } from 'node:util'
 import { Admin, Producer } from '../../lib/client/index.ts'
@@ -24,7 +24,7 @@ const { values: options } = parseArgs({
 const seconds = Number(options.seconds)
 const partitions = 6
 
-/** One transaction after the other; each gets what `write` sends. Times are in ms. */
+/** Runs transactions sequentially, and calls `write` to send the records of each one. Times are in ms. */
 async function run(producer: Producer, write: (send: (count: number, bytes: number) => Promise<unknown>) => unknown) {
   const [commits, wholes]: [number[], number[]] = [[], []]
   let next = 0
@@ -47,7 +47,7 @@ async function run(producer: Producer, write: (send: (count: number, bytes: numb
   return { transactionsPerSecond: perSecond(commits.length), recordsPerSecond: perSecond(next), commits, wholes }
 }
 
-/** For 100 ms, requests of 100 records, five at a time. */
+/** Sends requests of 100 records for 100 ms, with five requests in flight. */
 async function fill(send: (count: number, bytes: number) => Promise<unknown>): Promise<void> {
   const end = performance.now() + 100
   const lane = async (): Promise<void> => {
@@ -63,7 +63,7 @@ async function coordinatorOf(address: string, transactionalId: string): Promise<
   return coordinators?.[0]?.nodeId ?? -1
 }
 
-/** From the death of the coordinator to the end of the next commit, in ms. */
+/** Returns the time from killing the coordinator until the next commit completes, in ms. */
 async function commitAfterKill(cluster: Cluster, producer: Producer, transactionalId: string): Promise<number> {
   const nodeId = await coordinatorOf(cluster.addresses[0] ?? '', transactionalId)
   await cluster.kill(nodeId)
