@@ -11,7 +11,7 @@ const program = makeProgram()
 const scripts = (JSON.parse(readFileSync('package.json', 'utf8')) as { readonly scripts: Record<string, string> })
   .scripts
 
-/** Anchors of a page's headings, as GitHub makes them. */
+/** Returns the anchors that GitHub generates for a page's headings. */
 function anchorsOf(text: string): ReadonlySet<string> {
   const headings = text.replaceAll(/^```[^]*?^```/gm, '').matchAll(/^#+ (.*)$/gm)
   return new Set(
@@ -45,15 +45,15 @@ function missingNames(line: string): string[] {
     ...files.filter((file) => !existsSync(file)).map((file) => `names ${file}, which does not exist`),
     ...named
       .filter((script) => scripts[script] === undefined)
-      .map((script) => `npm run ${script} is no script of package.json`),
+      .map((script) => `npm run ${script} is not a script in package.json`),
   ]
 }
 
-/** What is wrong with the words of a `samsa` command; undefined when it would be accepted as far as its names go. */
+/** Returns an error message if a `samsa` command line has an unknown subcommand or flag, and otherwise undefined. */
 function commandFault(words: readonly string[]): string | undefined {
   let command: Command = program
   for (const word of words) {
-    if (word === '--') return undefined // What follows is the command of `samsa exec`.
+    if (word === '--') return undefined // The remaining words are the command that `samsa exec` runs.
     const next = command.commands.find((each) => each.name() === word)
     if (next !== undefined) command = next
     else if (word.startsWith('-')) {
@@ -66,7 +66,7 @@ function commandFault(words: readonly string[]): string | undefined {
   return undefined
 }
 
-/** `samsa` commands in code: a whole line of a block, or the text between two backticks. */
+/** Checks the `samsa` commands in a line of a code block, or in the inline code of a line of text. */
 function wrongCommands(line: string, isBlock: boolean): string[] {
   const codes = isBlock ? [line] : [...line.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code)
   return codes.flatMap((code) =>
@@ -90,7 +90,7 @@ function complaintsAbout(path: string, text: string): string[] {
     if (line.startsWith('```')) isBlock = !isBlock
     const isLong = !isBlock && !line.startsWith('|') && line.length > longestLine
     const complaints = [
-      ...(isLong ? [`${line.length} characters, ${longestLine} are allowed: one sentence a line`] : []),
+      ...(isLong ? [`${line.length} characters exceed the limit of ${longestLine}; write one sentence per line`] : []),
       ...(isBlock ? [] : brokenLinks(path, line)),
       ...missingNames(line),
       ...wrongCommands(line, isBlock),
@@ -129,7 +129,7 @@ t.test('the results in README.md appear in the benchmarks', (t) => {
   t.end()
 })
 
-t.test('each check finds what it forbids', (t) => {
+t.test('each check reports an example of a violation', (t) => {
   for (const line of [
     'See [this](nothing.md).',
     'See [this](LICENSE#nothing).',

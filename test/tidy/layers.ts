@@ -1,9 +1,9 @@
 /**
- * The rules of the tree as data: who may import whom, which package belongs where, what is pure. docs/architecture.md
- * says why.
+ * The project's structural rules as data: allowed imports between folders, where each package may be used, and which
+ * folders are pure. docs/architecture.md explains the reasons.
  */
 
-/** Tools reach a node through the client. Some start one in their process. */
+/** Files for tools that start a node in their own process. Otherwise, tools access a node only through the client. */
 const nodeStart = [
   'lib/node/start/disk/copied-data.ts',
   'lib/node/start/process/logger.ts',
@@ -11,10 +11,7 @@ const nodeStart = [
   'lib/node/start/types.ts',
 ]
 
-/**
- * Folders, or single files of them, that a folder may import besides its own. A folder that is not listed here may not
- * exist.
- */
+/** The other folders, or individual files, that each folder may import. Every source folder must be listed here. */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
   bin: ['lib/tools/cli'],
   raft: ['lib/common'],
@@ -49,7 +46,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'storage',
     'lib/node/rpc',
     'lib/protocol',
-    'lib/node/quorum/types.ts', // the interface only: how decisions are reached is nothing to the broker
+    'lib/node/quorum/types.ts', // only the interface: the broker does not depend on how consensus is reached
   ],
   'lib/node/server': [
     'lib/common',
@@ -87,11 +84,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common',
     'lib/config',
     'lib/client',
-    'lib/node/http/failure.ts', // its REST API has the guard and limits of other pages
+    'lib/node/http/failure.ts', // its REST API shares the HTTP server's request guard and limits
     'lib/node/http/guard.ts',
     'lib/node/http/input.ts',
   ],
-  'lib/node/page': ['lib/node/http', 'lib/client'], // types of what the API answers
+  'lib/node/page': ['lib/node/http', 'lib/client'], // types of the API responses
   'lib/tools/sql': [
     'lib/common',
     'lib/sql',
@@ -130,13 +127,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common',
     'lib/config',
     'lib/protocol',
-    // Not the command line: a library has no flags, and prints nothing.
+    // The CLI is excluded, because a library has no flags and prints nothing.
     'lib/tools/common',
     'lib/tools/topics-file',
     'lib/tools/local-cluster',
     'lib/tools/chaos',
     ...nodeStart,
-    'lib/node/server/handler.ts', // errors that a test asks for
+    'lib/node/server/handler.ts', // errors that a test injects
     'lib/node/start/membership/quorum-wait.ts',
     'storage/memory-disk.ts',
   ],
@@ -162,20 +159,20 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/disk/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/process/system-refusal.ts',
-    'lib/node/http/app-server.ts', // `samsa http` beside any cluster
+    'lib/node/http/app-server.ts', // `samsa http` runs as a separate process for any cluster
     'lib/node/http/listener.ts',
     'lib/node/http/types.ts',
     'lib/node/http/server.ts',
   ],
 }
 
-/** What a folder may import types of besides. The schemas say what clients ask the coordinators. */
+/** Additional folders from which only types may be imported. The coordinators use the request types of the schemas. */
 export const mayImportTypes: Readonly<Record<string, readonly string[]>> = {
   'lib/node/coordinator': ['lib/protocol'],
-  'lib/sql': ['lib/client'], // the records that expressions are about
+  'lib/sql': ['lib/client'], // the records that expressions are evaluated on
 }
 
-/** Files that `samsa --help` must not load, since it must be fast: commands import their code when they run. */
+/** Files that `samsa --help` must not load, so that it stays fast. Commands import their code when they run. */
 export const loadedLate: readonly string[] = ['lib/client/cluster.ts']
 
 /** Folders without promises, timers, sockets, files, wall clocks, randomness, environment or logger. */
@@ -195,10 +192,10 @@ export const pureFolders: readonly string[] = [
   'lib/tools/streams/core',
 ]
 
-/** The real clock and randomness. */
+/** The file that provides the system clock and random number generator. */
 export const realWorldFile = 'lib/common/system-ports.ts'
 
-/** Folders that may reach for the real clock and real randomness; all others get them as constructor arguments. */
+/** Folders that may use the system clock and randomness directly. All others receive them as constructor arguments. */
 export const realWorldFolders: readonly string[] = [
   'bin',
   'lib/node/start',
@@ -210,7 +207,7 @@ export const realWorldFolders: readonly string[] = [
   'test',
 ]
 
-/** Modules of Node that a pure file may import all the same, and why. */
+/** Node.js modules that a pure file may import as an exception, with the reason. */
 export const pureExceptions: Readonly<Record<string, { readonly modules: readonly string[]; readonly why: string }>> = {
   'lib/common/crc32c.ts': {
     modules: ['node:module'],
@@ -218,7 +215,7 @@ export const pureExceptions: Readonly<Record<string, { readonly modules: readonl
   },
 }
 
-/** Packages of sources outside test/, and the only folders that may import them. */
+/** For each package, the only folders outside test/ that may import it. */
 export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   level: ['storage'],
   'memory-level': ['storage'],
@@ -241,7 +238,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   'reflect-metadata': ['lib/tools/cli/cert'],
 }
 
-/** Modules of Node that reach the outside, and the folders of sources that may import them. */
+/** Node.js modules that use the network or start processes or threads, and the source folders that may import them. */
 export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   'node:net': [
     'lib/node/server',
@@ -262,56 +259,59 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
 /** The modules that users of the package import. */
 export const publicEntryPoint = /^lib\/(client|tools\/streams|tools\/testing)\/index\.ts$/
 
-/** In characters. */
+/** Maximum length of a comment line, in characters. */
 export const widestComment = 120
 
-/** Longest file, in lines, that needs no reason in its header. */
+/** Maximum number of lines in a file, unless its header explains why it is longer. */
 export const longestFile = 500
 
-/** Longest function, in lines. */
+/** Maximum number of lines in a function. */
 export const longestFunction = { sources: 70, tests: 120 } as const
 
 /**
- * Functions that were longer when the rule came, as `path#name` and their lines. The list only ever gets shorter: the
- * test fails when one has grown, and when one has shrunk and its number here has not.
+ * Functions that already exceeded the limit when the rule was introduced, as `path#name` with their line counts. The
+ * list can only shrink: the test fails if a function grows, or if it shrinks and its count here is not lowered.
  */
 export const longFunctions: Readonly<Record<string, number>> = {}
 
-/** Lists of what the files beside them declare; no other file may re-export. */
+/** Index files that list the exports of neighbouring files. No other file may re-export. */
 export const registries: readonly string[] = [
   'lib/protocol/schemas/index.ts',
   'lib/client/index.ts',
   'lib/tools/streams/index.ts',
 ]
 
-/** Files that nothing imports on purpose. */
+/** Entry points, which no other file needs to import. */
 export const entries: readonly RegExp[] = [
   /^bin\/runtime\/(program|cached-start)\.ts$/,
   /\.test\.ts$/,
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,
-  /^test\/cluster-simulation\/modules\//, // the bundler puts them in place of those of Node
+  /^test\/cluster-simulation\/modules\//, // the bundler substitutes them for Node.js modules
   publicEntryPoint,
   /^lib\/node\/page\/main\.tsx$/,
 ]
 
-/** Files and folders (with a slash at their end) that only tests reach, and why they are there. */
+/** Source files and folders (with a trailing slash) that only tests use so far, with the reason for keeping each. */
 export const waiting: Readonly<Record<string, string>> = {}
 
-/** What must not stand in any file of the project, spelled so that this file does not hold it. */
+/** Text that no project file may contain. The patterns are split so that they do not match this file. */
 export const forbiddenWords: readonly { readonly pattern: RegExp; readonly why: string }[] = [
-  { pattern: new RegExp('/wo' + 'rk/'), why: 'a path of one machine' },
-  { pattern: new RegExp('/ho' + 'me/[a-z]|/Us' + 'ers/[a-z]|/ro' + 'ot/[a-z]'), why: 'a path of one machine' },
+  { pattern: new RegExp('/wo' + 'rk/'), why: 'contains a machine-specific path' },
+  {
+    pattern: new RegExp('/ho' + 'me/[a-z]|/Us' + 'ers/[a-z]|/ro' + 'ot/[a-z]'),
+    why: 'contains a machine-specific path',
+  },
   {
     pattern: new RegExp('registry\\.np' + 'mjs|npm' + 'mirror|artifact' + 'ory', 'i'),
-    why: 'the host of a package registry',
+    why: 'contains the host name of a package registry',
   },
   {
     pattern: new RegExp('"reso' + 'lved": "http'),
-    why: 'the host of a package registry: omit-lockfile-registry-resolved belongs in .npmrc',
+    why: 'contains the host name of a package registry; set omit-lockfile-registry-resolved in .npmrc',
   },
-  { pattern: new RegExp('@ts-' + '(ignore|nocheck)'), why: 'it hides errors of the type checker: mend the type' },
+  { pattern: new RegExp('@ts-' + '(ignore|nocheck)'), why: 'suppresses type errors; fix the type instead' },
 ]
 
-/** Names that say nothing. */
+/** Words that are too generic for the name of a file or a declaration. */
 export const emptyNames = /(helper|util|manager)s?(?![a-z])/i

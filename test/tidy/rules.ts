@@ -1,4 +1,4 @@
-/** The rules of the tidy test, each a function from the sources to complaints that say where and what to do. */
+/** The rules of the tidy test. Each takes the source files and returns messages with a location and a suggested fix. */
 import ts from 'typescript'
 import {
   emptyNames,
@@ -25,7 +25,7 @@ import { type Import, lineOf, type SourceFile, walk } from './source-tree.ts'
 /** A rule over all sources. */
 export type Rule = (files: readonly SourceFile[]) => string[]
 
-/** The folder of the table that a path lies in; 'test' for tests. */
+/** Returns the folder in `mayImport` that contains a path, or 'test' for tests. */
 export function folderOf(path: string): string {
   const [first = '', second = '', third = ''] = path.split('/')
   if (first === 'test') return 'test'
@@ -36,7 +36,7 @@ export function folderOf(path: string): string {
 const within = (path: string, places: readonly string[]): boolean =>
   places.some((place) => path.startsWith(`${place}/`))
 
-/** Imports go only where the table lets them. */
+/** Imports between folders must be allowed by `mayImport`. */
 export const layers: Rule = (files) =>
   files.flatMap((file) => {
     const from = folderOf(file.path)
@@ -44,7 +44,7 @@ export const layers: Rule = (files) =>
     const allowed = mayImport[from]
     if (allowed === undefined)
       return [
-        `${file.path}: folder ${from} is not in the table; put it into test/tidy/layers.ts and docs/architecture.md`,
+        `${file.path}: folder ${from} is not in the layer table; add it to test/tidy/layers.ts and docs/architecture.md`,
       ]
     return file.imports.flatMap((one) => {
       if (one.target === undefined) return []
@@ -57,13 +57,13 @@ export const layers: Rule = (files) =>
     })
   })
 
-/** Relative imports name a file that is there, with its ending. */
+/** Relative imports must name an existing file, including its extension. */
 export const specifiers: Rule = (files) => {
   const known = new Set(files.map((file) => file.path))
   return files.flatMap((file) =>
     file.imports.flatMap((one) => {
       if (one.target === undefined || known.has(one.target)) return []
-      return [`${file.path}:${one.line}: '${one.specifier}' is no file of the tree; write the path with its .ts`]
+      return [`${file.path}:${one.line}: '${one.specifier}' is not a source file; use the full path, including .ts`]
     }),
   )
 }
@@ -77,7 +77,7 @@ export const cycles: Rule = (files) => {
     if (state.get(path) === 'done') return
     if (state.get(path) === 'open') {
       found.push(
-        `${[...trail.slice(trail.indexOf(path)), path].join(' → ')}: a cycle; move what both need into a file of its own`,
+        `${[...trail.slice(trail.indexOf(path)), path].join(' → ')}: import cycle; move the shared code into a separate file`,
       )
       return
     }
@@ -89,7 +89,7 @@ export const cycles: Rule = (files) => {
   return found
 }
 
-/** The targets of the imports of each file. */
+/** Maps each file to the files that it imports. */
 function graphOf(
   files: readonly SourceFile[],
   counts: (one: Import) => boolean = () => true,
@@ -113,7 +113,7 @@ export const lazyCommands: Rule = (files) => {
     const heavy = commandDeclaration.test(path) || path === 'lib/tools/cli/program.ts' ? [...spread(graph, [path])] : []
     return heavy
       .filter((each) => loadedLate.includes(each))
-      .map((each) => `${path}: loads ${each}, even for --help; import what needs it in "handler"`)
+      .map((each) => `${path}: loads ${each}, even for --help; import the code that needs it dynamically in "handler"`)
   })
 }
 
@@ -132,7 +132,7 @@ const pureNames = new Set([
 const shellNames = new Set(['setTimeout', 'setInterval', 'Date', 'performance', 'process', 'console'])
 const randomImports = new Set(['randomBytes', 'randomUUID', 'randomInt', 'randomFillSync'])
 
-/** Pure folders stay pure; shells get clock and randomness from outside. */
+/** Pure folders must have no side effects, and shells must receive the clock and randomness as dependencies. */
 export const purity: Rule = (files) =>
   files.flatMap((file) => {
     const folder = folderOf(file.path)
@@ -144,19 +144,20 @@ export const purity: Rule = (files) =>
 function impureImports(file: SourceFile, pure: boolean): string[] {
   return file.imports.flatMap((one) => {
     const where = `${file.path}:${one.line}`
-    if (pure && one.target === realWorldFile) return [`${where}: the real clock in a pure folder; return effects`]
+    if (pure && one.target === realWorldFile)
+      return [`${where}: a pure folder imports the system clock; return effects instead`]
     if (
       pure &&
       one.specifier.startsWith('node:') &&
       pureExceptions[file.path]?.modules.includes(one.specifier) !== true
     ) {
       return [
-        `${where}: a pure folder imports ${one.specifier}; pass what is needed in, or put the file on the list with its reason`,
+        `${where}: a pure folder imports ${one.specifier}; pass the dependency as an argument, or add the file to pureExceptions with a reason`,
       ]
     }
     const random = one.specifier === 'node:crypto' ? one.names.filter((name) => randomImports.has(name)) : []
     return random.map(
-      (name) => `${where}: ${name} is randomness of its own; take a Random (lib/common/ports.ts) as an argument`,
+      (name) => `${where}: ${name} uses system randomness; take a Random (lib/common/ports.ts) as an argument`,
     )
   })
 }
@@ -177,18 +178,20 @@ function impureSyntax(file: SourceFile, pure: boolean): string[] {
   walk(file.syntax, (node) => {
     const where = `${file.path}:${lineOf(file.syntax, node)}`
     if (pure && (node.kind === ts.SyntaxKind.AwaitExpression || node.kind === ts.SyntaxKind.AsyncKeyword))
-      found.push(`${where}: a pure folder waits; return effects`)
+      found.push(`${where}: a pure folder uses async or await; return effects instead`)
     if (ts.isIdentifier(node) && names.has(node.text) && isGlobalUse(node) && !isConversion(node)) {
-      found.push(`${where}: ${node.text} in ${folderOf(file.path)}; take a port (lib/common/ports.ts) as an argument`)
+      found.push(
+        `${where}: ${node.text} is not allowed in ${folderOf(file.path)}; inject a dependency from lib/common/ports.ts`,
+      )
     }
     if (ts.isPropertyAccessExpression(node) && node.getText(file.syntax) === 'Math.random') {
-      found.push(`${where}: Math.random; take a Random (lib/common/ports.ts) as an argument`)
+      found.push(`${where}: Math.random is not allowed here; take a Random (lib/common/ports.ts) as an argument`)
     }
   })
   return found
 }
 
-/** Whether an identifier stands for the global of its name and not for a member or a declaration. */
+/** Returns whether an identifier refers to a global, rather than naming a member or a declaration. */
 function isGlobalUse(node: ts.Identifier): boolean {
   const parent = node.parent
   if (ts.isPropertyAccessExpression(parent)) return parent.expression === node
@@ -208,7 +211,9 @@ function isGlobalUse(node: ts.Identifier): boolean {
   return !declares || (parent as { readonly initializer?: ts.Node }).initializer === node
 }
 
-/** Packages are imported only in their homes. Those of which the build needs more than types stand in package.json. */
+/**
+ * Packages may be imported only in their listed folders, and must be in package.json unless only types are imported.
+ */
 export function packages(dependencies: ReadonlySet<string>): Rule {
   return (files) =>
     files.flatMap((file) =>
@@ -219,15 +224,15 @@ export function packages(dependencies: ReadonlySet<string>): Rule {
           const homes = outsideModules[one.specifier]
           return homes === undefined || within(file.path, homes)
             ? []
-            : [`${where}: ${one.specifier} belongs in ${homes.join(', ') || 'no folder'}`]
+            : [`${where}: ${one.specifier} is not allowed here; allowed folders: ${homes.join(', ') || 'none'}`]
         }
         const name = one.specifier
           .split('/')
           .slice(0, one.specifier.startsWith('@') ? 2 : 1)
           .join('/')
         const homes = packageHomes[name]
-        if (homes === undefined) return [`${where}: package ${name} is in no folder's list in test/tidy/layers.ts`]
-        if (!within(file.path, homes)) return [`${where}: package ${name} belongs in ${homes.join(', ')}`]
+        if (homes === undefined) return [`${where}: package ${name} is not listed in test/tidy/layers.ts`]
+        if (!within(file.path, homes)) return [`${where}: package ${name} may be imported only in ${homes.join(', ')}`]
         return one.typeOnly || dependencies.has(name)
           ? []
           : [`${where}: package ${name} is not among the dependencies in package.json`]
@@ -237,22 +242,22 @@ export function packages(dependencies: ReadonlySet<string>): Rule {
 
 const headerOf = (file: SourceFile): string => /^(?:#!.*\n)?\s*\/\*\*[\s\S]*?\*\//.exec(file.text)?.[0] ?? ''
 
-/** Files say what they are; long ones say why they are long. */
+/** Source files must have a header comment, and the header of a long file must explain its length. */
 export const fileSize: Rule = (files) =>
   files.flatMap((file) => {
     const header = headerOf(file)
     const found: string[] = []
     if (header === '' && !file.path.startsWith('test/'))
-      found.push(`${file.path}:1: no header; begin with /** what this file is */`)
+      found.push(`${file.path}:1: the header is missing; start the file with a /** comment */ that describes it`)
     if (file.lines.length > longestFile && !/\blong\b|\blength\b/i.test(header)) {
       found.push(
-        `${file.path}: ${file.lines.length} lines; split it, or say in its header why it is long (over ${longestFile})`,
+        `${file.path}: ${file.lines.length} lines exceed the limit of ${longestFile}; split the file, or explain in its header why it is long`,
       )
     }
     return found
   })
 
-/** Functions fit on a screen or two. */
+/** Functions must not exceed the line limit. */
 export const functionSize: Rule = (files) => {
   const found: string[] = []
   const seen = new Set<string>()
@@ -268,16 +273,17 @@ export const functionSize: Rule = (files) => {
       seen.add(key)
       if (allowed === undefined || lines > allowed)
         found.push(
-          `${file.path}:${first}: ${functionName(node)} has ${lines} lines, ${allowed ?? limit} are allowed; split it`,
+          `${file.path}:${first}: ${functionName(node)} has ${lines} lines, but the limit is ${allowed ?? limit}; split it`,
         )
       else if (lines < allowed)
         found.push(
-          `${file.path}:${first}: ${functionName(node)} has come down to ${lines} lines; lower its number in test/tidy/layers.ts`,
+          `${file.path}:${first}: ${functionName(node)} now has only ${lines} lines; lower its limit in test/tidy/layers.ts`,
         )
     })
   }
   for (const key of Object.keys(longFunctions))
-    if (!seen.has(key)) found.push(`${key} is short now, or gone; take it off the list in test/tidy/layers.ts`)
+    if (!seen.has(key))
+      found.push(`${key} is within the limit or no longer exists; remove it from longFunctions in test/tidy/layers.ts`)
   return found
 }
 
@@ -288,13 +294,13 @@ function functionName(node: ts.SignatureDeclaration): string {
   return ts.isVariableDeclaration(parent) || ts.isPropertyAssignment(parent) ? parent.name.getText() : 'function'
 }
 
-/** No file that only passes on what others declare. */
+/** Only the files in `registries` may re-export. */
 export const barrels: Rule = (files) =>
   files.flatMap((file) => {
     if (registries.includes(file.path)) return []
     return file.imports
       .filter((one) => one.reexport)
-      .map((one) => `${file.path}:${one.line}: passes on ${one.specifier}; import from there instead`)
+      .map((one) => `${file.path}:${one.line}: re-exports ${one.specifier}; import that file directly instead`)
   })
 
 /** Exports of the public entry points, and of the files that they re-export from, have doc comments. */
@@ -307,11 +313,11 @@ export const documented: Rule = (files) => {
     return file.syntax.statements
       .filter((node) => ts.canHaveModifiers(node) && ts.getModifiers(node)?.some(isExport) === true)
       .filter((node, at, all) => ts.getJSDocCommentsAndTags(node).length === 0 && !isOverload(node, all[at - 1]))
-      .map((node) => `${file.path}:${lineOf(file.syntax, node)}: is a public export without a doc comment`)
+      .map((node) => `${file.path}:${lineOf(file.syntax, node)}: this public export has no doc comment`)
   })
 }
 
-/** The comment of the first signature is for all. */
+/** The doc comment of the first signature covers all overloads. */
 const isOverload = (node: ts.Node, before: ts.Node | undefined): boolean =>
   ts.isFunctionDeclaration(node) &&
   before !== undefined &&
@@ -320,17 +326,17 @@ const isOverload = (node: ts.Node, before: ts.Node | undefined): boolean =>
 
 const isExport = ({ kind }: ts.ModifierLike): boolean => kind === ts.SyntaxKind.ExportKeyword
 
-/** Comments are as wide as code. */
+/** Comment lines have the same length limit as code. */
 export const width: Rule = (files) =>
   files.flatMap(({ path, lines }) =>
     lines.flatMap((line, index) =>
       line.length > widestComment && /^\s*(\/\*\*|\*|\/\/) /.test(line) && !line.includes('https://')
-        ? [`${path}:${index + 1}: ${line.length} characters, ${widestComment} are allowed`]
+        ? [`${path}:${index + 1}: ${line.length} characters exceed the comment limit of ${widestComment}`]
         : [],
     ),
   )
 
-/** Every file is used by the program, or by a test or a script of package.json when it belongs to the tests. */
+/** Every file must be reachable from the program, or, if it is in test/, from a test or a script in package.json. */
 export const reachable =
   (scripts: readonly string[]): Rule =>
   (files) => {
@@ -353,25 +359,25 @@ export const reachable =
     return [
       ...idle.map(
         (path) =>
-          `${path}: ${byTests.has(path) ? 'only tests use it' : 'nothing imports it'}; use it, delete it, or put it on the waiting list with a reason`,
+          `${path}: ${byTests.has(path) ? 'only tests use it' : 'nothing imports it'}; use it, delete it, or add it to "waiting" in test/tidy/layers.ts with a reason`,
       ),
-      ...arrived.map((place) => `${place}: is used now; take it off the waiting list in test/tidy/layers.ts`),
+      ...arrived.map((place) => `${place}: is now in use; remove it from "waiting" in test/tidy/layers.ts`),
     ]
   }
 
-/** No way around the type checker. */
+/** Code must not bypass the type checker, and must use only erasable syntax. */
 export const types: Rule = (files) =>
   files.flatMap((file) => {
     const found: string[] = []
     walk(file.syntax, (node) => {
       const line = lineOf(file.syntax, node)
       if (node.kind === ts.SyntaxKind.AnyKeyword)
-        found.push(`${file.path}:${line}: any; write the type, or unknown and check it`)
+        found.push(`${file.path}:${line}: "any" is not allowed; use a specific type, or narrow "unknown"`)
       if (ts.isEnumDeclaration(node) || ts.isParameterPropertyDeclaration(node, node.parent))
-        found.push(`${file.path}:${line}: only erasable syntax`)
+        found.push(`${file.path}:${line}: enums and parameter properties are not allowed; use erasable syntax`)
       if (!file.path.startsWith('test/') && isDoubleCast(node) && !commented(file, line)) {
         found.push(
-          `${file.path}:${line}: as unknown as; find a type that needs no cast, or say above it why there is none`,
+          `${file.path}:${line}: "as unknown as" bypasses the type checker; avoid the cast, or explain it in a comment above`,
         )
       }
     })
@@ -414,17 +420,17 @@ export const strictAssertions: Rule = (files) =>
     return found
   })
 
-/** Names say what a thing is. */
+/** Names of files and declarations must not be generic. */
 export const names: Rule = (files) =>
   files.flatMap((file) => {
     const found = emptyNames.test(file.path)
-      ? [`${file.path}: a name that says nothing; name it after what it does`]
+      ? [`${file.path}: the name is too generic; name the file after what it does`]
       : []
     walk(file.syntax, (node) => {
       const declares = ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)
       if (declares && node.name !== undefined && emptyNames.test(node.name.text)) {
         found.push(
-          `${file.path}:${lineOf(file.syntax, node)}: ${node.name.text} says nothing; name it after what it does`,
+          `${file.path}:${lineOf(file.syntax, node)}: ${node.name.text} is too generic; name it after what it does`,
         )
       }
     })

@@ -1,4 +1,4 @@
-/** Reads the sources as the tidy test sees them: text, syntax tree, imports, and where each import leads. */
+/** Parses the source files for the tidy test, and provides their text, syntax tree and resolved imports. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import ts from 'typescript'
@@ -13,15 +13,15 @@ export interface Import {
   readonly reexport: boolean
   /** True for `import()`. */
   readonly dynamic: boolean
-  /** Whether only types are taken, so that nothing is loaded. */
+  /** Whether only types are imported, so that nothing is loaded at run time. */
   readonly typeOnly: boolean
-  /** Names that are taken, as the other file declares them. */
+  /** The imported names, as the other file exports them. */
   readonly names: readonly string[]
 }
 
 /** One TypeScript file. */
 export interface SourceFile {
-  /** From the project's root, with forward slashes. */
+  /** Relative to the project root, with forward slashes. */
   readonly path: string
   readonly text: string
   readonly lines: readonly string[]
@@ -52,7 +52,7 @@ export function readSources(): SourceFile[] {
     .map((path) => parse(path, readFileSync(path, 'utf8')))
 }
 
-/** Parses one file; apart from the disk, so that the test can hand in bad examples. */
+/** Parses the text of one file. It does not read the disk, so that tests can pass examples of violations. */
 export function parse(path: string, text: string): SourceFile {
   const syntax = ts.createSourceFile(
     path,
@@ -119,7 +119,7 @@ export function walk(node: ts.Node, visit: (node: ts.Node) => void): void {
   ts.forEachChild(node, (child) => walk(child, visit))
 }
 
-/** The line, from 1, at which a node starts. */
+/** Returns the 1-based number of the line on which a node starts. */
 export function lineOf(file: ts.SourceFile, node: ts.Node): number {
   return file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1
 }

@@ -1,4 +1,4 @@
-/** Holds the shape of the tree: who imports whom, what is pure, how long things are. */
+/** Checks the project's structure: imports between folders, purity, and the length of files and functions. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { assertMatch } from '../support/assertions.ts'
@@ -28,7 +28,7 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Record<string, string>
   readonly optionalDependencies: Record<string, string>
   readonly devDependencies: Record<string, string>
-  /** Those of `devDependencies` that the build needs, or takes into dist/; the others are for tests. */
+  /** The `devDependencies` that the build needs or bundles into dist/. The others are only for tests. */
   readonly buildDependencies: readonly string[]
   readonly scripts: Record<string, string>
 }
@@ -36,19 +36,19 @@ const installed = [...Object.keys(manifest.dependencies), ...Object.keys(manifes
 const dependencies = new Set([...installed, ...manifest.buildDependencies])
 
 const rules: Readonly<Record<string, Rule>> = {
-  'imports go only where the table of layers lets them': layers,
-  'relative imports name a file': specifiers,
-  'there are no cycles': cycles,
-  'help is fast': lazyCommands,
-  'pure folders are pure, and shells get clock and randomness from outside': purity,
-  'packages are imported only in their homes': packages(dependencies),
-  'files have a header, and a reason when they are long': fileSize,
+  'imports between folders follow the layer table': layers,
+  'relative imports name an existing file': specifiers,
+  'there are no import cycles': cycles,
+  '--help does not load the client': lazyCommands,
+  'pure folders have no side effects, and shells receive the clock and randomness as dependencies': purity,
+  'packages are imported only in their allowed folders': packages(dependencies),
+  'files have a header, and long files explain their length': fileSize,
   'functions are short': functionSize,
-  'no barrels': barrels,
+  'only the listed index files re-export': barrels,
   'every file is used': reachable(Object.values(manifest.scripts)),
-  'no way around the type checker': types,
+  'code does not bypass the type checker': types,
   'tests use strict assertions': strictAssertions,
-  'names say something': names,
+  'names are not generic': names,
   'public exports have doc comments': documented,
   'comments are not too wide': width,
 }
@@ -60,7 +60,7 @@ for (const [title, rule] of Object.entries(rules)) {
   })
 }
 
-t.test('each rule finds what it forbids', (t) => {
+t.test('each rule reports an example of a violation', (t) => {
   const complains = (rule: Rule, path: string, text: string, others: readonly [string, string][] = []): boolean =>
     rule([parse(path, text), ...others.map(([p, x]) => parse(p, x))]).some(
       (line) => line.startsWith(path) || line.includes(path),
@@ -106,7 +106,7 @@ t.test('each rule finds what it forbids', (t) => {
   t.end()
 })
 
-t.test('no file holds words that do not belong into the tree', (t) => {
+t.test('no file contains machine-specific paths, registry hosts or suppressed type errors', (t) => {
   const complaints: string[] = []
   for (const path of filesBelow('')) {
     if (path === 'LICENSE') continue
