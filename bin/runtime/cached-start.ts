@@ -53,7 +53,7 @@ function writeCache({ cache, sourceChecksum, script }: Compiled): void {
 
 /** Saves the cache late, so that it includes the lazily compiled functions that this run has called. */
 function save(): void {
-  // With other flags, the next start would reject the code.
+  // If the V8 flags have changed since startup, the next process would reject the cached code.
   if (unsaved.length === 0 || cachedDataVersionTag() !== tag) return
   try {
     mkdirSync(folder, { recursive: true })
@@ -94,6 +94,6 @@ function load(name: string): unknown {
 
 setTimeout(save, startMs).unref()
 process.once('exit', save)
-// Node.js maps stack traces only for what it loads itself.
+// Node.js applies source maps only to modules that it loads itself.
 const start = process.sourceMapsEnabled ? require : load
 start('./program.js')
