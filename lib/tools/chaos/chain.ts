@@ -119,7 +119,10 @@ export class Chain {
     )
   }
 
-  /** Completes the transactions of killed processors, which may be open or have only some of their markers. */
+  /**
+   * Completes the transactions of killed processors. Such a transaction may still be open, or have only some of its
+   * markers written.
+   */
   async #endTransactions(limitMs: Millis): Promise<void> {
     const cluster = this.#newClient()
     await Promise.all(this.#roles().map(({ name }) => new TransactionalProducer(cluster, name, limitMs, {}).begin()))
@@ -142,7 +145,7 @@ export class Chain {
           isRunning = false
           this.#processors.delete(processor)
         })
-      // A suspended processor outlives the start of its successors.
+      // A suspended processor is still alive when its successors start.
       this.#work.push(running)
       await Promise.race([running, delay(clock, this.#random.between(500, 10_000))])
       if (this.#isFinishing) await running

@@ -1,6 +1,4 @@
-/**
- * The clients of a run. Their timeouts are short, so that the measured downtime is the cluster's and not the client's.
- */
+/** The clients of a run. Their timeouts are short, so that they do not inflate the measured downtime. */
 import { Cluster } from '../../client/cluster.ts'
 import type { Address } from '../../common/address.ts'
 import type { ClientDeps } from '../../client/deps.ts'

@@ -30,10 +30,13 @@ export interface FaultLog {
 /** The cluster's state, as the fault injector needs it. */
 export interface ClusterState {
   readonly nodes: readonly NodeId[]
-  /** Faults within a node are requested through its client listener, which only brokers have. */
+  /** Node-local faults are requested through the node's client listener, which only brokers have. */
   readonly brokers: readonly NodeId[]
   leaderOf(partition: number): NodeId | undefined
-  /** Whether all brokers respond, all replicas are in sync, and every partition has acknowledged since `sinceMs`. */
+  /**
+   * Whether all brokers respond, all replicas are in sync, and every partition has acknowledged a write since
+   * `sinceMs`.
+   */
   isHealthy(sinceMs: Millis): boolean
   /** How long a fault waits for a healthy cluster. Defaults to 10 s. */
   readonly patienceMs?: Millis
@@ -48,7 +51,10 @@ const mildLeadMs: Millis = 700
 
 /** The minimum age of a backup before a rollback, so that it lacks acknowledged records. */
 const backupAgeMs: Millis = 1500
-/** How late the last node returns after an outage: longer than a broker's session, so that it cannot be elected. */
+/**
+ * The restart delay of the last node after an outage. It exceeds the broker session timeout, so that the node cannot be
+ * elected.
+ */
 const lastStartMs: Millis = 5000
 
 /** The affected nodes, and how to heal the fault. */
@@ -74,7 +80,9 @@ export class FaultInjector {
   readonly #signal: AbortSignal
   /** Nodes that were killed, stopped or paused and are not running again. */
   readonly #down = new Map<NodeId, 'gone' | 'paused'>()
-  /** Nodes with a backup. Each is backed up once, so later rollbacks return to a copy from an earlier process. */
+  /**
+   * Nodes with a backup. Each node is backed up only once, so later rollbacks restore a copy from an earlier process.
+   */
   readonly #backedUp = new Set<NodeId>()
   #inForce: FaultInForce[] = []
   #nextId = 1
@@ -104,7 +112,7 @@ export class FaultInjector {
     return this.#missed
   }
 
-  /** Number of nodes that exited on their own. */
+  /** Number of nodes that exited unexpectedly. */
   get crashes(): number {
     return this.#crashes
   }
@@ -126,7 +134,7 @@ export class FaultInjector {
       await this.#perform(fault)
       await this.#reviveCrashed()
       healedAt = this.#recorder.now()
-      // A late fault delays the following ones, so that the time between them stays.
+      // A late fault delays the following faults, so that the intervals between them are preserved.
       lateMs = Math.max(lateMs, healedAt - fault.atMs - fault.holdMs)
     }
     await this.#until(() => this.#recorder.now() >= untilMs)
@@ -164,7 +172,7 @@ export class FaultInjector {
     const main = await this.#begin(fault)
     const end = this.#recorder.now() + fault.holdMs
     await this.#until(() => this.#recorder.now() >= end)
-    // // The mild fault also ends last: healing it may need a node that is down until the main fault ends.
+    // The mild fault also ends last, because healing it may require a node that is down until the main fault ends.
     for (const injected of [main, companion]) if (injected !== undefined) await this.#end(injected)
   }
 
@@ -253,7 +261,7 @@ export class FaultInjector {
     }
   }
 
-  /** Never destroys the last complete replica: it first waits until other nodes have everything. */
+  /** Waits until other nodes have all of the node's data, so that the last complete replica is never destroyed. */
   async #loseDisk(kind: DiskLossKind, { target, isDuringOutage }: FaultShape): Promise<InjectedFault> {
     const { actions, disks } = this.#ports
     if (disks === undefined) throw new Error('the nodes have no directories')
@@ -268,7 +276,7 @@ export class FaultInjector {
     const down = isDuringOutage === true ? all : [node]
     await this.#takeDown(down, (each) => actions.kill(each), 'gone')
     await (kind === 'wipe' ? disks.wipe(node) : disks.rollBack(node))
-    // A majority that includes the node without its data then gets the chance to elect that node.
+    // Delaying one node gives the remaining majority a chance to elect the node that lost its data.
     const last = down.findLast((each) => each !== node)
     const start = async (each: NodeId): Promise<void> => {
       if (each === last) await delay(this.#clock, lastStartMs)
@@ -278,7 +286,7 @@ export class FaultInjector {
     return { nodes: [node], as, heal: async () => void (await Promise.all(down.map(start))) }
   }
 
-  /** Injects a fault into a process of the application. No node is affected. */
+  /** Injects a fault into an application process. No node is affected. */
   async #hitApplication(kind: ApplicationFaultKind, target: FaultTarget): Promise<InjectedFault> {
     const { application } = this.#ports
     if (application === undefined) throw new Error('there is no application')
@@ -292,7 +300,7 @@ export class FaultInjector {
     return { nodes: [], as, heal: () => application.start(instance) }
   }
 
-  /** Takes nodes down, and returns how to bring them back. */
+  /** Takes nodes down, and returns a function that brings them back. */
   async #takeDown(
     nodes: readonly NodeId[],
     takeDown: (node: NodeId) => Promise<void>,
@@ -344,7 +352,7 @@ export class FaultInjector {
     }
   }
 
-  /** A node that exited on its own is counted and restarted, so that the run can continue. */
+  /** Counts and restarts nodes that exited unexpectedly, so that the run can continue. */
   async #reviveCrashed(): Promise<void> {
     for (const [node, state] of await this.#ports.processes()) {
       if (state !== 'gone' || this.#down.has(node)) continue

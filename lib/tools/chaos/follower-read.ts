@@ -1,5 +1,6 @@
 /**
- * Reads records from a follower, as rack-aware consumers do (KIP-392). Followers too must serve only committed records.
+ * Reads records from a follower, as rack-aware consumers do (KIP-392). Like leaders, followers must serve only
+ * committed records.
  */
 import type { Connection } from '../../client/connection.ts'
 import { decodeBatch, fetchedBatches } from '../../client/consumer/fetched-batches.ts'

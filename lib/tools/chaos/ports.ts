@@ -13,7 +13,10 @@ export interface Slowness {
   readonly loss: number
 }
 
-/** Actions on nodes. Each resolves when it has taken effect, or was not needed, and rejects if it fails. */
+/**
+ * Actions on nodes. Each action resolves once it has taken effect or turns out to be unnecessary, and rejects if it
+ * fails.
+ */
 export interface ChaosActions {
   /** SIGKILL; resolves once the process has exited. */
   kill(node: NodeId): Promise<void>
@@ -67,7 +70,7 @@ export interface ApplicationProcesses {
   stop(instance: number): Promise<void>
   pause(instance: number): Promise<void>
   resume(instance: number): Promise<void>
-  /** Sets the callback for a process that exits on its own. */
+  /** Sets the callback for a process that exits unexpectedly. */
   onEnd(callback: (instance: number, code: number | undefined) => void): void
 }
 

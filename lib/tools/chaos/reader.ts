@@ -1,6 +1,6 @@
 /**
- * The readers of a run. `follow` reads everything once and then waits for new records; `replay` reads from the start
- * again and again; `random` reads from random offsets. The history gets their reads as ranges of offsets.
+ * The readers of a run. `follow` reads everything once and then waits for new records; `replay` repeatedly reads from
+ * the start; `random` reads from random offsets. Reads are recorded in the history as offset ranges.
  */
 import type { Cluster } from '../../client/cluster.ts'
 import { Fetcher } from '../../client/consumer/fetcher.ts'
@@ -162,7 +162,7 @@ export class Reader {
   }
 }
 
-/** Adds a chunk's records; consecutive ones become one run. */
+/** Adds a chunk's records, merging consecutive records into one run. */
 export function addRuns(runs: ReadRun[], { partition, records }: Pick<RecordChunk, 'partition' | 'records'>): void {
   for (const { offset, value } of records) {
     const decoded = decodeValue(value)

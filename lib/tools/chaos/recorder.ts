@@ -20,7 +20,10 @@ import type { RecordName } from './core/record-value.ts'
 /** The events that further records may extend. */
 type Growing = SentEvent | AckedEvent | FailedEvent
 
-/** Above this size, repeated reads are checked but no longer written, except those of the final reader. */
+/**
+ * Once the history exceeds this size, repeated reads are checked but no longer written. The final reader's reads are
+ * always written.
+ */
 const defaultFullBytes = 192 * 1024 * 1024
 
 /** The precision with which send times are recorded. */

@@ -42,7 +42,7 @@ export interface RunOptions {
   readonly brokers: readonly WatchedBroker[]
   /** Timeout for the cluster to become healthy before the first fault, and again after the last one. */
   readonly recoveryMs: Millis
-  /** Whether the cluster runs another broker, such as Kafka. */
+  /** Whether the cluster runs another broker implementation, such as Kafka. */
   readonly isPeer?: boolean
   /** How intensively the cluster is polled and read. Defaults to `defaultObservationRates`. */
   readonly observation?: ObservationRates
@@ -82,7 +82,7 @@ export interface RunView {
   readonly anomalies: number
 }
 
-/** The cluster was unhealthy before the first fault, so a run would prove nothing. */
+/** Thrown if the cluster is unhealthy before the first fault, in which case a run would prove nothing. */
 export class UnhealthyClusterError extends Error {
   override readonly name = 'UnhealthyClusterError'
   readonly partitions: readonly PartitionView[]

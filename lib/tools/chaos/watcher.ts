@@ -1,6 +1,6 @@
 /**
  * Polls each broker separately for its metadata, the high watermarks of the partitions that it leads, and some records
- * of one that it follows. This also finds a partitioned broker with a stale view.
+ * of a partition that it follows. This also detects a broker that has a stale view because of a network partition.
  */
 import { Connection } from '../../client/connection.ts'
 import type { Address } from '../../common/address.ts'

@@ -1,6 +1,6 @@
 /**
  * The writers of a run: idempotent producers with acks=all, each with a constant rate per partition. Records are
- * retried until the run ends, so that only its end can leave an outcome unknown.
+ * retried until the run ends, so an outcome can be unknown only at the end of the run.
  */
 import type { Cluster } from '../../client/cluster.ts'
 import { ResponseError, ClientError } from '../../client/errors.ts'

@@ -15,7 +15,7 @@ export interface NodeEntry {
   readonly port: number | null
   readonly peerPort: number
   readonly httpPort: number | null
-  /** The pid of the last start, or null if the node has never been started. */
+  /** The pid of the most recent process, or null if the node has never been started. */
   readonly pid: number | null
   /** An absolute path. */
   readonly dataDir: string
@@ -36,7 +36,10 @@ export interface NodeState extends NodeEntry {
   readonly directoryId: string | null
   /** Whether the node should be a voter. If so, it rejoins the quorum automatically after losing its data. */
   readonly votes: boolean
-  /** Whether the node was ever ready. If so, an empty data directory means data loss, and it joins as a new replica. */
+  /**
+   * Whether the node was ever ready. If so, an empty data directory means data loss, and the node joins as a new
+   * replica.
+   */
   readonly wasReady: boolean
   /** Whether the node was stopped on purpose. Otherwise a node without a process is dead. */
   readonly stopped: boolean
@@ -59,7 +62,7 @@ export interface ClusterState extends ClusterEntry {
   readonly folder: FolderIdentity
 }
 
-/** A cluster whose folder may not exist yet. */
+/** A cluster whose directory may not exist yet. */
 export type LaidOutCluster = Omit<ClusterState, 'folder'>
 
 /** Reads the state, or returns undefined if there is none. Throws Failure for an invalid file. */

@@ -20,7 +20,7 @@ export async function folderIdentity(path: string): Promise<FolderIdentity> {
 export async function isOriginalFolder(original: FolderIdentity, path: string): Promise<boolean> {
   if (original.id === null) return isSameFolder(original.path, path)
   if (original.id !== (await folderIdentity(path)).id) return false
-  // A snapshot of a file system preserves inode and birth time, but has another device number.
+  // A file system snapshot preserves the inode and birth time, but has a different device number.
   const before = await stat(original.path, { bigint: true }).catch(() => undefined)
   const { ino, dev } = await stat(path, { bigint: true })
   return before === undefined || before.ino !== ino || before.dev === dev

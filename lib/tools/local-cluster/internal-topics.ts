@@ -1,4 +1,7 @@
-/** Finds internal topics with too few replicas, for `samsa status`. lib/config/internal-topics.ts has the rule. */
+/**
+ * Finds internal topics with too few replicas, for `samsa status`. The rule is defined in
+ * lib/config/internal-topics.ts.
+ */
 import type { Cluster, TopicInfo } from '../../client/cluster.ts'
 import { describeCluster } from '../../client/admin/topics.ts'
 import { describeConfigs, describeTopicsConfigs } from '../../client/admin/configs.ts'

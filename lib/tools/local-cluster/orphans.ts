@@ -1,4 +1,4 @@
-/** Finds the running nodes and data that remain of a cluster whose state file is missing. */
+/** Finds the running nodes and data left behind by a cluster whose state file is missing. */
 import { readdir, rm, stat } from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
 import { configPath, statePath } from './cluster-files.ts'

@@ -5,13 +5,13 @@ import { exit, Failure } from '../common/failure.ts'
 import { dirFlag } from './cluster-files.ts'
 import { nodeOf } from './processes.ts'
 
-/** The address of all nodes of `samsa up`. */
+/** The address on which all nodes started by `samsa up` listen. */
 export const host = '127.0.0.1'
 /** Kafka's default port. */
 export const defaultPort = 9092
-/** Preferred distance between the client port and the peer port of a node. */
+/** Preferred offset from a node's client port to its peer port. */
 export const peerPortDistance = 1000
-/** Preferred distance between the client port and the HTTP port of a node. */
+/** Preferred offset from a node's client port to its HTTP port. */
 export const httpPortDistance = 500
 const highestPort = 65_535
 

@@ -43,7 +43,7 @@ export async function findProcesses({
   return new Map(entries.flatMap(([id, info]) => (info === undefined ? [] : [[id, info] as const])))
 }
 
-/** A process that runs a node of `samsa up`. */
+/** A node process started by `samsa up`. */
 export interface RunningNode {
   readonly pid: number
   readonly id: number
@@ -76,7 +76,7 @@ export async function nodeOf(pid: number): Promise<RunningNode | undefined> {
 
 const configPattern = /\/node-(\d+)\.properties$/
 
-/** All nodes of `samsa up` that run on this machine. */
+/** Returns all nodes on this machine that `samsa up` started. */
 export async function runningNodes(): Promise<readonly RunningNode[]> {
   if (process.platform !== 'linux') return runningInPs()
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name))

@@ -18,7 +18,10 @@ export interface Assignment {
 
 /** The requirements of a plan. */
 export interface PlanGoal {
-  /** The target brokers. Replicas on any other broker are moved. Must number at least the replication factor. */
+  /**
+   * The target brokers. Replicas on any other broker are moved. There must be at least as many brokers as the
+   * replication factor.
+   */
   readonly brokers: readonly PlanBroker[]
   /** The new replication factor, or undefined to keep each partition's current one. */
   readonly replicationFactor: number | undefined

@@ -7,13 +7,13 @@ import type { TopicSpec } from './parse.ts'
 /** The current state of a topic in the cluster. */
 export interface TopicState {
   readonly name: string
-  /** The number of replicas of each partition, once reassignments in progress are done. */
+  /** The replica count of each partition after all ongoing reassignments have completed. */
   readonly replicas: readonly number[]
   /** All configs with their effective values. */
   readonly configs: readonly ConfigEntry[]
 }
 
-/** One change of the cluster. */
+/** A single change to the cluster. */
 export type Step =
   | {
       readonly kind: 'create'

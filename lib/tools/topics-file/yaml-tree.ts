@@ -45,7 +45,7 @@ export function parseYamlTree(text: string): {
   const lines = new LineCounter()
   const lineAt = (offset: number): number => lines.linePos(offset).line
   const parsed = [...parseAllDocuments(text, { lineCounter: lines, schema: 'failsafe', uniqueKeys: false })]
-  // Further errors of a document are mostly consequences of the first.
+  // Subsequent errors in a document are mostly caused by the first error.
   const wrong = parsed.flatMap(({ errors }) => errors.slice(0, 1))
   if (wrong.length > 0)
     return { documents: [], mistakes: wrong.map((error) => ({ line: lineAt(error.pos[0]), text: syntaxText(error) })) }

@@ -1,4 +1,4 @@
-/** The verdict on applications: correct ones pass, and each common mistake fails with its cause. */
+/** Tests the verdict on applications: correct applications pass, and each common mistake is reported with its cause. */
 import t from 'tap'
 import type { Cause } from '../../../lib/tools/chaos/core/application/advice.ts'
 import type { Expectation } from '../../../lib/tools/chaos/core/application/events.ts'
@@ -14,7 +14,7 @@ const tries = 30
 /** The number of histories used to measure the detection rate. */
 const sampleSize = 500
 
-t.test('correct applications pass', (t) => {
+t.test('applications without a mistake pass the check', (t) => {
   const correct: readonly (readonly [Manner, Expectation])[] = [
     ['transaction', 'exactly-once'],
     ['send, commit', 'at-least-once'],
@@ -26,7 +26,7 @@ t.test('correct applications pass', (t) => {
   t.end()
 })
 
-t.test('each mistake fails with exactly its cause', (t) => {
+t.test('each application mistake fails the check, and only its actual cause is reported', (t) => {
   const wrong: readonly (readonly [Manner, Expectation, Cause])[] = [
     ['send, commit', 'exactly-once', 'no-transaction'],
     ['commit, send', 'at-least-once', 'committed-before-work'],
@@ -41,7 +41,8 @@ t.test('each mistake fails with exactly its cause', (t) => {
       // The cause is unknown for some records.
       for (const each of findings.slice(1)) t.equal(each.cause, null, `${manner}, seed ${one}: ${again}`)
     }
-    // Fixed seeds: in a few histories no kill exposes the mistake, and 30 are too few to measure a rate.
+    // The seeds are fixed, because in a few histories no kill exposes the mistake, and 30 histories are too few to
+    // measure a rate.
     const red = Array.from({ length: sampleSize }, (_, one) => verdictOn(manner, expect, one)).filter(
       (each) => !each.passed,
     )
@@ -50,7 +51,7 @@ t.test('each mistake fails with exactly its cause', (t) => {
   t.end()
 })
 
-t.test('the report explains the finding, and the history survives encoding', (t) => {
+t.test('the report explains a finding, and events round-trip through JSON', (t) => {
   const events = eventsOf('commit, send', 'at-least-once', 3)
   t.strictSame(
     events.map((event) => parseApplicationEvent(JSON.stringify(event))),

@@ -1,4 +1,4 @@
-/** The check that keeps `wipe` and `rollback` from destroying the last complete copy of any data. */
+/** Tests the check that prevents `wipe` and `rollback` from destroying the last complete copy of any data. */
 import t from 'tap'
 import { diskLossRisks, type ReplicaState } from '../../../lib/tools/chaos/core/disk-loss.ts'
 import { drawSchedule, diskLossKinds } from '../../../lib/tools/chaos/core/schedule.ts'
@@ -19,7 +19,7 @@ t.test('a healthy cluster can lose any one disk, but not two', async (t) => {
   t.strictSame(diskLossRisks([1, 2], healthy), [noMajority('nodes 1 and 2')])
 })
 
-t.test('the last in-sync replica of a partition is at risk', async (t) => {
+t.test('reports a risk if the last in-sync replica of a partition would be lost', async (t) => {
   const partitions = [0, 1, 2, 3, 4].map((index) => ({ name: `a/${index}`, replicas: [1, 2], isr: [1] }))
   t.strictSame(diskLossRisks([1], { ...healthy, partitions }), [noRecords('a/0, a/1, a/2 and 2 more')])
   t.strictSame(diskLossRisks([2], { ...healthy, partitions }), [])
@@ -35,7 +35,7 @@ t.test('nodes that are down and voters that lag behind do not count as copies', 
   t.strictSame(diskLossRisks([1], { ...healthy, voters }), [noMajority('node 1')])
 })
 
-t.test('a schedule loses disks both while the cluster runs and during an outage', async (t) => {
+t.test('schedules disk loss both on a running cluster and during an outage', async (t) => {
   const plan = { seed: 1, durationMs: 60_000, pauseMs: 1000, kinds: diskLossKinds, nodes: 3, partitions: 1 }
   const shapes = new Set(drawSchedule(plan).map(({ kind, isDuringOutage }) => `${kind} ${isDuringOutage}`))
   t.strictSame([...shapes].sort(), ['rollback false', 'rollback true', 'wipe false', 'wipe true'])

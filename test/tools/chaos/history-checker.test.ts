@@ -1,4 +1,4 @@
-/** The checker finds nothing in a correct history, and each planted anomaly with the lines that prove it. */
+/** Tests that the checker passes a correct history, and reports each planted anomaly with the lines that prove it. */
 import t from 'tap'
 import type { AnomalyKind } from '../../../lib/tools/chaos/core/anomaly.ts'
 import { type ChaosEvent, encodeEvent, parseEvent, type ReadEvent } from '../../../lib/tools/chaos/core/events.ts'
@@ -15,7 +15,7 @@ const seed = chooseSeed()
 const again = `SEED=${seed}`
 const tries = 60
 
-/** A random acknowledged record, but none of the last two. */
+/** Picks a random acknowledged record, excluding the last two. */
 function acknowledged(world: World, random: SeededRandom) {
   const partition = [0, 1, 2].find((each) => (world.logs[each]?.length ?? 0) > 10) ?? 0
   const log = world.logs[partition] as Stored[]
@@ -41,7 +41,7 @@ function isCertain(world: World, partition: number, { producer, seq }: Stored): 
   )
 }
 
-/** Each turns a correct history into one with an anomaly. */
+/** Each entry plants one anomaly in a correct history. */
 const plants: Readonly<
   Record<
     string,
@@ -99,7 +99,7 @@ const plants: Readonly<
         const other = log.findIndex(
           (record, at) => at !== offset && record.producer === producer && isCertain(world, partition, record),
         )
-        // Its producer may have no other one in this partition.
+        // The producer may have no other record in this partition.
         if (other < 0) continue
         const moved = log[offset] as Stored
         log[offset] = log[other] as Stored
@@ -230,7 +230,7 @@ const plants: Readonly<
   },
 }
 
-t.test('a correct history has no anomaly', (t) => {
+t.test('reports no anomaly for a correct history', (t) => {
   const sums = { acknowledged: 0, unknown: 0, read: 0, kept: 0 }
   for (let i = 0; i < tries; i++) {
     const verdict = check(ended(goodWorld(seed + i)))
@@ -264,7 +264,7 @@ for (const [title, { finds, spoil }] of Object.entries(plants)) {
   })
 }
 
-t.test('events survive encoding and parsing; invalid lines are rejected', (t) => {
+t.test('events round-trip through encoding and parsing, and invalid lines are rejected', (t) => {
   const events = ended(goodWorld(seed))
   const parsed = events.map((event) => parseEvent(encodeEvent(event)))
   t.strictSame(parsed, events, again)
@@ -283,7 +283,7 @@ t.test('events survive encoding and parsing; invalid lines are rejected', (t) =>
   t.end()
 })
 
-t.test('repeated reads have the same digest; another digest is an anomaly', (t) => {
+t.test('repeated reads have the same digest, and a different digest is an anomaly', (t) => {
   const world = goodWorld(seed)
   const length = world.logs[0]?.length ?? 0
   const checker = new HistoryChecker()
@@ -319,7 +319,7 @@ t.test('repeated reads have the same digest; another digest is an anomaly', (t) 
   t.end()
 })
 
-t.test('a history that is too large for repeated reads can be checked again', (t) => {
+t.test('a history that omits repeated reads because of its size still passes a recheck', (t) => {
   const lines: string[] = []
   const recorder = new Recorder(systemClock, (line) => void lines.push(line), new HistoryChecker(), 0)
   const events = ended(goodWorld(seed))
@@ -333,7 +333,7 @@ t.test('a history that is too large for repeated reads can be checked again', (t
   t.end()
 })
 
-t.test('consecutive records are one anomaly', (t) => {
+t.test('reports consecutive records with the same problem as one anomaly', (t) => {
   const world = goodWorld(seed)
   const log = world.logs[0] as Stored[]
   const begin = log.length
@@ -354,7 +354,7 @@ t.test('consecutive records are one anomaly', (t) => {
   t.end()
 })
 
-t.test('a run also fails if it did not recover, missed faults, or is incomplete', (t) => {
+t.test('a run fails if the cluster did not recover, an injection failed, or the history is incomplete', (t) => {
   const world = goodWorld(seed)
   t.equal(check(ended(world)).passed, true)
   t.equal(check(ended(world, { recovered: false })).passed, false)
@@ -365,7 +365,7 @@ t.test('a run also fails if it did not recover, missed faults, or is incomplete'
   t.end()
 })
 
-t.test('downtime is attributed to faults', (t) => {
+t.test('attributes downtime to the fault that caused it', (t) => {
   const events: ChaosEvent[] = []
   const ack = (at: number, partition: number): void =>
     void events.push({ e: 'acked', t: at, producer: 0, partition, seq: events.length, count: 1, offset: -1 })
@@ -394,7 +394,7 @@ t.test('downtime is attributed to faults', (t) => {
   t.end()
 })
 
-t.test('other brokers may show records above the high watermark that they name', (t) => {
+t.test('records above the reported high watermark are an anomaly only for Samsa brokers', (t) => {
   const world = goodWorld(seed)
   world.events.push(readEvent(world, 'follow', 0, 0, 2, 1))
   const events = ended(world)

@@ -1,4 +1,4 @@
-/** Random histories without anomalies, and functions to add some. */
+/** Generates random histories without anomalies, and provides functions that add anomalies. */
 import type { ChaosEvent, EndedEvent, ReadRun } from '../../../lib/tools/chaos/core/events.ts'
 import { HistoryChecker, type Verdict } from '../../../lib/tools/chaos/core/history-checker.ts'
 import { SeededRandom } from '../../../lib/tools/chaos/core/seeded-random.ts'

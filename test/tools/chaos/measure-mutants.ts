@@ -1,6 +1,6 @@
 /**
- * Runs `samsa chaos run` on a three-node cluster of each mutant and prints a table of the verdicts. Arguments select
- * mutants by name. Takes a minute for each, so no test runs it.
+ * Runs `samsa chaos run` on a three-node cluster for each mutant, and prints a table of the verdicts. Arguments select
+ * mutants by name. Each mutant takes a minute, so no test runs this script.
  */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -42,7 +42,10 @@ async function run(program: string, words: readonly string[]): Promise<Ran> {
   }
 }
 
-/** Bundles the mutant where its packages are found. Throws unless the text to replace occurs exactly once. */
+/**
+ * Bundles the mutant in a directory from which its dependencies resolve. Throws unless the text to replace occurs
+ * exactly once.
+ */
 async function bundle(mutant: ProgramMutant): Promise<string> {
   const { name } = mutant
   const outdir = resolve('dist-test/chaos-mutants', name)

@@ -10,7 +10,7 @@ export interface ProgramMutant {
   readonly name: string
   /** A description of the planted bug. */
   readonly about: string
-  /** Path from the root. */
+  /** Path relative to the repository root. */
   readonly file: string
   /** Text that occurs once in the file, and its replacement. */
   readonly edits: readonly (readonly [find: string, replace: string])[]
@@ -212,7 +212,7 @@ export const programMutants: readonly ProgramMutant[] = [
   },
 ]
 
-/** Removes both lines of defence against a restored backup. */
+/** Removes both safeguards against a node that was restored from a backup. */
 const outdatedDiskTrusted: ProgramMutant = {
   name: 'outdated-disk-trusted',
   about: 'a node trusts an earlier copy of its directory, and followers truncate committed records for it',

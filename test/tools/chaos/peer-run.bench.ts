@@ -44,7 +44,9 @@ const act = (action: string, state: ProcessState) => async (node: number) => {
   states.set(node, state)
   await run('/bin/sh', ['-c', command])
 }
-/** Kafka may take a minute. A fault on the next node before that would leave the cluster without a majority. */
+/**
+ * Kafka may take a minute. Injecting a fault into the next node any earlier would leave the cluster without a majority.
+ */
 const start = async (node: number): Promise<void> => {
   await act('start', 'running')(node)
   const { host, port } = brokers[node - 1] as Address

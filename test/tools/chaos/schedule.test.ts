@@ -1,4 +1,6 @@
-/** Schedules of chaos runs: reproducible, within the duration, with all kinds, one fault at a time. */
+/**
+ * Tests that chaos schedules are reproducible, fit the duration, include all fault kinds, and have one fault at a time.
+ */
 import t from 'tap'
 import {
   drawSchedule,
@@ -13,13 +15,13 @@ import { chooseSeed } from '../../support/seed.ts'
 const seed = chooseSeed()
 const plan: SchedulePlan = { seed, durationMs: 60_000, pauseMs: 1500, kinds: faultKinds, nodes: 3, partitions: 6 }
 
-t.test('the schedule depends on the seed', (t) => {
+t.test('the same seed produces the same schedule, and a different seed does not', (t) => {
   t.strictSame(drawSchedule(plan), drawSchedule(plan))
   t.strictNotSame(drawSchedule(plan), drawSchedule({ ...plan, seed: seed + 1 }))
   t.end()
 })
 
-t.test('faults do not overlap, end in time, and each kind occurs once before any repeats', (t) => {
+t.test('faults do not overlap or outlast the run, and each kind occurs once before any repeats', (t) => {
   let least = Infinity
   for (let i = 0; i < 500; i++) {
     const faults = drawSchedule({ ...plan, seed: seed + i })
@@ -54,7 +56,7 @@ function wrong(
   return before.slice(rounds * faultKinds.length).includes(kind) ? `${kind} came already in this round` : undefined
 }
 
-t.test('even a short run has a fault if one fits', (t) => {
+t.test('schedules a fault even in a short run, if there is time for one', (t) => {
   for (let i = 0; i < 200; i++) {
     const faults = drawSchedule({ ...plan, seed: i, durationMs: 5000 })
     const [first] = faults
@@ -64,7 +66,7 @@ t.test('even a short run has a fault if one fits', (t) => {
   t.end()
 })
 
-t.test('draws only kinds that are requested and possible', (t) => {
+t.test('schedules only fault kinds that are requested and that the cluster supports', (t) => {
   const kinds = new Set(
     drawSchedule({ ...plan, durationMs: 600_000, kinds: ['kill', 'slow'] }).flatMap((fault) => [
       fault.kind,
@@ -82,7 +84,7 @@ t.test('draws only kinds that are requested and possible', (t) => {
   t.end()
 })
 
-t.test('values identify their record and reveal corruption', (t) => {
+t.test('record values round-trip, and truncated or foreign values are rejected', (t) => {
   for (let i = 0; i < 1000; i++) {
     const name = { producer: i % 3, partition: i % 7, seq: i * 37 }
     const value = encodeValue(name)

@@ -1,4 +1,4 @@
-/** The verdict on chains of transactions: nothing in a correct history, and each planted anomaly with its lines. */
+/** Tests that the transaction checker passes a correct history, and reports each planted anomaly with its lines. */
 import t from 'tap'
 import type { AnomalyKind } from '../../../lib/tools/chaos/core/anomaly.ts'
 import { type ChaosEvent, encodeEvent, parseEvent } from '../../../lib/tools/chaos/core/events.ts'
@@ -61,7 +61,7 @@ function ended({ events, logs }: Stage): readonly ChaosEvent[] {
   return [...events, ...final, { e: 'stagesRead', t: 2 }]
 }
 
-/** Index of a copy of a committed transaction in the middle of partition 0. */
+/** Returns the index of a copied record in the middle of partition 0 whose transaction was committed. */
 function middle({ logs, outcomes }: Stage, random: SeededRandom): number {
   const sure = (logs[0] ?? []).flatMap(({ transaction }, at) => (outcomes[transaction] === 'committed' ? [at] : []))
   return random.pick(sure.slice(2, -2))
@@ -158,7 +158,7 @@ const plants: Readonly<
   },
 }
 
-t.test('a correct history has no anomaly, and survives encoding', (t) => {
+t.test('reports no anomaly for a correct history, whose events round-trip through encoding', (t) => {
   for (let i = 0; i < tries; i++) {
     const events = ended(goodStage(new SeededRandom(seed + i)))
     const { anomalies } = check(events)

@@ -1,4 +1,4 @@
-/** Commands for topics, configs, replicas and records on a real node: results, output and failures. */
+/** Tests the results, output and failures of the topic, config, replica and record commands on a real node. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
@@ -305,7 +305,7 @@ t.test('runs reassignment and election commands on a single node', async (t) => 
   await output('topic delete moved')
 })
 
-t.test('60,000 lines are read back completely, and in order per partition', async (t) => {
+t.test('60,000 produced lines are all consumed, in order within each partition', async (t) => {
   const lines = Array.from({ length: 60_000 }, (_, index) => `${index} ${'x'.repeat(index % 90)}`)
   await writeFile(join(folder, 'lines.txt'), `${lines.join('\n')}\n`)
   await output('topic create file --partitions 6')

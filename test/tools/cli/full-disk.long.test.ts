@@ -57,22 +57,26 @@ t.test('without a disk reserve, writes to a full disk are rejected', { skip }, a
   assertMatch(t, said['delete big'], refusal)
 })
 
-t.test('with a reserve, reads work, and a topic can be deleted to free space', { skip }, async (t) => {
-  const said = await saidOnFullDisk(t, 1, 20 << 20)
-  assertMatch(
-    t,
-    said['produce'],
-    /the disk of node 1 is full[^]*Free some space, and the node will resume\.[^]*exit [13]/,
-  )
-  assertMatch(
-    t,
-    said['status'],
-    /Quorum: leader node 1,[^]*The disk of node 1 is full\. Free some space, and the node will resume\./,
-  )
-  assertMatch(t, said['consume'], /^hello\n/)
-  assertMatch(
-    t,
-    said['delete big'],
-    /^Deleted topic "big"\.\nThe disk of node 1 is full\. The deleted data is freed within seconds/,
-  )
-})
+t.test(
+  'with a disk reserve, reads succeed on a full disk, and a topic can be deleted to free space',
+  { skip },
+  async (t) => {
+    const said = await saidOnFullDisk(t, 1, 20 << 20)
+    assertMatch(
+      t,
+      said['produce'],
+      /the disk of node 1 is full[^]*Free some space, and the node will resume\.[^]*exit [13]/,
+    )
+    assertMatch(
+      t,
+      said['status'],
+      /Quorum: leader node 1,[^]*The disk of node 1 is full\. Free some space, and the node will resume\./,
+    )
+    assertMatch(t, said['consume'], /^hello\n/)
+    assertMatch(
+      t,
+      said['delete big'],
+      /^Deleted topic "big"\.\nThe disk of node 1 is full\. The deleted data is freed within seconds/,
+    )
+  },
+)

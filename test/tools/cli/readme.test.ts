@@ -7,7 +7,7 @@ t.setTimeout(480_000)
 const packed = 'test/integration/package.long.test.ts packs and installs'
 const kcat = 'kcat is another program'
 
-t.test('README.md', (t) =>
+t.test('the commands in README.md work on a three-node cluster', (t) =>
   runPage(t, 'README.md', {
     files: { 'package.json': '{ "scripts": { "test": "samsa topic create orders" } }' },
     instead: { 'npm start': 'samsa up' },

@@ -296,7 +296,7 @@ t.test('reports the owner of a port that is in use, and never assigns a port twi
   t.ok(row !== undefined && row !== used)
 })
 
-t.test('the state file has one writer at a time', async (t) => {
+t.test('concurrent changes to the state file are serialized, and none is lost', async (t) => {
   const dir = await temporaryFolder()
   t.teardown(() => removeFolder(dir))
   t.equal(await readState(dir), undefined)

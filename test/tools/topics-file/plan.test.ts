@@ -106,7 +106,7 @@ topics:
   )
 })
 
-t.test('warns that adding partitions to a compacted topic moves its keys', async (t) => {
+t.test('warns that adding partitions to a compacted topic changes its key-to-partition mapping', async (t) => {
   const compacted = topic('a', [1], { 'cleanup.policy': 'compact,delete' })
   t.strictSame(plan('topics: { a: { partitions: 2 } }', [compacted]).movedKeys, ['a'])
   t.strictSame(plan('topics: { a: { partitions: 1 } }', [compacted]).movedKeys, [])

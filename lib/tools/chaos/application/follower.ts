@@ -1,4 +1,4 @@
-/** Tails topics through node failures. It delivers only committed records, and each of them once. */
+/** Tails topics across node failures, and delivers each committed record exactly once. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { decodedBatch, type FetchedBatch, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { readBatches } from '../../../client/consumer/ranges.ts'

@@ -1,6 +1,6 @@
 /**
  * Watches the offset commits and the members of the groups that read an application's topics. Both are read from
- * `__consumer_offsets`. The reason why a member is gone is requested from its coordinator.
+ * `__consumer_offsets`. The group's coordinator is queried for the reason why a member left.
  */
 import type { Cluster } from '../../../client/cluster.ts'
 import { type NamedPartitions, readAssignment } from '../../../client/consumer/consumer-protocol.ts'
@@ -32,7 +32,8 @@ const offsetsTopic = '__consumer_offsets'
 const types = { offsetCommit: 1, groupMetadata: 2, currentAssignment: 8 } as const
 
 /**
- * The longest delay until a record is read. An older timestamp means that a fault has skewed the coordinator's clock.
+ * The maximum expected delay before a record is read. An older timestamp means that a fault has skewed the
+ * coordinator's clock.
  */
 const maxLagMs: Millis = 1500
 
@@ -125,8 +126,8 @@ export class GroupWatch {
   }
 
   /**
-   * Removes dead members without waiting for their sessions to expire. Until they are removed, neither the other
-   * members nor the restarted process receive their partitions.
+   * Removes dead members without waiting for their sessions to expire. Until then, their partitions cannot be assigned
+   * to other members or to the restarted process.
    */
   async remove(isDead: (member: string) => boolean): Promise<void> {
     for (const [groupId, { members, isClassic }] of this.#groups) {
@@ -234,7 +235,8 @@ export class GroupWatch {
   }
 
   /**
-   * Polls the coordinators for departed members. Only a coordinator knows why they left, and only until it restarts.
+   * Polls the coordinators for departed members. Only the coordinator knows why a member left, and it forgets the
+   * reason when it restarts.
    */
   async #pollDepartures(): Promise<void> {
     while (!this.#hasStopped) {

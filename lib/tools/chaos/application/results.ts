@@ -1,4 +1,4 @@
-/** Records the application's inputs and results, under the value that links a result to its input. */
+/** Records the application's inputs and results, keyed by the value that links a result to its input. */
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { isTransactional, producerId } from '../../../common/record-batch.ts'

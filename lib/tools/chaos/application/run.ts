@@ -1,6 +1,6 @@
 /**
- * A chaos run against the user's application. Records are sent to its input topics while faults are injected, and its
- * results are compared with them once it is idle. The verdict depends only on the history.
+ * A chaos run against the user's application. Records are sent to its input topics while faults are injected. Once the
+ * application is idle, its results are compared with the input records. The verdict depends only on the history.
  */
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
@@ -29,7 +29,7 @@ import { endsOfTopics, requireTopics } from './topics.ts'
 /** The workload, the faults and the cluster of a run. */
 export interface ApplicationRunOptions {
   readonly seed: number
-  /** How long records are sent, and faults injected. */
+  /** How long the run sends records and injects faults. */
   readonly durationMs: Millis
   /** The kinds of faults; empty for a run without faults. */
   readonly kinds: readonly FaultKind[]
@@ -88,11 +88,11 @@ export interface ApplicationView {
   readonly faultsBegun: number
 }
 
-/** How long the application must be quiet to be considered idle, depending on how much it has done. */
+/** How long the application must be inactive to be considered idle. The time depends on its progress. */
 const quietMs = { complete: 1500, uncommitted: 8000, incomplete: 6000, unread: 1500 } as const
-/** How long records are sent to an application that has joined no group. It may read without one. */
+/** How long to send records to an application that has not joined a group, since it may consume without a group. */
 const probeMs: Millis = 1000
-/** The interval at which the command of `--result` is run. */
+/** The interval at which the `--result` command is run. */
 const resultPollMs: Millis = 1000
 
 /** One run against an application. An instance cannot be reused. */
@@ -135,7 +135,7 @@ export class ApplicationRun {
     }
   }
 
-  /** All recorded events, for the text of the verdict and for the HTML report. */
+  /** All recorded events, for the verdict text and the HTML report. */
   get seen(): Observation {
     return this.#recorder.seen
   }
@@ -146,8 +146,8 @@ export class ApplicationRun {
   }
 
   /**
-   * Runs and returns the verdict. Throws ApplicationEndedError if the application exits in a run without faults, and
-   * passes on errors of the cluster.
+   * Performs the run and returns the verdict. Throws ApplicationEndedError if the application exits in a run without
+   * faults, and rethrows cluster errors.
    */
   async run(): Promise<ApplicationVerdict> {
     try {
@@ -288,7 +288,7 @@ export class ApplicationRun {
         leaderOf: (index: number) => watch.leaderOf(index),
         // An application that starts slowly would otherwise be killed before it has processed anything.
         patienceMs: startMs,
-        // The application must also have produced a result since then.
+        // The application must also have produced a result since `sinceMs`.
         isHealthy: (sinceMs: Millis) =>
           watch.isWholeSince(sinceMs) && (this.#results.lastAt > sinceMs || this.#options.out.length === 0),
       }

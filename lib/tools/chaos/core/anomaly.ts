@@ -22,7 +22,7 @@ export const anomalyKinds = {
 /** A kind of anomaly. */
 export type AnomalyKind = keyof typeof anomalyKinds
 
-/** Anomalies that only Samsa rules out. Kafka may read records after it has sampled the high watermark. */
+/** Anomalies that only Samsa guarantees to avoid. Kafka may read records after it has sampled the high watermark. */
 export const samsaOnlyAnomalies: ReadonlySet<AnomalyKind> = new Set(['exposed'])
 
 /** An anomaly. Consecutive records with the same problem are reported as one. */
@@ -58,7 +58,7 @@ interface Row {
   count: number
 }
 
-/** The maximum number of anomalies that are kept. Further ones are only counted. */
+/** The maximum number of anomalies that are kept. Additional anomalies are only counted. */
 const maxRows = 200
 
 /** Combines consecutive findings into anomalies. */

@@ -4,7 +4,7 @@ import type { NodeId, Offset } from '../../../common/ids.ts'
 
 /** The state of a cluster's replicas. */
 export interface ReplicaState {
-  /** The nodes whose processes run. A node that is down may already have lost its disk, so it never counts. */
+  /** The nodes that are running. A node that is down may already have lost its disk, so it never counts as a copy. */
   readonly running: readonly NodeId[]
   readonly partitions: readonly {
     readonly name: string
@@ -18,7 +18,7 @@ export interface ReplicaState {
 
 const maxNamedPartitions = 3
 
-/** Describes what the loss of these nodes' disks may destroy, in one sentence for each risk. */
+/** Describes the data that may be lost with these nodes' disks, in one sentence per risk. */
 export function diskLossRisks(victims: readonly NodeId[], state: ReplicaState): readonly string[] {
   const { running, partitions, voters, highWatermark } = state
   const survives = (id: NodeId): boolean => running.includes(id) && !victims.includes(id)

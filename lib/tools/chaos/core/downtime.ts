@@ -23,7 +23,8 @@ export interface FaultReport {
 }
 
 /**
- * The summary of one kind of fault. The times exclude accompanying faults, and are undefined if there were no others.
+ * The summary of one kind of fault. The times exclude accompanying faults, and are undefined if all faults of the kind
+ * were accompanying faults.
  */
 export interface KindReport {
   readonly kind: string
@@ -133,7 +134,7 @@ function addTime(times: Map<number, Millis[]>, partition: number, time: Millis):
 }
 
 /**
- * Returns the longest interval between consecutive times that starts before `until`, without its part before `from`.
+ * Returns the longest interval between consecutive times that starts before `until`. Time before `from` is not counted.
  */
 function longestGap(times: ReadonlyMap<number, readonly Millis[]>, from: Millis, until: Millis): Millis {
   let longest = 0

@@ -5,7 +5,7 @@
 import type { LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
 import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from './event-shape.ts'
 
-/** The start of a run, with all parameters to repeat it. */
+/** The start of a run, with the parameters needed to repeat it. */
 export interface BegunEvent {
   readonly e: 'begun'
   readonly version: 1
@@ -20,7 +20,7 @@ export interface BegunEvent {
   readonly wallClock: Timestamp
   /** Absent in histories of earlier versions, which had only the workload `records`. */
   readonly workload?: WorkloadKind
-  /** The brokers are not Samsa, so the anomalies in `samsaOnlyAnomalies` are ignored. */
+  /** Set if the brokers are not Samsa, in which case the anomalies in `samsaOnlyAnomalies` are ignored. */
   readonly isPeer?: boolean
 }
 
@@ -255,7 +255,7 @@ const span: Shape = {
   highWatermark: integerFrom(-1),
 }
 
-/** The validators of the events that the histories of all kinds of runs share. */
+/** Validators for the events that are common to all kinds of runs. */
 export const faultShapes = {
   fault: {
     t: isNumber,

@@ -1,4 +1,7 @@
-/** Checks a history for anomalies (see `anomalyKinds`), event by event: during the run, or later from its file. */
+/**
+ * Checks a history for anomalies (see `anomalyKinds`) one event at a time, either during the run or later from the
+ * history file.
+ */
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Anomaly, Findings, samsaOnlyAnomalies } from './anomaly.ts'
 import { Downtime, type FaultReport } from './downtime.ts'
@@ -9,8 +12,8 @@ import { TransactionChecker, type TransactionCounts } from './transaction-checke
 /** The result of a run. */
 export interface Verdict {
   /**
-   * There was no anomaly, the cluster recovered, all faults were injected, no node exited on its own, and the history
-   * is complete.
+   * Whether the run passed: there was no anomaly, the cluster recovered, all faults were injected, no node exited
+   * unexpectedly, and the history is complete.
    */
   readonly passed: boolean
   readonly begun: BegunEvent | undefined
@@ -34,7 +37,7 @@ export interface RecordCounts {
   readonly unknown: number
   /** Records that were rejected, and so are certainly not stored. */
   readonly refused: number
-  /** Records read by all readers together. */
+  /** The total number of records read by all readers. */
   readonly read: number
   /** Records that the partitions contain at the end. */
   readonly kept: number
@@ -114,7 +117,10 @@ export class HistoryChecker {
     }
   }
 
-  /** Returns a digest of these records, or undefined unless exactly these records were read at these offsets before. */
+  /**
+   * Returns a digest of these records if exactly the same records were read at these offsets before, and undefined
+   * otherwise.
+   */
   digestOf(partition: number, from: Offset, next: Offset, runs: readonly ReadRun[]): number | undefined {
     return this.#partition(partition).digestOf(from, next, runs)
   }

@@ -3,7 +3,7 @@
  * be reported.
  */
 
-/** Identifies a record: the `seq`-th one of a producer in a partition. */
+/** Identifies a record by its producer, partition and sequence number. */
 export interface RecordName {
   readonly producer: number
   readonly partition: number

@@ -9,7 +9,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import { SeededRandom } from './seeded-random.ts'
 
-/** The faults of nodes that a run injects by default. */
+/** The node faults that a run injects by default. */
 export const faultKinds = [
   'kill',
   'pause',
@@ -24,10 +24,10 @@ export const faultKinds = [
   'kill-all',
 ] as const
 
-/** Faults that destroy the data of a node. A run injects them only on request. */
+/** Faults that destroy a node's data. A run injects them only on request. */
 export const diskLossKinds = ['wipe', 'rollback'] as const
 
-/** A node returns with an empty directory, or with an earlier copy of its directory. */
+/** A node restarts with an empty directory, or with an earlier copy of its directory. */
 export type DiskLossKind = (typeof diskLossKinds)[number]
 
 /** All faults that `samsa chaos run` supports. */
@@ -36,16 +36,16 @@ export const runFaultKinds = [...faultKinds, ...diskLossKinds] as const
 /** Faults of the user's application: SIGKILL, SIGTERM as in a deployment, and SIGSTOP. */
 export const applicationFaultKinds = ['app-kill', 'app-stop', 'app-pause'] as const
 
-/** A fault of a node. */
+/** A node fault. */
 export type NodeFaultKind = (typeof faultKinds)[number]
 
-/** A fault of a process of the application. */
+/** A fault that targets an application process. */
 export type ApplicationFaultKind = (typeof applicationFaultKinds)[number]
 
 /** A kind of fault. */
 export type FaultKind = NodeFaultKind | DiskLossKind | ApplicationFaultKind
 
-/** Whether the fault destroys the data of a node. */
+/** Whether the fault destroys a node's data. */
 export function isDiskLoss(kind: FaultKind): kind is DiskLossKind {
   return diskLossKinds.some((each) => each === kind)
 }
@@ -55,16 +55,19 @@ export function isOfApplication(kind: FaultKind): kind is ApplicationFaultKind {
   return applicationFaultKinds.some((each) => each === kind)
 }
 
-/** Defaults of a run. The rate shows gaps of a few milliseconds, and three nodes on two cores can sustain it. */
+/**
+ * Default run parameters. The rate is high enough to reveal gaps of a few milliseconds, and low enough for three nodes
+ * on two cores.
+ */
 export const runDefaults = { pauseBetween: 1.5, rate: 2000, partitions: 6 } as const
 
 /** Network faults, which need several nodes. */
 const networkKinds: readonly FaultKind[] = ['isolate', 'one-way', 'split', 'slow']
 
-/** Kinds that take no node down, so that they can accompany another fault. */
+/** Fault kinds that do not take a node down, and can therefore accompany another fault. */
 const mild: readonly FaultKind[] = ['slow', 'disk-slow', 'skew']
 
-/** Default faults of `samsa chaos app`: those that clients notice and that a cluster recovers from quickly. */
+/** Default faults of `samsa chaos app`. They are visible to clients, and a cluster recovers from them quickly. */
 export const noticedKinds: readonly FaultKind[] = [
   ...applicationFaultKinds,
   ...(['kill', 'pause', 'stop', 'isolate', 'slow', 'disk-slow'] as const),
@@ -73,7 +76,7 @@ export const noticedKinds: readonly FaultKind[] = [
 /** Faults that accompany application faults, so that requests are still in flight when the application dies. */
 const delaying: readonly FaultKind[] = ['pause', 'slow', 'disk-slow']
 
-/** The target of a fault: a node or an application process. `place` is an index into the list of those. */
+/** The target of a fault: a node or an application process. `place` is an index into the list of nodes or processes. */
 export type FaultTarget =
   | { readonly who: 'process'; readonly place: number }
   | { readonly who: 'controller' }
@@ -81,7 +84,7 @@ export type FaultTarget =
   | { readonly who: 'node'; readonly place: number }
   | { readonly who: 'all' }
 
-/** A fault with the parameters of its kind. */
+/** A fault with its kind-specific parameters. */
 export interface FaultShape {
   readonly kind: FaultKind
   readonly target: FaultTarget
@@ -90,7 +93,7 @@ export interface FaultShape {
   /** Fraction of frames, 0 to 1. */
   readonly loss?: number
   readonly skewMs?: Millis
-  /** All nodes are killed before the disk is lost, and one that has all data returns last. */
+  /** All nodes are killed before the disk is lost, and a node that has all the data restarts last. */
   readonly isDuringOutage?: boolean
 }
 
@@ -136,14 +139,14 @@ const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   'app-pause': [500, 8000],
 }
 
-/** Removes network faults for a single node. */
+/** Removes the network faults if the cluster has only one node. */
 export function possibleKinds(wanted: readonly FaultKind[], nodes: number): readonly FaultKind[] {
   return wanted.filter((kind) => nodes > 1 || !networkKinds.includes(kind))
 }
 
 /**
- * Returns each kind once, in random order. Every second fault hits the application, starting with a SIGKILL before it
- * has committed any offsets.
+ * Returns each kind once, in random order. Every second fault targets the application, starting with a SIGKILL before
+ * the application has committed any offsets.
  */
 function nextKinds(kinds: readonly FaultKind[], isFirst: boolean, random: SeededRandom): FaultKind[] {
   const ofNodes = random.shuffled(kinds.filter((kind) => !isOfApplication(kind)))

@@ -1,7 +1,7 @@
 /**
- * Checks a chain of read-process-write stages. Every stage copies each partition of the run's topic record by record.
- * So a read_committed consumer of its output must get records 0, 1, 2 and so on of that partition, and all records of a
- * transaction or none.
+ * Checks a chain of read-process-write stages. Every stage copies each partition of the run's topic record by record. A
+ * read_committed consumer of a stage's output must therefore receive records 0, 1, 2 and so on of each partition, and
+ * either all records of a transaction or none.
  */
 import type { AnomalyKind, Findings } from './anomaly.ts'
 import { type CopiesEvent, finalReader, type TransactionEvent, type TransactionStateEvent } from './events.ts'
@@ -22,7 +22,7 @@ interface Transaction {
   stateLine: number
   /** The line at which a record of the transaction was first read. */
   readLine: number
-  /** The number of its records that were present at the end. */
+  /** The number of the transaction's records that were present at the end. */
   kept: number
 }
 
@@ -53,7 +53,7 @@ export class TransactionChecker {
     return counts
   }
 
-  /** Records that a transaction was assigned its records. */
+  /** Registers the records that were assigned to a transaction. */
   begun(event: TransactionEvent, line: number): void {
     const size = event.copies.reduce((sum, [, , count]) => sum + count, 0)
     this.#transactions.set(event.id, { event, line, size, state: 'open', stateLine: line, readLine: 0, kept: 0 })

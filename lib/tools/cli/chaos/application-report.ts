@@ -74,7 +74,7 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
   return passed ? (ending === 'interrupted' ? exit.interrupted : exit.ok) : exit.failed
 }
 
-/** Returns remarks on the application's behaviour that do not affect the verdict. */
+/** Returns notes on the application's behaviour that do not affect the verdict. */
 export function notesOn({ options, logPath }: Plan, { hung, printed }: CommandProcesses): readonly string[] {
   return [
     ...(hung === 0 ? [] : [`${options.name} did not exit within ${graceMs / 1000} s after SIGTERM, and was killed.`]),

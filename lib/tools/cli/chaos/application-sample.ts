@@ -1,4 +1,4 @@
-/** Reads the file of `--sample`. */
+/** Reads the `--sample` file. */
 import { extname } from 'node:path'
 import type { Match } from '../../chaos/core/application/match.ts'
 import { readSample } from '../../chaos/core/application/sample.ts'

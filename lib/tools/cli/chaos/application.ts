@@ -46,7 +46,7 @@ const run = promisify(execFile)
 /** How long records are sent in the run without faults. */
 const cleanMs = 2000
 
-/** How long the command of `--result` is retried, because a database may be locked while the application writes. */
+/** How long the `--result` command is retried, because a database may be locked while the application writes. */
 const maxLockedMs = 5000
 
 /** Runs the application twice, and prints the verdict. */
@@ -117,7 +117,7 @@ function parseKinds({ faults, nodes }: ChaosAppFlags): readonly FaultKind[] {
   return possibleKinds(kinds, nodes)
 }
 
-/** Returns the application's name rather than its interpreter's: `billing.js` for `node billing.js`. */
+/** Returns the name of the application rather than of the interpreter: `billing.js` for `node billing.js`. */
 function applicationName(command: readonly string[]): string {
   const file = command.slice(1).find((word) => /^[^-].*\.\w+$/.test(word))
   const isJava = basename(command[0] ?? '') === 'java'

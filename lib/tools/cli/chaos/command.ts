@@ -89,7 +89,7 @@ function addOtherFaults(chaos: CliCommand): void {
     .description(`change the wall clock of a node, ${untilHealed}`)
     .argument('<node>', `one of: ${targets}`)
     .argument('<time>', 'how far ahead (+30s) or behind (-30s); 0 corrects it')
-    .allowUnknownOption() // `-30s` looks like one
+    .allowUnknownOption() // `-30s` looks like an option
     .examples('samsa chaos skew 2 +30s', 'samsa chaos skew 2 -30s')
     .handler(async () => (await loadFaults()).chaosSkew)
   declareAct(chaos, 'heal')

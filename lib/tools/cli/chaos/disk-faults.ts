@@ -1,4 +1,4 @@
-/** `samsa chaos backup|wipe|rollback`: a node loses its data directory, or returns with an earlier copy of it. */
+/** `samsa chaos backup|wipe|rollback`: a node loses its data directory, or restarts with an earlier copy of it. */
 import { existsSync } from 'node:fs'
 import type { DiskLossKind } from '../../chaos/core/schedule.ts'
 import { exit, Failure } from '../../common/failure.ts'
@@ -10,10 +10,10 @@ import { say } from '../shared/output.ts'
 import { actOnNodes, changed, type NodeOutcome, printOutcomes } from './node-actions.ts'
 import { backUpDirectory, backupPath, replaceDirectory, risksOfLosing, unsafeLossFailure } from './node-disks.ts'
 
-/** How long replicas and voters that lag behind get to catch up before a command is rejected. */
+/** How long to wait for lagging replicas and voters to catch up before a command is rejected. */
 const catchUpMs = 2000
 
-/** Copies the directories of nodes, for a later rollback. */
+/** Copies the nodes' data directories for a later rollback. */
 export async function chaosBackup(words: readonly string[], flags: ChaosFlags): Promise<void> {
   const startedAt = performance.now()
   const state = await requireState(flags.dir)

@@ -23,12 +23,12 @@ export interface FaultOutcome extends NodeOutcome {
   readonly faults: readonly Fault[] | null
 }
 
-/** A fault of the links of a node. */
+/** A fault that affects a node's network links. */
 export type LinkFault =
   | { readonly kind: 'cut' }
   | { readonly kind: 'slow'; readonly delayMs: number; readonly lossRate: number }
 
-/** A fault of the node itself. */
+/** A node-local fault. */
 export type OwnFault = Exclude<Fault, { readonly peers: unknown }>
 
 /**
@@ -66,7 +66,7 @@ export async function faultLinks(
   return { ...changed(node, outcome), faults: null }
 }
 
-/** Injects a fault of the node itself. Throws Failure. */
+/** Injects a node-local fault. Throws Failure. */
 export async function faultNode(
   state: ClusterState,
   node: NodeState,
@@ -84,8 +84,8 @@ export async function faultNode(
 }
 
 /**
- * Cuts the links between the groups. The fault is injected at both ends, so that it survives a restart of either. If
- * one end is unreachable, the other is enough. Throws Failure.
+ * Cuts the links between the groups. The fault is injected at both ends of each link, so that it survives a restart of
+ * either node. If one end is unreachable, the other end is sufficient. Throws Failure.
  */
 export async function splitNodes(
   state: ClusterState,
@@ -121,8 +121,8 @@ export async function splitNodes(
 }
 
 /**
- * Removes all faults of the nodes, and the faults of other nodes on links to them. A node that has exited has no
- * faults, and a paused node keeps them.
+ * Removes all faults from the nodes, including link faults that were injected at their peers. A node that has exited
+ * has no faults, and a paused node keeps its faults.
  */
 export async function healNodes(
   state: ClusterState,

@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa chaos`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa chaos`, and their parsed types. */
 import { expectations } from '../../chaos/core/application/events.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
 import {
@@ -14,16 +14,16 @@ import { integer } from '../../common/values.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { names, positiveNumber, variableNames } from '../shared/parsers.ts'
 
-/** A subcommand that injects a fault into nodes. */
+/** Declares a subcommand that injects a fault into nodes. */
 export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
 
-/** A subcommand that acts on the processes of nodes. */
+/** Declares a subcommand that acts on node processes. */
 export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
 
 export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
 export const untilHealed = 'until "samsa chaos heal" or the end of the process'
 
-/** A command with the options of all that act on nodes. */
+/** Declares a subcommand with the options that all node commands share. */
 export const declareAct = (chaos: CliCommand, name: string) =>
   chaos.command(name).option('--timeout <seconds>', 'how long to keep trying', positiveNumber, 30).dirOptions()
 

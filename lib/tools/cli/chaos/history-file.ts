@@ -26,7 +26,7 @@ export class HistoryFile {
     this.#stream.on('error', (error) => (this.#failure = error))
   }
 
-  /** Creates the file of a run that starts at `now`, and deletes the oldest if there are too many. */
+  /** Creates the history file for a run that starts at `now`, and deletes the oldest files if there are too many. */
   static async create(dir: string, seed: number, now: Date): Promise<HistoryFile> {
     const folder = historiesPath(dir)
     await mkdir(folder, { recursive: true })
@@ -58,7 +58,7 @@ export class HistoryFile {
   }
 }
 
-/** Calls `onLine` for every line of a file; numbers start at 1. Throws errors of the file system. */
+/** Calls `onLine` for every line of a file. Line numbers start at 1. Throws file system errors. */
 export async function eachLine(path: string, onLine: (line: string, number: number) => void): Promise<void> {
   let number = 0
   const lines = createInterface({ input: createReadStream(path), crlfDelay: Infinity })

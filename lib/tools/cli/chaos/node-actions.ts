@@ -28,7 +28,7 @@ interface ActionFlags extends Omit<ProcessFlags, keyof DirFlags> {
 export interface NodeOutcome {
   readonly id: number
   readonly pid: number | null
-  /** Completes "Node 1 …". */
+  /** The text to print after "Node 1". */
   readonly outcome: string
   readonly changed: boolean
 }
@@ -60,7 +60,7 @@ export function printOutcomes(
 
 const ready = 'is ready'
 
-/** Seconds for other commands to start voters too, before a started node is left waiting for them. */
+/** How many seconds to wait for concurrent commands to start enough voters for a majority. */
 const majorityTimeout = 1
 
 /** Runs the command. */
@@ -78,8 +78,8 @@ export async function chaosProcesses(
 }
 
 /**
- * Applies the action to all nodes at once. Throws Failure, for instance when a node to pause is down; with `isAll` such
- * nodes are skipped.
+ * Applies the action to all nodes concurrently. Throws Failure, for example if a node that should be paused is down.
+ * With `isAll`, such nodes are skipped.
  */
 export async function actOnNodes(
   action: ProcessAction,

@@ -20,12 +20,15 @@ import { actOnNodes } from './node-actions.ts'
 /** The timeout of each request that checks whether a disk can be lost safely. */
 const requestMs = 2000
 
-/** The path of a node's backup. A run keeps its own, so that it does not replace those of the user. */
+/** The path of a node's backup. A chaos run uses a separate path, so that it does not overwrite the user's backups. */
 export function backupPath(dir: string, nodeId: number, owner: 'user' | 'run'): string {
   return join(historiesPath(dir), owner === 'user' ? 'backups' : 'run-backups', `node-${nodeId}`)
 }
 
-/** Copies a node's directory. A running node is paused meanwhile, so the copy is like a snapshot of its machine. */
+/**
+ * Copies a node's directory. A running node is paused during the copy, so the result is equivalent to a machine
+ * snapshot.
+ */
 export async function backUpDirectory(state: ClusterState, node: NodeState, backup: string): Promise<void> {
   if (!existsSync(node.dataDir)) throw new Failure(exit.notFound, `node ${node.id} has no data directory to copy.`)
   const found = await findProcess({ dir: state.dir, ...node })
@@ -46,7 +49,7 @@ async function copyDirectory(from: string, to: string): Promise<void> {
   const partial = `${to}.partial`
   try {
     await rm(partial, { recursive: true, force: true })
-    // The reserve for a full disk holds no data, and a node creates it again.
+    // The disk reserve holds no data, and the node recreates it.
     await cp(from, partial, { recursive: true, filter: (path) => basename(path) !== 'samsa-reserve' })
     await rm(to, { recursive: true, force: true })
     await rename(partial, to)
@@ -58,7 +61,7 @@ async function copyDirectory(from: string, to: string): Promise<void> {
 
 /** Kills a node, and deletes its directory or replaces it with a copy of `backup`. Returns whether it was running. */
 export function replaceDirectory(dir: string, nodeId: number, backup: string | undefined): Promise<boolean> {
-  // The lock keeps other commands from starting the node meanwhile.
+  // The lock prevents other commands from starting the node in the meantime.
   return withDirectoryLock(dir, async () => {
     const wasRunning = await killNode(dir, requireNode(await requireState(dir), nodeId))
     if (backup === undefined) await rm(dataPath(dir, nodeId), { recursive: true, force: true })
@@ -67,7 +70,7 @@ export function replaceDirectory(dir: string, nodeId: number, backup: string | u
   })
 }
 
-/** Describes what the loss of these nodes' disks may destroy. Waits up to `waitMs` for lagging replicas. */
+/** Describes the data that may be lost with these nodes' disks. Waits up to `waitMs` for lagging replicas. */
 export async function risksOfLosing(dir: string, ids: readonly number[], waitMs: number): Promise<readonly string[]> {
   let risks: readonly string[] = []
   await waitUntil(waitMs, async () => {
@@ -93,14 +96,14 @@ async function currentRisks(state: ClusterState, ids: readonly number[]): Promis
   }).catch(() => unknown)
 }
 
-/** The failure of a command that would put data at risk. */
+/** Creates the failure for a command that would put data at risk. */
 export function unsafeLossFailure(ids: readonly number[], advice: readonly string[]): Failure {
   return new Failure(exit.conflict, `the cluster may not survive the loss of the data of ${nodeNames(ids)}.`, {
     advice: advice.join('\n'),
   })
 }
 
-/** The actions of a chaos run on the disks of the cluster in a directory. They raise Failure. */
+/** Returns the disk actions for a chaos run on the cluster in a directory. The actions throw Failure. */
 export function diskActions(dir: string, waitMs: number): DiskActions {
   return {
     async untilRedundant(id) {

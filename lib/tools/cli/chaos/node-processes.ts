@@ -1,4 +1,4 @@
-/** The state of the processes of nodes, as chaos runs need it. */
+/** Reports the state of node processes to chaos runs. */
 import type { ProcessState } from '../../chaos/ports.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'

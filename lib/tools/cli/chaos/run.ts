@@ -86,7 +86,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
 
 /** Throws Failure unless the cluster and the run's topic can survive the loss of any one disk. */
 async function requireRedundancy({ dir, nodes }: ClusterState, { replicas }: RunOptions): Promise<void> {
-  // With two replicas, the run's topic has min.insync.replicas=1, so one node alone may have an acknowledged record.
+  // With two replicas, the run's topic has min.insync.replicas=1, so an acknowledged record may exist on only one node.
   if (replicas < 3) throw usageFailure(`wipe and rollback need 3 replicas, but the run would have ${replicas}.`)
   for (const { id } of nodes) {
     const risks = await risksOfLosing(dir, [id], 5000)
@@ -94,7 +94,7 @@ async function requireRedundancy({ dir, nodes }: ClusterState, { replicas }: Run
   }
 }
 
-/** Checks a history again. */
+/** Rechecks a recorded history. */
 export async function chaosCheck(path: string, flags: { readonly json?: true }): Promise<number> {
   const isApplicationHistory = (await firstLine(path)).startsWith('{"e":"application"')
   if (isApplicationHistory) return (await import('./application.ts')).checkApplication(path, flags)
@@ -184,7 +184,7 @@ async function runWithProgress(
     return await run.run()
   } finally {
     clearInterval(timer)
-    // // A progress update in flight must not overwrite the verdict.
+    // A progress update in flight must not overwrite the verdict.
     await drawing
     screen?.close()
   }

@@ -104,7 +104,7 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
   if (repeat !== undefined) print(`Repeat:  ${repeat}`)
 }
 
-/** Returns the reasons other than anomalies why a run did not pass. */
+/** Returns the reasons, apart from anomalies, why a run failed. */
 function otherProblems({ begun, ended }: Verdict): readonly string[] {
   if (begun === undefined) return ['The history has no start.']
   if (ended === undefined)

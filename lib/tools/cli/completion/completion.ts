@@ -135,7 +135,7 @@ async function argumentsOf(
   return given[0] === 'topic' ? topicNames(words) : given[0] === 'group' ? groupNames(words) : []
 }
 
-/** The number of node arguments of the `chaos` subcommands that do not accept an unlimited number. */
+/** The number of node arguments for each `chaos` subcommand that accepts only a limited number. */
 const chaosNodes: Readonly<Record<string, number>> = { run: 0, check: 0, split: 0, skew: 1 }
 
 function takesNodes([first = '', second]: readonly string[], givenCount: number): boolean {

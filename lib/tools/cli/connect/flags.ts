@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa connect`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa connect`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { distinct, positiveNumber } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'

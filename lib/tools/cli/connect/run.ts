@@ -20,7 +20,10 @@ import { startupFailure } from '../shared/startup-failure.ts'
 import { type NamedConfig, readConnectorFile, valid } from './config-files.ts'
 
 const defaultPort = 8083
-/** How long tasks may take to stop, as in Kafka Connect. Work that is still blocked then is redone after a restart. */
+/**
+ * The task shutdown timeout, as in Kafka Connect. Work that is still blocked after the timeout is redone after a
+ * restart.
+ */
 const closeMs = 5000
 
 /** Runs until SIGINT or SIGTERM. */
@@ -90,7 +93,10 @@ function withWorkerFile(flags: ConnectRunFlags, file: NamedConfig | undefined): 
   }
 }
 
-/** Binds the REST API. Without --port, only the first worker on a machine gets one, and it serves all connectors. */
+/**
+ * Binds the REST API. Without --port, only the first worker on a machine serves the API, and it does so for all
+ * connectors.
+ */
 async function bind(listener: HttpListener, { host, port }: ConnectRunFlags): Promise<number | undefined> {
   const listenPort = port ?? defaultPort
   try {

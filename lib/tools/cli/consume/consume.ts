@@ -85,7 +85,7 @@ async function run(
   return interrupted.happened() ? exit.interrupted : exit.ok
 }
 
-/** Prints records. `unfinished` has the end offset of each partition that is not finished. */
+/** Prints records. `unfinished` holds the end offset of each partition that has not been fully read. */
 async function copy(
   consumer: Fetcher,
   write: RecordWriter,

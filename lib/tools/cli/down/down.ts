@@ -25,7 +25,7 @@ import { killNodesOfDeletedFolder, rejectRunningOrphans } from '../../local-clus
 import { findProcesses } from '../../local-cluster/processes.ts'
 import { readyMarkPaths } from '../../local-cluster/ready-mark.ts'
 
-/** How long to look for the active controller, which stops last. */
+/** The timeout for finding the active controller, which is stopped last. */
 const controllerMs = 500
 
 /** Stops every node, and returns when all processes have exited. */

@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa dump`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa dump`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { recordMapHelp } from '../shared/help.ts'
 import { distinct } from '../shared/parsers.ts'

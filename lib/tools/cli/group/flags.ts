@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa group`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa group`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { distinct, namesAmong, positiveNumber, signedInteger, topicPartitions } from '../shared/parsers.ts'
 import { integer, durationMs } from '../../common/values.ts'

@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa lag`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa lag`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { distinct, positiveNumber } from '../shared/parsers.ts'
 

@@ -11,7 +11,7 @@ import { print, printJson, say } from '../shared/output.ts'
 import { existingTopics } from '../../common/existing-topics.ts'
 import { type ExpectedElection, expectedElections } from './expected-elections.ts'
 
-/** Elects the preferred leaders; with `--unclean`, any live replica for partitions without a leader. */
+/** Elects the preferred leaders. With `--unclean`, elects any live replica for partitions without a leader. */
 export async function leaderElect(flags: LeaderElectFlags): Promise<void> {
   if (flags.partition !== undefined && flags.topics?.length !== 1)
     throw usageFailure('--partition needs exactly one topic.', 'Specify it with --topics.')

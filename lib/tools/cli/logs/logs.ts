@@ -52,7 +52,7 @@ class Tail {
   /** Returns up to `count` of the most recent lines. */
   async last(count: number): Promise<readonly TailLine[]> {
     const newer = await lastLines(this.#path, count)
-    // The older file ends with a newline, after which there is an empty line.
+    // The older file ends with a newline, so drop the empty last element.
     const older = newer.lines.length > count ? [] : (await lastLines(this.#olderPath, count)).lines.slice(0, -1)
     this.#position = newer.end
     return this.#parse([...older, ...newer.lines]).slice(count === 0 ? Infinity : -count)

@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa mirror`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa mirror`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { recordMapHelp } from '../shared/help.ts'
 import { keyValue, names } from '../shared/parsers.ts'

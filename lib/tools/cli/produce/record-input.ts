@@ -47,7 +47,7 @@ export async function* lines(input: AsyncIterable<Buffer>): AsyncGenerator<Lines
   if (rest.length > 0) yield { first, texts: [unmarked(Buffer.concat(rest))] }
 }
 
-/** Removes what Windows adds: a carriage return at the end, and a byte-order mark. */
+/** Removes the trailing carriage return and the byte-order mark that Windows programs add. */
 function unmarked(line: Buffer): Buffer {
   const start = line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf ? 3 : 0
   const end = line[line.length - 1] === 13 ? line.length - 1 : line.length

@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa quorum`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa quorum`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 
 export const declareRecover = (quorum: CliCommand) =>

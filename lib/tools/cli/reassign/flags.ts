@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa reassign`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa reassign`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { byteCount, integer } from '../../common/values.ts'
 import { integers, names, positiveNumber } from '../shared/parsers.ts'

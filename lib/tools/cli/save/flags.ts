@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa save`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa save`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 
 export const declareSave = (program: CliCommand) =>

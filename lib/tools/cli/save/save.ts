@@ -52,8 +52,8 @@ async function copyToNewFolder(
   await writeFile(join(saved, '..', '.gitignore'), '*\n')
   try {
     return await withDirectoryLock(dir, async () => {
-      // This identity matches no directory, so a cluster started from it is always treated as a copy, even in the
-      // original's directory.
+      // This identity matches no directory, so a cluster started from the saved data is always treated as a copy, even
+      // in the original directory.
       const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
       const isRunning = await whilePaused(state, () => copyCluster(state, unfinished))
       const mark: SavedMark = {

@@ -36,7 +36,7 @@ const synonyms: Readonly<Record<string, string>> = {
   dashboard: 'page',
 }
 
-/** The commands that these words stand for when no subcommand follows. */
+/** The default command for each of these words when no subcommand follows. */
 const alone: Readonly<Record<string, readonly string[]>> = {
   topics: ['topic', 'list'],
   groups: ['group', 'list'],

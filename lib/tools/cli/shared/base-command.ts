@@ -66,7 +66,7 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
   ): this
 }
 
-/** The flags of the command that a function declares. */
+/** The flags type of the command that the function `Declare` returns. */
 export type FlagsOf<Declare extends (...args: never[]) => unknown> =
   ReturnType<Declare> extends CliCommand<infer _, infer Flags> ? Flags : never
 

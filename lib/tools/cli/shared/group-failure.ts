@@ -1,4 +1,4 @@
-/** Messages for errors of consumer groups. */
+/** Error messages for consumer group operations. */
 import { ResponseError, withResource } from '../../../client/errors.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import { exit, Failure, failureOf, protocolError } from '../../common/failure.ts'

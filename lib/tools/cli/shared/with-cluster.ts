@@ -253,7 +253,7 @@ export async function nodesWithFullDisk(flags: BootstrapFlags): Promise<readonly
   return [...disks].flatMap(([id, isFull]) => (isFull && !hasDiskFullFault(faults.get(id)) ? [id] : []))
 }
 
-/** Prints the failures of a command on several items, and returns the exit code of the first. */
+/** Prints the failures of a command that operates on several items, and returns the exit code of the first failure. */
 export async function reportFailures(failures: readonly Failure[], flags: ClientFlags): Promise<number> {
   for (const failure of failures)
     process.stderr.write(failureText(await withLikelyCause(failure, flags), flags.verbose === true))

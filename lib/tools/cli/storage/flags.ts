@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa storage`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa storage`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { topicOrPartition, topicPartition } from '../shared/parsers.ts'

@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa topic`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa topic`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { distinct } from '../shared/parsers.ts'

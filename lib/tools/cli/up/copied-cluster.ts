@@ -39,7 +39,7 @@ export async function separateOn(nodes: readonly NodeState[], state: ClusterStat
   const { dir } = state
   const clusterId = systemRandom.uuid()
   for (const { id, dataDir } of state.nodes) if (existsSync(dataDir)) await separateData(dataDir, id, clusterId, nodes)
-  // Rotate the log file, because it may be a hard link to the original's.
+  // Rotate the log file, because it may be a hard link to the original cluster's log file.
   for (const { id } of nodes) await rename(logPath(dir, id), olderLogPath(dir, id)).catch(() => undefined)
   const separate = {
     ...state,

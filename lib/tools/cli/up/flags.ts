@@ -1,4 +1,4 @@
-/** Declares the arguments and flags of `samsa up`, and the types in which its handlers receive them. */
+/** Declares the arguments and flags of `samsa up`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'

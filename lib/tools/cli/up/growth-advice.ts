@@ -1,5 +1,6 @@
 /**
- * Advice for a cluster that has grown to three or more nodes, but still has the settings and replicas of a smaller one.
+ * Advice for a cluster that has grown to three or more nodes, but still has the settings and replica counts of a
+ * smaller cluster.
  */
 import type { Cluster } from '../../../client/cluster.ts'
 import { describeConfigs } from '../../../client/admin/configs.ts'

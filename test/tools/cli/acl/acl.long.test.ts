@@ -1,4 +1,4 @@
-/** `samsa acl` and `samsa user`. */
+/** Tests `samsa acl` and `samsa user`. */
 import t from 'tap'
 import type { Acl } from '../../../../lib/common/acls.ts'
 import { standardAuthorizer } from '../../../../lib/config/security-configs.ts'

@@ -12,7 +12,7 @@ const rulesOf = async (...words: string[]): Promise<readonly string[]> =>
     describeAcl({ ...acl, permission: 'allow' }).replace('allow app to ', ''),
   )
 
-t.test('takes the topics from the application file or from the command line', async (t) => {
+t.test('derives ACLs for the topics in the application file or on the command line', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-acls-'))
   t.teardown(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'orders.json')

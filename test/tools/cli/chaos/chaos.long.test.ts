@@ -152,7 +152,7 @@ t.test('other nodes take over during network faults, and heal removes all of the
 })
 
 t.test(
-  'injects disk and clock faults; a leader with a full disk hands over and recovers without a restart',
+  'injects disk and clock faults; a leader with a full disk gives up leadership and recovers without a restart',
   async (t) => {
     const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(t, '')
     await must('topic create t --partitions 1 --replication-factor 3')
@@ -292,7 +292,7 @@ t.test('chaos rejects invalid arguments', async (t) => {
   })
 })
 
-t.test('describes each kind of fault', async (t) => {
+t.test('formats a description for each kind of fault', async (t) => {
   t.strictSame(
     [
       describeFault({ kind: 'cut', peers: 'all', direction: 'both' }),

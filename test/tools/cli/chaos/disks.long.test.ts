@@ -1,4 +1,4 @@
-/** Faults of disks on real nodes: `samsa chaos backup`, `rollback` and `wipe`, and a leader whose disk stalls. */
+/** Tests disk faults on real nodes: `samsa chaos backup`, `rollback` and `wipe`, and a leader whose disk stalls. */
 import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -45,7 +45,7 @@ async function whenSafe(command: string): Promise<string> {
 const records = (): Promise<string> => must('consume orders --exit-at-end')
 const allInSync = (): Promise<void> =>
   until('all are in sync', async () => (await partition()).isr.length === 3, 60_000)
-/** Returns a check whether the present directory of a node is still there. */
+/** Marks a node's current directory, and returns a function that checks whether the mark still exists. */
 async function markDirectory(id: number): Promise<() => boolean> {
   const mark = join(dir, `node-${id}`, '.mark')
   await writeFile(mark, '')
@@ -56,11 +56,11 @@ await must('up --port 0')
 await must('topic create orders')
 await must('produce orders', 'first\n')
 
-t.test('a rollback needs a backup', async (t) => {
+t.test('rollback fails if the node has no backup', async (t) => {
   assertMatch(t, await run('chaos rollback 3'), { code: 5, stderr: /node 3 has no backup[^]*samsa chaos backup 3/ })
 })
 
-t.test('the only replica of a partition is not wiped', async (t) => {
+t.test('wipe refuses to delete the only replica of a partition', async (t) => {
   await must('topic create solo --partitions 3 --replication-factor 1')
   const isKept = await markDirectory(1)
   assertMatch(t, await run('chaos wipe 1'), { code: 6, stderr: /in sync for solo\/\d[^]*Nothing was changed/ })
@@ -93,7 +93,7 @@ t.test('a run with wipe and rollback passes, and deletes its backups', async (t)
   )
 })
 
-t.test('a stopped cluster needs --force, and its node stays down', async (t) => {
+t.test('rollback on a stopped cluster requires --force, and does not start the node', async (t) => {
   await must('down')
   t.equal((await run('chaos rollback 3')).code, 6)
   assertMatch(t, await run('chaos rollback 3 --force'), { code: 0, stdout: /stays down/, stderr: /^Warning: / })
@@ -102,7 +102,7 @@ t.test('a stopped cluster needs --force, and its node stays down', async (t) => 
   t.equal(await records(), 'first\nsecond\n')
 })
 
-t.test('a leader whose disk stalls hands over', async (t) => {
+t.test('a leader whose disk stalls hands over leadership', async (t) => {
   const { leader } = await partition()
   await must(`chaos disk-slow ${leader} --delay 60s`)
   await must('produce orders --timeout 50', 'third\n')

@@ -63,7 +63,7 @@ t.test('forwards signals to the command, with two instances running concurrently
   t.strictSame([other.stderr(), await readdir(folder)], ['', []])
 })
 
-t.test('retries the start if another process takes a port before the node binds it', async (t) => {
+t.test('retries startup if another process takes a port before the node binds it', async (t) => {
   const child = await startExec([], 'echo "$KAFKA_BROKERS"')
   const planned = await until('the ports are chosen', async () => {
     const [name = ''] = await readdir(folder)

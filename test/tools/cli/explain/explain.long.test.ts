@@ -1,4 +1,4 @@
-/** `samsa explain` on real nodes: a killed leader, a stopped leader, and the loss of the majority. */
+/** Tests `samsa explain` on real nodes: a killed leader, a stopped leader, and the loss of the quorum majority. */
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'

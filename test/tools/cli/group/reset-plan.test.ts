@@ -1,4 +1,4 @@
-/** The plan of `samsa group reset`, from flags or files, and the rates of `samsa group lag`. */
+/** Tests how `samsa group reset` builds its plan from flags or files, and the rates that `samsa group lag` shows. */
 import t from 'tap'
 import { Failure } from '../../../../lib/tools/common/failure.ts'
 import { LagHistory, type LagRow, lagTable } from '../../../../lib/tools/cli/group/lag-table.ts'
@@ -118,7 +118,7 @@ t.test('the lag table shows rates and catch-up time for shrinking, constant and 
   t.equal(ranges([5, 0, 1, 2]), '0-2,5')
 })
 
-t.test('--interval needs --watch', async (t) => {
+t.test('rejects --interval without --watch', async (t) => {
   const refused = makeProgram().parseAsync(['lag', 'g', '--interval', '5'], { from: 'user' })
   await assertRejects(t, refused, {
     exitCode: 2,

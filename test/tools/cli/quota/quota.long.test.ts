@@ -1,4 +1,4 @@
-/** `samsa quota`. */
+/** Tests `samsa quota`. */
 import t from 'tap'
 import { describeQuotas, parseQuotas } from '../../../../lib/tools/cli/quota/syntax.ts'
 import { Producer } from '../../../../lib/client/index.ts'

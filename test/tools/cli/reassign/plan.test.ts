@@ -1,4 +1,4 @@
-/** Reassignment plans, and their files. */
+/** Tests reassignment plans and plan files. */
 import t from 'tap'
 import { parsePlan, planJson } from '../../../../lib/tools/cli/reassign/plan-file.ts'
 import {
@@ -17,7 +17,7 @@ const topic = (...replicas: readonly (readonly number[])[]): Assignment[] =>
 const balanced: Pick<PlanGoal, 'replicationFactor' | 'isBalanced'> = { replicationFactor: undefined, isBalanced: true }
 const keep: typeof balanced = { replicationFactor: undefined, isBalanced: false }
 
-/** Moves as `0: 1,2 > 3,2`. */
+/** Formats moves as `0: 1,2 > 3,2`. */
 const shown = (moves: readonly Move[]): string[] =>
   moves.map(({ partition, before, replicas }) => `${partition}: ${before.join()} > ${replicas.join()}`)
 

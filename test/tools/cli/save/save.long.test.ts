@@ -8,7 +8,7 @@ import { program, removeFolder, samsa, temporaryFolder } from '../../../support/
 
 t.setTimeout(240_000)
 
-t.test('a cluster saved during writes has all acknowledged records in its copies', async (t) => {
+t.test('copies of a cluster that was saved during writes contain all acknowledged records', async (t) => {
   const home = await temporaryFolder()
   const run = (command: string, input = '') =>
     runCommand(command.split(' '), { input, cwd: home, env: { SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' } })

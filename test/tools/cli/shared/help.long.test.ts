@@ -11,7 +11,7 @@ function listed(page: string): readonly string[] {
   return lines.flatMap((line) => /^ {2}([a-z]+)(?: \[command\])?(?: {2,}|$)/.exec(line)?.[1] ?? [])
 }
 
-t.test('the front page lists twelve commands, and fits on one screen', async (t) => {
+t.test('the short help page lists twelve commands, and fits on one screen', async (t) => {
   const { code, stdout, stderr } = await samsa([])
   assertMatch(t, { code, stdout }, { code: 2, stdout: '' })
   t.equal(listed(stderr).length, 12)

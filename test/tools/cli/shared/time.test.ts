@@ -1,4 +1,4 @@
-/** Times and durations as users type them. */
+/** Tests the parsing of times and durations on the command line. */
 import t from 'tap'
 import { durationMs, InvalidValue } from '../../../../lib/tools/common/values.ts'
 import { isoTime, time } from '../../../../lib/tools/cli/shared/time.ts'
@@ -65,7 +65,7 @@ t.test('parses durations', async (t) => {
   for (const wrong of ['', 'P', 'PT', '10', '-5m', 'P1H']) assertThrows(t, () => durationMs(wrong), InvalidValue, wrong)
 })
 
-t.test('times outside the range of dates are printed as numbers', async (t) => {
+t.test('timestamps outside the range of Date are printed as numbers', async (t) => {
   t.equal(isoTime(noon), '2026-01-31T12:00:00.000Z')
   t.equal(isoTime(1e18), '1000000000000000000')
 })

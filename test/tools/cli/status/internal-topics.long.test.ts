@@ -1,4 +1,4 @@
-/** `samsa status` shows internal topics with too few brokers or replicas. */
+/** Tests that `samsa status` reports internal topics with too few brokers or replicas. */
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch, containing } from '../../../support/assertions.ts'

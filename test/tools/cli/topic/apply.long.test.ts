@@ -80,7 +80,7 @@ t.test('reports a rejected change with its file and line, including in a dry run
   }
 })
 
-t.test('state: absent deletes, --prune resets configs, --json lists the changes', async (t) => {
+t.test('"state: absent" deletes a topic, --prune resets configs, and --json lists the changes', async (t) => {
   const text = 'topics: { t0: { state: absent }, t3: { config: { retention.ms: 7d } } }'
   const { out } = await run('topic apply - --prune --json', text)
   t.strictSame(JSON.parse(out), {

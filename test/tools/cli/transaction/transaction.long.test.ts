@@ -1,4 +1,4 @@
-/** `samsa transaction`, and transactions of `samsa produce` and `samsa consume`. */
+/** Tests `samsa transaction`, and transactions in `samsa produce` and `samsa consume`. */
 import t from 'tap'
 import { Producer } from '../../../../lib/client/index.ts'
 import { createCluster } from '../../../../lib/tools/testing/index.ts'

@@ -175,7 +175,7 @@ t.test('down kills a node that shuts down too slowly, and resumes a paused node 
   assertMatch(t, (await run('down')).stdout, containing(`Node 1 (pid ${first}) stopped.`))
   t.notOk(isRunning(first))
   const second = await start()
-  // Its last writes take longer than the grace period.
+  // The node's final writes take longer than the grace period.
   t.equal((await run('chaos', 'disk-slow', '1', '--delay', '20s')).code, 0)
   assertMatch(t, (await run('down', '--grace', '0.001')).stdout, /did not stop within 0.001 s and was killed/)
   t.notOk(isRunning(second))

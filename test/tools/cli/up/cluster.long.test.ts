@@ -202,7 +202,7 @@ t.test('without a majority, commands list the nodes that are down', async (t) =>
     { code: 3, stderr: /node 1 is running, and is waiting for a majority of the voters\.\n +Node 2 is dead/ },
   )
   await must('chaos start 2')
-  // The first request may have been executed after all.
+  // The first request may have taken effect even though it failed.
   await must('topic create orders --if-not-exists')
   // Otherwise the topic's only replicas would be lost with the disk in the next test.
   await must('topic delete spread')
@@ -266,7 +266,7 @@ t.test('voters can be added and removed, transfer leadership, and rejoin after l
   assertMatch(t, await must('topic list -q'), /^five$/m)
 })
 
-t.test('up prints advice for a cluster that grows from one to three nodes until the advice is followed', async (t) => {
+t.test('after a cluster grows from one to three nodes, up prints advice until it is followed', async (t) => {
   const { run, must, status } = await clusterOf(t)
   assertExcludes(t, (await run('up --nodes 1 --port 0')).stderr, /To make full use/)
   await must('topic create orders --partitions 6')

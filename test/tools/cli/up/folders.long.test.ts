@@ -89,7 +89,7 @@ t.test('a copy becomes a separate cluster, even if it starts before the original
   await must('b', 'up')
   t.strictSame(await records('b'), ['of the copy', 'one', 'two'], 'after a kill too')
 
-  // The copy has the ports of the original now.
+  // The copy now uses the original's ports.
   await must('a', 'down')
   const first = await shape('c', 'up')
   t.equal(first.bootstrap, original.bootstrap)
@@ -162,7 +162,7 @@ t.test(
   },
 )
 
-t.test('data that a copy shares with its original is not changed', async (t) => {
+t.test('up rejects a copy that shares linked files with its original, and leaves the original intact', async (t) => {
   const { home, run, must, shape } = await workshop(t, ['a', 'linked', 'hard'])
   await must('a', 'up --nodes 1 --port 0')
   const { clusterId } = await shape('a', 'status')

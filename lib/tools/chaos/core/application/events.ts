@@ -12,7 +12,7 @@ export const expectations = ['exactly-once', 'at-least-once', 'at-most-once'] as
 /** A delivery guarantee. */
 export type Expectation = (typeof expectations)[number]
 
-/** The start of a run, with the parameters that repeat it. */
+/** The start of a run, with the parameters needed to repeat it. */
 export interface ApplicationEvent {
   readonly e: 'application'
   readonly version: 1
@@ -54,7 +54,7 @@ export interface ResultEvent extends LinkedRecord {
   readonly idempotent: boolean
 }
 
-/** The values that the command of `--result` printed at the end of the run. */
+/** The values that the `--result` command printed at the end of the run. */
 export interface PrintedEvent {
   readonly e: 'printed'
   readonly t: Millis
@@ -112,7 +112,7 @@ export interface JudgedEvent {
   readonly e: 'judged'
   readonly t: Millis
   readonly ending: Ending
-  /** The number of output records that are missing the linking value, and the value of one of them. */
+  /** The number of output records that are missing the linking value, and the value of one such record. */
   readonly unlinked: number
   readonly example: string | null
   /** Other topics that have received records during the run. */

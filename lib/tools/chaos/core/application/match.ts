@@ -90,7 +90,7 @@ export function fieldOf(document: unknown, path: readonly string[]): unknown {
   )
 }
 
-/** Returns a copy of a JSON document in which a field has another value. */
+/** Returns a copy of a JSON document with the value of one field replaced. */
 export function withField(document: unknown, [name = '', ...rest]: readonly string[], value: unknown): unknown {
   const object =
     typeof document === 'object' && document !== null ? (document as Readonly<Record<string, unknown>>) : {}

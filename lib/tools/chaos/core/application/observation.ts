@@ -39,7 +39,7 @@ export class Observation {
   judged: JudgedEvent | undefined
   readonly inputs = new Map<string, InputEvent>()
   readonly results = new Map<string, ResultEvent[]>()
-  /** The results that the command of `--result` printed; undefined if the results are in topics. */
+  /** The results that the `--result` command printed; undefined if the results are in topics. */
   printed: readonly string[] | undefined
   readonly processes: ProcessEvent[] = []
   readonly faults: SeenFault[] = []
@@ -107,7 +107,9 @@ export class Observation {
     return groups?.size === 1 ? [...groups][0] : undefined
   }
 
-  /** Returns the commits for a partition, oldest first; none unless exactly one group reads it. */
+  /**
+   * Returns the commits for a partition, oldest first. The list is empty unless exactly one group reads the partition.
+   */
   commitsOf(partitionName: string): readonly Commit[] {
     const group = this.groupOf(partitionName)
     return (group === undefined ? undefined : this.#commits.get(group)?.get(partitionName)) ?? []

@@ -45,7 +45,7 @@ svg { width: 100%; font-size: 12px } text { fill: currentColor }
 .up { fill: #8bc48b } .paused { fill: #e8c060 } .fault { fill: #d9705f } .results { fill: none; stroke: #3a6ea5; stroke-width: 1.5 }
 @media (prefers-color-scheme: dark) { body { color: #ddd; background: #1b1b1b } pre { background: #2a2a2a } }`
 
-/** Renders the curve of results per second. */
+/** Renders the results-per-second graph. */
 function renderCurve({ results }: Observation, end: Millis): string {
   const seconds = [...results.values()].flat().map(({ t }) => Math.floor(t / 1000))
   const counts = Array.from({ length: Math.ceil(end / 1000) + 1 }, () => 0)

@@ -86,8 +86,8 @@ function defaultTemplate({ input }: Match): Template {
 }
 
 /**
- * Returns a generator of records, each with a unique value for `--match`. Keys repeat, so that their order can be
- * checked.
+ * Returns a record generator. Each record has a unique value for `--match`. Keys repeat, so that per-key ordering can
+ * be checked.
  */
 export function recordMaker(
   match: Match,

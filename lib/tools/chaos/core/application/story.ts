@@ -1,6 +1,6 @@
 /**
- * Explains why a record has no result or several, from the offset commits and from what happened to the application and
- * the nodes between them. A cause is reported only if the history rules out all others.
+ * Explains why a record has no result or duplicate results, based on the offset commits and on the application and node
+ * events between them. A cause is reported only if the history rules out all other causes.
  */
 import type { Millis } from '../../../../common/ids.ts'
 import { nodeNames } from '../../../../common/enumeration.ts'
@@ -24,7 +24,7 @@ export interface Explanation {
 /** The tolerance for comparing timestamps of different processes on one machine. */
 const precisionMs: Millis = 5
 
-/** How long after the death of a process its last commit may still be stored. */
+/** The maximum time between the death of a process and the storing of its last commit. */
 const lateMs: Millis = 2000
 
 const isDown = ({ what }: ProcessEvent): boolean => what === 'killed' || what === 'stopping' || what === 'ended'
@@ -133,7 +133,7 @@ function explainExpired(
     // Clients leave the group if the application stops polling, and not all of them report that reason.
     const hasWaited = gone?.how === 'left' && first.t - first.sent > sessionMs / 2
     const isLate = gone?.how === 'expired' || /poll/i.test(gone?.reason ?? '') || hasWaited
-    // If the coordinator had a fault, lost heartbeats may be the cause instead.
+    // If the coordinator had a fault, the cause may be lost heartbeats instead.
     const wasCutOff = seen.faults.some(
       ({ t: faultTime, healedAt, nodes }) => faultTime < t && healedAt > t - sessionMs && nodes.includes(coordinator),
     )
@@ -244,7 +244,7 @@ function explainSkipped(seen: Observation, input: InputEvent, until: Millis): Ex
   })
   // Prefer the first process that started after the record was stored, or else the one that was running.
   const { started, first } = lifetimes.find((candidate) => candidate.started.t > input.t) ?? lifetimes[0] ?? {}
-  // A process that started at the beginning would have processed this record before later ones.
+  // A process that started at the beginning of the partition would have processed this record before later records.
   if (started === undefined || first === undefined || first.offset <= input.offset) return undefined
   const story = [
     { t: input.t, text: `the record was stored in ${partitionName} at offset ${input.offset}` },

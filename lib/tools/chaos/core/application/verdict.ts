@@ -13,7 +13,7 @@ export type FindingKind = 'missing' | 'doubled' | 'reordered' | 'unfinished'
 export interface Finding {
   readonly kind: FindingKind
   readonly id: string
-  /** The location of the input record, such as `orders/3 @17`. `results` has those of its results. */
+  /** The location of the input record, such as `orders/3 @17`. `results` holds the locations of its results. */
   readonly record: string
   readonly results: readonly string[]
   readonly story: readonly Moment[]
@@ -35,7 +35,7 @@ export interface ApplicationVerdict {
   readonly longestPauseMs: Millis
 }
 
-/** The maximum number of records of one kind that are explained. Further ones are only counted. */
+/** The maximum number of records that are explained per kind of problem. Additional records are only counted. */
 const maxExplained = 5000
 
 interface Problem extends Explanation {
@@ -90,8 +90,8 @@ function findMissing(seen: Observation, expect: Expectation): readonly Problem[]
 }
 
 /**
- * Attributes an unread record to `began-at-end` too: after the last restart, no result may show where the group
- * started.
+ * Also attributes an unread record to `began-at-end`, because after the last restart there may be no result that shows
+ * where the group started.
  */
 function alsoSkipped(seen: Observation, problem: Problem): Problem {
   if (problem.kind !== 'unfinished' || seen.commitsOf(placeName(problem.input)).length > 0) return problem
