@@ -21,7 +21,7 @@ export function parseLoss(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim())
   const loss = match === null ? NaN : Number(match[1]) / (match[2] === '%' ? 100 : 1)
   if (loss >= 0 && loss <= 1) return loss
-  throw usageFailure(`"${text}" is not a valid loss.`, 'Use a percentage such as 5%, or a number from 0 to 1.')
+  throw usageFailure(`"${text}" is not a valid loss rate.`, 'Use a percentage such as 5%, or a number from 0 to 1.')
 }
 
 /** Parses `+30s`, `-500ms`, `0`. Throws Failure. */

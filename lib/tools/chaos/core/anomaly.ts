@@ -6,17 +6,17 @@ export const anomalyKinds = {
   lost: 'acknowledged, but missing at the end',
   doubled: 'stored at two offsets',
   reordered: 'stored after a later record of the same producer',
-  changed: 'an offset that had another record before',
+  changed: 'an offset whose record has changed',
   misplaced: 'not at the acknowledged offset',
   foreign: 'read, but never sent, or rejected',
   gap: 'offsets that a reader did not receive',
   back: 'a high watermark that decreased',
   exposed: 'read beyond the high watermark of the same response',
-  shrunk: 'a log that ends before records that were visible',
+  shrunk: 'a log that was truncated below previously visible records',
   leaders: 'two leaders in one leader epoch',
-  torn: 'a transaction of which only a part is visible',
+  torn: 'a transaction that is only partly visible',
   aborted: 'read, but its transaction was not committed',
-  sequence: 'a producer whose sequence the brokers have lost',
+  sequence: 'the brokers lost the sequence number of a producer',
 } as const
 
 /** A kind of anomaly. */

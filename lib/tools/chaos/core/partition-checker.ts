@@ -90,7 +90,7 @@ export class PartitionChecker {
         producer,
         place: seq,
         offset: -1,
-        text: `was refused with ${error}`,
+        text: `was rejected with ${error}`,
         lines: [line],
       })
   }
@@ -133,7 +133,7 @@ export class PartitionChecker {
 
   same(event: SameEvent, line: number, isFinal: boolean): void {
     if (this.digestOf(event.from, event.next) !== event.digest) {
-      const text = `reader ${event.reader} read other records from offset ${event.from} to ${event.next} than were read there before`
+      const text = `reader ${event.reader} read records from offset ${event.from} to ${event.next} that differ from an earlier read`
       this.#report({
         kind: 'changed',
         producer: -1,
@@ -293,7 +293,7 @@ export class PartitionChecker {
         producer: -1,
         place: offset,
         offset,
-        text: `offset ${offset} has no record of this run`,
+        text: `offset ${offset} has a record that this run did not write`,
         lines: [line],
       })
       return

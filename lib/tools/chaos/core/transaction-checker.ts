@@ -74,7 +74,9 @@ export class TransactionChecker {
     for (const [offset, id, first, count] of runs) {
       const transaction = this.#transactions.get(id)
       if (transaction === undefined) {
-        this.#report('foreign', event, first, `at offset ${offset} is of no transaction of this run`, [line])
+        this.#report('foreign', event, first, `at offset ${offset} does not belong to any transaction of this run`, [
+          line,
+        ])
         continue
       }
       transaction.readLine ||= line
@@ -92,7 +94,7 @@ export class TransactionChecker {
           progress.next++
         } else {
           const kind = progress.missing.delete(copy) ? 'reordered' : 'doubled'
-          const text = kind === 'doubled' ? 'came again' : 'came after later ones'
+          const text = kind === 'doubled' ? 'was received again' : 'was received after later records'
           this.#report(kind, event, copy, `${text}, at offset ${offset + copy - first} (transaction ${id})`, [line])
         }
       }
@@ -106,13 +108,13 @@ export class TransactionChecker {
       const [reader = '', stage, partition] = key.split(' ')
       const where = { reader, stage: Number(stage), partition: Number(partition) }
       for (const copy of [...missing].sort((a, b) => a - b))
-        this.#report('lost', where, copy, 'is missing, but later ones are there', [lastLine])
+        this.#report('lost', where, copy, 'is missing, but later records are present', [lastLine])
     }
     for (const { event, size, state, kept, readLine, line: startLine, stateLine } of this.#transactions.values()) {
       if (kept === size || (kept === 0 && state !== 'committed' && readLine === 0)) continue
       const [partition, first] = event.copies[0] ?? [0, 0]
       const where = { reader: finalReader, stage: event.stage, partition }
-      const text = `begins transaction ${event.id} (${state}), of which ${kept} of ${size} records are there`
+      const text = `begins transaction ${event.id} (${state}), of which ${kept} of ${size} records are present`
       this.#report(kept === 0 ? 'lost' : 'torn', where, first, text, [startLine, stateLine, readLine, line])
     }
   }

@@ -65,7 +65,8 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
     for (const line of lines) print(line.replace(/^RED/, styled('RED', 'red')))
     if (!hadFaults && !passed) print('This happened without faults, so none were injected. Fix it first.')
     const isStuck = verdict.findings.some(({ kind }) => kind === 'unfinished')
-    if (isStuck && processes.tail !== '') print(`Its last output, from ${logPath}:\n${lastLines(processes.tail, 3)}`)
+    if (isStuck && processes.tail !== '')
+      print(`Last output of the application, from ${logPath}:\n${lastLines(processes.tail, 3)}`)
     if (!hadFaults) for (const note of notesOn(plan, processes)) print(note)
     if (ending === 'interrupted') print('Interrupted: missing output was not checked.')
     else if (passed) print(`${styled('GREEN', 'green')}  every record was processed ${outcomeText(flags.expect)}.`)
@@ -80,7 +81,7 @@ export function notesOn({ options, logPath }: Plan, { hung, printed }: CommandPr
     ...(hung === 0 ? [] : [`${options.name} did not exit within ${graceMs / 1000} s after SIGTERM, and was killed.`]),
     ...(printed <= maxLogBytes
       ? []
-      : [`${options.name} has printed ${bytes(printed)}: ${logPath} has the first ${bytes(maxLogBytes)}.`]),
+      : [`${options.name} printed ${bytes(printed)}; ${logPath} contains only the first ${bytes(maxLogBytes)}.`]),
   ]
 }
 

@@ -59,7 +59,7 @@ export async function chaosApplication(command: readonly string[], flags: ChaosA
     if (!clean.verdict.passed) return report(plan, clean, false)
     for (const note of notesOn(plan, clean.processes)) say(note)
     if (flags.json !== true)
-      say(`${totalsText(clean.verdict)}: clean. Now ${flags.seconds} s with faults, seed ${plan.seed}…`)
+      say(`${totalsText(clean.verdict)}: clean. Running for ${flags.seconds} s with faults, seed ${plan.seed}…`)
     return report(plan, await runOnce(plan, plan.kinds), true)
   } finally {
     release()

@@ -17,8 +17,8 @@ import {
 export function addChaos(program: CliCommand): void {
   const chaos = program
     .command('chaos')
-    .summary('kill, pause and cut off nodes')
-    .description('inject faults into a cluster in the background')
+    .summary('kill, pause and isolate nodes')
+    .description('inject faults into a local cluster')
   addProcessActions(chaos)
   addNodeFaults(chaos)
   addOtherFaults(chaos)
@@ -32,7 +32,7 @@ function addProcessActions(chaos: CliCommand): void {
   declareSignal(
     chaos,
     'kill',
-    'kill nodes, as a crash does (SIGKILL)',
+    'kill nodes to simulate a crash (SIGKILL)',
     'samsa chaos kill controller',
     'samsa chaos kill leader:orders/0',
     'samsa chaos kill 1 2',
@@ -40,7 +40,7 @@ function addProcessActions(chaos: CliCommand): void {
   declareSignal(
     chaos,
     'pause',
-    'pause nodes, as if they hung (SIGSTOP)',
+    'pause nodes to simulate a hang (SIGSTOP)',
     'samsa chaos pause 2',
     'samsa chaos pause random',
   ).handler(load, 'pause')
@@ -59,8 +59,8 @@ const declareIsolate = (chaos: CliCommand) =>
     'samsa chaos isolate 2',
     'samsa chaos isolate controller --in',
   )
-    .option('--in', 'only messages to the nodes')
-    .option('--out', 'only messages from the nodes')
+    .option('--in', 'affect only incoming messages')
+    .option('--out', 'affect only outgoing messages')
 
 function addNodeFaults(chaos: CliCommand): void {
   const load = async () => (await loadFaults()).chaosFault
@@ -69,11 +69,11 @@ function addNodeFaults(chaos: CliCommand): void {
   declareFault(
     chaos,
     'disk-full',
-    'make writes fail as on a full disk',
+    'make writes fail as if the disk were full',
     'samsa chaos disk-full leader:orders/0',
   ).handler(load, 'disk-full')
-  declareFault(chaos, 'disk-slow', 'make every write to disk take longer', 'samsa chaos disk-slow 2 --delay 50ms')
-    .option('--delay <time>', 'additional time for each write (default: 50ms)')
+  declareFault(chaos, 'disk-slow', 'delay every disk write', 'samsa chaos disk-slow 2 --delay 50ms')
+    .option('--delay <time>', 'delay added to each write (default: 50ms)')
     .handler(load, 'disk-slow')
 }
 
@@ -81,19 +81,19 @@ function addOtherFaults(chaos: CliCommand): void {
   declareAct(chaos, 'split')
     .summary('cut groups of nodes off from each other')
     .description('cut groups of nodes off from each other, until "samsa chaos heal"')
-    .argument('<sides>', 'node ids of each side, with a slash between the sides; other nodes reach all of them')
+    .argument('<sides>', 'node ids of each side, with a slash between the sides; unlisted nodes can reach every side')
     .examples('samsa chaos split 1,2/3')
     .handler(async () => (await loadFaults()).chaosSplit)
   declareAct(chaos, 'skew')
     .summary('change the wall clock of a node')
     .description(`change the wall clock of a node, ${untilHealed}`)
     .argument('<node>', `one of: ${targets}`)
-    .argument('<time>', 'how far ahead (+30s) or behind (-30s); 0 corrects it')
+    .argument('<time>', 'how far ahead (+30s) or behind (-30s); 0 resets the clock')
     .allowUnknownOption() // `-30s` looks like an option
     .examples('samsa chaos skew 2 +30s', 'samsa chaos skew 2 -30s')
     .handler(async () => (await loadFaults()).chaosSkew)
   declareAct(chaos, 'heal')
-    .description('remove all faults of disks, clocks and links')
+    .description('remove all disk, clock and network faults')
     .argument('[nodes...]', `${targets} (default: all)`)
     .examples('samsa chaos heal', 'samsa chaos heal 2')
     .handler(async () => (await loadFaults()).chaosHeal)
@@ -102,15 +102,15 @@ function addOtherFaults(chaos: CliCommand): void {
 function addDiskLoss(chaos: CliCommand): void {
   const load = () => import('./disk-faults.ts')
   const loadDiskLoss = async () => (await load()).chaosDiskLoss
-  declareDiskLoss(chaos, 'wipe', 'delete the data of nodes', 'samsa chaos wipe 3').handler(loadDiskLoss, 'wipe')
+  declareDiskLoss(chaos, 'wipe', 'delete all data on nodes', 'samsa chaos wipe 3').handler(loadDiskLoss, 'wipe')
   declareAct(chaos, 'backup')
-    .summary('copy the data of nodes for a rollback')
-    .description('copy the data of nodes for "samsa chaos rollback"; nodes that are running are paused meanwhile')
+    .summary('back up node data for a rollback')
+    .description('back up node data for "samsa chaos rollback"; running nodes are paused during the copy')
     .argument('<nodes...>', targets)
     .examples('samsa chaos backup 3')
     .handler(async () => (await load()).chaosBackup)
-  declareDiskLoss(chaos, 'rollback', 'replace the data of nodes with their backup', 'samsa chaos rollback 3')
-    .note('"samsa chaos backup" makes the backup.')
+  declareDiskLoss(chaos, 'rollback', 'restore nodes from their backups', 'samsa chaos rollback 3')
+    .note('Create the backup first with "samsa chaos backup".')
     .handler(loadDiskLoss, 'rollback')
 }
 
@@ -119,7 +119,7 @@ function addRun(chaos: CliCommand): void {
   chaos
     .command('check')
     .description('check the history of a chaos run again')
-    .argument('<file>', 'history file that "samsa chaos run" named')
+    .argument('<file>', 'history file written by "samsa chaos run"')
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
     .examples('samsa chaos check .samsa/chaos/20260131T120000-seed-7.jsonl')

@@ -52,7 +52,7 @@ export async function faultLinks(
   if (unreachableIds.length > 0) {
     throw new Failure(
       exit.conflict,
-      `${nodeNames([node.id, ...unreachableIds])} are controllers only, and faults between them cannot be injected.`,
+      `${nodeNames([node.id, ...unreachableIds])} are dedicated controllers, and faults between them cannot be injected.`,
       { advice: `Pause the whole node instead: "samsa chaos pause ${node.id}${dirFlag(state.dir)}".` },
     )
   }
@@ -103,7 +103,7 @@ export async function splitNodes(
     if (peer === undefined) continue
     throw new Failure(
       exit.conflict,
-      `${nodeNames([id, peer.id])} are controllers only, and the link between them cannot be cut.`,
+      `${nodeNames([id, peer.id])} are dedicated controllers, and the link between them cannot be cut.`,
       { advice: 'Put them on the same side.' },
     )
   }
@@ -111,7 +111,7 @@ export async function splitNodes(
     members.map(async (node): Promise<FaultOutcome> => {
       const peers = otherSides(node.id)
       if (!reachable.includes(node.id))
-        return { ...unchanged(node, 'could not be asked, and is cut off by the other side'), faults: null }
+        return { ...unchanged(node, 'could not be contacted, so the links were cut at its peers'), faults: null }
       return {
         ...changed(node, `is cut off from ${nodeNames(peers)}`),
         faults: await request(state, node, { faults: [{ kind: 'cut', peers, direction: 'both' }] }, timeoutMs),
@@ -141,7 +141,7 @@ export async function healNodes(
 async function healNode(state: ClusterState, node: NodeState, timeoutMs: number): Promise<FaultOutcome> {
   const nodeProcess = await findProcess({ dir: state.dir, ...node })
   if (nodeProcess === undefined) return { ...unchanged(node, 'is not running, and has no faults'), faults: null }
-  if (node.port === null) return { ...unchanged(node, 'has no faults of its own'), faults: null }
+  if (node.port === null) return { ...unchanged(node, 'has no node-local faults'), faults: null }
   if (nodeProcess.paused)
     return { ...unchanged(node, 'is paused, and keeps its faults until it is resumed and healed'), faults: null }
   const before = await request(state, node, {}, timeoutMs)
@@ -233,9 +233,9 @@ function ownOutcome(fault: OwnFault): string {
     case 'diskFull':
       return 'has a full disk'
     case 'diskSlow':
-      return `has a disk that is slow by ${duration(fault.delayMs)} per write`
+      return `has a slow disk (+${duration(fault.delayMs)} per write)`
     case 'skew':
-      return fault.skewMs === 0 ? 'has the right time again' : `has a clock that is ${skewText(fault.skewMs)}`
+      return fault.skewMs === 0 ? 'has the correct time again' : `has a clock that is ${skewText(fault.skewMs)}`
     default:
       return unreachable(fault)
   }

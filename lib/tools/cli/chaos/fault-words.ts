@@ -20,5 +20,5 @@ export function nodeFaults(
   const kinds = possibleKinds(words === undefined ? faultKinds : faultsOf(words, known), nodes)
   if (kinds.length > 0) return kinds
   const possible = possibleKinds(faultKinds, 1).join(', ')
-  throw usageFailure('these faults need more than one node.', `A single node can have: ${possible}.`)
+  throw usageFailure('these faults need more than one node.', `A single node supports these faults: ${possible}.`)
 }

@@ -21,11 +21,11 @@ export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
 export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
 
 export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
-export const untilHealed = 'until "samsa chaos heal" or the end of the process'
+export const untilHealed = 'until "samsa chaos heal" or until the node exits'
 
 /** Declares a subcommand with the options that all node commands share. */
 export const declareAct = (chaos: CliCommand, name: string) =>
-  chaos.command(name).option('--timeout <seconds>', 'how long to keep trying', positiveNumber, 30).dirOptions()
+  chaos.command(name).option('--timeout <seconds>', 'how long to retry', positiveNumber, 30).dirOptions()
 
 export type ChaosFlags = FlagsOf<typeof declareAct>
 
@@ -41,12 +41,12 @@ export const declareSignal = (
     .examples(...examples)
 
 export const declareStop = (chaos: CliCommand) =>
-  declareSignal(chaos, 'stop', 'stop nodes cleanly (SIGTERM), and wait for them', 'samsa chaos stop 3').option(
-    '--grace <seconds>',
-    'how long a node may take to stop before it is killed',
-    positiveNumber,
-    15,
-  )
+  declareSignal(
+    chaos,
+    'stop',
+    'stop nodes gracefully (SIGTERM), and wait until they exit',
+    'samsa chaos stop 3',
+  ).option('--grace <seconds>', 'how long a node may take to stop before it is killed', positiveNumber, 15)
 
 export const declareStart = (chaos: CliCommand) =>
   declareSignal(
@@ -55,7 +55,7 @@ export const declareStart = (chaos: CliCommand) =>
     'start nodes that are down, and wait until they are ready',
     'samsa chaos start 3',
     'samsa chaos start all --no-wait',
-  ).option('--no-wait', 'return at once')
+  ).option('--no-wait', 'do not wait until the nodes are ready')
 
 export type ProcessFlags = ChaosFlags & Partial<FlagsOf<typeof declareStop> & FlagsOf<typeof declareStart>>
 
@@ -69,9 +69,9 @@ export const declareFault = (chaos: CliCommand, action: FaultAction, summary: st
 export const declareSlow = (chaos: CliCommand) =>
   declareFault(chaos, 'slow', 'delay or drop messages between nodes', 'samsa chaos slow 2 --delay 200ms --loss 5%')
     .option('--delay <time>', 'delay of each message, in each direction: 200ms, 1s')
-    .option('--loss <share>', 'share of messages to drop, in each direction: 5%')
-    .option('--in', 'only messages to the nodes')
-    .option('--out', 'only messages from the nodes')
+    .option('--loss <share>', 'percentage of messages to drop, in each direction: 5%')
+    .option('--in', 'affect only incoming messages')
+    .option('--out', 'affect only outgoing messages')
 
 export type FaultFlags = FlagsOf<typeof declareSlow>
 
@@ -83,9 +83,9 @@ export const declareDiskLoss = (
 ) =>
   declareAct(chaos, kind)
     .summary(summary)
-    .description(`${summary}; nodes that are running are killed first, and restarted afterwards`)
+    .description(`${summary}; running nodes are killed first, and restarted afterwards`)
     .argument('<nodes...>', targets)
-    .option('--force', 'do it even if other running nodes may not have all data')
+    .option('--force', 'proceed even if the other running nodes may not have all the data')
     .examples(...examples)
 
 export type DiskLossFlags = FlagsOf<typeof declareDiskLoss>
@@ -97,25 +97,29 @@ export const declareChaosRun = (chaos: CliCommand) =>
     .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
     .option(
       '--seed <number>',
-      'seed of the schedule; the same seed gives the same faults (default: a new one, which is printed)',
+      'random seed; the same seed injects the same faults (default: random, and printed)',
       integer(0, 0xffffffff),
     )
     .option(
       '--faults <kinds>',
-      `only these kinds, separated by commas: ${faultKinds.join(', ')}; and, never by default, ${diskLossKinds.join(', ')}`,
+      `comma-separated faults to inject: ${faultKinds.join(', ')}; only on request: ${diskLossKinds.join(', ')}`,
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .addOption(
-      new Option('--workload <kind>', 'transactions also copies the records through chains of transactions')
+      new Option('--workload <kind>', '"transactions" also copies the records through chains of transactions')
         .choices(workloadKinds)
         .default('records'),
     )
     .option('--rate <count>', 'records per second', integer(1, 100_000), runDefaults.rate)
     .option('--partitions <count>', 'partitions of the test topic', integer(1, 1000), runDefaults.partitions)
-    .option('--replication-factor <count>', 'its replicas (default: 3, or one per broker if fewer)', integer(1, 99))
+    .option(
+      '--replication-factor <count>',
+      'replication factor of the test topic (default: 3, or one per broker if fewer)',
+      integer(1, 99),
+    )
     .option(
       '--recovery <seconds>',
-      'how long all replicas may take to be in sync before the first fault and after the last',
+      'how long to wait for all replicas to be in sync, before the first fault and after the last',
       positiveNumber,
       30,
     )
@@ -127,7 +131,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'samsa chaos run --workload transactions',
     )
     .note(
-      'Here 0 means no anomaly and a full recovery, 1 an anomaly or no recovery, and 130 interrupted without an anomaly.',
+      'This command exits with 0 if there was no anomaly and the cluster recovered, with 1 after an anomaly or a failed recovery, and with 130 if it was interrupted without an anomaly.',
     )
 
 export type ChaosRunFlags = FlagsOf<typeof declareChaosRun>
@@ -136,37 +140,57 @@ export const declareChaosApp = (chaos: CliCommand) =>
   chaos
     .command('app')
     .summary('test your application under faults')
-    .description('send records to your application, kill it and its nodes, and say what it lost or did twice')
+    .description(
+      'send records to your application, inject faults into it and the cluster, and report lost or duplicate results',
+    )
     .argument('<command...>', 'the command that runs the application, after "--"')
-    .requiredOption('--in <topics>', 'topics that it reads', names)
-    .option('--out <topics>', 'topics that it writes its results to', names)
-    .option('--result <command>', 'a command that prints the values of all results, one a line, if they are elsewhere')
+    .requiredOption('--in <topics>', 'input topics of the application', names)
+    .option('--out <topics>', 'output topics of the application', names)
+    .option(
+      '--result <command>',
+      'a command that prints the values of all results, one per line, if they are not in a topic',
+    )
     .option(
       '--match <place>',
-      'what links a result with its record: key, a JSON field, header:NAME, or id=order.id',
+      'value that links a result to its input record: key, a JSON field, header:NAME, or id=order.id',
       'id',
     )
     .option('--sample <file>', 'records to send: JSON lines, CSV or plain text (default: small JSON objects)')
     .addOption(
-      new Option('--expect <promise>', 'what the application promises').choices(expectations).default('exactly-once'),
+      new Option('--expect <promise>', 'delivery guarantee to check').choices(expectations).default('exactly-once'),
     )
     .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
-    .option('--seed <number>', 'the same seed gives the same faults (default: a new one)', integer(0, 0xffffffff))
+    .option(
+      '--seed <number>',
+      'random seed; the same seed injects the same faults (default: random)',
+      integer(0, 0xffffffff),
+    )
     .option(
       '--faults <kinds>',
-      `only these kinds, separated by commas: ${[...applicationFaultKinds, ...faultKinds].join(', ')} (default: ${noticedKinds.join(', ')})`,
+      `comma-separated faults to inject: ${[...applicationFaultKinds, ...faultKinds].join(', ')} (default: ${noticedKinds.join(', ')})`,
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .option('--rate <count>', 'records per second', integer(1, 100_000), 50)
-    .option('--keys <count>', 'how many keys the records have; 0: none', integer(0), 100)
-    .option('--processes <count>', 'how many processes run the command', integer(1, 100), 1)
-    .option('--start <seconds>', 'how long it may take until it reads', positiveNumber, 10)
-    .option('--recovery <seconds>', 'how long it may stand still after the last fault', positiveNumber, 30)
-    .option('--nodes <count>', 'nodes of the cluster', integer(1, 99), 3)
+    .option('--keys <count>', 'number of distinct record keys; 0 sends records without keys', integer(0), 100)
+    .option('--processes <count>', 'number of application processes', integer(1, 100), 1)
+    .option('--start <seconds>', 'how long the application may take to start consuming', positiveNumber, 10)
+    .option(
+      '--recovery <seconds>',
+      'how long the application may make no progress after the last fault',
+      positiveNumber,
+      30,
+    )
+    .option('--nodes <count>', 'number of nodes', integer(1, 99), 3)
     .option('--partitions <count>', 'partitions of each topic', integer(1, 1000), runDefaults.partitions)
-    .option('--set <key=value>', "config for every node, under Kafka's name; can be repeated", configEntry)
-    .option('--env <name>', 'another environment variable for the bootstrap address; can be repeated', variableNames)
-    .addOption(new Option('--dir <path>', 'use the running cluster of "samsa up" there').default('', 'a new cluster'))
+    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(
+      '--env <name>',
+      'additional environment variable to set to the bootstrap address; can be repeated',
+      variableNames,
+    )
+    .addOption(
+      new Option('--dir <path>', 'use the running local cluster in this directory').default('', 'a new cluster'),
+    )
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
     .examples(
@@ -176,7 +200,7 @@ export const declareChaosApp = (chaos: CliCommand) =>
     )
     .note(
       'The application finds the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS.',
-      'Here 0 means that nothing was wrong, 1 that something was, and 130 interrupted before that.',
+      'This command exits with 0 if no problem was found, with 1 if a problem was found, and with 130 if it was interrupted before finding one.',
     )
 
 export type ChaosAppFlags = FlagsOf<typeof declareChaosApp>

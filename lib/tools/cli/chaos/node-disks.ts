@@ -84,7 +84,7 @@ async function currentRisks(state: ClusterState, ids: readonly number[]): Promis
   const processes = await findProcesses(state)
   const running = state.nodes.filter(({ id }) => processes.get(id)?.paused === false).map(({ id }) => id)
   const brokers = await runningBrokers(state)
-  const unknown = ['The cluster does not answer, so it is unknown whether other nodes have all data.']
+  const unknown = ['The cluster is not responding, so it is unknown whether other nodes have all the data.']
   if (brokers.length === 0) return unknown
   return queryNodes(brokers, requestMs, async (cluster) => {
     const { voters, highWatermark } = await describeQuorum(cluster, requestMs)
@@ -98,7 +98,7 @@ async function currentRisks(state: ClusterState, ids: readonly number[]): Promis
 
 /** Creates the failure for a command that would put data at risk. */
 export function unsafeLossFailure(ids: readonly number[], advice: readonly string[]): Failure {
-  return new Failure(exit.conflict, `the cluster may not survive the loss of the data of ${nodeNames(ids)}.`, {
+  return new Failure(exit.conflict, `the cluster may not survive losing the data on ${nodeNames(ids)}.`, {
     advice: advice.join('\n'),
   })
 }

@@ -72,7 +72,7 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
     ])
     print(`\n${table(['FAULT', 'TIMES', 'NO WRITES, MEDIAN', 'NO WRITES, MAX', 'NO READS, MAX'], rows)}`)
     print(
-      'Longest time without writes or reads of any one partition, from the start of a fault until 5 s after its end. Only faults that did not overlap count.\n',
+      'Longest time that any partition went without writes or reads, from the start of a fault until 5 s after its end. Overlapping faults are not counted.\n',
     )
   }
   for (const anomaly of anomalies.slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
@@ -106,19 +106,17 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
 
 /** Returns the reasons, apart from anomalies, why a run failed. */
 function otherProblems({ begun, ended }: Verdict): readonly string[] {
-  if (begun === undefined) return ['The history has no start.']
+  if (begun === undefined) return ['The history has no start event.']
   if (ended === undefined)
-    return ['The history has no end: the run was killed, and records lost near its end cannot be detected.']
+    return ['The history has no end event: the run was killed, and records lost near its end cannot be detected.']
   const unread = ended.ends.flatMap((end, partition) => (end === null ? [partition] : []))
   return [
     ...(ended.recovered
       ? []
-      : [
-          'Not recovered: after the last fault, some partitions were not fully in sync, or accepted no records, in time.',
-        ]),
+      : ['Not recovered: after the last fault, some partitions did not become fully in sync and writable in time.']),
     ...(unread.length === 0
       ? []
-      : [`Not read to the end: partition${unread.length === 1 ? '' : 's'} ${unread.join(', ')}.`]),
+      : [`Could not read to the end of partition${unread.length === 1 ? '' : 's'} ${unread.join(', ')}.`]),
     ...(ended.missedFaults === 0
       ? []
       : [`${plural(ended.missedFaults, 'fault')} could not be injected; the history shows why.`]),
