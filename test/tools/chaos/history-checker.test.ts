@@ -48,7 +48,7 @@ const plants: Readonly<
     { readonly finds: AnomalyKind; readonly spoil: (world: World, random: SeededRandom) => readonly ChaosEvent[] }
   >
 > = {
-  'an acknowledged record is gone at the end, and those behind it move up': {
+  'detects a lost acknowledged record when later records shift to lower offsets': {
     finds: 'lost',
     spoil: (world, random) => {
       const { log, offset } = acknowledged(world, random)
@@ -56,7 +56,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'the log is cut off behind what was acknowledged': {
+  'detects a truncation that removes acknowledged records': {
     finds: 'lost',
     spoil: (world, random) => {
       const { log, offset } = acknowledged(world, random)
@@ -64,7 +64,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'the log begins behind what was acknowledged': {
+  'detects a log start offset that has moved past acknowledged records': {
     finds: 'lost',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)
@@ -73,7 +73,7 @@ const plants: Readonly<
       return ended(world, { ends })
     },
   },
-  'the log ends below what readers were shown': {
+  'detects a log that ends below records that readers have received': {
     finds: 'shrunk',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)
@@ -82,7 +82,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a record is stored twice': {
+  'detects a record that is stored twice': {
     finds: 'doubled',
     spoil: (world, random) => {
       const { log, offset } = acknowledged(world, random)
@@ -90,7 +90,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'two records of a producer change places': {
+  'detects two swapped records from the same producer': {
     finds: 'reordered',
     spoil: (world, random) => {
       for (;;) {
@@ -108,7 +108,7 @@ const plants: Readonly<
       }
     },
   },
-  'an offset that was read holds another record later': {
+  'detects an offset whose record changed after it was read': {
     finds: 'changed',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)
@@ -117,7 +117,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'an acknowledgement names another offset': {
+  'detects an acknowledgement with the wrong offset': {
     finds: 'misplaced',
     spoil: (world) => {
       const at = world.events.findIndex((event) => event.e === 'acked' && event.offset >= 0)
@@ -126,21 +126,21 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a record that was never sent': {
+  'detects a record that was never sent': {
     finds: 'foreign',
     spoil: (world) => {
       world.logs[1]?.push({ producer: 1, seq: 100_000 })
       return ended(world)
     },
   },
-  'a record whose value is not whole': {
+  'detects a record with a corrupt value': {
     finds: 'foreign',
     spoil: (world) => {
       world.logs[1]?.push({ producer: -1, seq: 0 })
       return ended(world)
     },
   },
-  'a record that was permanently rejected but is stored': {
+  'detects a record that was permanently rejected but is stored': {
     finds: 'foreign',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)
@@ -158,7 +158,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a reader misses the records between two offsets': {
+  'detects a gap in the offsets that a reader received': {
     finds: 'gap',
     spoil: (world, random) => {
       const { partition, log, offset } = acknowledged(world, random)
@@ -168,14 +168,14 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'the last reading stops before the end': {
+  'detects a final read that stops before the end of the log': {
     finds: 'gap',
     spoil: (world) => {
       const events = ended(world)
       return events.filter((event) => !(event.e === 'read' && event.reader === 'final' && event.partition === 0))
     },
   },
-  'a high watermark goes back in its epoch': {
+  'detects a high watermark that decreases within a leader epoch': {
     finds: 'back',
     spoil: (world) => {
       const { now } = world
@@ -188,7 +188,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a later leader shows less': {
+  'detects a new leader that reports a lower high watermark': {
     finds: 'back',
     spoil: (world) => {
       const { now } = world
@@ -201,7 +201,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'records are shown above the high watermark': {
+  'detects records that are served above the high watermark': {
     finds: 'exposed',
     spoil: (world, random) => {
       const { partition, offset } = acknowledged(world, random)
@@ -209,7 +209,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'two leaders in one epoch': {
+  'detects two leaders in one epoch': {
     finds: 'leaders',
     spoil: (world) => {
       for (const leader of [1, 2])
@@ -217,7 +217,7 @@ const plants: Readonly<
       return ended(world)
     },
   },
-  'a producer whose sequence was forgotten': {
+  'detects that the brokers lost a producer sequence number': {
     finds: 'sequence',
     spoil: (world) => {
       const run = { t: world.now, producer: 0, partition: 0, seq: 100_000, count: 1 }

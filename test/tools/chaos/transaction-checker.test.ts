@@ -70,14 +70,14 @@ function middle({ logs, outcomes }: Stage, random: SeededRandom): number {
 const plants: Readonly<
   Record<string, { readonly finds: AnomalyKind; readonly spoil: (stage: Stage, random: SeededRandom) => void }>
 > = {
-  'a transaction is visible in two of its three partitions': {
+  'detects a transaction that is visible in only two of its three partitions': {
     finds: 'torn',
     spoil: ({ logs, outcomes }) => {
       const last = outcomes.lastIndexOf('committed')
       logs[0] = (logs[0] ?? []).filter(({ transaction }) => transaction < last)
     },
   },
-  'an unanswered commit is visible in part': {
+  'detects a partly visible transaction whose commit got no response': {
     finds: 'torn',
     spoil: ({ events, logs }) => {
       const copies = partitions.map((partition) => [partition, logs[partition]?.length ?? 0, 1] as const)
@@ -88,7 +88,7 @@ const plants: Readonly<
       logs[1]?.push({ transaction: 100, record: logs[1].length })
     },
   },
-  'a committed transaction is gone': {
+  'detects a lost committed transaction': {
     finds: 'lost',
     spoil: ({ logs, outcomes }) => {
       const last = outcomes.lastIndexOf('committed')
@@ -96,11 +96,11 @@ const plants: Readonly<
         logs[partition] = (logs[partition] ?? []).filter(({ transaction }) => transaction < last)
     },
   },
-  'a record was skipped, because its offset was committed without its copy': {
+  'detects a record whose offset was committed although it was not copied': {
     finds: 'lost',
     spoil: (stage, random) => void stage.logs[0]?.splice(middle(stage, random), 1),
   },
-  'a transaction that a reader saw is missing, although its commit was never acknowledged': {
+  'detects the loss of a transaction that was read, even if its commit was never acknowledged': {
     finds: 'lost',
     spoil: ({ events, logs }) => {
       const first = logs[2]?.length ?? 0
@@ -111,7 +111,7 @@ const plants: Readonly<
       )
     },
   },
-  'a record of an aborted transaction is read': {
+  'detects a read of a record from an aborted transaction': {
     finds: 'aborted',
     spoil: ({ events, logs }) => {
       const first = logs[2]?.length ?? 0
@@ -122,7 +122,7 @@ const plants: Readonly<
       logs[2]?.push({ transaction: 100, record: first })
     },
   },
-  'a record is read before its transaction is committed': {
+  'detects a record that is read before its transaction is committed': {
     finds: 'aborted',
     spoil: ({ events, logs }) => {
       const first = logs[2]?.length ?? 0
@@ -134,7 +134,7 @@ const plants: Readonly<
       logs[2]?.push({ transaction: 100, record: first })
     },
   },
-  'a zombie commits what its successor has copied too': {
+  'detects a zombie that commits records that its successor has also copied': {
     finds: 'doubled',
     spoil: ({ events, logs }) => {
       events.push(
@@ -144,7 +144,7 @@ const plants: Readonly<
       logs[0]?.push({ transaction: 100, record: 0 }, { transaction: 100, record: 1 })
     },
   },
-  'two records change places': {
+  'detects two swapped records': {
     finds: 'reordered',
     spoil: (stage, random) => {
       const at = middle(stage, random)
@@ -152,7 +152,7 @@ const plants: Readonly<
       if (moved !== undefined) stage.logs[0]?.splice(at + 1, 0, moved)
     },
   },
-  'a record that no transaction of the run wrote': {
+  'detects a record that no transaction of the run wrote': {
     finds: 'foreign',
     spoil: ({ logs }) => void logs[1]?.push({ transaction: 999, record: logs[1].length }),
   },
