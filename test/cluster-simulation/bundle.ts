@@ -1,6 +1,6 @@
 /**
- * Bundles Samsa for simulated machines: modules and globals of Node.js that reach the outside are replaced by those in
- * modules/. Code that uses anything else of Node.js does not run, so nothing gets past the simulation unnoticed.
+ * Bundles Samsa for simulated machines. The Node.js modules and globals that perform I/O or read the time are replaced
+ * by the ones in modules/. Any other I/O throws, so nothing bypasses the simulation unnoticed.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -22,7 +22,7 @@ const replaced: Readonly<Record<string, string>> = {
   level: 'level',
 }
 
-/** These compute, and reach nothing. */
+/** Node.js modules that perform no I/O and need no replacement. */
 const pure: ReadonlySet<string> = new Set(
   ['buffer', 'diagnostics_channel', 'events', 'module', 'path', 'stream', 'url', 'util', 'zlib'].map(
     (name) => `node:${name}`,
@@ -31,7 +31,7 @@ const pure: ReadonlySet<string> = new Set(
 
 const load = createRequire(import.meta.url)
 
-/** Every function of the module throws. */
+/** Returns the source of a stub module in which every function throws. */
 function absentModule(name: string): string {
   const functions = Object.keys(load(name) as object).filter((key) => /^\w+$/.test(key) && key !== 'default')
   return [
@@ -57,9 +57,9 @@ const simulatedMachine: Plugin = {
   },
 }
 
-/** The simulator, over a Samsa with these edits. Raises Error when a text to change is not there exactly once. */
+/** Bundles and loads the simulator with these edits applied. Throws unless each text to replace occurs exactly once. */
 export async function loadSimulator(name = 'plain', edits: readonly Edit[] = []): Promise<Simulate> {
-  // Below the project, so that packages are found.
+  // The bundle must be inside the project directory, so that its imports of packages resolve.
   mkdirSync('dist-test', { recursive: true })
   const outdir = mkdtempSync(resolve('dist-test/simulated-'))
   try {

@@ -1,22 +1,23 @@
-/** A few whole clusters in simulated time. The long tier runs more of them, and the planted bugs. */
+/** Runs a few whole clusters in simulated time. The long tier runs more seeds, and the planted bugs. */
 import t from 'tap'
 import { loadSimulator } from './bundle.ts'
 import { mutants } from './mutants.ts'
 import { switchable } from './switches.ts'
 
-// The bundle has all planted bugs, switched off, so that this tier notices when the text of one no longer exists.
+// The bundle contains all planted bugs, disabled, so that the fast tier fails if the text that one of them replaces no
+// longer exists.
 const simulate = await loadSimulator('planted bugs', switchable(mutants))
 
 t.setTimeout(600_000)
 
-t.test('the first seeds break no rule', async (t) => {
+t.test('the first seeds violate no invariant', async (t) => {
   for (let seed = 1; seed <= 6; seed++) {
     const { failure } = await simulate(seed)
     t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
   }
 })
 
-t.test('one seed is one history', async (t) => {
+t.test('a seed always produces the same history', async (t) => {
   const [first, other, again] = [await simulate(2), await simulate(3), await simulate(2)]
   t.equal(again.hash, first.hash)
   t.not(other.hash, first.hash)

@@ -1,4 +1,4 @@
-/** Nodes of a simulated cluster, each with a machine of its own, as `samsa node start` runs them. */
+/** The nodes of a simulated cluster. Each runs on its own machine, and starts as it does with `samsa node start`. */
 import type { Address } from '../../lib/common/address.ts'
 import type { Millis, NodeId, Uuid } from '../../lib/common/ids.ts'
 import type { Logger, Random } from '../../lib/common/ports.ts'
@@ -9,20 +9,20 @@ import type { Disk } from './world/disk.ts'
 import type { Machine, Process } from './world/process.ts'
 import { currentWorld, type World } from './world/world.ts'
 
-/** What a run writes down for people, if anyone wants to read it. */
+/** Writes a line to the human-readable trace, if tracing is enabled. */
 export type Trace = (who: string, what: string | (() => string)) => void
 
-/** Randomness of the current process. */
+/** The random source of the current simulated process. */
 export const random: Random = {
   below: (bound) => currentWorld().events.current.random.below(bound),
   uuid: () => `A${currentWorld().events.current.random.bytes(16).toString('base64url').slice(1)}`,
 }
 
-/** A node, and what runs of it. */
+/** A node with its machine and its current process. */
 export interface SimulatedNode {
   readonly id: NodeId
   readonly machine: Machine
-  /** Selects its ports. It equals the id, except for a clone. */
+  /** Determines the node's ports. Equal to the node id, except for a clone. */
   readonly address: number
   readonly isBroker: boolean
   readonly isController: boolean
@@ -31,28 +31,28 @@ export interface SimulatedNode {
   /** Whether its command line has `--initial-voters`. */
   hasInitialVoters: boolean
   runsEarlierRelease: boolean
-  /** Until then it may not reach the active controller, although it reaches another node. */
+  /** Until this time the node may be cut off from the active controller, even though it can reach other nodes. */
   cutLinkUntil: Millis
 }
 
-/** What a node reports of its own accord. */
+/** Callbacks for failures that a node reports itself. */
 export interface NodeTrouble {
-  /** It could not start, or ended itself. */
+  /** Called when a node fails to start, or exits because of an error. */
   ended(node: SimulatedNode, error: unknown): void
-  /** `error` is the one in the line, if any. */
+  /** Called when a node logs an error. `error` is the error object attached to the log line, if any. */
   loggedError(node: SimulatedNode, line: string, error: unknown): void
 }
 
 export const dataDir = '/data'
-/** How long a node may take to stop. */
+/** Timeout for a graceful shutdown. */
 const longestStopMs: Millis = 20_000
 
-/** A cluster whose first voters are all its controllers. */
+/** A simulated cluster. All of its controllers are initial voters. */
 export class SimulatedCluster {
   readonly nodes: readonly SimulatedNode[]
-  /** Second machines with the id of one of `nodes`. */
+  /** Additional machines that use the same node id as one of `nodes`. */
   readonly clones = new Set<SimulatedNode>()
-  /** Nodes that start before then run the earlier release. */
+  /** Nodes that start before this time run the earlier release. */
   upgradeAt: Millis = -Infinity
   /** Called after each start of a process. */
   onStart: ((node: SimulatedNode) => void) | undefined
@@ -93,7 +93,7 @@ export class SimulatedCluster {
       .map(({ id }) => ({ id, directoryId: uuid(), address: `127.0.0.1:${peerPort(id)}` }))
   }
 
-  /** The brokers, with their addresses for clients. */
+  /** The brokers and their client addresses. */
   get brokers(): readonly (Address & { readonly id: NodeId })[] {
     return this.nodes
       .filter(({ isBroker }) => isBroker)
@@ -137,14 +137,14 @@ export class SimulatedCluster {
     this.onStart?.(node)
   }
 
-  /** Ends the node's process at once. */
+  /** Kills the node's process immediately. */
   kill(node: SimulatedNode): void {
     this.#trace(node.machine.name, 'is killed')
     node.process?.kill()
     node.running = undefined
   }
 
-  /** Ends the node's process as SIGTERM does, and then calls back; kills it if that takes too long. */
+  /** Shuts the node down gracefully, as SIGTERM does, and then calls `ended`. Kills the node after a timeout. */
   stop(node: SimulatedNode, ended: (how: 'stopped' | 'killed') => void): void {
     const { process, running } = node
     if (process === undefined || running === undefined) return ended('killed')
@@ -162,7 +162,7 @@ export class SimulatedCluster {
     events.after(longestStopMs, () => process.kill(), node.machine.kernel)
   }
 
-  /** Kills a node and replaces its disk with a copy, or else with an empty disk. */
+  /** Kills a node and replaces its disk with `copy`, or with an empty disk if there is no copy. */
   replaceDisk(node: SimulatedNode, copy?: Disk): void {
     this.kill(node)
     this.#trace(node.machine.name, copy === undefined ? 'gets an empty disk' : 'gets an older copy of its disk')
@@ -185,7 +185,7 @@ export class SimulatedCluster {
     this.clones.delete(clone)
   }
 
-  /** Turns the node's machine off. `share` of what was not flushed is on its disk. */
+  /** Cuts the power of the node's machine. `share` is the fraction of unflushed data that survives. */
   losePower(node: SimulatedNode, share: number): void {
     this.#trace(node.machine.name, 'loses power')
     node.machine.isUp = false
@@ -194,7 +194,7 @@ export class SimulatedCluster {
     node.machine.disk.losePower(share)
   }
 
-  /** Whether the node with this port for clients was paused or cut off from the quorum at any time since then. */
+  /** Whether the node with this client port was paused or cut off from the quorum at any time after `since`. */
   wasAlone(port: number, since: Millis): boolean {
     const node = this.nodes.find(({ id }) => clientPort(id) === port)
     if (node === undefined) return false
@@ -215,7 +215,7 @@ export class SimulatedCluster {
     this.#trace(node.machine.name, `ends: ${String(error)}`)
     this.kill(node)
     const hasTwin = [...this.clones].some(({ id }) => id === node.id)
-    // The rejection of a second process with the same id is final, and the operator decides which one stays.
+    // A process that is rejected for its duplicate node id is expected to exit. The operator decides which one stays.
     if (!hasTwin || !String(error).includes('another running node has node.id')) this.#trouble.ended(node, error)
   }
 

@@ -1,6 +1,6 @@
 /**
- * What is changed in Samsa for the simulation. Time is simulated, so what happens too often only costs time: polls,
- * pings, retries, and messages that carry a single record.
+ * Source edits that adapt Samsa to the simulation. Most make polls, pings, retries and single-record messages less
+ * frequent, because in simulated time they only cost CPU time.
  */
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
@@ -9,16 +9,16 @@ import { cachedPages } from './plan.ts'
 
 type Change = readonly [file: string, find: string, replace: string]
 
-/** Below lib/node. */
+/** Edits of files in lib/node. */
 const ofNodes: readonly Change[] = [
   ['quorum/replica-options.ts', 'export const tickMs = 20\n', 'export const tickMs = 400\n'],
   ['quorum/replica-options.ts', 'fetchWaitMs: 400,', 'fetchWaitMs: 2400,'],
   ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
   ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
   ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
-  // Each attempt to connect allocates that, which would keep the garbage collector busy.
+  // Every connection attempt allocates this buffer, so a large one would keep the garbage collector busy.
   ['rpc/peers.ts', 'readBufferBytes = 256 * 1024\n', 'readBufferBytes = 2048\n'],
-  // No config sets these sizes.
+  // These sizes are not configurable.
   [
     'start/start.ts',
     '    tailCacheBytes: ',
@@ -28,7 +28,7 @@ const ofNodes: readonly Change[] = [
   ],
 ]
 
-/** Below lib/tools/chaos. */
+/** Edits of files in lib/tools/chaos. */
 const ofClients: readonly Change[] = [
   ['workload.ts', 'after(tickMs, ', 'after(globalThis.untilNextMoment(), '],
   ['workload.ts', 'lane.credit + due', 'lane.credit + globalThis.simulatedPlan.recordsPerMoment'],
@@ -42,12 +42,12 @@ const ofClients: readonly Change[] = [
   ['watcher.ts', 'const freshMs: Millis = 1500\n', 'const freshMs: Millis = 15_000\n'],
   ['fault-injector.ts', 'delay(this.#clock, 20)\n', 'delay(this.#clock, 2000)\n'],
   ['run.ts', 'await delay(clock, 20)\n', 'await delay(clock, 200)\n'],
-  // The faults of a simulation do not wait until everything is in sync, and the run ends with them.
+  // The simulator injects faults without waiting for replicas to be in sync, and the run ends when the faults end.
   ['run.ts', 'if (!this.#signal.aborted && !isHealthy)', 'if (this.#recorder.now() < durationMs && !isHealthy)'],
   ['run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
 ]
 
-/** Sizes that the few records of a history would otherwise never reach. Earlier releases keep their own. */
+/** Reduces size limits that the few records of a history would never reach. Not applied to an earlier release. */
 const sizes: readonly Change[] = [
   [
     'storage/log/index-page.ts',
@@ -64,17 +64,17 @@ const sizes: readonly Change[] = [
   ],
 ]
 
-/** The edits of this clone. */
+/** The edits that are applied to the current sources in every simulation. */
 export const usualEdits: readonly Edit[] = [
   ...sizes.map(([file, find, replace]) => ({ file, find, replace })),
   ...ofNodes.map(([file, find, replace]) => ({ file: join('lib/node', file), find, replace })),
   ...ofClients.map(([file, find, replace]) => ({ file: join('lib/tools/chaos', file), find, replace })),
 ]
 
-/** Lets nodes begin with the release whose sources are in this folder. Raises Error if they are not. */
+/** Returns edits that make nodes start on the release whose sources are in `folder`. Throws if they are missing. */
 export function earlierRelease(folder: string): readonly Edit[] {
   const pathOf = (file: string): string => {
-    // The first releases have fewer levels of folders, and some files have been renamed since.
+    // Early releases have a flatter directory layout, and some files have been renamed since.
     const paths = [file, file.replace('rpc/deps.ts', 'rpc/ports.ts')]
     const places = paths
       .flatMap((path) => [join('node', path), path, join('node', basename(path))])

@@ -1,13 +1,13 @@
 /**
- * Searches the ordinary seeds, from 1 on, for one that finds a planted bug. No seed is chosen for a bug, since most
- * changes of Samsa give every seed another history.
+ * Searches the seeds in order, starting at 1, for one that detects a planted bug. Bugs have no fixed seeds, because
+ * most changes to Samsa change the history of every seed.
  */
 import { seeded } from '../support/seed.ts'
 import { drawPlan, type JobName, type Plan } from './plan.ts'
 import type { FaultKind } from './planned-fault.ts'
 import type { Simulate } from './run.ts'
 
-/** Something that a history must have for a bug to show. A search skips other seeds without running them. */
+/** A precondition for triggering a bug. The search skips seeds whose plan does not meet it. */
 type Need = (plan: Plan) => boolean
 
 const job =
@@ -34,7 +34,7 @@ const snapshots = config('metadata.log.max.record.bytes.between.snapshots')
 const powerLoss = faults(1, 'power', 'interrupted-start', 'busy-crash')
 const cutOffLeader = faults(1, 'deposed-leader')
 
-/** Bugs that are not listed may show in any history. */
+/** Preconditions by bug name. A bug that is not listed can occur in any history. */
 const needs: Readonly<Record<string, readonly Need[]>> = {
   'aborted-not-listed': [transactions],
   'aborted-offsets-count': [chain],
@@ -74,10 +74,10 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'used-file-deleted': [smallFiles],
 }
 
-/** The seeds from 1 up to this one run in the long tier. */
+/** The long tier runs the seeds from 1 to this number. */
 export const ordinarySeeds = 150
 
-/** A seed that fails with a bug, and how. */
+/** A seed that detects a bug, and the failure that it reports. */
 export interface Sighting {
   readonly seed: number
   readonly failure: string
@@ -85,7 +85,7 @@ export interface Sighting {
   readonly tried: number
 }
 
-/** Runs the seeds up to `lastSeed` that have what the bug needs, until one fails. */
+/** Runs the seeds up to `lastSeed` that meet the bug's preconditions, until one fails. */
 export async function findBug(simulate: Simulate, bug: string, lastSeed: number): Promise<Sighting | undefined> {
   for (let [seed, tried] = [1, 0]; seed <= lastSeed; seed++) {
     const plan = drawPlan(seeded(seed))

@@ -1,4 +1,4 @@
-/** The ordinary seeds of the cluster simulator. A failing seed prints the command that repeats it with a trace. */
+/** Runs the fixed seeds of the cluster simulator. A failing seed prints the command that reproduces it with a trace. */
 import t from 'tap'
 import { startCpuTime } from '../support/cpu-time.ts'
 import { chooseSeed, rounds } from '../support/seed.ts'

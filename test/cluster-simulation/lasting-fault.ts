@@ -1,6 +1,6 @@
 /**
- * The second part of some histories. The cluster has recovered from all other faults, and one node breaks and stays
- * broken. The cluster must make progress meanwhile.
+ * The second phase of some histories. After the cluster has recovered from all other faults, one node fails and stays
+ * faulty. The cluster must keep making progress.
  */
 import { verifyStored } from '../../lib/client/admin/stored-log.ts'
 import type { Millis } from '../../lib/common/ids.ts'
@@ -13,7 +13,7 @@ import type { JobPorts } from './jobs/job.ts'
 import { describeFault, type LastingFault } from './planned-fault.ts'
 import { Progress, stopAndWait, waitUntilWhole } from './progress.ts'
 
-/** Some faults are noticed only after some writes, so progress is demanded several times. */
+/** Progress is checked several times, because some faults are detected only after a few writes. */
 const pausesMs: readonly Millis[] = [0, 2000, 7000]
 
 export async function outlastFault(fault: LastingFault, scene: Scene, ports: JobPorts): Promise<void> {
@@ -38,7 +38,7 @@ export async function outlastFault(fault: LastingFault, scene: Scene, ports: Job
   await progress.demandWrites(`after the ${describeFault(fault)}`, 'after')
 }
 
-/** A node cannot repair damage that keeps it from starting, or that is in records which nobody has read. */
+/** Whether a node has repaired its disk. It cannot repair corruption that prevents startup or is in unread records. */
 async function hasRepairedItself({ id: nodeId, running }: SimulatedNode, { newClient }: JobPorts): Promise<boolean> {
   if (running === undefined) return false
   const cluster = newClient()
@@ -47,13 +47,13 @@ async function hasRepairedItself({ id: nodeId, running }: SimulatedNode, { newCl
       .filter(({ replicas }) => replicas.includes(nodeId))
       .map(({ partition }) => ({ nodeId, topic, partition })),
   )
-  // An error is no reason for a repair: the checks that follow report it if it lasts.
+  // An error does not call for a repair. If it persists, the following checks report it.
   const results = await Promise.allSettled(places.map((place) => verifyStored(cluster, place, 5000)))
   cluster.close()
   return results.every((result) => result.status === 'rejected' || result.value.faults.length === 0)
 }
 
-/** A replica that is alone accepts no writes, but serves all committed records, also after its own restart. */
+/** Checks that the last live replica rejects writes but serves all committed records, even after a restart. */
 async function readFromLastReplica(progress: Progress, scene: Scene, ports: JobPorts): Promise<void> {
   const { cluster } = scene
   const brokers = cluster.nodes.filter(({ isBroker }) => isBroker)

@@ -1,6 +1,6 @@
 /**
- * Bugs that mostly do harm only after a second fault at the right moment. It takes the internal invariants to find them
- * in few histories.
+ * Planted bugs that usually cause harm only after a second, well-timed fault. Only the internal invariants detect them
+ * within a few histories.
  */
 import type { Mutant } from './mutant.ts'
 

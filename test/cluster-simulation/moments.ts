@@ -1,22 +1,22 @@
 /**
- * When clients work. Steady work on a healthy cluster would take most of the CPU time and show little, so they write
- * when a fault begins, while it lasts, and after it.
+ * Chooses the moments at which clients are active. A steady load on a healthy cluster would use most of the CPU time
+ * and expose few bugs, so clients write when a fault begins, while it lasts, and after it ends.
  */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
 import type { PlannedFault } from './planned-fault.ts'
 
-/** Work comes this soon after a fault has begun or ended. */
+/** Clients write within this time after a fault begins or ends. */
 const soonMs: Millis = 2000
-/** Between writes after the last fault, which show that the cluster works again. */
+/** Interval between writes after the last fault. These writes show that the cluster has recovered. */
 const calmMs: Millis = 1200
-/** A busy client writes several times around the beginning or end of a fault, so that several writes are under way. */
+/** Times of a burst of writes, relative to the start or end of a fault, so that several writes are in flight. */
 const burst = [-150, -100, -50, 50, 100, 150]
 
-/** In order. */
+/** Returns random moments around the faults, in ascending order. */
 export function drawMoments(choice: Seeded, faults: readonly PlannedFault[], isBusy: boolean): readonly Millis[] {
   const around = ({ atMs, holdMs, afterWriteMs }: PlannedFault): readonly Millis[] => {
-    // A fault that waits for a write gets one; the others meet one on its way.
+    // Write just after the start of a fault that waits for a write. Otherwise write just before, so it is in flight.
     const first = afterWriteMs === undefined ? atMs - choice.below(choice.pick([5, 50, 500])) : atMs + 1
     const during = atMs + choice.below(choice.pick([Math.min(holdMs, soonMs), holdMs]))
     const after = atMs + holdMs + choice.below(soonMs)
@@ -34,7 +34,7 @@ export function drawSteadyMoments(choice: Seeded, endMs: Millis): readonly Milli
   return moments
 }
 
-/** How long it is until the next moment; from `endMs` on they come regularly. */
+/** Returns the delay until the next moment. From `endMs` on, moments are evenly spaced. */
 export function untilNext(moments: readonly Millis[], endMs: Millis, nowMs: Millis): Millis {
   const next = moments.find((atMs) => atMs > nowMs) ?? endMs
   return nowMs < endMs ? Math.min(next, endMs) - nowMs : calmMs

@@ -1,12 +1,12 @@
-/** The form of a planted bug. */
+/** The type of a planted bug. */
 
-/** One bug. */
+/** A planted bug, defined by edits to one source file. */
 export interface Mutant {
   readonly name: string
-  /** What is wrong, and where the bug occurred. */
+  /** Describes the bug, and where it has occurred. */
   readonly about: string
-  /** Path from the root. */
+  /** Path relative to the repository root. */
   readonly file: string
-  /** Texts that occur once in the file, and their replacements. */
+  /** Source strings that must each occur exactly once in the file, and their replacements. */
   readonly edits: readonly (readonly [find: string, replace: string])[]
 }

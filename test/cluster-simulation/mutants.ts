@@ -1,9 +1,9 @@
-/** Bugs that the simulator must notice. They are put in while Samsa is bundled for it. */
+/** Planted bugs that the simulator must detect. They are applied when Samsa is bundled for the simulator. */
 import { programMutants } from '../tools/chaos/mutants.ts'
 import { latentMutants } from './latent-mutants.ts'
 import type { Mutant } from './mutant.ts'
 
-/** Bugs between the cores: in the store, the brokers, the quorum and the client. */
+/** Bugs outside the Raft and replication cores: in the store, the broker, the quorum and the client. */
 const between: readonly Mutant[] = [
   {
     name: 'flush-not-awaited',
@@ -150,12 +150,12 @@ const between: readonly Mutant[] = [
 ]
 
 /**
- * Shows only if one node leads twice while a follower hears of neither change, which is too rare with whole nodes. The
- * simulator of the replication core has the same bug, and finds it.
+ * This bug is excluded. It shows only if a node becomes leader twice while a follower misses both changes, which is too
+ * rare in whole clusters. The simulator of the replication core detects the same bug.
  */
 const ofTheCore = 'old-leader-answers'
 
-/** Those of chaos runs, and others. */
+/** All planted bugs of this simulator, including the ones shared with chaos runs. */
 export const mutants: readonly Mutant[] = [
   ...latentMutants,
   ...between,

@@ -1,15 +1,15 @@
-/** Judges nodes that end or log an error: only a disk fault that the node has really met explains that. */
+/** Checks nodes that exit or log an error. The only acceptable cause is a disk fault that the node has encountered. */
 import type { StorageErrorKind } from '../../storage/types.ts'
 import type { NodeTrouble, SimulatedNode } from './cluster.ts'
 
 export function judgeNodes(restart: (node: SimulatedNode) => void, fail: (why: string) => void): NodeTrouble {
   return {
-    // Nodes end when their disk fails, and cannot start while it is full or corrupt.
+    // A node exits when its disk fails, and cannot start while the disk is full or corrupt.
     ended(node, error) {
       if (isExplained(node, error)) restart(node)
       else fail(`node ${node.id} ended: ${(error as Error).stack}`)
     },
-    // A node survives a bug in a request, and only its log tells of it.
+    // A node survives a bug in a request handler, so the bug is visible only in its log.
     loggedError(node, line, error) {
       if (node.process?.hasWaitedForDisk === true && error === undefined && line.includes('stalled')) return
       const isAboutDisk = error === undefined ? explainedKinds(node).length > 0 : isExplained(node, error)
@@ -26,7 +26,7 @@ function explainedKinds({ process, machine }: SimulatedNode): readonly StorageEr
   ]
 }
 
-/** Compares names, because each release has classes of its own. */
+/** Whether a disk fault explains the error. Compares error names, because each release has its own classes. */
 function isExplained(node: SimulatedNode, error: unknown): boolean {
   if (!(error instanceof Error)) return false
   if (error.name === 'StartError') {

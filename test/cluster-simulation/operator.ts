@@ -1,4 +1,4 @@
-/** What a person does with a simulated cluster: moves replicas and leaders, and restarts one node after the other. */
+/** A simulated operator, who reassigns replicas, moves leaders and performs rolling restarts. */
 import { electLeaders } from '../../lib/client/admin/brokers.ts'
 import { transferLeadership } from '../../lib/client/admin/quorum.ts'
 import { alterReassignments, type TargetReplicas } from '../../lib/client/admin/reassignments.ts'
@@ -13,23 +13,23 @@ import type { World } from './world/world.ts'
 
 const topics = [mainTopic, 'keys', 'queue', 'ledger', 'sequences', '__consumer_offsets', '__transaction_state']
 const lookMs: Millis = 2500
-/** Looks after which the replicas count as moved: a node may still pass on a request that was given up. */
+/** Polls without a pending move before a reassignment counts as done. A node may still forward a timed-out request. */
 const mostCalmLooks = 4
-/** The next node is restarted without this one after so long. */
+/** How long a rolling restart waits for a node to start before it continues with the next one. */
 const longestStartMs: Millis = 20_000
 
-/** One per simulation. */
+/** The operator of one simulation. */
 export class Operator {
   readonly #world: World
   readonly #cluster: SimulatedCluster
   readonly #newClient: () => Cluster
   readonly #trace: Trace
   readonly #process: Process
-  /** The brokers that replicas belong on. */
+  /** The target brokers of the reassignment. */
   #wanted: readonly NodeId[] = []
   #isMoving = false
   #isRestarting = false
-  /** How often nothing had to be moved since the last time. */
+  /** Number of consecutive polls that found nothing to move. */
   #calmLooks = 0
 
   constructor(world: World, machine: Machine, cluster: SimulatedCluster, newClient: () => Cluster, trace: Trace) {
@@ -54,7 +54,7 @@ export class Operator {
     this.#isMoving = true
   }
 
-  /** Lets the preferred replicas lead their partitions, and this node the quorum. */
+  /** Elects the preferred leader of each partition, and transfers the quorum leadership to `controller`. */
   chooseLeaders(controller: NodeId): void {
     const choose = async (): Promise<void> => {
       const client = this.#newClient()
@@ -65,7 +65,7 @@ export class Operator {
     this.#world.events.after(0, () => void choose(), this.#process)
   }
 
-  /** Stops each node, and starts it `pauseMs` later; unless that is still going on since the last time. */
+  /** Begins a rolling restart in which each node is down for `pauseMs`, unless one is already in progress. */
   restartAll(pauseMs: Millis): void {
     if (!this.#isRestarting) this.#restart(this.#cluster.nodes, pauseMs)
   }
@@ -115,7 +115,7 @@ export class Operator {
             isNew || replicas.length !== wanted.length || !wanted.every((broker) => replicas.includes(broker)),
         )
         .map(({ partition }) => {
-          // So that each broker leads some.
+          // Rotate the replica order, so that leadership is spread over the brokers.
           const first = partition % wanted.length
           return { topic: name, partition, replicas: [...wanted.slice(first), ...wanted.slice(0, first)] }
         }),

@@ -1,17 +1,16 @@
-/** What a seed draws: its machines, configs, work and faults. */
+/** Generates the plan of a seed: its machines, configs, workloads and faults. */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
 import { drawMoments, drawSteadyMoments } from './moments.ts'
 import { drawFaults, drawLastingFault, drawUpgrade } from './planned-fault.ts'
 import { replicationConfigs, type ShapeName, shapes } from './shape.ts'
 
-/** Work beside that of a chaos run. */
+/** The jobs that can run alongside the chaos workload. */
 export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics', 'ledger', 'sequences'] as const
 
-/** One of `jobNames`. */
 export type JobName = (typeof jobNames)[number]
 
-/** How long a history has faults. */
+/** Duration of the fault phase of a history. */
 export const durationMs: Millis = 60_000
 
 /** The topic of the chaos run. */
@@ -20,10 +19,10 @@ export const mainTopic = 'orders'
 /** Capacity of each node's cache of index pages. */
 export const cachedPages = 3
 
-/** All about a history but its delays. */
+/** All parameters of a history, except for its random delays. */
 export type Plan = ReturnType<typeof drawPlan>
 
-/** So that a minute is long enough for cleanups, and for groups to lose members; with few partitions to move. */
+/** Short intervals, so that log cleanup and session timeouts occur within a minute, and few partitions to reassign. */
 const smallConfigs = {
   'log.cleaner.backoff.ms': '3000',
   'log.retention.check.interval.ms': '5000',
@@ -41,7 +40,7 @@ const smallConfigs = {
   'transaction.state.log.num.partitions': '2',
 }
 
-/** With each of these, the few records of a history take a way that otherwise needs megabytes or minutes. */
+/** Each of these makes a short history reach a code path that would otherwise need megabytes of data or minutes. */
 const tightConfigs: readonly Readonly<Record<string, string>>[] = [
   { 'metadata.log.max.record.bytes.between.snapshots': '1500', 'controller.quorum.fetch.snapshot.max.bytes': '1024' },
   { 'replica.fetch.max.bytes': '500' },
@@ -59,14 +58,15 @@ const tinySegments = {
 const otherShapes: readonly ShapeName[] = ['one node', 'five nodes', 'dedicated controllers']
 
 /**
- * Most jobs and half of the tight configs are left out, so that none always hides what another would show. An upgrade
- * keeps the sizes that are stored on disk, because an earlier release shares that disk.
+ * Generates a random plan. It omits most jobs and half of the tight configs, so that none of them always masks a bug
+ * that another would expose. Upgrade plans keep the default on-disk sizes, because an earlier release uses the same
+ * disk.
  */
 export function drawPlan(choice: Seeded, upgrades = false) {
   const isOneIn = (count: number): boolean => choice.below(count) === 0
   const shape = otherShapes[choice.below(10)] ?? 'three nodes'
   const flushes = isOneIn(2)
-  // Most bugs show in batches of several records, but some only while there is always a write under way.
+  // Most bugs need batches of several records, but some occur only if a write is always in flight.
   const load = (['steady', 'bursts', 'bursts'] as const)[choice.below(10)] ?? 'light'
   const tailCacheBytes = choice.pick([0, 1500, 16 << 20])
   const configs = [
@@ -88,14 +88,14 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     networkMs: choice.pick([0.2, 1, 5]),
     diskMs: choice.pick([0.5, 5, 40]),
     configs: Object.fromEntries(configs.flatMap((some) => Object.entries(some))),
-    /** Size of journal files, and of what is written between checkpoints. */
+    /** Size of a journal file, and the number of bytes written between checkpoints. */
     journalBytes: choice.pick([4096, 32 << 20]),
     /** Batches in a page of the offset index. */
     pageEntries: isOneIn(2) && !upgrades ? 4 : 128,
     socketBytes: isOneIn(3) ? 256 : 512 << 10,
     tailCacheBytes,
     partitions: choice.pick([1, 1, 2]),
-    /** For each producer and partition; below 1, some moments are skipped. */
+    /** Records per moment, for each producer and partition. Below 1, some moments are skipped. */
     recordsPerMoment: choice.pick([0.6, 1, 3]),
     // Together with the ledger, half of the histories have transactions.
     workload: isOneIn(4) ? ('transactions' as const) : ('records' as const),
@@ -104,11 +104,11 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     load,
     upgradeAtMs: upgrade[0]?.atMs ?? 0,
     faults,
-    /** Whether half of all starts end in a crash, whatever their reason. */
+    /** Whether half of all node startups crash, regardless of why the node was started. */
     interruptsStarts: isOneIn(4),
     lastingFault: isOneIn(3) ? drawLastingFault(choice, limits) : undefined,
     moments: drawMoments(choice, faults, load !== 'light'),
-    /** Further moments, at which only the producers of the chaos run write. */
+    /** Additional moments at which only the producers of the chaos run write. */
     steadyMoments: load === 'steady' ? drawSteadyMoments(choice, durationMs) : [],
   }
 }

@@ -1,4 +1,4 @@
-/** Which faults a seed has. */
+/** Generates the fault schedule of a seed. */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Seeded } from '../support/seed.ts'
 import type { Shape } from './shape.ts'
@@ -41,36 +41,36 @@ const holds = {
   'rolling-restart': [100, 2000],
 } as const satisfies Readonly<Record<string, readonly [Millis, Millis]>>
 
-/** Something that happens to a node, and ends after a while. */
+/** A kind of temporary fault. */
 export type FaultKind = keyof typeof holds
 
 const faultKinds = Object.keys(holds) as readonly FaultKind[]
 
-/** A fault of a schedule. */
+/** One fault in a schedule. */
 export interface PlannedFault {
   readonly atMs: Millis
   readonly holdMs: Millis
   readonly kind: FaultKind
   /** Index of the node. */
   readonly node: number
-  /** How bad it is, from 0 to 1. */
+  /** Severity, from 0 to 1. */
   readonly size: number
-  /** Begins this long after the next write to the node's disk, when something is under way; undefined: at once. */
+  /** If set, the fault begins this long after the next write to the node's disk, while that write is in flight. */
   readonly afterWriteMs: Millis | undefined
 }
 
-/** What may happen in a history. */
+/** Constraints on the faults of a history. */
 export interface FaultLimits {
   readonly beginMs: Millis
   readonly endMs: Millis
-  /** Whether acknowledged records are on disks, so that all machines may lose power. */
+  /** Whether acknowledged records are flushed, so that all machines may lose power. */
   readonly flushes: boolean
   readonly shape: Shape
   /** Index of the only node that may lose acknowledged records, if there are other replicas. */
   readonly fragileNode: number
 }
 
-/** These lose what was flushed. */
+/** Faults that lose flushed data. */
 const lossyKinds: ReadonlySet<FaultKind> = new Set([
   'replaced-disk',
   'wiped-disk',
@@ -80,13 +80,13 @@ const lossyKinds: ReadonlySet<FaultKind> = new Set([
   'rotting-disk',
 ])
 
-/** These lose what was not flushed. */
+/** Faults that lose unflushed data. */
 const volatileKinds: ReadonlySet<FaultKind> = new Set(['power', 'failing-disk'])
 
-/** These lead to recovery and truncation, where most bugs of the store are, so they are drawn more often. */
+/** Faults that are chosen more often, because they cause recovery and truncation, where most store bugs are. */
 const frequentKinds: ReadonlySet<FaultKind> = new Set(['power', 'interrupted-start', 'deposed-leader'])
 
-/** These need other nodes. */
+/** Faults that need more than one node. */
 const clusterKinds: ReadonlySet<FaultKind> = new Set([
   'isolate',
   'one-way',
@@ -100,14 +100,14 @@ const clusterKinds: ReadonlySet<FaultKind> = new Set([
   'new-leaders',
 ])
 
-/** Whether acknowledged records survive if the node with this index loses what it has not flushed. */
+/** Whether acknowledged records survive if the node with this index loses its unflushed data. */
 export function mayLosePower(node: number, limits: Omit<FaultLimits, 'beginMs' | 'endMs'>): boolean {
   return limits.flushes || (limits.shape.replicas > 1 && node === limits.fragileNode)
 }
 
 /** Whether a complete replica of each partition survives any number of such faults. */
 function isSurvivable(kind: FaultKind, limits: FaultLimits): boolean {
-  // Such a voter cannot know what it has forgotten, so it is safe only while the others have all the metadata.
+  // Such a voter cannot detect that it has lost data, so the fault is safe only if the others have all the metadata.
   if (kind === 'restored-snapshot') return false
   if (lossyKinds.has(kind) || clusterKinds.has(kind)) return limits.shape.replicas > 1
   if (volatileKinds.has(kind)) return mayLosePower(limits.fragileNode, limits)
@@ -123,17 +123,17 @@ function drawNode(random: Seeded, kind: FaultKind, limits: FaultLimits): number 
   return needsFragile ? limits.fragileNode : node
 }
 
-/** A node that has just recovered often meets the next fault within this time. */
+/** The next fault often hits a node within this time after it has recovered. */
 const relapseMs: Millis = 2000
-/** Long enough for a cluster to become whole again. */
+/** Maximum pause between faults, which is long enough for the cluster to recover fully. */
 const longestPauseMs: Millis = 15_000
 
 /** Faults that wait for a write begin within one of these times after it. */
 const inFlightMs: readonly Millis[] = [3, 15, 80]
 
 /**
- * Draws a schedule. About half of the kinds are left out, so that frequent faults do not hide rare ones. Many faults
- * begin while something is written, during another one or soon after it: most bugs need that.
+ * Generates a fault schedule. About half of the fault kinds are omitted, so that frequent faults do not mask rare ones.
+ * Many faults begin during a write, during another fault, or soon after one, because most bugs need such timing.
  */
 export function drawFaults(random: Seeded, limits: FaultLimits): readonly PlannedFault[] {
   const kinds = faultKinds
@@ -179,7 +179,7 @@ const lastingKinds: readonly FaultKind[] = [
   'restored-snapshot',
 ]
 
-/** `last-replica` stops all brokers but one. Only dedicated controllers keep their quorum through that. */
+/** `last-replica` stops all brokers but one. It needs dedicated controllers, so that the quorum survives. */
 export type LastingFault = PlannedFault | 'last-replica'
 
 /** Draws a fault that begins when the cluster has recovered from all others; undefined for a single node. */
@@ -196,7 +196,7 @@ export function drawUpgrade(random: Seeded, { beginMs, endMs }: FaultLimits): Pl
   return { atMs, holdMs: random.below(5000), kind: 'rolling-restart', node: 0, size: 0, afterWriteMs: undefined }
 }
 
-/** These happen to all nodes. */
+/** Faults that affect all nodes. */
 const commonKinds: ReadonlySet<FaultKind> = new Set([
   'kill-all',
   'power-all',
@@ -205,7 +205,7 @@ const commonKinds: ReadonlySet<FaultKind> = new Set([
   'slow-clients',
 ])
 
-/** In words, for the trace. */
+/** Describes a fault for the trace. */
 export function describeFault({ kind, node, holdMs }: PlannedFault): string {
   const duration = holdMs === Infinity ? 'that lasts' : `for ${holdMs} ms`
   return `${kind}${commonKinds.has(kind) ? '' : ` node ${node + 1}`} ${duration}`

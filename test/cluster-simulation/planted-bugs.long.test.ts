@@ -1,4 +1,4 @@
-/** The ordinary seeds find every planted bug. histories.long.test.ts shows that the same seeds pass without one. */
+/** Checks that the fixed seeds detect every planted bug. histories.long.test.ts shows that they pass without a bug. */
 import t from 'tap'
 import { loadSimulator } from './bundle.ts'
 import { findBug, ordinarySeeds } from './find-bug.ts'
@@ -7,7 +7,7 @@ import { switchable } from './switches.ts'
 
 t.setTimeout(3_600_000)
 
-// One bundle and one process for all bugs, since the first histories pay for compiling.
+// All bugs share one bundle and one process, because JIT compilation makes the first histories slow.
 const simulate = await loadSimulator('planted bugs', switchable(mutants))
 
 for (const { name, about } of mutants) {

@@ -1,4 +1,4 @@
-/** Demands that a cluster works: every partition accepts writes and serves all its records, and so do new topics. */
+/** Checks liveness: every partition, including those of new topics, must accept writes and serve all its records. */
 import { throwError } from '../../lib/client/admin/changes.ts'
 import { commitOffsets } from '../../lib/client/admin/group-offsets.ts'
 import { createTopics } from '../../lib/client/admin/topics.ts'
@@ -13,7 +13,7 @@ import type { SimulatedNode } from './cluster.ts'
 import type { Scene } from './faults/scene.ts'
 import { eventually, type JobPorts, readTopic } from './jobs/job.ts'
 
-/** Twice the longest timeout after which a broken node is left behind, `replica.lag.time.max.ms`. */
+/** Twice `replica.lag.time.max.ms`, the longest timeout for which a faulty node can block progress. */
 export const progressMs: Millis = 60_000
 const attemptMs: Millis = 8000
 
@@ -38,7 +38,7 @@ export async function stopAndWait(node: SimulatedNode, { cluster }: Scene, { clo
   while (!hasStopped) await delay(clock, 200)
 }
 
-/** Clients that have to get their work done. */
+/** Clients whose requests must succeed within a time limit. */
 export class Progress {
   readonly #ports: JobPorts
   /** The topics to write and read, and their numbers of partitions. */
@@ -51,7 +51,7 @@ export class Progress {
     this.#topics = new Map([[ports.topic, ports.partitions]])
   }
 
-  /** Demands a write and a read of every partition, and an offset commit. A new topic has three partitions. */
+  /** Requires a write and a read on every partition, and an offset commit, to succeed. `newTopic` gets 3 partitions. */
   demandWrites(when: string, newTopic: string | undefined): Promise<void> {
     return this.#demand(when, async (cluster) => {
       if (newTopic !== undefined && !this.#topics.has(newTopic)) {
@@ -73,7 +73,7 @@ export class Progress {
     })
   }
 
-  /** Demands a read of every partition. */
+  /** Requires a read of every partition to succeed. */
   demandReads(when: string): Promise<void> {
     return this.#demand(when, (cluster) => Promise.all(this.#partitions.map((place) => this.#read(cluster, place))))
   }
@@ -112,7 +112,7 @@ export class Progress {
     const gap = records.findIndex(({ offset }, at) => offset !== at)
     if (gap >= 0) fail(`${topic}/${partition} lacks the record at offset ${gap}`)
     for (const { offset, value } of expected) {
-      // A deposed leader may not know the newest records.
+      // A deposed leader may not have the latest records.
       if (offset >= end) throw new Error(`${topic}/${partition} ends at ${end}, but offset ${offset} was acknowledged`)
       if (String(records[offset]?.value) !== value) fail(`${topic}/${partition} has another record at offset ${offset}`)
     }

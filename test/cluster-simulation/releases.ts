@@ -3,7 +3,7 @@ import { resolveConfig } from '../../lib/config/resolve.ts'
 import { startNode } from '../../lib/node/start/start.ts'
 import { loadCodecs } from '../../lib/protocol/records/codecs.ts'
 
-/** What starts a node. */
+/** The entry points of a Samsa release that are needed to start a node. */
 export interface Release {
   readonly resolveConfig: typeof resolveConfig
   readonly startNode: typeof startNode
@@ -13,5 +13,5 @@ export interface Release {
 
 export const current: Release = { resolveConfig, startNode, loadCodecs }
 
-/** What nodes are upgraded from. edits.ts puts it in, if there is one. */
+/** The release that nodes are upgraded from. edits.ts sets it for upgrade runs. */
 export const earlier: Release | undefined = undefined

@@ -1,4 +1,4 @@
-/** Runs the history of one seed: a cluster, its clients, and what happens to them. */
+/** Runs the history of one seed: a cluster, its clients and its faults. */
 import { systemClock } from '../../lib/common/system-ports.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
@@ -33,45 +33,45 @@ import { playWrongDisk } from './wrong-disks/scenario.ts'
 import { Causes } from './world/causes.ts'
 import { currentWorld, World } from './world/world.ts'
 
-/** What a history came to. */
+/** The result of a history. */
 export interface Outcome {
   readonly seed: number
   readonly failure: string | undefined
-  /** Equal for equal histories. */
+  /** A hash of the history, which is equal for identical runs. */
   readonly hash: string
   readonly events: number
   readonly simulatedMs: Millis
-  /** All that the seed has. */
+  /** All faults in the seed's plan. */
   readonly faults: readonly PlannedFault[]
-  /** Numbers of events by the code that caused them, if wanted. */
+  /** Event counts by the code that caused them, if `wantsCauses` is set. */
   readonly causes: ReadonlyMap<string, number> | undefined
 }
 
 export interface SimulationOptions {
-  /** Gets a line for everything that happens. */
+  /** Receives each line of the trace. */
   readonly print?: (line: string) => void
-  /** Indexes of the faults that happen; by default all. */
+  /** Indexes of the faults to inject. By default, all are injected. */
   readonly only?: readonly number[]
-  /** Another number gives the same work and faults with other delays. */
+  /** Varies the random delays, but not the workload or the faults. */
   readonly luck?: number
-  /** The planted bug that counts, of those in the bundle. */
+  /** The name of the planted bug to enable. */
   readonly bug?: string
-  /** Plays this case of the matrix test instead of the seed's work and faults. */
+  /** Runs this case of the wrong-disk matrix instead of the seed's workload and faults. */
   readonly wrongDisk?: WrongDiskCase
-  /** Whether to count what causes events, which takes time. */
+  /** Whether to count events by cause, which slows down the run. */
   readonly wantsCauses?: boolean
 }
 
 export type Simulate = (seed: number, options?: SimulationOptions) => Promise<Outcome>
 
-/** How long it may take until everything works again after the last fault. */
+/** Time limit for the cluster to recover after the last fault. */
 const recoveryMs: Millis = 60_000
-/** Several times as many as usual: more mean that something is repeated without a pause. */
+/** Event limit, several times the usual count. Exceeding it indicates a loop without a backoff. */
 const mostEvents = 400_000
-/** How soon a node is started again that ended by itself. */
+/** Delay before a node that has exited is restarted. */
 const restartMs: Millis = 1000
 
-/** What all runs have in common. */
+/** Options of the chaos run that are the same in all histories. */
 const runOptions = {
   recoveryMs,
   kinds: [],
@@ -126,7 +126,7 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
   }
   const faults = only === undefined ? plan.faults : plan.faults.filter((_, index) => only.includes(index))
   print?.(`plan: ${JSON.stringify({ ...plan, faults: faults.length, moments: undefined, steadyMoments: undefined })}`)
-  // Samsa makes many errors while nodes are down, and their stacks take time.
+  // Samsa creates many errors while nodes are down, and capturing their stack traces is slow.
   const { stackTraceLimit } = Error
   if (print === undefined) Error.stackTraceLimit = 0
   const world = new World(seed + luck * 2 ** 24, (owner, error) =>
@@ -250,7 +250,7 @@ async function runClients(seed: number, plan: Plan, scene: Scene, ports: JobPort
   await compareReplicas(ports, recoveryMs)
 }
 
-/** Waits for the topic of the run, which they use. */
+/** Starts the jobs once the topic of the chaos run exists, because they use it. */
 async function startJobs(names: readonly JobName[], ports: JobPorts): Promise<readonly Finish[]> {
   const client = ports.newClient()
   await client.retry(
@@ -261,7 +261,7 @@ async function startJobs(names: readonly JobName[], ports: JobPorts): Promise<re
   return Promise.all(names.map((name) => jobs[name](ports)))
 }
 
-/** The run injects no faults of its own. */
+/** Returns the dependencies of the chaos run, which injects no faults itself. */
 function chaosPorts(cluster: SimulatedCluster, append: (line: string) => void): ChaosPorts {
   const nothing = (): Promise<void> => Promise.resolve()
   return {

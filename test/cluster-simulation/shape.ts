@@ -1,6 +1,6 @@
 /** The kinds of clusters that are simulated. */
 
-/** The nodes of a cluster, and how many of them keep each partition. */
+/** The nodes of a cluster, and its replication factor. */
 export interface Shape {
   /** `process.roles` of the nodes 1, 2, and so on. */
   readonly roles: readonly ('broker' | 'controller' | 'both')[]

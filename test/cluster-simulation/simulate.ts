@@ -1,19 +1,19 @@
 /**
- * Runs the history of one seed, or of many until one fails. Prints the results, and the command that repeats a failure.
+ * Runs one seed, or many until one fails. Prints the results, and the command that reproduces a failure.
  *
  *   npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
  *
- * With --upgrade, nodes begin with the release whose sources are in the folder.
+ * With --upgrade, nodes start on the release whose sources are in the folder.
  *
- * With --wrong-disk TEXT, the cases of wrong-disks/cases.ts run whose names contain the text, instead of seeds.
+ * With --wrong-disk TEXT, runs the cases in wrong-disks/cases.ts whose names contain TEXT, instead of seeds.
  *
  * With --seed:
- *   --trace       everything that happens
- *   --shrink      looks for the fewest faults with which it still fails
- *   --only 3,8    only these of its faults
- *   --luck N      other delays
- *   --bug NAME    with a planted bug of mutants.ts
- *   --causes      which code causes how many events
+ *   --trace       prints every event
+ *   --shrink      searches for the smallest set of faults that still fails
+ *   --only 3,8    injects only the faults with these indexes
+ *   --luck N      varies the random delays
+ *   --bug NAME    enables a planted bug from mutants.ts
+ *   --causes      counts events by the code that caused them
  */
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './bundle.ts'
@@ -50,9 +50,9 @@ const simulate = await loadSimulator(bug, [
 ])
 const given = (bug === undefined ? '' : ` --bug ${bug}`) + (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
 const common: SimulationOptions = bug === undefined ? {} : { bug }
-/** Delays that --shrink tries before it keeps a fault. */
+/** Number of delay variations that --shrink tries before it keeps a fault. */
 const mostLuck = 3
-/** A long run shows its progress. */
+/** A long run prints a progress line after this many seeds. */
 const seedsPerLine = 100
 
 function report({ seed, failure }: Outcome, how = ''): void {
@@ -61,8 +61,8 @@ function report({ seed, failure }: Outcome, how = ''): void {
 }
 
 /**
- * Leaves out faults, at first many at once, as long as the history still fails. Without a fault all later delays are
- * others, which may hide the failure, so some more are tried.
+ * Removes faults, in large groups at first, as long as the history still fails. Removing a fault changes all later
+ * delays, which may hide the failure, so several delay variations are tried.
  */
 async function shrink({ seed, faults, failure }: Outcome, only = faults.map((_, index) => index)): Promise<void> {
   let kept = only

@@ -1,13 +1,13 @@
 /**
- * Plants many bugs in one bundle: functions with a bug get a second body, and `globalThis.plantedBug` names the bug
- * that counts. So Samsa is compiled once, and not again for each bug.
+ * Plants many bugs in one bundle, so that Samsa is compiled only once. Each affected function gets an alternative body,
+ * and `globalThis.plantedBug` selects the active bug.
  */
 import { readFileSync } from 'node:fs'
 import ts from 'typescript'
 import type { Edit } from '../support/mutation.ts'
 import type { Mutant } from './mutant.ts'
 
-/** The innermost function around a change. */
+/** The body of the innermost function that contains a change. */
 interface Place {
   readonly start: number
   readonly end: number
@@ -19,7 +19,7 @@ interface Variant extends Place {
   readonly text: string
 }
 
-/** Edits of the files that the mutants are in. Raises Error when a text to change is not there exactly once. */
+/** Returns edits that add all mutants to their files. Throws unless each text to replace occurs exactly once. */
 export function switchable(mutants: readonly Mutant[]): readonly Edit[] {
   const files = [...new Set(mutants.map(({ file }) => file))]
   return files.map((file) => {
@@ -36,7 +36,7 @@ function variantsOf({ name, file, edits }: Mutant, text: string, tree: ts.Source
   const changes = edits.map(([find, replace]) => {
     const at = text.indexOf(find)
     if (at < 0 || text.includes(find, at + 1)) throw new Error(`mutant ${name}: not once in ${file}: ${find}`)
-    // What both have in common may lie outside of the function.
+    // Strip the common prefix and suffix of the two texts, which may extend outside the function.
     let before = 0
     while (before < find.length && find[before] === replace[before]) before++
     let after = 0
@@ -71,7 +71,7 @@ function functionAround(tree: ts.SourceFile, from: number, to: number): Place {
   return found
 }
 
-/** The text from `from` to `to`, in which functions choose between their bodies. */
+/** Returns the source from `from` to `to`, rewritten so that each affected function selects its body at run time. */
 function withVariants(text: string, variants: readonly Variant[], from: number, to: number): string {
   const inside = variants.filter(({ start, end }) => start >= from && end <= to)
   const outermost = inside.filter((one) => !inside.some(({ start, end }) => start < one.start && end >= one.end))
@@ -85,7 +85,7 @@ function withVariants(text: string, variants: readonly Variant[], from: number, 
     const isPlanted = (name: string): string => `globalThis.plantedBug === '${name}'`
     result += text.slice(at, start)
     result += isBlock
-      ? // A body may end without returning, and must not run into the next one.
+      ? // A body may end without returning, and must not fall through to the next one.
         `{ ${own.map((one) => `if (${isPlanted(one.name)}) { ${one.text} return }`).join('\n')}\n${usual.slice(1)}`
       : `(${own.map((one) => `${isPlanted(one.name)} ? (${one.text}) : `).join('')}(${usual}))`
     at = end

@@ -1,4 +1,4 @@
-/** Faults of disks: slow, stalled, full, failing and corrupt ones. */
+/** Disk faults: slow, stalled, full, failing and corrupt disks. */
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { SimulatedNode } from '../cluster.ts'
 import type { Disk } from '../world/disk.ts'
@@ -6,10 +6,10 @@ import type { Machine } from '../world/process.ts'
 import type { World } from '../world/world.ts'
 import type { Injector, Scene } from './scene.ts'
 
-/** Interval at which the system writes and evicts pages of a failing disk. */
+/** Interval at which the kernel writes back and evicts the pages of a failing disk. */
 const writeBackMs: Millis = 400
 
-/** Returns a function that ends the fault. The machine may have another disk by then. */
+/** Slows down a disk. Returns a function that ends the fault, even if the disk has been replaced by then. */
 export function slowDisk(machine: Machine, delayMs: Millis): () => void {
   const usual = machine.disk.delayMs
   machine.disk.delayMs = delayMs
@@ -30,7 +30,7 @@ export const diskFaults = {
     disk.isFull = true
     return () => void (disk.isFull = false)
   },
-  // The node recovers before the controller hears of it, so retries reach the replica that rolled their batch back.
+  // The node recovers before the controller notices, so retries reach the same replica that rolled their batch back.
   'briefly-full-disk'({ machine: { disk } }) {
     disk.isFullOnce = true
     return () => void (disk.isFullOnce = false)
@@ -44,7 +44,7 @@ export const diskFaults = {
       later(writeBackMs, writeBack)
     }
     disk.files.isFailing = true
-    // In the other half of the faults, the pages that were not written stay in memory.
+    // Half of these faults evict the unwritten pages. The other half leave them in the page cache.
     if (size > 0.5) later(writeBackMs, writeBack)
     return () => {
       isOver = true
@@ -54,7 +54,7 @@ export const diskFaults = {
   'damaged-disk'(node, { holdMs }, scene) {
     const { disk } = node.machine
     scene.cluster.stop(node, (how) => {
-      // What a killed process has just written looks like a write that was cut off.
+      // Corrupt the disk only after a graceful shutdown. After a kill, corrupt recent data looks like a torn write.
       if (how === 'stopped') scene.trace(`node ${node.id}`, damage(disk, scene.world))
       scene.cluster.start(node)
     })
@@ -64,7 +64,7 @@ export const diskFaults = {
     const { disk } = node.machine
     const { random } = scene.world
     const sizes = journalsOf(disk).map((name) => [name, disk.files.sizeOf(name) ?? 0] as const)
-    // Only before newer entries: damage at the very end looks like a write that was cut off.
+    // Corrupt only data that newer entries follow, because corruption at the very end looks like a torn write.
     scene.later(1500, () => {
       for (const [name, bytes] of sizes.filter(([path, before]) => (disk.files.sizeOf(path) ?? 0) > before))
         for (let flips = 0; flips < 1 + size * 8; flips++)
@@ -77,7 +77,7 @@ export const diskFaults = {
 const journalsOf = ({ files }: Disk): readonly string[] =>
   files.names.filter((name) => name.endsWith('.journal') && (files.sizeOf(name) ?? 0) > 0)
 
-/** Flips a bit of a journal file, or cuts its end off. Returns a description for the trace. */
+/** Flips a bit in a journal file, or truncates the file. Returns a description for the trace. */
 function damage(disk: Disk, { random }: World): string {
   const journals = journalsOf(disk)
   if (journals.length === 0) return 'has no records to damage'

@@ -1,4 +1,4 @@
-/** Faults of the network. Each ends on its own, so that overlapping faults last as long as they were planned. */
+/** Network faults. Each ends independently, so that overlapping faults last as long as planned. */
 import type { SimulatedNode } from '../cluster.ts'
 import { endAll, type Injector, othersOf, type Scene } from './scene.ts'
 
@@ -23,7 +23,7 @@ export const linkFaults = {
       ),
     )
   },
-  // Both still reach the other nodes, but either may be the active controller.
+  // Both nodes can still reach the rest of the cluster, but either of them may be the active controller.
   'cut-link'(node, { size, holdMs }, scene) {
     const others = othersOf(node, scene)
     const other = others[Math.floor(size * others.length)] as SimulatedNode
@@ -39,7 +39,7 @@ export const linkFaults = {
       ]),
     )
   },
-  // Requests wait on connections that their clients have given up, and arrive after the retries.
+  // Requests are held up on connections that their clients have abandoned, and arrive after the retries.
   'clients-cut': (node, { size }, { world: { network }, clients }) =>
     endAll([
       ...(size < 0.7 ? [network.cut(clients, node.machine)] : []),

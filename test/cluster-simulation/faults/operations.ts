@@ -1,4 +1,4 @@
-/** Actions of an operator that disturb a cluster, intended ones and mistakes. */
+/** Operator actions that disrupt a cluster, both routine operations and mistakes. */
 import type { SimulatedNode } from '../cluster.ts'
 import type { PlannedFault } from '../planned-fault.ts'
 import type { Disk } from '../world/disk.ts'
@@ -17,7 +17,7 @@ function drain(node: SimulatedNode, { cluster, operator, replicas }: Scene): () 
  */
 function startFrom(copy: Disk | undefined, node: SimulatedNode, { size }: PlannedFault, scene: Scene): void {
   const { cluster, world, later } = scene
-  // The faults that corrupt a disk also plan its repair, which a copy would undo.
+  // Do not restore a corrupt copy, because that would undo the repair that the corrupting fault has scheduled.
   if (copy?.isDamaged === true) return cluster.start(node)
   cluster.replaceDisk(node, copy)
   for (const restarted of size < 0.5 || copy?.isSnapshot === true ? [node] : cluster.nodes) {
@@ -28,7 +28,7 @@ function startFrom(copy: Disk | undefined, node: SimulatedNode, { size }: Planne
 
 export const operatorFaults = {
   reassignment: (node, _, scene) => drain(node, scene),
-  // The node never learns that its replicas were gone, and the others compact as if it did not exist.
+  // The node is down while its replicas are moved away and back, so the other replicas compact without waiting for it.
   'returning-replica'(node, { size }, scene) {
     scene.cluster.kill(node)
     const moveBack = drain(node, scene)

@@ -1,4 +1,4 @@
-/** Faults of processes and their machines: kills, power losses, pauses and wrong clocks. */
+/** Process and machine faults: kills, power losses, pauses and clock skew. */
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { SimulatedNode } from '../cluster.ts'
 import { mainTopic } from '../plan.ts'
@@ -6,22 +6,22 @@ import { slowDisk } from './disks.ts'
 import { cutOff } from './links.ts'
 import { endAll, type Injector, longestWaitMs, othersOf, type Scene } from './scene.ts'
 
-/** The share of unflushed data that survives a power loss. Often nothing does, on any machine. */
+/** Returns the fraction of unflushed data that survives a power loss. Often it is zero, on all affected machines. */
 const survivingShare = (size: number): number => Math.max(0, 2 * size - 1)
 
-/** About as many events as a node needs to open its store, and then to register. */
+/** Approximate numbers of events that a node needs to open its store, and then to register. */
 const eventsOfRecovery = 60
 const eventsOfRegistration = 40
-/** A later truncation belongs to another fault. */
+/** A truncation that happens longer than this after a link has healed is attributed to a different fault. */
 const longestRejoinMs: Millis = 8000
 
-/** Ends the process, and takes its unflushed data too where acknowledged records survive that. */
+/** Kills the process. Also cuts the power, if that cannot lose acknowledged records. */
 function crash(node: SimulatedNode, { cluster, mayLosePower }: Scene): void {
   if (mayLosePower(node)) cluster.losePower(node, 0)
   else cluster.kill(node)
 }
 
-/** Kills a running node, at times with a power loss, and starts it again soon. */
+/** Kills a running node, sometimes with a power loss, and restarts it shortly afterwards. */
 function crashAndRestart(node: SimulatedNode, scene: Scene): void {
   const { cluster, world, later } = scene
   if (node.process?.isAlive !== true) return
@@ -30,7 +30,7 @@ function crashAndRestart(node: SimulatedNode, scene: Scene): void {
   later(world.random.below(1000), () => cluster.start(node))
 }
 
-/** Lets a node that has just been started crash at some step of its recovery or its registration. */
+/** Crashes a node that has just been started at a random step of its recovery or registration. */
 export function interruptStart(node: SimulatedNode, scene: Scene): void {
   const { world, internals, later } = scene
   const { process } = node
@@ -102,7 +102,7 @@ export const processFaults = {
       later(longestWaitMs, crashAll)
     }
   },
-  // Whatever only this node has told its clients is known to nobody else.
+  // The node is isolated and then killed, so no other node knows what it last told its clients.
   'last-words'(node, { size }, scene) {
     const heal = cutOff(node, othersOf(node, scene), scene)
     return () => {
@@ -111,7 +111,7 @@ export const processFaults = {
       scene.later(500 + size * 6000, () => scene.cluster.start(node))
     }
   },
-  // The others have records that this node does not know, and it leads while they are away.
+  // The node misses records while it is isolated. The other nodes are then killed, so it may lead without them.
   'left-behind'(node, { size }, scene) {
     const others = othersOf(node, scene)
     const heal = cutOff(node, others, scene)

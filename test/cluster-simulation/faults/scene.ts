@@ -12,26 +12,26 @@ export interface Scene {
   readonly cluster: SimulatedCluster
   readonly operator: Operator
   readonly internals: Internals
-  /** The machine of all clients but the operator. */
+  /** The machine that runs all clients except the operator. */
   readonly clients: Machine
   /** The replication factor of all topics. */
   readonly replicas: number
-  /** Whether acknowledged records survive if this node loses what it has not flushed. */
+  /** Whether acknowledged records survive if this node loses its unflushed data. */
   readonly mayLosePower: (node: SimulatedNode) => boolean
   readonly trace: Trace
   readonly later: (delayMs: Millis, run: () => void) => void
 }
 
-/** Begins a fault of a node, and returns a function that ends it. */
+/** Injects a fault into a node, and returns a function that ends the fault. */
 export type Injector = (node: SimulatedNode, fault: PlannedFault, scene: Scene) => () => void
 
-/** How long a fault waits for a write. */
+/** Maximum time that a fault waits for a disk write. */
 export const longestWaitMs: Millis = 1000
 
 export const othersOf = (node: SimulatedNode, { cluster }: Scene): readonly SimulatedNode[] =>
   cluster.nodes.filter((other) => other !== node)
 
-/** Combines the ends of several faults. */
+/** Returns a function that ends several faults at once. */
 export const endAll = (ends: readonly (() => void)[]) => (): void => {
   for (const end of ends) end()
 }

@@ -15,7 +15,7 @@ const injectors: Readonly<Record<FaultKind, Injector>> = {
   ...operatorFaults,
 }
 
-/** Begins a fault now, and returns a function that ends it. */
+/** Injects a fault immediately, and returns a function that ends it. */
 export function inject(fault: PlannedFault, scene: Scene): () => void {
   scene.trace('FAULT', describeFault(fault))
   const end = injectors[fault.kind](scene.cluster.nodes[fault.node] as SimulatedNode, fault, scene)
@@ -25,7 +25,7 @@ export function inject(fault: PlannedFault, scene: Scene): () => void {
   }
 }
 
-/** Lets each fault begin and end at its time. */
+/** Schedules the start and the end of each fault. */
 export function schedule(faults: readonly PlannedFault[], scene: Scene): void {
   const { cluster, later } = scene
   for (const fault of faults) {
@@ -41,7 +41,7 @@ export function schedule(faults: readonly PlannedFault[], scene: Scene): void {
   }
 }
 
-/** Interrupts half of the starts before `endMs`, including the first ones, which format the directories. */
+/** Crashes half of the node startups before `endMs`, including the first ones, which format the data directories. */
 export function interruptStarts(scene: Scene, endMs: Millis): void {
   const { cluster, world } = scene
   cluster.onStart = (node) => {

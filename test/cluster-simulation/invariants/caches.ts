@@ -1,4 +1,4 @@
-/** The caches of each store stay within their limits. The bytes are counted where they are held, not by the cache. */
+/** Checks that the caches of each store stay within their limits, by counting the bytes independently of the cache. */
 import { cachedPages, type Plan } from '../plan.ts'
 import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
 
@@ -16,7 +16,7 @@ export function caches(internals: Internals, { tailCacheBytes }: Plan, fail: Fai
   }
 }
 
-/** Batches that are not stored yet must stay in memory, whatever the limit. */
+/** Returns a log's cached bytes, excluding batches that are not stored yet, which stay in memory despite the limit. */
 function evictableBytes({ log }: LiveReplica): number {
   let sum = 0
   for (const { end, bytes } of log.tail.from(0)) if (end <= log.storedEndOffset) sum += bytes.length

@@ -1,6 +1,7 @@
 /**
- * Committed and acknowledged records are where the configs promise: stored by every in-sync replica, and on its disk if
- * acknowledgements wait for flushes. A violation is found at once, without a crash at the right moment.
+ * Checks that committed and acknowledged records are as durable as the configs promise: stored by every in-sync
+ * replica, and flushed if acknowledgements wait for flushes. A violation is detected immediately, so no well-timed
+ * crash is needed to expose it.
  */
 import { type LeaderEpoch, type Offset, partitionKey, type TopicPartition } from '../../../lib/common/ids.ts'
 import { baseOffset, nextOffset } from '../../../lib/common/record-batch.ts'
@@ -34,7 +35,7 @@ export class Durability implements Invariants {
   readonly #fail: Fail
   readonly #committed = new Map<string, Committed>()
   readonly #incompleteLeaders = new Map<Partition, { readonly end: Offset; readonly problem: string }>()
-  /** Batches that have not been looked for on the disk yet. */
+  /** Batches whose durability has not been checked yet. */
   readonly #unchecked = new Map<LogState, readonly BatchEntry[]>()
   readonly #checkedTo = new Map<Journal, Position>()
 
@@ -44,7 +45,7 @@ export class Durability implements Invariants {
     this.#fail = fail
   }
 
-  /** A start must not rely on pages that an earlier process has failed to write. */
+  /** Checks that a starting node does not rely on pages that an earlier process failed to write. */
   storeOpened({ journal }: NodeLogStore): void {
     this.journalSynced(journal)
   }
@@ -73,7 +74,7 @@ export class Durability implements Invariants {
     if (log.logEndOffset >= committed.end) return
     const { id, machine } = this.#internals.node
     const problem = `node ${id} leads ${name} with a log that ends at ${log.logEndOffset}, but the records below ${committed.end} are committed`
-    // Nobody can know that before a follower compares the logs, and then the leader must lose without a commit.
+    // A restored snapshot is undetectable until a follower compares logs. The leader must not commit before that.
     if (machine.disk.isSnapshot) this.#incompleteLeaders.set(partition, { end: log.logEndOffset, problem })
     else this.#fail(problem)
   }
@@ -126,7 +127,7 @@ export class Durability implements Invariants {
   }
 }
 
-/** Explains why a power loss could take a part of a journal; undefined if it would survive. */
+/** Explains why a power loss could lose a range of the journal. Returns undefined if the range is durable. */
 function whyVolatile({ machine }: SimulatedNode, journal: Journal, from: Position, to: Position): string | undefined {
   for (const { name, first, end } of journal.files) {
     const [start, stop] = [Math.max(from, first), Math.min(to, end)]

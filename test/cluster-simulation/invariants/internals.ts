@@ -1,4 +1,4 @@
-/** The stores and replicas of the running nodes, as the probes have reported them. */
+/** Tracks the stores and replicas of the running nodes, as reported by the probes. */
 import { type NodeId, type Offset, partitionKey, type TopicPartition } from '../../../lib/common/ids.ts'
 import type { Partition } from '../../../lib/node/broker/partition.ts'
 import type { NodeLogStore } from '../../../storage/log/log-store.ts'
@@ -17,15 +17,15 @@ export interface LiveReplica {
   readonly log: StoredLog
 }
 
-/** A group of invariants. It checks at the events of the probes, and in regular sweeps over all nodes. */
+/** A group of invariants, checked on probe events and in periodic sweeps over all nodes. */
 export interface Invariants extends Partial<Probes> {
   sweep?(): void
 }
 
-/** Reports a broken invariant. */
+/** Reports an invariant violation. */
 export type Fail = (why: string) => void
 
-/** An event inside of a node after which a fault is most likely to reveal a bug. */
+/** An event inside a node after which a fault is most likely to expose a bug. */
 export type CriticalMoment = 'store opened' | 'log shortened'
 
 interface Inside {
@@ -33,7 +33,7 @@ interface Inside {
   readonly partitions: Map<string, Partition>
 }
 
-/** One per simulation. */
+/** The internal state of all nodes of one simulation. */
 export class Internals implements Invariants {
   readonly #cluster: SimulatedCluster
   readonly #byProcess = new Map<Process | undefined, Inside>()
@@ -44,7 +44,7 @@ export class Internals implements Invariants {
     this.#cluster = cluster
   }
 
-  /** The node whose process runs now. */
+  /** The node whose process is currently running. */
   get node(): SimulatedNode {
     const { current } = currentWorld().events
     const node = [...this.#cluster.nodes, ...this.#cluster.clones].find(({ machine }) => machine === current.machine)
@@ -65,7 +65,7 @@ export class Internals implements Invariants {
     this.#reached('log shortened')
   }
 
-  /** Calls back when the node next reaches this moment. */
+  /** Calls `call` the next time that the node reaches this moment. */
   onNext(node: SimulatedNode, moment: CriticalMoment, call: () => void): void {
     this.#waiting.push({ node, moment, call })
   }
@@ -103,8 +103,8 @@ export class Internals implements Invariants {
   }
 
   /**
-   * Returns the replicas that a leader counts as in sync, if they agree. A leader may not know yet that a replica has
-   * restarted and left the ISR. Returns none for a follower.
+   * Returns the replicas that are in the ISR according to both the leader and themselves. A leader may not know yet
+   * that a replica has restarted and left the ISR. Returns an empty list for a follower.
    */
   inSyncReplicas({ role, image, topicPartition, leaderEpoch }: Partition): readonly LiveReplica[] {
     return (role === 'leader' ? (image?.isr ?? []) : [])

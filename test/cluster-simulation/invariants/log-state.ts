@@ -1,6 +1,6 @@
 /**
- * The state that a log derives from its batches agrees with the log, and with every replica that has the same batches.
- * A wrong state does harm only once its replica leads and a client depends on it.
+ * Checks that the state derived from a log's batches agrees with the log, and with every replica that has the same
+ * batches. Clients would notice a wrong state only after its replica became the leader.
  */
 import { addTo } from '../../../lib/common/lists.ts'
 import { type Offset, partitionKey } from '../../../lib/common/ids.ts'

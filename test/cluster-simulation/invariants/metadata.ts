@@ -1,4 +1,4 @@
-/** Metadata images at the same offset are equal, however they were built, and no producer id is issued twice. */
+/** Checks that metadata images at the same offset are equal on all nodes, and that no producer id is issued twice. */
 import type { NodeId, Offset, ProducerId } from '../../../lib/common/ids.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
@@ -19,7 +19,8 @@ export class Metadata implements Invariants {
   metadataReplayed(image: MetadataImage): void {
     const { id } = this.#internals.node
     const first = this.#images.get(image.endOffset)
-    // A voter that runs on a snapshot can form a quorum with one that lags, and replace entries (docs/recovery.md).
+    // A voter restored from a disk snapshot can form a quorum with a lagging voter and replace entries
+    // (docs/recovery.md).
     const isReplaced = first?.image.epoch !== image.epoch && this.#internals.hasSnapshotDisk
     if (first === undefined || isReplaced) {
       this.#images.set(image.endOffset, { id, image })
@@ -37,13 +38,13 @@ export class Metadata implements Invariants {
   }
 }
 
-/** Images have plain maps and layered ones. */
+/** Recognizes both plain and layered maps, since images contain both. */
 const isMap = (value: object): value is ReadonlyMap<unknown, unknown> => 'get' in value && 'size' in value
 
 const fieldsOf = (value: object): Readonly<Record<string, unknown>> =>
   (isMap(value) ? Object.fromEntries(value) : value) as Readonly<Record<string, unknown>>
 
-/** Returns the path and the values of a difference; undefined if there is none. The order of maps does not count. */
+/** Returns the path and values of the first difference, or undefined if there is none. Map order is ignored. */
 function firstDifference(one: unknown, other: unknown): string | undefined {
   if (one === other) return undefined
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null)

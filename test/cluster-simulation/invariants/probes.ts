@@ -1,7 +1,7 @@
 /**
- * Reports what happens inside of nodes. Public methods of their classes are wrapped when the simulator is loaded, and
- * bundle.ts lets the broker import two functions from here. Nodes of an earlier release have classes of their own, and
- * report nothing.
+ * Reports events inside nodes. Public methods of Samsa's classes are wrapped when the simulator is loaded, and
+ * bundle.ts makes the broker import two functions from this file. Nodes of an earlier release use their own classes, so
+ * they report nothing.
  */
 import type { Offset, ProducerId, TopicPartition } from '../../../lib/common/ids.ts'
 import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
@@ -18,14 +18,14 @@ import { LogState } from '../../../storage/log/log-state.ts'
 import { NodeLogStore } from '../../../storage/log/log-store.ts'
 import { StoredLog } from '../../../storage/log/stored-log.ts'
 
-/** The events of nodes. Each is reported while its node's process runs. */
+/** Events inside a node. Each is reported while that node's process is the current one. */
 export interface Probes {
   storeOpened(store: NodeLogStore, keptLogs: boolean): void
   journalSynced(journal: Journal): void
   batchAppended(log: LogState, batch: Buffer, position: Position): void
   /** The log was rolled back or truncated. */
   logShortened(log: StoredLog): void
-  /** The log is deleted or reset on purpose. */
+  /** The log is intentionally deleted or reset. */
   logDropped(log: StoredLog): void
   logStartStored(log: StoredLog, start: Offset): void
   /** Compaction replaces batches below `to`. */
@@ -52,7 +52,7 @@ function report<Name extends keyof Probes>(name: Name, ...args: Parameters<Probe
 
 type Method<Args extends unknown[], Result> = (...args: Args) => Result
 
-/** Calls `probe` after each call of a method that returns. */
+/** Calls `probe` after each call of a method, unless the method throws. */
 function after<Name extends string, Owner extends Record<Name, Method<never[], unknown>>>(
   owner: Owner,
   name: Name,
@@ -67,7 +67,7 @@ function after<Name extends string, Owner extends Record<Name, Method<never[], u
   Object.assign(owner, { [name]: probed })
 }
 
-/** Runs `probe` before the caller continues. Errors are the caller's business. */
+/** Runs `probe` when the promise resolves, before the caller continues. The caller handles rejections. */
 function onSuccess<T>(promise: Promise<T>, probe: (value: T) => void): void {
   promise.then(probe, () => undefined)
 }
@@ -100,7 +100,7 @@ for (const name of ['commitTo', 'install'] as const)
     loader.subscribe((_, image) => report('metadataReplayed', image))
   })
 
-// Like a debugging allocator, so that a use after free shows without a second read at the right moment.
+// Overwrite freed memory, as a debugging allocator does, so that a use after free shows without a well-timed read.
 after(ReusableMemory.prototype, 'giveBack', (_, [memory]) => void memory.fill(0xdb))
 
 export const produce: typeof realProduce = (ports, request) => {
@@ -117,7 +117,7 @@ export const produce: typeof realProduce = (ports, request) => {
 
 export const writeMarkers: typeof realWriteMarkers = (ports, markers) => {
   const writing = realWriteMarkers(ports, markers)
-  // Markers are appended within the call.
+  // The call appends the markers synchronously, so the log end offsets already include them.
   const ends = markers.partitions.map((partition) => ports.replicas.get(partition)?.replica?.log.logEndOffset ?? 0)
   onSuccess(writing, (results) => {
     for (const [at, { topicPartition, error }] of results.entries())

@@ -1,6 +1,7 @@
 /**
- * A node that has lost committed records admits it at every start until the controller knows. Otherwise it would stay
- * eligible, which loses records only if it is elected before it has caught up.
+ * Checks that a node that has lost committed records reports the loss at every start until the controller knows.
+ * Otherwise it would stay eligible for leadership. Clients would notice that only if it were elected before catching
+ * up.
  */
 import { type BrokerEpoch, type NodeId, type Offset, partitionKey } from '../../../lib/common/ids.ts'
 import type { Partition } from '../../../lib/node/broker/partition.ts'
@@ -14,18 +15,18 @@ import type { Fail, Internals, Invariants } from './internals.ts'
 
 /** The state of a disk's logs since the last registration of its broker, by partition key. */
 interface Held {
-  /** Ends of the committed records that the logs have stored. */
+  /** End offsets of the committed records that the logs have stored. */
   readonly ends: Map<string, { readonly name: string; readonly end: Offset }>
   /** Log start offsets that were stored, though perhaps not flushed. */
   readonly starts: Map<string, Offset>
-  /** The boot of the machine in which the starts were stored. */
+  /** The machine's boot count when the log start offsets were stored. */
   boot: number
 }
 
 export class Recovery implements Invariants {
   readonly #internals: Internals
   readonly #fail: Fail
-  /** A store cannot know by itself that it is on another disk; the controller finds that out. */
+  /** Tracked per disk, because only the controller can detect that a node's disk has been replaced. */
   readonly #held = new Map<NodeId, Held & { readonly disk: Disk }>()
   readonly #brokerEpochs = new Map<NodeId, BrokerEpoch>()
 
@@ -73,7 +74,7 @@ export class Recovery implements Invariants {
     const held = this.#own
     if (held.boot !== machine.boot || machine.disk.isDamaged) held.starts.clear()
     held.boot = machine.boot
-    // The registration may clear the ends before the logs are returned.
+    // Take copies, because the registration may clear the end offsets before the logs have been opened.
     const [starts, ends] = [new Map(held.starts), new Map(keptLogs ? held.ends : [])]
     const check = (opened: readonly PartitionLog[]): void => {
       const logs = new Map(opened.map((log) => [partitionKey(log.topicPartition), log]))
@@ -89,7 +90,7 @@ export class Recovery implements Invariants {
         if (found < end) this.#fail(`node ${id} reports no loss, but ${name} ends at ${found} instead of ${end}`)
       }
     }
-    // A full disk may refuse that, and the node then reports it.
+    // Opening a log can fail on a full disk, which the node reports itself.
     Promise.all(store.partitions().map((partition) => store.open(partition))).then(check, () => undefined)
   }
 }

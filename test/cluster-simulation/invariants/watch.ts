@@ -12,7 +12,7 @@ import { Recovery } from './recovery.ts'
 
 const sweepMs: Millis = 1000
 
-/** Call this before the nodes start. */
+/** Installs the invariant checks. Must be called before the nodes start. */
 export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: Fail): void {
   const all: readonly Invariants[] = [
     internals,

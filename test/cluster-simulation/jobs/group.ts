@@ -1,4 +1,4 @@
-/** Consumers that share a group. Members come and go: some leave, others only fall silent. No record may be skipped. */
+/** A consumer group whose members join, leave, or stop responding. The group must not skip any record. */
 import { latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
 import type { RecordChunk } from '../../../lib/client/consumer/fetched-batches.ts'
 import { GroupConsumer } from '../../../lib/client/consumer/group-consumer.ts'
@@ -16,11 +16,11 @@ export const consumerGroup: Job = async (ports) => {
 class Group {
   readonly #ports: JobPorts
   readonly #running: readonly Promise<void>[]
-  /** Up to where the group has read each partition without a gap. */
+  /** For each partition, the offset up to which the group has read without a gap. */
   readonly #read = new Map<number, Offset>()
   #members = 0
   readonly #open = new Set<GroupConsumer>()
-  /** Members no longer come and go. */
+  /** Whether members have stopped joining and leaving. */
   #isCalm = false
   #isOver = false
 

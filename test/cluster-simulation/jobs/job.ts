@@ -1,4 +1,4 @@
-/** What all work beside the records and transactions of a chaos run has in common. */
+/** Shared code for jobs, the client workloads that run alongside the records and transactions of a chaos run. */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
@@ -13,7 +13,7 @@ import { delay } from '../../../lib/tools/chaos/ports.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
 import type { Seeded } from '../../support/seed.ts'
 
-/** What a job works with. */
+/** Dependencies of a job. */
 export interface JobPorts {
   /** The topic of the chaos run. */
   readonly topic: string
@@ -23,29 +23,31 @@ export interface JobPorts {
   /** Returns the offset from which no replica of a partition, such as "keys-0", has been compacted. */
   readonly compactedTo: (name: string) => Offset
   readonly newClient: (connect?: Connect) => Cluster
-  /** Whether the broker at this port was paused or cut off from the quorum at any time since then. */
+  /** Whether the broker at this port was paused or cut off from the quorum at any time after `since`. */
   readonly wasAlone: (port: number, since: Millis) => boolean
-  /** Whether no node runs an earlier release, which may promise less. */
+  /** Whether all nodes run the current release. An earlier release may give weaker guarantees. */
   readonly isUpgraded: () => boolean
   readonly clock: Clock
-  /** See moments.ts. */
+  /** Returns the delay until clients should next be active (see moments.ts). */
   readonly untilNextMoment: () => Millis
   readonly choice: Seeded
-  /** Reports something that must not happen. */
+  /** Reports a violation, which fails the history. */
   readonly fail: (why: string) => void
   readonly trace: (what: string) => void
 }
 
-/** Ends a job after the last fault, and checks its results. `limitMs` is for each thing that it waits for. */
+/** Ends a job after the last fault, and checks its results. `limitMs` is the timeout of each wait. */
 export type Finish = (limitMs: Millis) => Promise<void>
 
-/** Starts work that goes on until it is finished. */
+/** Starts a workload, and returns the function that finishes it. */
 export type Job = (ports: JobPorts) => Promise<Finish>
 
-/** All nodes know a change of metadata within this time, once faults have ended. */
+/** Time within which a metadata change reaches all nodes, once the faults have ended. */
 export const metadataKnownMs: Millis = 1000
 
-/** Repeats a step that may fail, at one in `every` moments. The result ends that. */
+/**
+ * Repeats a step at one in `every` moments on average, and only traces its errors. Returns a function that stops it.
+ */
 export function repeat(ports: JobPorts, name: string, every: number, step: () => Promise<void>): () => Promise<void> {
   const { clock, choice, trace, untilNextMoment } = ports
   let isOver = false
@@ -65,7 +67,7 @@ export function repeat(ports: JobPorts, name: string, every: number, step: () =>
   }
 }
 
-/** Looks until nothing is wrong, or fails with the last problem. An error is a problem, too. */
+/** Polls until `findProblem` finds nothing, or fails with the last problem on timeout. An error counts as a problem. */
 export async function eventually(
   { clock, fail }: JobPorts,
   limitMs: Millis,
@@ -90,7 +92,7 @@ export async function createTopic(
   throwError(await createTopics(cluster, [{ name, partitions: 1, replicationFactor: -1, configs }], timeoutMs))
 }
 
-/** An idempotent producer that outlasts all faults. */
+/** Creates an idempotent producer whose delivery timeout is longer than any fault. */
 export const patientProducer = (cluster: Cluster): BatchingProducer =>
   new BatchingProducer(cluster, { lingerMs: 5, requestTimeoutMs: 2000, deliveryTimeoutMs: 600_000 })
 
@@ -106,7 +108,7 @@ export async function readTopic(
     (await listOffsets(cluster, [{ ...place, timestamp }], 10_000, isolation))[0]?.offset ?? 0
   const start = await offsetAt(earliestTimestamp)
   const end = await offsetAt(latestTimestamp)
-  // The next request on the connection waits for the fetch that is left over.
+  // Keep the wait short, because the last fetch blocks the next request on the connection.
   const consumer = new Fetcher(cluster, { ...readingOptions, maxWaitMs: 50, isolation })
   consumer.assign([{ ...place, offset: start }])
   const records: ConsumedRecord[] = []

@@ -17,7 +17,7 @@ const configs = {
   'delete.retention.ms': '1000',
 }
 const transactionTimeoutMs: Millis = 15_000
-/** Longer than the pause of the cleaner. */
+/** Maximum time that a transaction stays open. Longer than the log cleaner's backoff. */
 const longestOpenMs: Millis = 5000
 
 interface Transaction {
@@ -57,7 +57,7 @@ export const ledger: Job = async (ports) => {
       ),
     )
     if (choice.below(3) === 0) {
-      // A record of another producer closes the segment of the open transaction.
+      // A record from another producer rolls the segment that contains the open transaction.
       await delay(clock, 600)
       await filler.send(topic, { partition: 0, key: Buffer.from('filler'), value: Buffer.from('') })
       await delay(clock, choice.below(longestOpenMs))
@@ -103,7 +103,7 @@ export const ledger: Job = async (ports) => {
   }
 }
 
-/** Returns the last committed value of a key, and those of later transactions whose outcome is unknown. */
+/** Returns the last committed value of a key, and the values of later transactions whose outcome is unknown. */
 function possibleValues(history: readonly Transaction[], key: string): readonly (string | undefined)[] {
   let values: readonly (string | undefined)[] = [undefined]
   for (const { writes, outcome } of history)

@@ -1,11 +1,11 @@
 /** A model of one value that a single client writes, where the outcome of some writes is unknown. */
 
-/** Values are numbers, and each is written once. */
+/** A register whose values are increasing numbers, each written once. */
 export class Register {
   readonly name: string
   /** The last write that was acknowledged. */
   #value: number | undefined
-  /** Writes that may take effect at any time, also later: without an answer, or sent more than once. */
+  /** Writes that may still take effect at any later time, because they got no response or were sent more than once. */
   readonly #late = new Set<number>()
   #next = 1
 
@@ -13,7 +13,7 @@ export class Register {
     this.name = name
   }
 
-  /** Writes the next value. `send` returns how often it was sent; 1 if the cluster notices repetitions. */
+  /** Writes the next value. `send` returns the number of attempts, or 1 if the cluster deduplicates retries. */
   async write(send: (value: number) => Promise<number>): Promise<void> {
     const value = this.#next++
     this.#late.add(value)
@@ -22,7 +22,8 @@ export class Register {
   }
 
   /**
-   * What is wrong with a value that was read; undefined if it is right. An outdated node may not know the last writes.
+   * Describes why a value that was read is wrong, or returns undefined if it is valid. With `isOutdated`, stale values
+   * are valid too.
    */
   problemWith(read: number | undefined, isOutdated: boolean): string | undefined {
     if (read === this.#value || (read !== undefined && this.#late.has(read))) return undefined

@@ -24,7 +24,7 @@ interface Replica {
   readonly place: ReplicaPlace
   readonly start: Offset
   readonly end: Offset
-  /** Descriptions by offset. */
+  /** A description of each batch, by offset. */
   readonly batches: ReadonlyMap<Offset, string>
   /** The offset of the latest committed value of each key, unless that is a tombstone. */
   readonly values: ReadonlyMap<string, Offset>

@@ -1,13 +1,13 @@
-/** What clients have sent, and where to. */
+/** Records which requests clients send, and to which brokers. */
 import { connectTcp } from '../../../lib/client/tcp.ts'
 import type { Connect } from '../../../lib/client/deps.ts'
 
-/** Where the key of the API is in a request: after its size. */
+/** Byte position of the API key in a request, just after the length prefix. */
 const keyAt = 4
 
-/** Requests of the clients that connect with it. */
+/** Records the requests of all clients that use its `connect` function. */
 export class SentRequests {
-  /** Ports by API. */
+  /** The destination port of each request, by API key. */
   readonly #ports = new Map<number, number[]>()
 
   readonly connect: Connect = (address, listener) => {
@@ -21,7 +21,7 @@ export class SentRequests {
     }
   }
 
-  /** The ports that requests of these APIs were sent to while `work` ran, with its result. */
+  /** Runs `work`. Returns its result, and the ports to which requests of these APIs were sent meanwhile. */
   async during<T>(apis: readonly { readonly key: number }[], work: () => Promise<T>): Promise<[T, readonly number[]]> {
     const sent = apis.map(({ key }) => this.#to(key))
     const before = sent.map(({ length }) => length)
@@ -29,7 +29,7 @@ export class SentRequests {
     return [result, sent.flatMap((ports, at) => ports.slice(before[at]))]
   }
 
-  /** How many requests of this API were sent while `work` ran. */
+  /** Runs `work`, and returns how many requests of this API were sent meanwhile. */
   async count(api: { readonly key: number }, work: () => Promise<void>): Promise<number> {
     const [, ports] = await this.during([api], work)
     return ports.length

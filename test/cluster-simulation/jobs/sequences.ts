@@ -9,9 +9,9 @@ import { produce } from '../../../lib/protocol/schemas/00-produce.ts'
 import { createTopic, eventually, type Job, readTopic, repeat } from './job.ts'
 
 const topic = 'sequences'
-/** Far above the ids that brokers issue. */
+/** Far above the producer ids that brokers issue. */
 const producerId = 1_000_000_000
-/** The last version that names topics. */
+/** The last Produce version that identifies topics by name. */
 const maxVersion = 12
 
 export const sequences: Job = async (ports) => {
@@ -36,7 +36,8 @@ export const sequences: Job = async (ports) => {
     if (sequence === acknowledged) acknowledged++
   }
   const stop = repeat(ports, topic, 2, async () => {
-    // A leader accepts any sequence number from a producer that it does not know yet. The gap is too wide to close.
+    // A leader accepts any sequence number from an unknown producer, so the first batch must be in sequence. The gap is
+    // so wide that later batches never fill it.
     if (acknowledged > 0) await send(choice.pick([acknowledged - 1, acknowledged + 10_000]))
     await send(acknowledged)
   })

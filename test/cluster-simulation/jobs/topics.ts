@@ -1,4 +1,4 @@
-/** Topics that are created, written to and deleted. In the end, all brokers agree with what was acknowledged. */
+/** Creates, writes to and deletes topics. In the end, all brokers must reflect the acknowledged changes. */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { deleteTopics } from '../../../lib/client/admin/topics.ts'
 import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
@@ -7,7 +7,7 @@ import { createTopics } from '../../../lib/protocol/schemas/19-create-topics.ts'
 import { createTopic, eventually, type Job, readTopic, repeat } from './job.ts'
 import { SentRequests } from './sent-requests.ts'
 
-/** What is known of a topic; nothing while a change has no answer. */
+/** The last acknowledged change of a topic. A topic has no known outcome while a change is unacknowledged. */
 type Outcome = 'created' | 'written' | 'deleted'
 
 export const briefTopics: Job = async (ports) => {
@@ -15,7 +15,7 @@ export const briefTopics: Job = async (ports) => {
   const sent = new SentRequests()
   const cluster = ports.newClient(sent.connect)
   const outcomes = new Map<string, Outcome>()
-  /** Topics that were asked for more than once: a late request may create them again, without records. */
+  /** Topics whose creation was requested more than once. A delayed request may recreate them, empty. */
   const repeated = new Set<string>()
   let created = 0
 

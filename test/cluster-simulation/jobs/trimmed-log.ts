@@ -1,6 +1,6 @@
 /**
- * A log whose oldest records are deleted, on request and in some histories by retention. What was not deleted
- * stays as it was acknowledged. What was deleted while all replicas were in sync stays deleted.
+ * A log whose oldest records are deleted by DeleteRecords, and in some histories by retention. The remaining records
+ * must match what was acknowledged. Records that were deleted while all replicas were in sync must not reappear.
  */
 import { deleteRecords } from '../../../lib/client/admin/topics.ts'
 import type { Offset } from '../../../lib/common/ids.ts'
@@ -11,7 +11,7 @@ import { SentRequests } from './sent-requests.ts'
 
 const topic = 'queue'
 
-/** So that a few records fill a small journal file, which is then mostly unused. */
+/** Values are padded so that a few records fill a small journal file, which their deletion leaves mostly unused. */
 const valueAt = (offset: Offset): string => String(offset).padEnd(300, '.')
 
 export const trimmedLog: Job = async (ports) => {
@@ -21,11 +21,11 @@ export const trimmedLog: Job = async (ports) => {
   const hasRetention = choice.below(2) === 0
   await createTopic(cluster, topic, { 'segment.ms': '3000', 'retention.ms': hasRetention ? '8000' : '-1' })
   const producer = patientProducer(cluster)
-  /** All below is acknowledged. */
+  /** All records below this offset have been acknowledged. */
   let written: Offset = 0
-  /** The highest start that was asked for. */
+  /** The highest log start offset that was requested. */
   let asked: Offset = 0
-  /** The last start that all replicas have acknowledged. */
+  /** The last log start offset that all replicas have acknowledged. */
   let deleted: Offset = 0
 
   const check = async (): Promise<undefined> => {

@@ -1,4 +1,4 @@
-/** Values that are written and read again: a committed offset, a config, and the keys of a compacted topic. */
+/** Jobs that write a value and read it back: a committed offset, a topic config, and the keys of a compacted topic. */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { alterConfigs, describeConfigs } from '../../../lib/client/admin/configs.ts'
 import { commitOffsets, fetchOffsets } from '../../../lib/client/admin/group-offsets.ts'
@@ -25,13 +25,13 @@ import { SentRequests } from './sent-requests.ts'
 /** How a value is written and read. */
 interface Value {
   readonly name: string
-  /** When it is read. A read comes before a write, since that would hide what is lost. */
+  /** When the value is read. Reads come before writes, because a write would hide a lost value. */
   readonly reads: 'each time' | 'at times' | 'finally'
-  /** It is written at one in so many moments. */
+  /** The value is written at one in this many moments, on average. */
   readonly every: number
-  /** Returns how often the value was sent. */
+  /** Writes the value, and returns how many times the request was sent. */
   readonly write: (value: number) => Promise<number>
-  /** Also names the ports of brokers that were asked. */
+  /** Returns the value, and the ports of the brokers that were queried. */
   readonly read: () => Promise<readonly [value: number | undefined, ports: readonly number[]]>
 }
 
@@ -41,7 +41,7 @@ function keepWriting(ports: JobPorts, { name, reads, every, write, read }: Value
   const check = async (): Promise<void> => {
     const begunAt = clock.monotonic()
     const [value, asked] = await read()
-    // As in Kafka, a leader that is cut off answers until it hears that it was replaced.
+    // As in Kafka, a partitioned leader keeps serving reads until it learns that it has been replaced.
     const problem = register.problemWith(
       value,
       asked.some((port) => wasAlone(port, begunAt)),
@@ -80,7 +80,7 @@ export const topicConfig: Job = async (ports) => {
   const name = 'delete.retention.ms'
   return keepWriting(ports, {
     name,
-    // Some nodes may not know the last change yet.
+    // Read only at the end, because during faults some nodes may not have the latest change.
     reads: 'finally',
     every: 4,
     write: (value) =>
@@ -112,7 +112,7 @@ export const compactedKeys: Job = async (ports) => {
       every: 4,
       write: async (value) => {
         await producer.send(topic, { partition: 0, key: Buffer.from(key), value: Buffer.from(String(value)) })
-        // The producer is idempotent.
+        // The producer is idempotent, so retries count as a single write.
         return 1
       },
       read: () => sent.during([fetch, listOffsets], () => lastValueOf(key)),

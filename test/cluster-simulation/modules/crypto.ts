@@ -1,4 +1,4 @@
-/** In place of node:crypto: randomness comes from the seed, and nothing runs in a thread. */
+/** Replaces node:crypto. Random values come from the seed, and nothing runs in the thread pool. */
 import { constants, createHash, createHmac, createPublicKey, pbkdf2Sync, timingSafeEqual, verify } from 'node:crypto'
 import { currentWorld } from '../world/world.ts'
 

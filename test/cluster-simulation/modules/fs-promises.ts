@@ -1,4 +1,4 @@
-/** In place of node:fs/promises. */
+/** Replaces node:fs/promises. */
 import type { FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { fileError } from '../world/disk.ts'
@@ -38,7 +38,7 @@ type Content = string | Buffer | readonly Buffer[]
 
 export async function writeFile(path: string, content: Content, options?: { readonly flush?: boolean }): Promise<void> {
   const parts =
-    // Such files only show whether there is space, and take the time of large ones.
+    // These files only probe for free space. Their large content is skipped, because simulating it is slow.
     path.endsWith('.try') ? [] : typeof content === 'string' ? [Buffer.from(content)] : [content].flat()
   const file = await later(() => {
     takeSpace(path)
@@ -51,7 +51,7 @@ export async function writeFile(path: string, content: Content, options?: { read
   await later(() => undefined, currentDisk().flushDelay())
 }
 
-/** At once: only names change. */
+/** Renames a file without a delay, since no data is moved. */
 export function rename(path: string, newPath: string): Promise<void> {
   const { files } = currentDisk()
   if (files.sizeOf(path) === undefined) return Promise.reject(fileError('ENOENT', 'rename', path))
@@ -72,7 +72,7 @@ export function rm(path: string, { force = false } = {}): Promise<void> {
 export const statfs = (): Promise<{ readonly bavail: number; readonly bsize: number; readonly blocks: number }> =>
   later(() => ({ bavail: currentDisk().isFull ? 0 : 1 << 20, bsize: 4096, blocks: 1 << 21 }))
 
-/** A directory, so that it can be flushed. */
+/** Opens a directory, so that it can be synced. */
 export function open(path: string): Promise<Pick<FileHandle, 'fd' | 'sync' | 'close'>> {
   return later(() => {
     statSync(path)
@@ -82,7 +82,7 @@ export function open(path: string): Promise<Pick<FileHandle, 'fd' | 'sync' | 'cl
   })
 }
 
-/** There are no links. */
+/** Always fails, because the simulated disk has no symbolic links. */
 export const readlink = (path: string): Promise<string> =>
   later(() => {
     throw fileError('ENOENT', 'readlink', path)

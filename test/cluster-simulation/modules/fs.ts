@@ -1,4 +1,4 @@
-/** In place of node:fs: the disk of the simulated machine, with the calls that Samsa makes. */
+/** Replaces node:fs with the disk of the simulated machine. Implements only the calls that Samsa makes. */
 import type { Stats } from 'node:fs'
 import { type GrowingFile, readParts } from '../../../storage/journal/folder.ts'
 import { fileError } from '../world/disk.ts'
@@ -23,7 +23,7 @@ function opened(descriptor: number): { readonly path: string; readonly file: Gro
   return { path, file }
 }
 
-/** Gives a file or a directory a descriptor. */
+/** Allocates a file descriptor for a file or directory. */
 export function describe(open: OpenFile): number {
   const descriptor = ++lastDescriptor
   files.set(descriptor, open)
@@ -83,14 +83,14 @@ export function readv(descriptor: number, parts: readonly Buffer[], offset: numb
   )
 }
 
-/** Earlier releases use it. */
+/** Used only by earlier releases. */
 export function read(
   ...[descriptor, target, start, length, offset, done]: [...Parameters<typeof readSync>, done: Done<number>]
 ): void {
   readv(descriptor, [target.subarray(start, start + length)], offset, done)
 }
 
-/** The data may reach the disk at any time until it ends, with or without what is written meanwhile. */
+/** Syncs at the start or at the end of the call, so data written during the call may or may not become durable. */
 export function fdatasync(descriptor: number, done: Done): void {
   const { file } = opened(descriptor)
   const delayMs = currentDisk().flushDelay()
@@ -113,7 +113,7 @@ export function existsSync(path: string): boolean {
   return currentDisk().directories.has(path) || currentDisk().files.sizeOf(path) !== undefined
 }
 
-/** Some files of Linux. */
+/** Simulated Linux system files, by path. */
 const systemFiles: Readonly<Record<string, () => string>> = {
   '/proc/self/limits': () => 'Max open files            1048576              1048576              files\n',
   '/proc/sys/kernel/random/boot_id': () => {

@@ -1,4 +1,4 @@
-/** In place of the globals of Node.js that know the time. */
+/** Replaces the Node.js globals for clocks and timers. */
 import type { Timestamp } from '../../../lib/common/ids.ts'
 import type { Event } from '../world/process.ts'
 import { currentWorld } from '../world/world.ts'
@@ -17,7 +17,7 @@ export { SimulatedDate as Date }
 
 export const performance = { now: () => currentWorld().monotonic() }
 
-/** Stands for what the timers of Node.js return. */
+/** Replaces the handle that Node.js timer functions return. */
 class Timer {
   event: Event
 

@@ -1,16 +1,16 @@
-/** Calls that Node.js leaves to its threads. */
+/** Simulates the disk calls that Node.js runs in its thread pool. */
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { GrowingFile } from '../../../storage/journal/folder.ts'
 import { type Disk, fileError } from '../world/disk.ts'
 import { currentWorld } from '../world/world.ts'
 
-/** An operation of a store makes several calls, so calls this slow can add up to a stall. */
+/** Threshold for a slow call. A store operation makes several calls, so delays this long can add up to a stall. */
 const slowMs: Millis = 500
 
 /** The disk of the machine that the current process runs on. */
 export const currentDisk = (): Disk => currentWorld().events.current.machine.disk
 
-/** Makes the call after the time that the disk takes, and not while the disk is stalled. */
+/** Runs `call` after the disk's latency, and waits for as long as the disk is stalled. */
 export function later<T>(call: () => T, delayMs = currentDisk().delay()): Promise<T> {
   const { events } = currentWorld()
   const [owner, disk] = [events.current, currentDisk()]
@@ -19,21 +19,21 @@ export function later<T>(call: () => T, delayMs = currentDisk().delay()): Promis
     const finish = (): void => {
       owner.hasWaitedForDisk ||= disk.isStalled
       if (disk.isStalled) disk.onResume(() => void events.after(0, finish, owner))
-      // The promise takes what the call throws.
+      // If the call throws, the promise is rejected.
       else resolve(new Promise((answer) => answer(call())))
     }
     events.after(delayMs, finish)
   })
 }
 
-/** Notes that the current process writes. Returns false if the disk has no space. */
+/** Records a write by the current process. Returns false if the disk is full. */
 export function tryWrite(): boolean {
   if (currentDisk().takeSpace()) return true
   currentWorld().events.current.diskErrors.add('ENOSPC')
   return false
 }
 
-/** Syncs a file, and notes it if the current process gets an error. */
+/** Syncs a file, and records any error that the current process gets. */
 export function syncFile(file: GrowingFile): Promise<void> {
   const { diskErrors } = currentWorld().events.current
   return file.sync().catch((error: unknown) => {
@@ -42,7 +42,7 @@ export function syncFile(file: GrowingFile): Promise<void> {
   })
 }
 
-/** Like `tryWrite`, but throws an error like Node's. */
+/** Like `tryWrite`, but throws ENOSPC if the disk is full. */
 export function takeSpace(path: string): void {
   if (!tryWrite()) throw fileError('ENOSPC', 'write', path)
 }

@@ -1,4 +1,4 @@
-/** In place of the package `level`: databases on the disks of simulated machines. */
+/** Replaces the `level` package with databases on the disks of simulated machines. */
 import { type Change, StoredDatabase } from '../world/stored-database.ts'
 import { currentWorld } from '../world/world.ts'
 import { currentDisk, later, tryWrite } from './later.ts'
@@ -12,7 +12,7 @@ interface RangeOptions {
 
 const levelError = (code: string, message: string): Error => Object.assign(new Error(message), { code })
 
-/** The methods that storage/database.ts calls, for buffers. */
+/** Implements the methods that storage/database.ts calls, with buffers as keys and values. */
 export class Level {
   readonly #directory: string
   readonly #createIfMissing: boolean
@@ -85,7 +85,7 @@ export class Level {
     }
   }
 
-  /** Earlier releases use it. */
+  /** Used only by earlier releases. */
   clear({ gte, gt, lt }: RangeOptions): Promise<void> {
     return later(() => {
       const pairs = this.#open().range(gt ?? gte ?? Buffer.alloc(0), gt !== undefined, lt, Infinity)

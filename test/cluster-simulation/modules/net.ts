@@ -1,4 +1,4 @@
-/** In place of node:net: sockets on the simulated network. */
+/** Replaces node:net with sockets on the simulated network. */
 import { EventEmitter } from 'node:events'
 import { type AddressInfo, isIP, type OnReadOpts, SocketAddress } from 'node:net'
 import { Duplex } from 'node:stream'
@@ -10,7 +10,7 @@ export { isIP, SocketAddress }
 
 const localAddress = '127.0.0.1'
 
-/** How long a first packet waits for its answer before it is sent again; then twice as long. */
+/** Initial timeout before a SYN is retransmitted. It doubles with each attempt. */
 const connectRetryMs = 1000
 
 const socketError = (code: string, call: string, port: number): Error =>
@@ -25,14 +25,14 @@ export class Socket extends Duplex {
   readonly #forget: () => void
   #way: Way | undefined
   #other: Socket | undefined
-  /** What was written before the connection was there. */
+  /** A write that waits for the connection to be established. */
   #early: (() => void) | undefined
-  /** Received, but not yet taken by the process; null is the end. */
+  /** Data that has arrived but that the process has not read yet. null marks the end of the stream. */
   readonly #received: (Buffer | null)[] = []
   #isReading = false
-  /** Bytes on their way here, or received and not yet taken. */
+  /** Number of bytes that are in flight to this socket, or have arrived but are unread. */
   #pendingBytes = 0
-  /** Lets the process write more. */
+  /** Completes a write that is blocked by backpressure. */
   #unblock: (() => void) | undefined
   #hasEnded = false
 
@@ -71,7 +71,7 @@ export class Socket extends Duplex {
     return this
   }
 
-  /** The machine with the port has the first packet. */
+  /** Handles the arrival of the SYN at the target machine. */
   #knock(port: number, target: Machine): void {
     const { network, events } = currentWorld()
     if (!target.isUp) return
@@ -142,7 +142,7 @@ export class Socket extends Duplex {
     other.#pendingBytes += bytes.length
     const { network, random, events } = currentWorld()
     events.note(bytes.length)
-    // TCP knows no messages: what is written at once may arrive in parts.
+    // TCP has no message boundaries, so a single write may arrive in several parts.
     const cut = random.below(16) === 0 ? random.below(bytes.length) : 0
     if (cut > 0) network.send(this.#way, () => other.#arrived(bytes.subarray(0, cut)))
     network.send(this.#way, () => other.#arrived(cut === 0 ? bytes : bytes.subarray(cut)))
@@ -150,7 +150,7 @@ export class Socket extends Duplex {
     // The receiver owns `bytes`, and may change them.
     const written = Buffer.from(bytes)
     this.#unblock = () => {
-      // A real socket reads what did not fit into its buffer only now.
+      // A real socket would only now copy the bytes that did not fit into its send buffer.
       if (!written.equals(Buffer.concat(chunks)))
         throw new Error('a buffer changed while a socket was still sending it')
       done()
@@ -164,7 +164,7 @@ export class Socket extends Duplex {
     currentWorld().network.send(this.#way, () => other.#arrived(null))
   }
 
-  /** The system closes this end: it is destroyed, or its process is gone. */
+  /** Notifies the peer that this socket was destroyed or that its process has exited. */
   #tellOther(): void {
     const other = this.#other
     if (other === undefined || this.#way === undefined) return
@@ -182,7 +182,7 @@ export class Socket extends Duplex {
 
   #arrived(bytes: Buffer | null): void {
     if (this.destroyed) {
-      // The system answers that nobody has this connection.
+      // The kernel responds to data for a closed socket with a reset.
       if (bytes !== null && this.#way !== undefined) {
         const other = this.#other
         currentWorld().network.send(this.#way, () => other !== undefined && other.#reset())
@@ -193,7 +193,7 @@ export class Socket extends Duplex {
     if (this.#isReading || this.#onread !== undefined) this.#take()
   }
 
-  /** Gives the process what it wants to read. */
+  /** Delivers received data for as long as the process is reading. */
   #take(): void {
     while (this.#received.length > 0 && (this.#isReading || this.#onread !== undefined)) {
       const bytes = this.#received.shift() as Buffer | null
@@ -266,7 +266,7 @@ export class Server extends EventEmitter {
   }
 }
 
-/** As in node:net, for the options that Samsa uses. */
+/** Like `net.createServer`, with only the options that Samsa uses. */
 export function createServer(
   { allowHalfOpen = false }: { readonly allowHalfOpen?: boolean },
   accept: (socket: Socket) => void,
@@ -274,7 +274,7 @@ export function createServer(
   return new Server(allowHalfOpen, accept)
 }
 
-/** As in node:net; the host is always this machine. */
+/** Like `net.connect`, but the port alone identifies the destination. */
 export function connect({ port, onread }: { readonly port: number; readonly onread?: OnReadOpts }): Socket {
   return new Socket(currentWorld().events.current, false, onread).dial(port)
 }

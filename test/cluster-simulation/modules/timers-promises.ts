@@ -1,4 +1,4 @@
-/** In place of node:timers/promises. */
+/** Replaces node:timers/promises. */
 import { currentWorld } from '../world/world.ts'
 
 export function setImmediate(): Promise<void> {

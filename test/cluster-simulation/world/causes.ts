@@ -1,14 +1,14 @@
 /** Counts events by the code that causes them, which shows what makes a simulation slow. */
 
-/** These only pass on what others want. */
+/** Stack frames to skip, because they only schedule events on behalf of their callers. */
 const messengers =
   /\/(common|rpc)\/|debounced|time-limit|client\/(tcp|connection)|server\/connection|peer-listener|leader-watch/
 
-/** For one simulation. */
+/** The event counts of one simulation. */
 export class Causes {
   readonly counts = new Map<string, number>()
 
-  /** `stack` is that of the call which schedules an event. */
+  /** Counts an event. `stack` is the stack trace of the call that scheduled it. */
   note(stack: string): void {
     const calls = stack.split('\n').slice(2)
     const cause =

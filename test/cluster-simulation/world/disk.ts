@@ -1,44 +1,44 @@
-/** The disk of a machine: files as Linux caches them, directories, and LevelDB's databases. */
+/** The disk of a simulated machine: files with a Linux-like page cache, directories, and LevelDB databases. */
 import { dirname } from 'node:path'
 import type { Millis } from '../../../lib/common/ids.ts'
 import { CachedDisk, type CachedFile } from '../../support/page-cache.ts'
 import type { Seeded } from '../../support/seed.ts'
 import type { StoredDatabase } from './stored-database.ts'
 
-/** An error as Node.js reports it. */
+/** Creates a file system error in the format of Node.js. */
 export const fileError = (code: 'ENOENT' | 'ENOSPC' | 'EIO', call: string, path: string): Error =>
   Object.assign(new Error(`${code}: ${reasons[code]}, ${call} '${path}'`), { code, syscall: call, path })
 
 const reasons = { ENOENT: 'no such file or directory', ENOSPC: 'no space left on device', EIO: 'i/o error' } as const
 
-/** A change of names that a power loss can undo until their directory is synced. */
+/** A change to a directory entry, which a power loss can undo until the directory is synced. */
 interface NameChange {
   readonly paths: readonly string[]
   readonly undo: () => void
 }
 
-/** A disk, and what is on it. */
+/** A simulated disk and its contents. */
 export class Disk {
   readonly files: CachedDisk
   readonly directories = new Set<string>(['/'])
   readonly databases = new Map<string, StoredDatabase>()
-  /** Stands for the inode numbers and birth times of its files, which a copy of the files does not keep. */
+  /** Represents the inode numbers and birth times of the files, which a file-level copy does not preserve. */
   birthtimeMs: number
-  /** It was restored from a snapshot of a running node, which the node cannot tell from a crash. */
+  /** Whether the disk was restored from a snapshot of a running node. The node cannot distinguish that from a crash. */
   isSnapshot = false
-  /** Nothing more can be written. */
+  /** Whether all writes fail with ENOSPC. */
   isFull = false
-  /** The next write finds the disk full, and the one after it does not. */
+  /** Whether only the next write fails with ENOSPC. */
   isFullOnce = false
-  /** Data has changed or vanished behind the back of the process that wrote it. */
+  /** Whether data has been corrupted or removed without the knowledge of the process that wrote it. */
   isDamaged = false
-  /** Flushes take up to this, writes a tenth. */
+  /** Maximum latency of a flush. Writes take a tenth of it. */
   delayMs: Millis = 4
   readonly #random: Seeded
   readonly #waiting: (() => void)[] = []
   #stalls = 0
   readonly #stalled: (() => void)[] = []
-  /** Oldest first. */
+  /** Directory changes that have not been synced, oldest first. */
   #unsyncedNames: NameChange[] = []
 
   constructor(random: Seeded) {
@@ -47,28 +47,28 @@ export class Disk {
     this.birthtimeMs = random.below(2 ** 31)
   }
 
-  /** A draw of how long a flush takes. */
+  /** Returns a random flush latency. */
   flushDelay(): Millis {
     return (this.delayMs * (100 + this.#random.below(900))) / 1000
   }
 
-  /** A draw of how long a read or a write takes. Some writes wait until others are on the disk. */
+  /** Returns a random read or write latency. Some writes wait for earlier ones to reach the disk. */
   delay(): Millis {
     return (this.delayMs * this.#random.below(1000)) / (this.#random.below(12) === 0 ? 1000 : 10_000)
   }
 
-  /** Raises an error like Node's if there is no such file. */
+  /** Opens a file. Throws ENOENT if it does not exist. */
   open(path: string, call: string): CachedFile {
     if (this.files.sizeOf(path) === undefined) throw fileError('ENOENT', call, path)
     return this.files.open(path)
   }
 
-  /** Notes that a write begins. */
+  /** Signals the start of a write. */
   beginWrite(): void {
     for (const begun of this.#waiting.splice(0)) begun()
   }
 
-  /** Notes that something is written. Returns false if the disk is full. */
+  /** Records a write. Returns false if the disk is full. */
   takeSpace(): boolean {
     this.beginWrite()
     const hasSpace = !this.isFull && !this.isFullOnce
@@ -85,7 +85,7 @@ export class Disk {
     return this.#stalls > 0
   }
 
-  /** Lets no call in a helper thread finish. Returns a function that ends the stall. */
+  /** Blocks all calls in the thread pool. Returns a function that ends the stall. */
   stall(): () => void {
     this.#stalls++
     return () => {
@@ -98,7 +98,7 @@ export class Disk {
     this.#stalled.push(resume)
   }
 
-  /** Creates an empty file, in place of any other with this path. */
+  /** Creates an empty file, replacing any existing file at this path. */
   create(path: string): CachedFile {
     this.#noteNames(path)
     return this.files.create(path)
@@ -137,7 +137,7 @@ export class Disk {
     return () => void (this.#unsyncedNames = this.#unsyncedNames.filter((change) => !covered.has(change)))
   }
 
-  /** Explains why a power loss could take the bytes [from, to) of a file; undefined if they would survive. */
+  /** Explains why a power loss could lose the bytes [from, to) of a file. Returns undefined if they are durable. */
   whyVolatile(path: string, from: number, to: number): string | undefined {
     const name = this.#unsyncedNames.flatMap(({ paths }) => paths).find((one) => isWithin(path, one))
     if (name !== undefined) return `the directory entry of ${name} is not synced`
@@ -151,9 +151,9 @@ export class Disk {
     this.files.evict(share)
   }
 
-  /** What was not flushed is lost, but for the `share`, from 0 to 1, that the system has written already. */
+  /** Discards unflushed data, except for the fraction `share` that the kernel has already written back. */
   losePower(share: number): void {
-    // File systems write changes of names in order.
+    // File systems persist directory changes in order.
     const survivors = this.#random.below(Math.ceil(this.#unsyncedNames.length * share) + 1)
     for (const { undo } of this.#unsyncedNames.splice(0).slice(survivors).reverse()) undo()
     this.files.losePower(share)

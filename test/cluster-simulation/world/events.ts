@@ -1,13 +1,13 @@
 /**
- * Simulated time. All that a process does follows from events: a timer, a message, a finished write. One event runs at
- * a time, and the next only when nothing is left to do for promises and `process.nextTick`. So whatever runs belongs to
- * the process of the current event.
+ * The event loop of simulated time. Everything that a process does is triggered by an event, such as a timer, a message
+ * or a completed write. One event runs at a time, and the next starts only after the promise and `process.nextTick`
+ * queues have drained. So all running code belongs to the process of the current event.
  */
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { Causes } from './causes.ts'
 import type { Event, Process } from './process.ts'
 
-/** Node.js runs this many events before it looks for signals and real files. */
+/** Number of events that run before the real event loop polls for signals and I/O. */
 const eventsPerTurn = 256
 
 /** The events of one simulation, and its clock. */
@@ -15,7 +15,7 @@ export class Events {
   now: Millis = 0
   /** How many events have run. */
   count = 0
-  /** Depends on every event, its time and its process. */
+  /** A running hash of the time and the process of every event. */
   hash = 0x811c9dc5
   /** If set, counts events by the code that caused them. */
   causes: Causes | undefined
@@ -24,18 +24,18 @@ export class Events {
   #current: Process | undefined
   readonly #onError: (owner: Process, error: unknown) => void
 
-  /** `onError` gets what no process has caught. */
+  /** `onError` receives the uncaught errors of simulated processes. */
   constructor(onError: (owner: Process, error: unknown) => void) {
     this.#onError = onError
   }
 
-  /** The process that runs now. */
+  /** The process that is currently running. */
   get current(): Process {
     if (this.#current === undefined) throw new Error('no simulated process is running')
     return this.#current
   }
 
-  /** Lets something happen to `owner`, by default the current process. */
+  /** Schedules an event for `owner`, which defaults to the current process. */
   after(delayMs: Millis, run: () => void, owner = this.current): Event {
     const event: Event = { at: this.now + Math.max(0, delayMs), order: this.#order++, owner, run }
     this.#push(event)
@@ -43,7 +43,7 @@ export class Events {
     return event
   }
 
-  /** Runs events until `isDone`, or until there are none. */
+  /** Runs events until `isDone` returns true or no events remain. */
   run(isDone: () => boolean): Promise<void> {
     const crashed = (error: unknown): void => this.#onError(this.current, error)
     process.on('unhandledRejection', crashed)
@@ -57,7 +57,7 @@ export class Events {
       }
       const turns = (): void => {
         if (hasEnded) return
-        // Between two of them, Node.js runs everything that promises and ticks have left to do.
+        // Node.js drains the promise and `process.nextTick` queues between two immediates.
         for (let i = 0; i < eventsPerTurn; i++) globalThis.setImmediate(turn)
         globalThis.setImmediate(turns)
       }

@@ -1,6 +1,6 @@
 /**
- * The network: what TCP does between machines. Bytes of a connection arrive in order or not at all; different
- * connections overtake each other. A cut link keeps what was sent until it is whole again.
+ * Simulates TCP between machines. The bytes of a connection arrive in order or not at all, but different connections
+ * can overtake each other. A cut link holds back data until it is healed.
  */
 import type { Duplex } from 'node:stream'
 import type { Millis } from '../../../lib/common/ids.ts'
@@ -19,9 +19,9 @@ export interface OpenPort {
 export class Way {
   readonly from: Process
   readonly to: Process
-  /** When the last thing sent arrives. */
+  /** Arrival time of the most recently sent packet. */
   lastAt: Millis = 0
-  /** What was sent while the link was cut. */
+  /** Packets that were sent while the link was cut. */
   readonly stalled: (() => void)[] = []
   /** The link has healed, and the delivery of `stalled` is scheduled. */
   isResuming = false
@@ -39,24 +39,24 @@ interface LinkFault {
   readonly delayMs: Millis
 }
 
-/** Up to how long TCP waits before it sends again what got no answer. */
+/** Maximum TCP retransmission timeout. */
 const retransmissionMs: Millis = 400
 
 /** Links between machines, with their faults. */
 export class Network {
   readonly ports = new Map<number, OpenPort>()
-  /** Most things arrive within this time, some take ten times as long. */
+  /** Most packets arrive within this time. A few take ten times as long. */
   delayMs: Millis = 1
-  /** Bytes that the two systems of a connection buffer before a writer has to wait. */
+  /** Number of bytes that the send and receive buffers of a connection hold together before a writer blocks. */
   bufferBytes = 512 * 1024
   readonly #random: Seeded
   readonly #events: Events
-  /** The faults in force. Several may affect the same link. */
+  /** The active faults. Several may affect the same link. */
   #faults: readonly LinkFault[] = []
-  /** When the last fault of a link has ended. */
+  /** The time at which the last fault of each link ended. */
   readonly #healedAt = new Map<string, Millis>()
   readonly #stalled = new Set<Way>()
-  /** Ends whose other end was on a machine that lost power, and how to reset them. */
+  /** For each machine that lost power, the functions that reset the remote ends of its connections. */
   readonly #orphans = new Map<Machine, (() => void)[]>()
 
   constructor(random: Seeded, events: Events) {
@@ -64,20 +64,20 @@ export class Network {
     this.#events = events
   }
 
-  /** Lets `happen` follow at the end of `way`, after everything sent before. */
+  /** Sends a packet: runs `happen` at the receiver, after everything that was sent earlier on `way`. */
   send(way: Way, happen: () => void): void {
     way.lastAt = Math.max(way.lastAt, this.#events.now + this.delay(way.from.machine, way.to.machine))
     this.#events.after(way.lastAt - this.#events.now, () => this.#arrive(way, happen), way.to)
   }
 
-  /** A draw of how long something takes from one machine to another. */
+  /** Returns a random latency from one machine to another. */
   delay(from: Machine, to: Machine): Millis {
     const usual = (0.05 + this.#random.below(1000) / 1000) * this.delayMs * (this.#random.below(100) === 0 ? 10 : 1)
     const more = this.#faultsOf(from, to).find(({ delayMs }) => delayMs < Infinity)?.delayMs ?? 0
     return more === 0 ? usual : usual + this.#random.below(2 * more)
   }
 
-  /** Whether nothing gets from one machine to the other. */
+  /** Whether no packets get from one machine to the other. */
   isCut(from: Machine, to: Machine): boolean {
     return !to.isUp || this.#faultsOf(from, to).some(({ delayMs }) => delayMs === Infinity)
   }
@@ -87,14 +87,14 @@ export class Network {
     return this.slow(from, to, Infinity)
   }
 
-  /** Delays everything on a link by about this much more. Returns a function that ends this fault. */
+  /** Adds about `delayMs` of latency to a link. Returns a function that ends this fault. */
   slow(from: Machine, to: Machine, delayMs: Millis): () => void {
     const fault = { from, to, delayMs }
     this.#faults = [...this.#faults, fault]
     return () => this.#heal(fault)
   }
 
-  /** Whether the link was cut or slow at any time since then. */
+  /** Whether the link was cut or slow at any time after `since`. */
   wasDisturbed(from: Machine, to: Machine, since: Millis): boolean {
     return this.#faultsOf(from, to).length > 0 || (this.#healedAt.get(linkOf(from, to)) ?? -1) >= since
   }
@@ -117,7 +117,7 @@ export class Network {
     }
   }
 
-  /** Delivers the oldest thing that was stalled, unless the link has been cut again. */
+  /** Delivers the oldest stalled packet, unless the link has been cut again. */
   #resume(way: Way): void {
     if (this.isCut(way.from.machine, way.to.machine)) {
       way.isResuming = false
@@ -130,12 +130,12 @@ export class Network {
     happen?.()
   }
 
-  /** `reset` tells an end that the machine at the other one has forgotten the connection, once it is back. */
+  /** Registers a half-open connection. `reset` notifies its remote end when `machine` has rebooted. */
   orphan(machine: Machine, reset: () => void): void {
     this.#orphans.set(machine, [...(this.#orphans.get(machine) ?? []), reset])
   }
 
-  /** The machine is back. */
+  /** Resets the half-open connections of a machine that has rebooted. */
   booted(machine: Machine): void {
     for (const reset of this.#orphans.get(machine) ?? []) reset()
     this.#orphans.delete(machine)

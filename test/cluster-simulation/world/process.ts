@@ -3,50 +3,49 @@ import type { Millis } from '../../../lib/common/ids.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import type { Disk } from './disk.ts'
 
-/** Something that will happen to a process. */
+/** A scheduled event of a process. */
 export interface Event {
   at: Millis
-  /** Among events of the same time. */
+  /** Orders events that are scheduled for the same time. */
   order: number
   readonly owner: Process
   /** Undefined once it has run, or was cancelled. */
   run: (() => void) | undefined
 }
 
-/** A machine. */
 export interface Machine {
   readonly name: string
   disk: Disk
-  /** Answers where no other process does. */
+  /** The process that runs the events of the operating system, such as refusing a connection. */
   readonly kernel: Process
   isUp: boolean
-  /** Changes with every boot. */
+  /** Incremented at every boot. */
   boot: number
 }
 
-/** A process as the operating system has it. */
+/** A simulated operating system process. */
 export class Process {
   readonly name: string
   readonly number: number
-  /** What node:crypto gives it. */
+  /** The random source behind node:crypto in this process. */
   readonly random: Seeded
   isAlive = true
   /** How far the wall clock of the process is ahead of simulated time. */
   wallClockMs: Millis = 0
-  /** How many milliseconds its clocks count in one. */
+  /** Speed of the process's clocks, relative to simulated time. */
   clockRate = 1
-  /** What makes up for changes of the rate: clocks do not jump then. */
+  /** An offset that keeps the clocks from jumping when their rate changes. */
   clockBaseMs: Millis = 0
-  /** Errors that its disk has returned to it. */
+  /** The disk errors that this process has received. */
   readonly diskErrors = new Set<'ENOSPC' | 'EIO'>()
-  /** Whether it has waited for a stalled or very slow disk. */
+  /** Whether this process has waited for a stalled or very slow disk. */
   hasWaitedForDisk = false
-  /** Called when one of its events begins. */
+  /** Called before each event of this process. */
   onEvent: (() => void) | undefined
   readonly #release: (event: Event) => void
-  /** When it was last paused; infinite while it is. */
+  /** The time at which the last pause ended, or Infinity while the process is paused. */
   heldUntil: Millis = -Infinity
-  /** What happened since the process was stopped by a signal. */
+  /** Events that became due while the process was paused. */
   #held: Event[] | undefined
   readonly #closing = new Set<() => void>()
   #machine: Machine | undefined
@@ -74,25 +73,25 @@ export class Process {
     this.#machine = machine
   }
 
-  /** Whether the event has to wait. */
+  /** Queues the event if the process is paused. Returns whether it was queued. */
   holds(event: Event): boolean {
     this.#held?.push(event)
     return this.#held !== undefined
   }
 
-  /** Lets its clocks go faster or slower from `nowMs` on. */
+  /** Changes the speed of the process's clocks from `nowMs` on. */
   setClockRate(rate: number, nowMs: Millis): void {
     this.clockBaseMs += nowMs * (this.clockRate - rate)
     this.clockRate = rate
   }
 
-  /** SIGSTOP. */
+  /** Pauses the process, like SIGSTOP. */
   pause(): void {
     this.#held ??= []
     this.heldUntil = Infinity
   }
 
-  /** SIGCONT. */
+  /** Resumes the process, like SIGCONT. */
   resume(nowMs: Millis): void {
     const held = this.#held
     this.heldUntil = nowMs
@@ -106,7 +105,7 @@ export class Process {
     return () => this.#closing.delete(close)
   }
 
-  /** SIGKILL: nothing of the process runs any more. */
+  /** Kills the process, like SIGKILL. None of its pending events run. */
   kill(): void {
     if (!this.isAlive) return
     this.isAlive = false

@@ -1,20 +1,20 @@
-/** A LevelDB database as it is on a disk: an ordered map, and what a power loss can undo. */
+/** The on-disk state of a simulated LevelDB database: an ordered map, and the writes that a power loss can undo. */
 import type { Seeded } from '../../support/seed.ts'
 
 /** A key and its value; undefined deletes it. */
 export type Change = readonly [key: Buffer, value: Buffer | undefined]
 
-/** Keys as text, in which order and equality are those of the bytes. */
+/** Converts a key to a string that compares in the same way as its bytes. */
 const textOf = (key: Buffer): string => key.toString('latin1')
 
-/** The entries outlast the process that wrote them. */
+/** A database whose entries outlive the process that wrote them. */
 export class StoredDatabase {
-  /** The process that has it open. */
+  /** The process that has the database open. */
   owner: { readonly isAlive: boolean } | undefined
   readonly #entries = new Map<string, readonly [Buffer, Buffer]>()
-  /** The keys in order; undefined after one was added or deleted. */
+  /** The sorted keys. Reset to undefined when a key is added or deleted. */
   #order: string[] | undefined = []
-  /** What undoes the writes since the last one that was flushed, each in reverse. */
+  /** The undo log: for each write since the last flush, the changes that revert it. */
   #undo: Change[][] = []
 
   get(key: Buffer): Buffer | undefined {
@@ -28,7 +28,7 @@ export class StoredDatabase {
     else this.#undo.push(undo)
   }
 
-  /** Up to `count` entries from `from` on, below `to`. */
+  /** Returns up to `count` entries, starting at `from` and ending before `to`. */
   range(from: Buffer, isAfter: boolean, to: Buffer | undefined, count: number): (readonly [Buffer, Buffer])[] {
     const order = (this.#order ??= [...this.#entries.keys()].sort((a, b) => (a < b ? -1 : 1)))
     const [first, last] = [textOf(from), to && textOf(to)]
@@ -63,7 +63,7 @@ export class StoredDatabase {
     this.owner = undefined
   }
 
-  /** Answers with what undoes the changes. */
+  /** Applies changes, and returns the changes that revert them. */
   #apply(changes: readonly Change[]): Change[] {
     const undo: Change[] = []
     for (const [key, value] of changes) {

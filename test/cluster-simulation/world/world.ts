@@ -1,4 +1,4 @@
-/** The simulated world that the modules in place of Node's belong to. There is one at a time. */
+/** The simulated world on which the replacement modules in modules/ operate. Only one exists at a time. */
 import type { Millis, Timestamp } from '../../../lib/common/ids.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { Disk } from './disk.ts'
@@ -9,7 +9,7 @@ import { type Event, type Machine, Process } from './process.ts'
 /** The wall clock when a simulation begins: the first second of 2026. */
 const beginning: Timestamp = 1_767_225_600_000
 
-/** Far more than one event ever needs. */
+/** Limit on clock reads during one event, far above what correct code needs. */
 const mostLooks = 50_000
 
 /** Machines with their processes, a network between them, and time. */
@@ -17,16 +17,16 @@ export class World {
   readonly random: Seeded
   readonly events: Events
   readonly network: Network
-  /** Whether a power loss can take new directories. Earlier releases do not sync the ones that they create. */
+  /** Whether a power loss can remove new directories. Earlier releases do not sync the directories that they create. */
   losesDirectories = true
   readonly #release = (event: Event): void => this.events.release(event)
   readonly #processes: Process[] = []
   readonly #crashed: (owner: Process, error: unknown) => void
-  /** How often the current event, by its number, has read a clock. */
+  /** Number of clock reads during the current event, whose number is `#looksDuring`. */
   #looks = 0
   #looksDuring = 0
 
-  /** `crashed` gets errors that a process did not catch. */
+  /** `crashed` receives the uncaught errors of simulated processes. */
   constructor(seed: number, crashed: (owner: Process, error: unknown) => void) {
     this.random = seeded(seed)
     this.events = new Events(crashed)
@@ -67,19 +67,21 @@ export class World {
     return process
   }
 
-  /** What the clock on the wall shows to the current process. */
+  /** Returns the wall-clock time of the current process. */
   wallClock(): Timestamp {
     return Math.floor(beginning + this.monotonic() + this.events.current.wallClockMs)
   }
 
-  /** A clock that only goes forward. */
+  /** Returns the monotonic time of the current process. */
   monotonic(): Millis {
     this.#noteLook()
     const { clockRate, clockBaseMs } = this.events.current
     return clockBaseMs + this.events.now * clockRate
   }
 
-  /** Time stands still during an event: what repeats itself until a time has come would never end. */
+  /**
+   * Detects busy waiting. Time does not advance during an event, so a loop that waits for the clock would never end.
+   */
   #noteLook(): void {
     const { count, current } = this.events
     if (this.#looksDuring !== count) this.#looks = 0
@@ -98,7 +100,7 @@ export class World {
 
 let world: World | undefined
 
-/** The world of the code that runs. */
+/** Returns the world of the running simulation. */
 export function currentWorld(): World {
   if (world === undefined) throw new Error('there is no simulated world')
   return world

@@ -1,4 +1,4 @@
-/** One node with the wrong data directory loses no acknowledged record, in any of the cases. */
+/** Runs all cases of the matrix: starting one node with the wrong data directory never loses an acknowledged record. */
 import t from 'tap'
 import { assertRecovers } from './matrix.ts'
 

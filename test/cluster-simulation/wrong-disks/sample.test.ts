@@ -1,4 +1,4 @@
-/** One case of the matrix for each kind of wrong data directory. The node starts first after all were stopped. */
+/** Runs one case for each kind of wrong data directory. All nodes are stopped, and the affected node starts first. */
 import t from 'tap'
 import { assertRecovers } from './matrix.ts'
 

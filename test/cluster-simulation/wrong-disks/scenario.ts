@@ -1,6 +1,6 @@
 /**
- * Plays one case of the matrix. Records are written before and after the copy is taken, and while the nodes start.
- * None may be lost, and the cluster must recover completely without an operator.
+ * Runs one case of the matrix. Records are written before and after the copy is taken, and while the nodes start. No
+ * record may be lost, and the cluster must recover completely without an operator.
  */
 import type { Millis } from '../../../lib/common/ids.ts'
 import { delay } from '../../../lib/tools/chaos/ports.ts'
@@ -12,7 +12,7 @@ import { Progress, progressMs, stopAndWait, waitUntilWhole } from '../progress.t
 import type { Disk } from '../world/disk.ts'
 import type { WrongDiskCase } from './cases.ts'
 
-/** Longer than a broker session, and than the controller waits for the logs of absent replicas. */
+/** Longer than both the broker session timeout and the controller's wait for the logs of absent replicas. */
 const betweenStartsMs: Millis = 8000
 
 export async function playWrongDisk(mistake: WrongDiskCase, scene: Scene, ports: JobPorts): Promise<void> {
@@ -27,7 +27,7 @@ export async function playWrongDisk(mistake: WrongDiskCase, scene: Scene, ports:
   await waitUntilWhole(scene, ports)
   await progress.demandWrites('before the mistake', undefined)
 
-  // The node stops last, so that the controller takes its replicas for the most complete ones.
+  // The node stops last, so that the controller considers its replicas the most complete ones.
   if (mistake.cluster === 'stopped') for (const one of [...others, node]) await stopAndWait(one, scene, ports)
   if (mistake.cluster === 'killed') for (const one of cluster.nodes) cluster.kill(one)
   const clone = mistake.disk === 'clone' && copy !== undefined ? cluster.clone(node, copy) : undefined
@@ -68,7 +68,10 @@ async function takeCopy(
   return copy
 }
 
-/** Whichever of the two starts second must be rejected. Then the clone is shut down, and the original takes over. */
+/**
+ * Checks that whichever of the clone and the original starts second is rejected. Then the clone is shut down, and the
+ * original takes over.
+ */
 async function retireClone(
   clone: SimulatedNode,
   original: SimulatedNode,
@@ -92,7 +95,7 @@ async function retireClone(
   cluster.start(original)
 }
 
-/** A node with a new directory replaces its former self among the voters. */
+/** Waits until the node is a voter again. With a new directory id, it replaces its old entry in the voter set. */
 function waitForVote(node: SimulatedNode, ports: JobPorts): Promise<void> {
   return eventually(ports, progressMs, async () => {
     const { brokers, voters } = node.running?.quorum.image ?? {}
