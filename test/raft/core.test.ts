@@ -45,7 +45,7 @@ void test('each invalid option is reported', (t) => {
   t.end()
 })
 
-void test('there is one write at a time, persisted once', (t) => {
+void test('only one write is in flight at a time, and it is reported as persisted only once', (t) => {
   const raft = singleVoter()
   raft.tick()
   const first = raft.ready()
@@ -67,7 +67,7 @@ void test('there is one write at a time, persisted once', (t) => {
   t.end()
 })
 
-void test('messages that wait for a hung disk are limited', (t) => {
+void test('the number of messages that wait for a stalled disk is bounded', (t) => {
   const other = { id: 2, directoryId: 'b', address: '' }
   const raft = new Raft(self, options, new SimulatedDisk([self, other]).restore(), random)
   const position = { offset: 0, epoch: 0 }
@@ -89,7 +89,7 @@ void test('messages that wait for a hung disk are limited', (t) => {
   t.end()
 })
 
-void test('docs/raft.md lists all transitions, and every role has some', (t) => {
+void test('docs/raft.md lists all role transitions, and every role has at least one', (t) => {
   const page = readFileSync('docs/raft.md', 'utf8')
   for (const [from, to] of Object.entries(transitions))
     t.ok(page.includes(`| ${from} | ${to.join(', ')} |`), `docs/raft.md has the transitions of ${from}`)

@@ -5,7 +5,7 @@ import type { Message } from '../../raft/messages.ts'
 import type { VoterSet } from '../../raft/replica.ts'
 import type { SimulatedNode } from './simulation/node.ts'
 
-/** Role, epoch, high watermark and log of a node. */
+/** Formats the role, epoch, high watermark and log of a node. */
 export function describeNode(node: SimulatedNode): string {
   const { raft } = node
   if (raft === undefined) return `${node.id} down`
@@ -27,7 +27,8 @@ export function describeNode(node: SimulatedNode): string {
 }
 
 /**
- * The epoch of each entry, as in the figures of the Raft paper; (N) for a log that starts at N, | at the durable end.
+ * Formats a log as the epoch of each entry, like the figures of the Raft paper. (N) marks a log that starts at offset
+ * N, and | marks the end of the durable part.
  */
 export function describeLog(log: Log): string {
   const words: string[] = []
@@ -45,7 +46,7 @@ export function describeLog(log: Log): string {
   return `[${words.join(' ')}]`
 }
 
-/** Type and main fields of a message. */
+/** Formats the type and main fields of a message. */
 export function describeMessage(message: Message): string {
   const head = `${message.type} epoch=${message.epoch}`
   switch (message.type) {

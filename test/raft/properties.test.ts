@@ -29,7 +29,7 @@ function logOf(epochs: readonly number[]): Log {
   return new Log(disk.restore().log)
 }
 
-void test('any two majorities share a voter, which fails with fewer votes', (t) => {
+void test('any two majorities share a voter, but smaller sets may not', (t) => {
   for (let voters = 1; voters <= 9; voters++) {
     t.ok(majority(voters) * 2 > voters)
     t.ok((majority(voters) - 1) * 2 <= voters)
@@ -115,7 +115,7 @@ void test('a follower truncates to the longest common prefix', (t) => {
   t.end()
 })
 
-void test('clipEntries keeps the first entries', (t) => {
+void test('clipEntries keeps a prefix of the entries', (t) => {
   const random = seeded(seed)
   for (let round = 0; round < 5_000; round++) {
     const epochs = randomEpochs(random, 12)

@@ -255,7 +255,7 @@ export class ScriptCluster {
     this.#drain()
   }
 
-  /** Delivers all messages in order, also those sent meanwhile, until only fetches wait. */
+  /** Delivers all messages in order, including the ones sent in response, until only pending fetches remain. */
   #settle(): void {
     for (let left = 10_000; this.#flying.length > 0; left--) {
       if (left === 0) throw new Error('the cluster does not settle')
@@ -264,10 +264,7 @@ export class ScriptCluster {
     }
   }
 
-  /**
-   * elect ID [with=IDS]: ID is elected by itself and IDS (default: all running nodes), after they have lost their
-   * leader.
-   */
+  /** elect ID [with=IDS]: makes ID and IDS (default: all running nodes) lose their leader and elect ID. */
   #elect(args: string[]): void {
     const id = Number(args[0])
     const running = [...this.#nodes.values()].filter((node) => node.raft !== undefined)
@@ -281,7 +278,7 @@ export class ScriptCluster {
     }
     this.#flying = []
     const candidate = this.#node(id)
-    // In the first attempt it may only learn of a later epoch.
+    // The first attempt may only teach the candidate a later epoch.
     const is = (...kinds: string[]): boolean => kinds.includes(candidate.raft?.role.kind ?? '')
     for (let attempt = 0; attempt < 3 && !is('leader'); attempt++) {
       for (let i = 0; i < 100 && !is('prospective', 'leader'); i++) this.#tick(String(id), 1)

@@ -1,4 +1,4 @@
-/** Runs every script of test/raft/scripts (UPDATE, SCRIPT: test/support/scripts.ts). */
+/** Runs every script in test/raft/scripts. test/support/scripts.ts explains UPDATE and SCRIPT. */
 import { testScripts } from '../support/scripts.ts'
 import { ScriptCluster } from './script.ts'
 

@@ -7,19 +7,19 @@ import type { Log } from '../../../raft/log.ts'
 import type { VoterSetEntry } from '../../../raft/replica.ts'
 import { Violation } from '../../support/violation.ts'
 
-/** The committed entries, in the version of the first replica whose high watermark passed them. */
+/** The committed entries, as held by the first replica whose high watermark passed them. */
 export class Committed {
   readonly #epochs: Epoch[] = []
   /** The epochs in which entries were committed, and the first offset committed in each. */
   readonly #by: { readonly epoch: Epoch; readonly from: Offset }[] = []
   readonly voterSets: VoterSetEntry[] = []
 
-  /** Exclusive end. */
+  /** The end offset (exclusive) of the committed entries. */
   get endOffset(): Offset {
     return this.#epochs.length
   }
 
-  /** Epoch of a committed entry; 0 before the first. */
+  /** Returns the epoch of a committed entry, or 0 for an offset before the first entry. */
   epochAt(offset: Offset): Epoch {
     return this.#epochs[offset] ?? 0
   }
@@ -52,8 +52,8 @@ export class Committed {
   }
 
   /**
-   * End of the entries that were committed before `epoch`, which its leader must have. Later leaders may have committed
-   * more before it learned of its election.
+   * Returns the end offset of the entries that were committed before `epoch`, which its leader must have. Later leaders
+   * may have committed more before this leader learned that it was elected.
    */
   endBefore(epoch: Epoch): Offset {
     return this.#by.find((start) => start.epoch >= epoch)?.from ?? this.endOffset
@@ -64,7 +64,7 @@ export class Committed {
     if (log.endOffset < endOffset) return false
     let run = endOffset
     while (run > log.startOffset) {
-      // Epochs never decrease, so comparing their ends is enough.
+      // Epochs never decrease, so it is enough to compare the end offset of each epoch.
       if (log.epochs.epochAt(run - 1) !== this.epochAt(run - 1)) return false
       const epoch = this.epochAt(run - 1)
       while (run > log.startOffset && this.epochAt(run - 1) === epoch) run--

@@ -1,6 +1,6 @@
 /**
  * The disk of a simulated replica. A write consists of steps that become durable in order, one for each appended entry.
- * After a crash any number of the first steps are done.
+ * A crash keeps an arbitrary prefix of the steps.
  */
 import type { Epoch, Offset } from '../../../lib/common/ids.ts'
 import type { EpochStart } from '../../../raft/epochs.ts'
@@ -9,7 +9,7 @@ import type { Restored, Write } from '../../../raft/raft.ts'
 import type { VoterSet, VoterSetEntry } from '../../../raft/replica.ts'
 import type { HardState } from '../../../raft/state.ts'
 
-/** A stored entry. It needs no content besides its voters. */
+/** A stored entry. Only voter set entries need content. */
 export interface StoredEntry {
   readonly epoch: Epoch
   readonly voters: VoterSet | undefined
@@ -27,7 +27,7 @@ export class SimulatedDisk {
   startOffset: Offset = 0
   entries: StoredEntry[] = []
   snapshot: StoredSnapshot | undefined
-  /** Durable entries were lost, and the node knows it. */
+  /** Whether durable entries were lost and the node has detected the loss. */
   damaged = false
   readonly bootstrapVoters: VoterSet
 
@@ -58,7 +58,7 @@ export class SimulatedDisk {
     )
   }
 
-  /** Performs the first `steps` of a write; `installed` has the voters of the snapshot that it installs. */
+  /** Performs the first `steps` of a write. `installed` is the voter set of the snapshot that the write installs. */
   perform(write: Write, installed: VoterSetEntry | undefined, steps: number = SimulatedDisk.stepsOf(write)): void {
     let left = steps
     if (write.hardState !== undefined && left-- > 0) this.hardState = write.hardState

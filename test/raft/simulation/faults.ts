@@ -42,7 +42,7 @@ export class Faults {
       const leaders = this.#running().filter((node) => node.raft?.role.kind === 'leader')
       const node = leaders.length > 0 ? this.#random.pick(leaders) : undefined
       const log = node?.raft?.log
-      // Like clients, do not send more to a leader that commits nothing.
+      // Like a real client, stop proposing to a leader that commits nothing.
       if (node !== undefined && log !== undefined && log.endOffset - log.highWatermark < 30)
         this.#world.operate(node, 'propose', () => void node.raft?.propose(this.#random.between(1, proposeMost)))
       this.#propose()
@@ -103,7 +103,7 @@ export class Faults {
   #crash(node: SimulatedNode): void {
     this.#world.crash(node)
     this.#world.after(this.#repairTime(), () => this.#world.start(node))
-    // Others may notice the closed connections, or not.
+    // The other nodes may or may not notice the closed connections.
     if (this.#random.chance(0.5)) {
       for (const other of this.#running())
         this.#world.after(this.#random.between(1, 10), () =>
@@ -138,8 +138,8 @@ export class Faults {
   }
 
   /**
-   * A disk is lost only while a majority of every voter set in use keeps its data: otherwise the cluster could never
-   * recover.
+   * Wipes or damages a disk, but only if a majority of every voter set in use keeps its data. Otherwise the cluster
+   * could never recover.
    */
   #loseDisk(kind: 'wipe' | 'damage', node: SimulatedNode): void {
     const whole = (key: SimulatedNode['self']): boolean =>

@@ -12,7 +12,8 @@ import { SeededRandom } from './random.ts'
 import type { World } from './world.ts'
 
 /**
- * Repairs a core and waits for its progress. Returns false if too many disks are lost for that. Throws Violation R21.
+ * Repairs a core and waits for it to make progress. Returns false if too many disks are lost to form a core. Throws a
+ * Violation of R21 on timeout.
  */
 export function expectProgress(world: World): boolean {
   const random = new SeededRandom(world.plan.seed, 'liveness')
@@ -22,7 +23,7 @@ export function expectProgress(world: World): boolean {
   breakOthers(world, core, random)
   heal(world, core)
   const { options } = world.plan
-  // Enough for a hundred elections, each with a few round trips and writes.
+  // The time limit allows a hundred elections, each with a few round trips and writes.
   const roundTrip = 2 * world.delayMean + world.writeMean + 10
   const catchUp =
     (10 * roundTrip * world.nodes.reduce((most, node) => Math.max(most, node.disk.endOffset), 0)) /
@@ -90,8 +91,9 @@ function canProgress(world: World, core: readonly SimulatedNode[]): boolean {
 }
 
 /**
- * Whether `node` can be elected by the voters in its log that are in the core. A majority is not always enough: the
- * missing vote may be that of a replica that is being added, with entries of another leader that never added it.
+ * Whether `node` can be elected by the members of the core that are voters according to its log. A live majority is not
+ * always enough: the deciding voter may be a replica that is being added, and that holds entries from another leader
+ * which never added it.
  */
 function canWin(core: readonly SimulatedNode[], node: SimulatedNode, granting: readonly SimulatedNode[] = []): boolean {
   const log = logOf(node)
@@ -109,8 +111,8 @@ function canWin(core: readonly SimulatedNode[], node: SimulatedNode, granting: r
 }
 
 /**
- * Whether only replicas that are not voters by their own logs prevent an election. This is the exception of `canWin`,
- * caused by messages from outside that arrived after the core was drawn.
+ * Whether an election is prevented only by replicas that are not voters according to their own logs. This is the case
+ * described at `canWin`, caused by messages from outside the core that arrived after the core was chosen.
  */
 function isBlocked(core: readonly SimulatedNode[]): boolean {
   const votes = (node: SimulatedNode): boolean => isVoter(logOf(node).sets.at(-1)?.voters ?? [], node.self)

@@ -1,6 +1,6 @@
 /**
  * npm run simulate:mutants -- [--seeds COUNT] [--only NAME]
- * Counts how many seeds each mutant survives; prints the table of docs/testing.md.
+ * Finds the first seed that detects each mutant, and prints the results as rows of a Markdown table.
  */
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './mutate.ts'

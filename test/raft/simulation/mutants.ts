@@ -6,7 +6,7 @@
 /** One planted bug. */
 export interface Mutant {
   readonly name: string
-  /** What is wrong, and where the bug occurred. */
+  /** Describes the bug, and where it has occurred. */
   readonly about: string
   readonly edits: readonly Edit[]
   /** The first seed that detects it. */

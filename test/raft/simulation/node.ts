@@ -25,7 +25,7 @@ export class SimulatedNode {
   self: Voter
   disk: SimulatedDisk
   raft: Raft | undefined
-  /** Number of starts. Events for an earlier process are ignored. */
+  /** Number of times the node has started. Events for an earlier process are ignored. */
   incarnation = 0
   #writing: Ready | undefined
   readonly #deps: NodeDeps
@@ -41,7 +41,6 @@ export class SimulatedNode {
     this.#deps = deps
   }
 
-  /** The node id. */
   get id(): NodeId {
     return this.self.id
   }
@@ -51,7 +50,7 @@ export class SimulatedNode {
     return this.#writing?.write
   }
 
-  /** Starts from the disk. */
+  /** Starts the node from the state on its disk. */
   start(): void {
     this.incarnation++
     this.raft = new Raft(this.self, this.options, this.disk.restore(), this.#random)
@@ -91,7 +90,7 @@ export class SimulatedNode {
     this.disk.compact({ id, voterSet }, startOffset)
   }
 
-  /** Executes what the replica returns from `ready`. Returns whether there was anything to do. */
+  /** Executes the output of the replica's `ready`. Returns whether there was anything to do. */
   drain(): boolean {
     let any = false
     for (;;) {

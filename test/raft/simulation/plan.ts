@@ -1,6 +1,6 @@
 /**
- * The plan of one seed: size of the cluster, timing, and the rates of faults. Each seed omits some kinds of faults and
- * makes others frequent, since some faults would stop the cluster before a bug shows (swarm testing).
+ * The plan of one seed: the cluster size, the timing, and the fault rates. Each seed omits some kinds of faults and
+ * makes others frequent (swarm testing), because some faults would halt the cluster before a bug is triggered.
  */
 import type { RaftOptions } from '../../../raft/options.ts'
 import { SeededRandom } from './random.ts'
@@ -28,13 +28,13 @@ export const disturbances = [
 /** A kind of fault or operation. */
 export type Disturbance = (typeof disturbances)[number]
 
-/** Times are in units; a tick of a node takes about ten. */
+/** The parameters of one run. Times are in abstract units, and a node's tick takes about ten of them. */
 export interface Plan {
   readonly seed: number
   readonly voters: number
   readonly spares: number
   readonly options: Omit<RaftOptions, 'bootstrap'>
-  /** Units per tick of each node, since clocks differ. */
+  /** The tick length of each node in time units, which models clock drift. */
   readonly tickUnits: readonly number[]
   readonly loss: number
   readonly duplication: number

@@ -1,9 +1,9 @@
-/** Events in order of time; the seed decides the order of simultaneous ones. */
+/** A queue of events ordered by time. The seed decides the order of simultaneous events. */
 
-/** An event. */
+/** A scheduled event. */
 export interface Event {
   readonly at: number
-  /** Random, for the order of simultaneous events. */
+  /** A random tiebreaker for simultaneous events. */
   readonly tie: number
   readonly happen: () => void
 }
@@ -17,7 +17,6 @@ export class EventQueue {
     return this.#heap.length
   }
 
-  /** Adds an event. */
   push(event: Event): void {
     const heap = this.#heap
     let i = heap.push(event) - 1
@@ -31,7 +30,7 @@ export class EventQueue {
     heap[i] = event
   }
 
-  /** Takes the next event. */
+  /** Removes and returns the earliest event. */
   pop(): Event | undefined {
     const heap = this.#heap
     const first = heap[0]

@@ -10,7 +10,7 @@ import { World } from './world.ts'
 /** The result of one seed. */
 export interface Outcome {
   readonly seed: number
-  /** undefined if all rules held. */
+  /** The failure message, or undefined if all invariants held. */
   readonly failure: string | undefined
   /** Number of the violated invariant, or 'assert' if a replica's own assertion failed. */
   readonly rule: string | undefined
@@ -23,7 +23,7 @@ export interface Outcome {
   readonly trace: readonly string[]
 }
 
-/** Runs `events` events with faults; then a core of nodes must make progress. */
+/** Runs `events` events with faults, and then requires a repaired majority of the nodes to make progress. */
 export function simulate(seed: number, events: number, tracing = false): Outcome {
   const world = new World(drawPlan(seed, events), tracing)
   const faults = new Faults(world)

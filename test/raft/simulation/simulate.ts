@@ -1,12 +1,12 @@
 /**
- * Runs one seed, or many until one fails. Prints the results, and the command that repeats a failure.
+ * Runs one seed, or many until one fails. Prints the results, and the command that reproduces a failure.
  *
  *   npm run simulate -- [--seed N] [--seeds COUNT] [--from N] [--events N] [--trace]
  */
 import { parseArgs } from 'node:util'
 import { simulate, type Outcome } from './run.ts'
 
-/** Default number of events with faults. */
+/** Default number of events in the fault phase. */
 const defaultEvents = 6000
 
 const { values } = parseArgs({

@@ -35,7 +35,7 @@ const sometimes = [
   'core made progress',
 ]
 
-void test('seeds that once failed', (t) => {
+void test('seeds that failed in the past pass', (t) => {
   for (const line of readFileSync('test/raft/simulation/seeds.txt', 'utf8').split('\n')) {
     const seed = Number.parseInt(line, 10)
     if (!Number.isNaN(seed)) t.equal(simulate(seed, events).failure, undefined, line)
@@ -43,13 +43,13 @@ void test('seeds that once failed', (t) => {
   t.end()
 })
 
-void test('a seed always gives the same run', (t) => {
+void test('a seed always produces the same run', (t) => {
   for (let seed = from; seed < from + 20; seed++)
     t.equal(simulate(seed, 2000).hash, simulate(seed, 2000).hash, `seed ${seed}`)
   t.end()
 })
 
-void test(`${count} seeds`, (t) => {
+void test(`${count} seeds violate no invariant`, (t) => {
   const marks = new Map<string, number>()
   let stuck = 0
   for (let seed = from; seed < from + count; seed++) {

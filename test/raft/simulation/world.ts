@@ -13,10 +13,10 @@ import type { Plan } from './plan.ts'
 import { EventQueue } from './queue.ts'
 import { SeededRandom } from './random.ts'
 
-/** The faults of one node, and what its leader check needs. */
+/** The active faults of one node, and the state needed to verify check-quorum (R22). */
 interface Environment {
   pausedUntil: number
-  /** Writes take this many times as long. */
+  /** The factor by which writes are slowed down. */
   diskFactor: number
   /** The next write fails, which stops the process. */
   diskFails: boolean
@@ -169,7 +169,7 @@ export class World {
       )
   }
 
-  /** Kills a node. Some steps of the write in progress are done. */
+  /** Kills a node. A random prefix of the write in progress becomes durable. */
   crash(node: SimulatedNode): void {
     if (node.raft === undefined) return
     const steps = node.write === undefined ? 0 : this.#disks.between(0, SimulatedDisk.stepsOf(node.write))
@@ -195,7 +195,7 @@ export class World {
     node.disk.damage(offset)
   }
 
-  /** Runs an event on a node, once it is not paused; dropped if the process has ended by then. */
+  /** Runs an event on a node as soon as the node is not paused. Drops the event if the process has ended by then. */
   #onNode(node: SimulatedNode, what: string, happen: () => void): void {
     const { incarnation } = node
     const wait = this.around(node).pausedUntil - this.now
