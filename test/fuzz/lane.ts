@@ -11,7 +11,7 @@ import type { Mutated } from './mutate.ts'
 /** The result of sending a frame: the node responded, closed the connection, or did not respond in time. */
 export type Outcome = 'answered' | 'closed' | 'stalled'
 
-/** Sends frames one by one. */
+/** Sends frames sequentially, and waits for the outcome of each write. */
 export class Lane {
   readonly #port: number
   readonly #timeoutMs: number

@@ -7,7 +7,7 @@ import type { ModelController } from './controller.ts'
 import type { Entry, ModelLog } from './model-log.ts'
 import type { ModelNode } from './node.ts'
 
-/** The minimum ISR size. Replicas that are being added do not increase it. */
+/** Returns the effective minimum ISR size. Replicas that are being added do not increase it. */
 function floorOf({ options }: ModelNode, { replicas, addingReplicas = [] }: Assignment): number {
   return Math.min(options.minInSyncReplicas, replicas.length - addingReplicas.length)
 }
@@ -19,13 +19,13 @@ export class Checker {
   readonly #nodes: ReadonlyMap<number, ModelNode>
   /** Records that were acknowledged or readable, by offset. */
   readonly committed: (Entry | undefined)[] = []
-  /** The leader epoch in which each was committed. */
+  /** The leader epoch in which each record was committed. */
   readonly #committedIn: number[] = []
   readonly #leaders = new Map<number, string>()
   readonly #highWatermarks = new Map<string, number>()
-  /** Leader epoch of the last unclean election: it may lose all changes by earlier leaders. */
+  /** Leader epoch of the last unclean election, which may lose any change made by earlier leaders. */
   #uncleanEpoch = -1
-  /** The leader of an unclean election has not started yet, so the remaining records are unknown. */
+  /** Whether the leader of an unclean election has yet to start, so that it is unknown which records survive. */
   #undecided = false
   readonly marks = new Map<string, number>()
 
@@ -39,7 +39,7 @@ export class Checker {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1)
   }
 
-  /** After an unclean election, records may be lost that the new leader lacks. */
+  /** Records an unclean election, after which records that the new leader lacks may be lost. */
   uncleanElection(): void {
     this.#uncleanEpoch = this.#controller.partition(this.#p).leaderEpoch
     this.#undecided = true
@@ -182,7 +182,7 @@ export class Checker {
       throw new Violation('P4', `node ${touched.id} does not wait for ${missing.join()}, which may be elected`)
   }
 
-  /** P6: logs with the same epoch at an offset are equal up to there. */
+  /** P6: two logs with the same epoch at an offset are equal up to that offset. */
   #checkMatching(touched: ModelNode): void {
     const log = touched.logs.get(this.#p)
     if (log === undefined) return

@@ -1,4 +1,4 @@
-/** The truncations that a follower rejects because its leader is missing records that it should have. */
+/** Tests the truncations that a follower rejects because its leader is missing records that it should have. */
 import t from 'tap'
 import { conflictOf, nextEpochStart } from '../../../lib/node/replication/conflict.ts'
 import { compare } from '../../../lib/node/replication/divergence.ts'
@@ -17,7 +17,7 @@ function logOf(text, logStartOffset = 0) {
   return { logStartOffset, logEndOffset, storedEndOffset: logEndOffset, cleanedTo: 0, purgedTo: 0, epochs }
 }
 
-/** Returns the conflict that the response of a leader with this log causes. */
+/** Returns the conflict that a follower detects in the response of a leader with this log. */
 function conflict(followerLog, highWatermark, leaderLog, facts = {}) {
   const lastEpoch = followerLog.epochs.latest
   const comparison = compare(leaderLog, followerLog.logEndOffset, lastEpoch)
@@ -62,7 +62,7 @@ t.test('does not mistake gaps left by compaction for missing records', (t) => {
   t.end()
 })
 
-t.test('keeps a log that continues the log of an unverified leader, whatever the high watermark', (t) => {
+t.test('keeps a log that extends the log of an unverified leader, regardless of the high watermark', (t) => {
   const longer = { from: 2, isCommitted: false, replaceableIn: 7 }
   t.strictSame(conflict(logOf('1111'), 0, logOf('11'), { unverifiedEnd: 2 }), longer)
   t.strictSame(conflict(logOf('1122'), 0, logOf('115'), { unverifiedEnd: 2 }), longer)

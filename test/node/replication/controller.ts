@@ -11,7 +11,7 @@ export interface ControllerImage {
   readonly partitions: readonly Assignment[]
 }
 
-/** How much of its stored data a starting replica has lost; undefined: nothing. */
+/** How much of its stored data a starting replica has lost, or undefined if it has lost nothing. */
 export type Loss = 'some' | 'all' | undefined
 
 /** The controller's interface for the simulator and the scripts. */
@@ -23,11 +23,11 @@ export interface ModelController {
   /** The eligible leader replicas. */
   eligible(p: number): readonly number[]
   isLive(id: number): boolean
-  /** Registers a process, fenced until it has caught up. Returns its broker epoch. */
+  /** Registers a broker process, which stays fenced until it has caught up. Returns its broker epoch. */
   register(id: number, loss: Loss): number
   fence(id: number): void
   unfence(id: number): void
-  /** A leader requests an ISR. Returns NONE or an error. */
+  /** Handles a leader's request to change the ISR. Returns NONE or an error. */
   alter(p: number, from: number, brokerEpoch: number, proposal: IsrProposal): string
   /** Elects a leader; an unclean election may choose any replica. Returns whether it was elected. */
   elect(p: number, leader: number, clean: boolean): boolean
@@ -35,7 +35,7 @@ export interface ModelController {
   reassign(p: number, replicas: readonly number[]): void
 }
 
-/** Never fails: the Raft simulator tests the quorum. */
+/** The simple controller. It never fails, because the Raft simulator covers quorum failures. */
 export class Controller implements ModelController {
   readonly images: ControllerImage[]
 
@@ -74,7 +74,7 @@ export class Controller implements ModelController {
     }
   }
 
-  /** Starts a new image, which gets the following changes. */
+  /** Starts a new metadata image, to which subsequent changes are applied. */
   #next(): void {
     this.images.push(this.image)
   }
@@ -97,7 +97,7 @@ export class Controller implements ModelController {
     this.#succeed(id)
   }
 
-  /** Removes a node from every ISR with another live member, which takes over its leaderships. */
+  /** Removes a node from every ISR that has another live member, and moves its leaderships to such a member. */
   #succeed(gone: number): void {
     this.image.partitions.forEach(({ isr, leader, replicas }, p) => {
       if (!isr.includes(gone)) return
@@ -146,7 +146,7 @@ export class Controller implements ModelController {
     return true
   }
 
-  /** Takes effect immediately. */
+  /** Replaces the replicas immediately, without waiting for new ones to catch up. */
   reassign(p: number, replicas: readonly number[]): void {
     this.#next()
     const isr = this.partition(p).isr.filter((id) => replicas.includes(id))

@@ -41,7 +41,7 @@ function logOf(entries: readonly Entry[], start = 0): ModelLog {
   return new ModelLog({ start, entries, keptEpoch: undefined })
 }
 
-/** Logs with a common history, in which the leader of each epoch continues its own log. */
+/** Generates logs with a common history, in which the leader of each epoch extends its own log. */
 function relatedLogs(random: Seeded, logs: number): Entry[][] {
   const all: Entry[][] = Array.from({ length: logs }, () => [])
   for (let epoch = 1, batch = 0; epoch <= 6; epoch++) {
@@ -75,7 +75,7 @@ void test('a follower truncates to the longest common prefix, in any number of r
   t.end()
 })
 
-void test('a flush covers the records that the log had when it began and still has', (t) => {
+void test('a flush covers only records that were in the log at its start and were not truncated', (t) => {
   const random = seeded(seed)
   for (let round = 0; round < 2000; round++) {
     const flushed = new FlushedEnd(0)
@@ -111,11 +111,11 @@ void test('a flush covers the records that the log had when it began and still h
   t.end()
 })
 
-void test('lag is measured by what the leader had at the time', (t) => {
+void test('follower lag is measured against the log end offset at the time of each fetch', (t) => {
   const progress = initialProgress(2, true, 10, 0)
   t.ok(isCaughtUp(progress, 10, 10, 10))
   t.notOk(isCaughtUp(progress, 10, 11, 10), 'never fetched')
-  // Always one record behind, under constant load.
+  // Under constant load, the follower is always one record behind.
   for (let now = 0; now < 100; now++) {
     recordFetch(progress, 1, position(10 + now), 11 + now, now)
     t.ok(isCaughtUp(progress, 11 + now, now, 2), `at ${now}`)
@@ -132,7 +132,7 @@ void test('lag is measured by what the leader had at the time', (t) => {
   t.end()
 })
 
-void test('a follower ignores responses for another position', (t) => {
+void test('a follower ignores responses for a different fetch position', (t) => {
   const log = new ModelLog()
   const replica = new PartitionReplica(1, log, options)
   replica.applyAssignment({ ...assignment, leader: 2 }, cluster, 0)
@@ -165,7 +165,7 @@ void test('a follower ignores responses for another position', (t) => {
   t.end()
 })
 
-void test('the high watermark waits for a replica that is about to join', (t) => {
+void test('the high watermark waits for a replica that is about to join the ISR', (t) => {
   const log = new ModelLog()
   const replica = new PartitionReplica(1, log, { ...options, lagMs: 20 })
   replica.applyAssignment({ ...assignment, isr: [1] }, cluster, 0)
@@ -180,7 +180,7 @@ void test('the high watermark waits for a replica that is about to join', (t) =>
   write(3)
   replica.updateFollower(2, 1, position(1, { lastFetchedEpoch: 5 }), 4)
   t.equal(replica.isrProposal()?.isr.length, 2, 'it holds all committed records')
-  // After a metadata change it has to fetch again.
+  // After a metadata change, the replica has to fetch again.
   replica.applyAssignment({ ...assignment, isr: [1], partitionEpoch: 2 }, cluster, 5)
   t.equal(replica.isrProposal(), undefined)
   t.equal(replica.highWatermark, 2)
@@ -192,7 +192,7 @@ void test('the high watermark waits for a replica that is about to join', (t) =>
   t.end()
 })
 
-void test('impossible offsets of a follower do not count', (t) => {
+void test('the leader ignores impossible fetch offsets from a follower', (t) => {
   const log = logOf([{ epoch: 5, name: 'a', batch: 1 }])
   const replica = new PartitionReplica(1, log, options)
   replica.applyAssignment({ ...assignment, leaderEpoch: 6 }, cluster, 0)
@@ -269,7 +269,7 @@ void test('a fetch session lists only changed partitions', (t) => {
   t.end()
 })
 
-void test('records are not sent twice if a request and a response cross', (t) => {
+void test('records are not sent twice if a request and a response cross in flight', (t) => {
   const follower = new FetchSessionHandler<string>(1)
   const leader = new ReplicaFetchSession<string>()
   follower.setPosition('p', position(0))

@@ -20,7 +20,7 @@ import type { ControllerImage, Loss, ModelController } from './controller.ts'
 const topicId = 'topic'
 const name = 'topic'
 
-/** Each log entry produces an image. `elected` is called for every election. */
+/** Adapts the real controller. Each log entry produces an image, and `elected` is called for every election. */
 export class MetadataController implements ModelController {
   readonly images: ControllerImage[] = []
   readonly #inputs: DecisionInputs

@@ -1,12 +1,12 @@
-/** A model of a log and its disk: records in memory, written, and surviving a power loss. */
+/** A model of a log and its disk. It distinguishes records that are in memory, written, and synced. */
 import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
 import type { ReplicaLog } from '../../../lib/node/replication/replica-log.ts'
 
-/** One record. Copies in other logs are the same object. */
+/** One record. All replicas of a record share the same object. */
 export interface Entry {
   readonly epoch: number
   readonly name: string
-  /** Batches are truncated whole. */
+  /** Identifies the record's batch. Truncation removes only whole batches. */
   readonly batch: number
 }
 
@@ -19,21 +19,21 @@ interface Image {
 
 interface Write {
   readonly image: Image
-  /** End of the records it stores; lowered by later truncations. */
+  /** End offset of the records that this write stores. A later truncation lowers it. */
   end: number
   readonly kind: 'append' | 'cut' | 'reset'
 }
 
 const nothing: Image = { start: 0, entries: [], keptEpoch: undefined }
 
-/** Writes finish in order, one per call of `finishWrite`. */
+/** A log whose writes finish in order, one per call of `finishWrite`. */
 export class ModelLog implements ReplicaLog {
   #image: Image
   #stored: number
   #writes: Write[] = []
   #epochs: { readonly of: Image; readonly epochs: LeaderEpochs } | undefined
   #disk: Image
-  /** The synced state of the disk, then all later ones. */
+  /** The last synced state of the disk, followed by every later state. */
   #unsynced: Image[]
 
   constructor(disk: Image = nothing, synced: Image = disk) {
@@ -50,7 +50,7 @@ export class ModelLog implements ReplicaLog {
     return end(this.#image)
   }
 
-  /** There is no compaction. */
+  /** Constant, because the model has no compaction. */
   get cleanedTo(): number {
     return this.#image.start
   }
@@ -98,7 +98,7 @@ export class ModelLog implements ReplicaLog {
     return this.#writes.length > 0
   }
 
-  /** Whole batches from `from` that end at or below `to`. */
+  /** Returns the whole batches that start at `from` and end at or below `to`. */
   read(from: number, to: number, most: number): readonly Entry[] {
     const { start, entries } = this.#image
     const upTo = Math.min(to, from + most)
@@ -167,18 +167,18 @@ export class ModelLog implements ReplicaLog {
     return this.#disk
   }
 
-  /** The sync that began at `image` has finished. */
+  /** Completes the sync that began when the disk was in state `image`. */
   synced(image: Image): void {
     const at = this.#unsynced.indexOf(image)
     if (at > 0) this.#unsynced = this.#unsynced.slice(at)
   }
 
-  /** The log after the process died: written records remain. */
+  /** Returns the log after a process crash, which keeps all written records. */
   killed(): ModelLog {
     return new ModelLog(this.#disk, this.#surely)
   }
 
-  /** The log after a power loss: some of the first unsynced writes remain. */
+  /** Returns the log after a power loss, which keeps a prefix of the unsynced writes. */
   unplugged(choose: (count: number) => number): ModelLog {
     return new ModelLog(this.#unsynced[choose(this.#unsynced.length)])
   }

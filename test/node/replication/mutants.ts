@@ -6,13 +6,13 @@
 /** One planted bug. */
 export interface Mutant {
   readonly name: string
-  /** What is wrong, and where the bug occurred. */
+  /** Describes the bug, and where it has occurred. */
   readonly about: string
-  /** The file to edit, relative to lib/replication. */
+  /** The file to edit, relative to lib/node/replication. */
   readonly file: string
-  /** Texts that occur once, and their replacements. */
+  /** Source strings that must each occur exactly once in the file, and their replacements. */
   readonly edits: readonly (readonly [find: string, replace: string])[]
-  /** The rule that a replica joins the ISR only with a flushed log start hides this bug, and is removed too. */
+  /** Whether to remove the rule that a replica joins the ISR only with a flushed log start, which masks this bug. */
   readonly joinsWithAnyStart?: true
   /** The first seed that detects it. */
   readonly killedBy: number

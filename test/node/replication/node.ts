@@ -30,7 +30,7 @@ export interface NodeDeps {
 }
 
 interface Flush {
-  /** By replica: a partition may be removed and added again while a flush runs. */
+  /** Keyed by replica, because a partition may be removed and added again during a flush. */
   readonly marks: ReadonlyMap<PartitionReplica, FlushMark>
   readonly images: ReadonlyMap<number, ModelLog['disk']>
 }
@@ -42,7 +42,7 @@ export class ModelNode {
   readonly #deps: NodeDeps
   readonly #maxRecords: number
   readonly logs = new Map<number, ModelLog>()
-  /** By partition; empty while the process is down. */
+  /** The replicas by partition. Empty while the process is down. */
   readonly replicas = new Map<number, PartitionReplica>()
   readonly fetching = new Map<number, FetchSessionHandler<number>>()
   readonly serving = new Map<number, ReplicaFetchSession<number>>()
@@ -73,7 +73,7 @@ export class ModelNode {
     if (this.options.flushMessages < Infinity) this.beginFlush()
   }
 
-  /** Ends the process; `after` returns what remains of a log. */
+  /** Ends the process. `after` returns the part of a log that survives. */
   stop(after: (log: ModelLog) => ModelLog): void {
     this.isUp = false
     this.brokerEpoch = -1
@@ -225,7 +225,7 @@ export class ModelNode {
     }
   }
 
-  /** A request times out at the follower. */
+  /** Times out one of the follower's requests. */
   giveUp(index: number): void {
     const [one] = this.inFlight.splice(index, 1)
     if (one === undefined) return
@@ -233,7 +233,7 @@ export class ModelNode {
     this.talk()
   }
 
-  /** The pending request of a follower expires at the leader. */
+  /** Expires a follower's pending fetch at the leader. */
   expire(follower: number): void {
     const response = this.serving.get(follower)?.expire()
     if (response !== undefined) this.#deps.send(this.id, follower, { kind: 'response', response, records: new Map() })

@@ -1,4 +1,4 @@
-/** Runs one seed: first random events and faults, then a time without faults, in which the cluster must recover. */
+/** Runs one seed: a phase of random events and faults, then a fault-free phase in which the cluster must recover. */
 import { AssertionError } from '../../../lib/common/assert.ts'
 import { SeededRandom } from '../../raft/simulation/random.ts'
 import { Violation } from '../../support/violation.ts'
@@ -10,7 +10,7 @@ import { World } from './world.ts'
 /** The result of one seed. */
 export interface Outcome {
   readonly seed: number
-  /** undefined if all rules held. */
+  /** The failure message, or undefined if all invariants held. */
   readonly failure: string | undefined
   /** Name of the violated invariant, or 'assert' if a replica's own assertion failed. */
   readonly rule: string | undefined
@@ -36,15 +36,15 @@ function crash(random: SeededRandom, world: World, node: ModelNode): string | un
 }
 
 /**
- * Loses a disk. With the simple controller, only fenced brokers outside every ISR lose theirs; a request to add one may
- * be in flight. Losing an in-sync replica would be a second failure. Only the real controller detects that, by
- * directory ids.
+ * Wipes a disk. With the simple controller, only a fenced broker outside every ISR is wiped, although a request to add
+ * it may be in flight. Wiping an in-sync replica would be a second failure, which only the real controller detects,
+ * using directory ids.
  */
 function wipe(random: SeededRandom, world: World, node: ModelNode): string | undefined {
   const isCounted =
     world.controller.isLive(node.id) || world.controller.image.partitions.some(({ isr }) => isr.includes(node.id))
   if (node.isUp || (isCounted && !world.options.hasElr)) return undefined
-  // Rarely, so that some data remains.
+  // Wipe disks only rarely, so that some data remains.
   if (world.options.hasElr && random.chance(0.8)) return undefined
   node.loss = 'all'
   for (const p of node.logs.keys()) {
@@ -125,7 +125,7 @@ const events: Events = {
     weight: 60,
     fault: false,
     happen: (random, world) => {
-      // Mostly in order.
+      // Messages are usually delivered in order.
       const at = random.chance(0.7) ? 0 : random.below(world.flying.length)
       const [one] = world.flying.splice(at, 1)
       if (one === undefined) return undefined
@@ -273,11 +273,12 @@ const events: Events = {
   },
 }
 
-/** For the real controller. The common events come first, so that old seeds keep their histories. */
+/** Events for runs with the real controller. The common events come first, so that old seeds keep their histories. */
 const eventsOfReal: Events = { ...events, move: { weight: 1, fault: true, happen: move } }
 
 /**
- * Each seed omits some kinds of faults and draws the rates of others (swarm testing); a quarter has unclean elections.
+ * Chooses the event weights of a seed. Each seed omits some kinds of faults and randomizes the rates of the others
+ * (swarm testing). A quarter of the seeds have unclean elections.
  */
 function drawWeights(random: SeededRandom, known: Events): [string, number][] {
   const calm = random.chance(0.3) ? 0.3 : 1
@@ -305,13 +306,13 @@ function drawWorld(random: SeededRandom, hasElr: boolean): World {
 }
 
 /**
- * Ends all faults, except that the fetches of one node may be lost. Within a limited time, all other replicas must be
- * in sync and equal to the leader, with everything committed.
+ * Ends all faults, except that one node's fetches may continue to be lost. Within a time limit, all other replicas must
+ * be in sync and identical to the leader, with all records committed.
  */
 function heal(random: SeededRandom, world: World): void {
   const bound = 400
   const { partitions } = world.controller.image
-  // A reassignment needs all new replicas, and may leave only the minimum.
+  // A reassignment needs all of its new replicas to finish, and may leave only the minimum number of replicas.
   const isMoving = world.controller instanceof MetadataController && world.controller.isMoving
   const mayMiss =
     !isMoving && partitions.every(({ replicas }) => replicas.length > world.options.replication.minInSyncReplicas)
@@ -391,7 +392,7 @@ function describe(world: World): string {
   return [...partitions, ...nodes].join('; ')
 }
 
-/** `hasElr` selects the real controller, with eligible leader replicas and more lost data. */
+/** Runs one seed. `hasElr` selects the real controller, which has eligible leader replicas and tolerates more loss. */
 export function simulate(seed: number, steps: number, tracing = false, hasElr = false): Outcome {
   const random = new SeededRandom(seed, 'world')
   const world = drawWorld(random, hasElr)

@@ -19,10 +19,10 @@ export class ScriptWorld {
   })
   #output: string[] = []
   readonly #kept = new Map<string, InFlight[]>()
-  /** Nodes whose writes wait, and nodes without new metadata. */
+  /** Nodes whose disk writes are held back, and nodes that receive no new metadata. */
   readonly #held = new Set<number>()
   readonly #deaf = new Set<number>()
-  /** The checker does not know logs that the script defines. */
+  /** False once the script defines a log directly, because the checker does not know that log's history. */
   #isChecked = true
   readonly #shared = new Map<string, Entry>()
 

@@ -1,4 +1,4 @@
-/** Runs every script of test/node/replication/scripts (UPDATE, SCRIPT: test/support/scripts.ts). */
+/** Runs every script in test/node/replication/scripts. test/support/scripts.ts explains UPDATE and SCRIPT. */
 import { testScripts } from '../../support/scripts.ts'
 import { ScriptWorld } from './script.ts'
 

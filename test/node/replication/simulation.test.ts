@@ -1,6 +1,6 @@
 /**
- * The replication core in simulated clusters, with a simple controller and with the real one. A failing seed prints a
- * command that repeats it with a trace.
+ * Runs the replication core in simulated clusters, with a simple controller and with the real one. A failing seed
+ * prints a command that reproduces it with a trace.
  */
 import { readFileSync } from 'node:fs'
 import { test } from 'tap'
@@ -31,7 +31,7 @@ const sometimes = [
   'lost by an unclean election',
 ]
 
-void test('seeds that exposed bugs in the core', (t) => {
+void test('seeds that once exposed bugs in the core pass', (t) => {
   for (const line of readFileSync('test/node/replication/seeds.txt', 'utf8').split('\n')) {
     const seed = Number.parseInt(line, 10)
     if (!Number.isNaN(seed)) t.equal(simulate(seed, steps).failure, undefined, line)
@@ -45,7 +45,7 @@ void test('a seed always produces the same run', (t) => {
   t.end()
 })
 
-/** Further events with the real controller. */
+/** Additional events that runs with the real controller must contain. */
 const sometimesLost = [
   'moved',
   'cancelled',
@@ -57,7 +57,7 @@ const sometimesLost = [
 
 for (const hasElr of [false, true]) {
   const seeds = hasElr ? Math.ceil(count / 3) : count
-  void test(`${seeds} seeds${hasElr ? ' with the real controller' : ''}`, (t) => {
+  void test(`${seeds} seeds${hasElr ? ' with the real controller' : ''} violate no invariant`, (t) => {
     const marks = new Map<string, number>()
     for (let seed = from; seed < from + seeds; seed++) {
       const outcome = simulate(seed, steps, process.env['REPLICATION_TRACE'] === '1', hasElr)

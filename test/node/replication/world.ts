@@ -1,4 +1,4 @@
-/** Nodes, a controller and the messages between them. Everything happens by explicit calls. */
+/** A model cluster: nodes, a controller and the messages between them. It advances only through explicit calls. */
 import { assert } from '../../../lib/common/assert.ts'
 import type { ElectionKind } from '../../../lib/node/metadata/records.ts'
 import type { ReplicationOptions } from '../../../lib/node/replication/state.ts'
@@ -20,15 +20,15 @@ export interface WorldOptions {
   readonly nodes: number
   readonly partitions: number
   readonly replication: ReplicationOptions
-  /** Records in one response. */
+  /** Maximum number of records in one response. */
   readonly maxRecords: number
-  /** Leader epoch at the start. */
+  /** The initial leader epoch. */
   readonly leaderEpoch: number
   /** Use the real controller, with eligible leader replicas. */
   readonly hasElr: boolean
 }
 
-/** All nodes have replicas of all partitions; leaderships are spread. */
+/** A cluster in which every node replicates every partition, and leadership is spread over the nodes. */
 export class World {
   readonly options: WorldOptions
   readonly nodes = new Map<number, ModelNode>()
@@ -121,7 +121,7 @@ export class World {
       this.flying.push({ from: controllerId, to: from, message: { kind: 'refusal', p, proposal, error } })
   }
 
-  /** Starts a process: it registers, and replays the metadata it had. */
+  /** Starts a node's process, which registers and replays the metadata that it already had. */
   start(node: ModelNode): void {
     if (node.isUp) return
     const before = this.controller.images[node.seen - 1]
