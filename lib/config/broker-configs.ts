@@ -1,4 +1,4 @@
-/** All broker configs, of Kafka and of Samsa, in one table. */
+/** A single table of all Kafka and Samsa broker configs. */
 import type { ConfigDefinition } from './define.ts'
 import { groupConfigs } from './group-configs.ts'
 import { logConfigs } from './log-configs.ts'
@@ -56,7 +56,7 @@ const unlisted: readonly (readonly [RegExp, string | undefined])[] = [
   [/^listener\.name\./, 'this config cannot be set per listener'],
 ]
 
-/** Looks up a key that is not in the table; undefined if Kafka's brokers do not have it either. */
+/** Looks up a key that is not in the table. Returns undefined if it is not a Kafka broker config either. */
 export function unlistedKey(name: string): UnlistedKey | undefined {
   const match = isTopicConfig(name) ? undefined : unlisted.find(([pattern]) => pattern.test(name))
   return match === undefined ? undefined : { refusal: match[1] }

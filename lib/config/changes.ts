@@ -1,5 +1,5 @@
 /**
- * Validates config changes in a running cluster, with the messages of Kafka: unknown names, invalid values, configs
+ * Validates config changes in a running cluster, with Kafka's error messages: unknown names, invalid values, configs
  * that need a restart, and conflicts.
  */
 import { brokerConfigs, isBrokerConfig, unlistedKey } from './broker-configs.ts'

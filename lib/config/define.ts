@@ -1,6 +1,6 @@
 /**
- * Definition and parsing of configs. The tables in this folder are data; values are parsed only here, with the error
- * messages of Kafka.
+ * Definition and parsing of configs. The tables in this folder are data; values are parsed only here, with Kafka's
+ * error messages.
  */
 
 /** Types of config values, as in Kafka. */
@@ -20,7 +20,10 @@ export type TypedValue<T extends ConfigType> = T extends 'boolean'
       ? readonly string[]
       : string
 
-/** How a broker config can be changed: with a restart, for one running broker, or for one or all of them. */
+/**
+ * How a broker config can be updated: only with a restart, dynamically per broker, or dynamically per broker and
+ * cluster-wide.
+ */
 export type ConfigScope = 'read-only' | 'per-broker' | 'cluster-wide'
 
 /** Importance, as in Kafka. */
@@ -42,7 +45,7 @@ export interface ConfigDefinition<T extends ConfigType = ConfigType, D extends s
   readonly default: D
   readonly min?: number | undefined
   readonly max?: number | undefined
-  /** Allowed values; for a list, allowed members. */
+  /** The allowed values or, for a list, the allowed elements. */
   readonly oneOf?: readonly string[] | undefined
   /** Validates one element of a list value. */
   readonly isMember?: ((member: string, members: readonly string[]) => boolean) | undefined
@@ -115,7 +118,7 @@ const ranges = {
   long: [-9223372036854775808n, 9223372036854775807n],
 } as const
 
-/** A value, or a description of the problem without the name of the config. */
+/** A parsed value, or an error message that does not include the config name. */
 export type Parsed = { readonly value: ConfigValue; readonly problem?: undefined } | { readonly problem: string }
 
 /** Parses a value and checks whether it is allowed. */
@@ -192,7 +195,7 @@ const isAllowed = ({ oneOf }: ConfigDefinition, word: string): boolean => oneOf 
 const notAllowed = (definition: ConfigDefinition): string =>
   `String must be one of: ${(definition.oneOf ?? []).join(', ')}`
 
-/** Whether setting this value changes nothing. */
+/** Whether setting this value has no effect. */
 export function isDefault(definition: ConfigDefinition, text: string): boolean {
   return text.trim().toLowerCase() === (definition.default ?? '').toLowerCase()
 }

@@ -8,7 +8,7 @@ import { groupOverrides } from './group-overrides.ts'
 import { type BrokerConfig, explicit } from './resolve.ts'
 import { type BrokerSynonym, isTopicConfig, type TopicConfig, topicConfigs, topicSynonyms } from './topic-configs.ts'
 
-/** Sources of values; the first has the highest priority. */
+/** The sources of config values, highest priority first. */
 export type ConfigSource = 'topic' | 'group' | 'dynamicBroker' | 'dynamicDefaultBroker' | 'staticBroker' | 'default'
 
 /** Unparsed config values, keyed by name. */
@@ -16,9 +16,9 @@ export type ConfigTexts = ReadonlyMap<string, string>
 
 /** All sources of broker configs. */
 export interface BrokerLayers {
-  /** Dynamic configs of this broker. */
+  /** Per-broker dynamic configs. */
   readonly perBroker: ConfigTexts | undefined
-  /** Dynamic configs of all brokers. */
+  /** Cluster-wide dynamic configs. */
   readonly clusterDefault: ConfigTexts | undefined
   readonly node: BrokerConfig
 }
@@ -63,7 +63,7 @@ export function topicConfig(overrides: ConfigTexts | undefined, layers: BrokerLa
       parsed(definition, fromBroker(name, layers)[0]?.text) ??
       defaultValue(definition)
   }
-  // Names and values come from the table, so they have its types.
+  // The names and values come from the config table, so they match its types.
   return Object.freeze(values) as unknown as TopicConfig
 }
 
@@ -87,7 +87,7 @@ export function effectiveBrokerConfig(layers: BrokerLayers): BrokerConfig {
       if (value !== undefined) values[name] = value
     }
   }
-  // Names and values come from the table, so they have its types.
+  // The names and values come from the config table, so they match its types.
   return Object.freeze(values) as unknown as BrokerConfig
 }
 
@@ -221,10 +221,7 @@ export function effectiveGroupConfigs(
   })
 }
 
-/**
- * Describes the dynamic configs of all brokers, as DescribeConfigs does for the empty broker name: only those that are
- * set.
- */
+/** Describes the cluster-wide dynamic configs that are set, as DescribeConfigs does for an empty broker name. */
 export function clusterDefaultConfigs(
   texts: ConfigTexts | undefined,
   names: readonly string[] | null = null,

@@ -1,4 +1,4 @@
-/** Broker configs of consumer, share and streams groups. */
+/** Broker configs for consumer, share and streams groups. */
 import { type ConfigDefinition, define, maxIntText } from './define.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
@@ -55,7 +55,7 @@ export const groupConfigs = {
     importance: 'high',
     effect: 'none',
   }),
-  'offset.metadata.max.bytes': define('int', '4096', 'Maximum length of the metadata of a committed offset.', {
+  'offset.metadata.max.bytes': define('int', '4096', 'Maximum length of the metadata string in an offset commit.', {
     importance: 'high',
   }),
   'offsets.retention.minutes': define('int', '10080', 'How long the offsets of an empty group are retained.', {
@@ -77,7 +77,7 @@ export const groupConfigs = {
     'Maximum session timeout that a member of a classic group can request.',
   ),
   'group.initial.rebalance.delay.ms': define('int', '3000', 'How long a new classic group waits for more members.'),
-  'group.max.size': define('int', maxIntText, 'Maximum number of members of a classic group.', { min: 1 }),
+  'group.max.size': define('int', maxIntText, 'Maximum number of members in a classic group.', { min: 1 }),
   'group.consumer.session.timeout.ms': define(
     'int',
     '45000',
@@ -96,12 +96,9 @@ export const groupConfigs = {
     'Maximum consumer.session.timeout.ms that a group can set.',
     { min: 1 },
   ),
-  'group.consumer.heartbeat.interval.ms': define(
-    'int',
-    '5000',
-    'Heartbeat interval of the members of a consumer group.',
-    { min: 1 },
-  ),
+  'group.consumer.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for consumer group members.', {
+    min: 1,
+  }),
   'group.consumer.min.heartbeat.interval.ms': define(
     'int',
     '5000',
@@ -138,7 +135,7 @@ export const groupConfigs = {
       scope: 'cluster-wide',
     },
   ),
-  'group.consumer.max.size': define('int', maxIntText, 'Maximum number of members of a consumer group.', { min: 1 }),
+  'group.consumer.max.size': define('int', maxIntText, 'Maximum number of members in a consumer group.', { min: 1 }),
   'group.share.session.timeout.ms': define(
     'int',
     '45000',
@@ -163,7 +160,7 @@ export const groupConfigs = {
       effect: 'planned',
     },
   ),
-  'group.share.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval of the members of a share group.', {
+  'group.share.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for share group members.', {
     min: 1,
     effect: 'planned',
   }),
@@ -211,7 +208,7 @@ export const groupConfigs = {
       effect: 'planned',
     },
   ),
-  'group.share.max.size': define('int', '200', 'Maximum number of members of a share group.', {
+  'group.share.max.size': define('int', '200', 'Maximum number of members in a share group.', {
     min: 1,
     max: 1000,
     wasLax: true,
@@ -241,12 +238,10 @@ export const groupConfigs = {
       effect: 'planned',
     },
   ),
-  'group.streams.heartbeat.interval.ms': define(
-    'int',
-    '5000',
-    'Heartbeat interval of the members of a streams group.',
-    { min: 1, effect: 'planned' },
-  ),
+  'group.streams.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for streams group members.', {
+    min: 1,
+    effect: 'planned',
+  }),
   'group.streams.min.heartbeat.interval.ms': define(
     'int',
     '5000',
@@ -291,7 +286,7 @@ export const groupConfigs = {
       effect: 'planned',
     },
   ),
-  'group.streams.max.size': define('int', maxIntText, 'Maximum number of members of a streams group.', {
+  'group.streams.max.size': define('int', maxIntText, 'Maximum number of members in a streams group.', {
     min: 1,
     effect: 'planned',
   }),
@@ -307,7 +302,7 @@ export const groupConfigs = {
     { oneOf: ['disabled', 'upgrade', 'downgrade', 'bidirectional'] },
   ),
   'group.share.assignors': define('list', 'simple', 'Assignors of share groups.', { effect: 'planned' }),
-  'group.share.delivery.count.limit': define('int', '5', 'Maximum number of deliveries of a record.', {
+  'group.share.delivery.count.limit': define('int', '5', 'Maximum number of delivery attempts for a record.', {
     min: 2,
     max: 10,
     effect: 'planned',
@@ -390,7 +385,7 @@ export const groupConfigs = {
       effect: 'planned',
     },
   ),
-  'group.share.max.share.sessions': define('int', '2000', 'Maximum number of share sessions of a node.', {
+  'group.share.max.share.sessions': define('int', '2000', 'Maximum number of share sessions per node.', {
     min: 1,
     effect: 'planned',
   }),

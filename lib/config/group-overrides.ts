@@ -1,6 +1,6 @@
 /**
  * Per-group configs (KIP-848), which override the broker configs of the same name. The broker's `min` and `max` configs
- * define the allowed range: new values are validated against it, and existing values are clamped if it changes.
+ * define the allowed range: new values are validated against it, and existing values are clamped if the range changes.
  */
 import { type ConfigDefinition, define, invalidValue, parseValue } from './define.ts'
 import type { BrokerConfig } from './resolve.ts'
@@ -13,7 +13,7 @@ export const groupOverrides = {
     min: 0,
     scope: 'cluster-wide',
   }),
-  'consumer.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval of the members.', {
+  'consumer.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for members of the group.', {
     min: 1,
     scope: 'cluster-wide',
   }),

@@ -60,7 +60,7 @@ export function replicasOf(name: ManagedTopic, config: BrokerConfig, brokers: nu
   return targetReplicationFactor(config[setting], config[explicit].has(setting), brokers)
 }
 
-/** Partitions and configs of a new topic. */
+/** The partition count and configs of a new topic. */
 interface InitialSettings {
   readonly partitions: number
   readonly configs: readonly { readonly name: string; readonly value: string }[]
@@ -89,7 +89,7 @@ function ownConfigs(name: ManagedTopic, config: BrokerConfig): Readonly<Record<s
       return {
         'compression.type': 'uncompressed',
         'unclean.leader.election.enable': 'false',
-        // If there are fewer replicas, all of them must be in sync.
+        // If there are fewer replicas than the configured minimum, all replicas must be in sync.
         'min.insync.replicas': String(config['transaction.state.log.min.isr']),
       }
   }

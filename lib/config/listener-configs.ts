@@ -1,4 +1,4 @@
-/** Configs of a single listener: `listener.name.NAME.KEY` overrides KEY, as in Kafka. */
+/** Per-listener configs. As in Kafka, `listener.name.NAME.KEY` overrides KEY. */
 import { type ConfigValues, parseValue } from './define.ts'
 import { parseProtocolMap } from './listeners.ts'
 import { saslConfigs } from './sasl-configs.ts'
@@ -29,7 +29,7 @@ export interface ProtocolConfig {
   readonly 'controller.listener.names': readonly string[]
 }
 
-/** Whether a listener is for other nodes. */
+/** Whether a listener is a peer listener, which serves other nodes. */
 export function isForNodes(config: ProtocolConfig, listener: string): boolean {
   return config['controller.listener.names'].some((name) => name.toUpperCase() === listener)
 }
@@ -45,7 +45,7 @@ export function protocolNameOf(config: ProtocolConfig, listener: string): string
   )
 }
 
-/** The security protocol of a listener of a valid config. */
+/** Returns a listener's security protocol. The config must be valid. */
 export function protocolOf(config: ProtocolConfig, listener: string): SecurityProtocol {
   return securityProtocols[protocolNameOf(config, listener)] ?? { tls: false, sasl: false }
 }
@@ -70,13 +70,13 @@ export function listenerConfig(
     const parsed = text === undefined ? undefined : parseValue(definition, text)
     if (parsed?.problem === undefined && parsed !== undefined) values[key] = parsed.value
   }
-  // Names and values come from the table, so they have its types.
+  // The names and values come from the config table, so they match its types.
   return values as unknown as ListenerConfig
 }
 
 /**
- * Parses the `user_NAME="PASSWORD"` entries of a listener's PLAIN JAAS config. Returns undefined if it has no such
- * config.
+ * Parses the `user_NAME="PASSWORD"` entries of a listener's PLAIN JAAS config. Returns undefined if the listener has no
+ * such config.
  */
 export function plainUsers(
   texts: ReadonlyMap<string, string>,

@@ -13,7 +13,7 @@ export interface ListenerAddress {
   readonly port: number
 }
 
-/** The listeners, or a description of the problem. */
+/** The parsed listeners, or an error message. */
 export type ParsedListeners =
   | { readonly listeners: readonly ListenerAddress[]; readonly problem?: undefined }
   | { readonly problem: string }

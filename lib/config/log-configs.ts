@@ -1,11 +1,11 @@
-/** Broker configs of topics and their logs: defaults for topics, retention, compaction. */
+/** Broker configs for topics and their logs: topic defaults, retention and compaction. */
 import { type ConfigDefinition, define, maxLongText, noClasses } from './define.ts'
 import { gzipLevels, maxRecordBytesText, minSegmentBytes } from './topic-configs.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
 export const logConfigs = {
-  'num.partitions': define('int', '1', 'Default number of partitions of new topics.', { min: 1 }),
-  'default.replication.factor': define('int', '1', 'Default number of replicas of new topics.', { min: 1 }),
+  'num.partitions': define('int', '1', 'Default number of partitions for new topics.', { min: 1 }),
+  'default.replication.factor': define('int', '1', 'Default replication factor for new topics.', { min: 1 }),
   'auto.create.topics.enable': define(
     'boolean',
     'true',

@@ -1,7 +1,7 @@
-/** Broker configs of a node's identity, the metadata quorum and the network. */
+/** Broker configs for node identity, the metadata quorum and networking. */
 import { type ConfigDefinition, define, maxIntText, noClasses } from './define.ts'
 
-/** Parses a member of `max.connections.per.ip.overrides`. An IPv6 address may be in brackets. */
+/** Parses an entry of `max.connections.per.ip.overrides`. An IPv6 address may be in brackets. */
 export function parseIpOverride(text: string): { readonly host: string; readonly limit: number } | undefined {
   const [, bracketed, plain, limit] =
     /^(?:\[([\da-f:.]+)\]|([\w.-]+|[\da-f]*:[\da-f]*:[\da-f:.]*)):(\d{1,9})$/i.exec(text) ?? []
@@ -85,19 +85,16 @@ export const networkConfigs = {
     'Kafka: how long changes are accumulated before they are written. Samsa immediately writes all pending changes.',
     { min: 0, effect: 'none' },
   ),
-  'controller.quorum.fetch.max.bytes': define('int', '1048576', 'Maximum bytes of the metadata log in one fetch.', {
+  'controller.quorum.fetch.max.bytes': define('int', '1048576', 'Maximum bytes per metadata log fetch.', {
     min: 1024,
   }),
-  'controller.quorum.fetch.snapshot.max.bytes': define(
-    'int',
-    '1048576',
-    'Maximum bytes of a metadata snapshot in one fetch.',
-    { min: 1024 },
-  ),
+  'controller.quorum.fetch.snapshot.max.bytes': define('int', '1048576', 'Maximum bytes per metadata snapshot fetch.', {
+    min: 1024,
+  }),
   'broker.heartbeat.interval.ms': define(
     'int',
     '500',
-    "Interval of a broker's heartbeats to the controller. Kafka's default is 2000.",
+    "Interval between a broker's heartbeats to the controller. Kafka's default is 2000.",
     { min: 10 },
   ),
   'broker.session.timeout.ms': define(
@@ -305,7 +302,7 @@ export const networkConfigs = {
     'true',
     'Notify the controller before shutting down, so that leadership moves to other brokers first.',
   ),
-  'max.incremental.fetch.session.cache.slots': define('int', '1000', 'Maximum number of fetch sessions of a node.', {
+  'max.incremental.fetch.session.cache.slots': define('int', '1000', 'Maximum number of fetch sessions per node.', {
     min: 0,
   }),
   'fetch.max.bytes': define('int', '57671680', 'Maximum bytes in one fetch response.', { min: 1024 }),

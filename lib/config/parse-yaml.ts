@@ -5,7 +5,7 @@
 import { isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml'
 import type { ConfigEntry, ParsedConfig } from './parse.ts'
 
-/** Parses YAML: nested keys are joined with dots, list members with commas. */
+/** Parses YAML. Nested keys are joined with dots, and list elements are joined with commas. */
 export function parseYaml(fileName: string, text: string): ParsedConfig {
   const entries = new Map<string, ConfigEntry>()
   const problems: string[] = []

@@ -1,7 +1,7 @@
 /** Addresses of the quorum: `controller.quorum.bootstrap.servers` and `controller.quorum.voters`. */
 import { parseAddress } from '../common/address.ts'
 
-/** A voter of a static list, without a directory id. */
+/** An entry in the static voter list, which has no directory id. */
 export interface ListedVoter {
   readonly id: number
   /** The voter's peer listener, as host:port. */
@@ -15,14 +15,14 @@ type ParsedVoters =
   | { readonly voters: readonly ListedVoter[]; readonly problem?: undefined }
   | { readonly problem: string }
 
-/** Parses addresses, or describes the problem. */
+/** Parses addresses, or returns an error message. */
 export function parseServers(texts: readonly string[]): ParsedServers {
   for (const text of texts)
     if (parseAddress(text) === undefined) return { problem: `"${text}" is not an address; use host:port` }
   return { servers: texts }
 }
 
-/** Parses voters, or describes the problem. */
+/** Parses voters, or returns an error message. */
 export function parseVoters(texts: readonly string[]): ParsedVoters {
   const voters: ListedVoter[] = []
   for (const text of texts) {

@@ -1,4 +1,4 @@
-/** Broker configs of replication and of quotas on it. */
+/** Broker configs for replication and replication quotas. */
 import { type ConfigDefinition, define, maxLongText } from './define.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
@@ -102,12 +102,10 @@ export const replicationConfigs = {
     'Move leadership back to preferred replicas automatically.',
     { importance: 'high' },
   ),
-  'leader.imbalance.check.interval.seconds': define(
-    'long',
-    '300',
-    'Interval at which the balance of leaders is checked.',
-    { min: 1, importance: 'high' },
-  ),
+  'leader.imbalance.check.interval.seconds': define('long', '300', 'Interval at which leader balance is checked.', {
+    min: 1,
+    importance: 'high',
+  }),
   'leader.imbalance.per.broker.percentage': define(
     'int',
     '10',

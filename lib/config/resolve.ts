@@ -12,9 +12,9 @@ import type { ConfigEntry } from './parse.ts'
 import { superUserProblems } from './security-configs.ts'
 import { suggestBrokerConfig } from './suggestion.ts'
 
-/** Key of the explicitly set values. */
+/** The property key under which a config stores its explicitly set values. */
 export const explicit: unique symbol = Symbol('explicit')
-/** Key of the problems that earlier releases did not report. */
+/** The property key under which a config stores the errors that earlier releases did not report. */
 export const tolerated: unique symbol = Symbol('tolerated')
 
 /** The config of a node: `config['message.max.bytes']`. */
@@ -24,7 +24,7 @@ export interface BrokerConfig extends ConfigValues<typeof brokerConfigs> {
    * defaults.
    */
   readonly [explicit]: ReadonlyMap<string, string>
-  /** Errors that only an existing node may start with (see audit.ts). Defaults replace the invalid values. */
+  /** Errors that are tolerated only on an existing node (see audit.ts). Defaults replace the invalid values. */
   readonly [tolerated]: readonly string[]
 }
 
@@ -110,7 +110,7 @@ function freeze(
   texts: ReadonlyMap<string, string>,
   problems: readonly string[],
 ): BrokerConfig {
-  // Names and values come from the table, so they have its types.
+  // The names and values come from the config table, so they match its types.
   return Object.freeze({ ...values, [explicit]: texts, [tolerated]: problems }) as unknown as BrokerConfig
 }
 
@@ -148,7 +148,7 @@ function relationProblems(config: BrokerConfig): string[] {
   return [...problems, ...listenerProblems(config), ...quorumProblems(config)]
 }
 
-/** Checks pairs of configs of which the second must not be smaller. */
+/** Checks that, in each pair of configs, the first value does not exceed the second. */
 export function orderProblems(
   config: BrokerConfig,
   pairs: readonly (readonly [BrokerConfigName, BrokerConfigName])[],
@@ -242,7 +242,7 @@ export function listenersOf(config: BrokerConfig): NodeListeners {
   }
 }
 
-/** The HTTP listener, undefined if it is off, or a description of the problem. */
+/** Returns the HTTP listener, undefined if it is disabled, or an error message. */
 export function httpListener(config: BrokerConfig): ListenerAddress | string | undefined {
   const text = config['samsa.http.listener'] ?? ''
   if (text === '') return undefined

@@ -1,4 +1,4 @@
-/** Broker configs of authorization. */
+/** Broker configs for authorization. */
 import { type ConfigDefinition, define } from './define.ts'
 
 /** Kafka's class name of the built-in authorizer. */

@@ -1,4 +1,4 @@
-/** Broker configs of TLS. Listeners can override them; see listener-configs.ts. */
+/** Broker configs for TLS. Listeners can override them; see listener-configs.ts. */
 import { type ConfigDefinition, define, noClasses } from './define.ts'
 
 const storeTypes = ['PEM', 'PKCS12', 'JKS'] as const
@@ -60,7 +60,7 @@ export const tlsConfigs = {
   'ssl.enabled.protocols': define('list', 'TLSv1.2,TLSv1.3', 'Enabled TLS versions.', {
     oneOf: ['TLSv1.2', 'TLSv1.3'],
   }),
-  'ssl.protocol': define('string', 'TLSv1.3', 'Kafka: the newest version of TLS. See ssl.enabled.protocols.', {
+  'ssl.protocol': define('string', 'TLSv1.3', 'Kafka: the highest TLS version. See ssl.enabled.protocols.', {
     effect: 'none',
   }),
   'ssl.cipher.suites': define(

@@ -4,7 +4,7 @@ import { type ConfigDefinition, type ConfigValues, define, maxLongText } from '.
 /** Valid values of `compression.gzip.level`. */
 export const gzipLevels = ['-1', '1', '2', '3', '4', '5', '6', '7', '8', '9'] as const
 
-/** Smallest segment.bytes of a topic. */
+/** The minimum value of segment.bytes. */
 export const minSegmentBytes = 1048576
 
 /** Default of max.decompressed.message.bytes, which is the maximum size of a Java array. */

@@ -1,4 +1,4 @@
-/** Broker configs of transactions and idempotent producers. */
+/** Broker configs for transactions and idempotent producers. */
 import { type ConfigDefinition, define } from './define.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
@@ -9,7 +9,7 @@ export const transactionConfigs = {
     'Time after which a partition expires the state of an inactive idempotent producer.',
     { min: 1, scope: 'cluster-wide', importance: 'low' },
   ),
-  'transaction.max.timeout.ms': define('int', '900000', 'Maximum transaction timeout of a producer.', {
+  'transaction.max.timeout.ms': define('int', '900000', 'Maximum transaction timeout that a producer can request.', {
     min: 1,
     importance: 'high',
   }),
