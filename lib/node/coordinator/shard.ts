@@ -16,7 +16,9 @@ export type Token = number
 
 /** When a response may be sent. */
 export type ReplyWhen =
-  /** When everything in the log up to the operation's own records is committed, so that it cannot be undone. */
+  /**
+   * Once the log is committed up to and including the operation's records, so that the result cannot be rolled back.
+   */
   | 'committed'
   /** Immediately, because the response does not depend on stored state. */
   | 'now'
@@ -33,7 +35,7 @@ export interface Now {
 export interface ShardTypes {
   readonly request: unknown
   readonly answer: unknown
-  /** The client behind a request. */
+  /** The client that sent a request. */
   readonly caller: unknown
   readonly record: unknown
   /** Time, metadata and configs for one call. */
@@ -67,7 +69,7 @@ export interface ShardResult<T extends ShardTypes> {
   /** Set if the records are part of this producer's transaction. */
   readonly transaction?: TransactionalProducer | undefined
   readonly replies: readonly ShardReply<T>[]
-  /** Events that fire once the log is committed up to this operation's records. They never fire if that fails. */
+  /** Events that fire once the log is committed up to this operation's records. They never fire if the commit fails. */
   readonly events: readonly T['event'][]
 }
 

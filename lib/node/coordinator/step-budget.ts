@@ -23,7 +23,9 @@ export class StepBudget {
     return this.#left <= 0
   }
 
-  /** How many more tombstones of a group may be written: at least one, unless the budget is spent. */
+  /**
+   * Returns how many more tombstones may be written for a group. This is at least one unless the budget is exhausted.
+   */
   maxRecords(groupId: string): number {
     return this.isSpent ? 0 : Math.ceil(this.#left / costOf(groupId))
   }

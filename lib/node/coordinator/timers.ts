@@ -1,4 +1,4 @@
-/** Timers that read no clock. The caller passes in the time and runs the expired timers. */
+/** Timers that do not read a clock. The caller passes in the time and runs the expired timers. */
 import type { Millis } from '../../common/ids.ts'
 
 /** A handle that `Timers.start` returns. */

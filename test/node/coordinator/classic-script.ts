@@ -195,7 +195,7 @@ export class ScriptShard {
     for (const [token, asked] of this.#asked) if (asked.name === name) this.#shard.abandon(token)
   }
 
-  /** Runs expired timers, and those that they start. */
+  /** Runs expired timers, including any timers that they start. */
   #tick(): void {
     for (let left = 100; (this.#shard.nextDeadlineMs ?? Infinity) <= this.#now; left--) {
       if (left === 0) throw new Error('timers keep starting new timers')

@@ -1,4 +1,4 @@
-/** Server-side assignors: valid, balanced and sticky for random groups, and fast for large ones. */
+/** The server-side assignors must be valid, balanced and sticky for random groups, and fast for large groups. */
 import t from 'tap'
 import { type PartitionSet, noPartitions, sizeOf } from '../../../lib/node/coordinator/groups/consumer/partition-set.ts'
 import type {
@@ -36,35 +36,38 @@ function short(result: ReadonlyMap<string, PartitionSet>): Record<string, string
   )
 }
 
-t.test('range assigns consecutive partitions, and co-partitions equal topics; static members come first', (t) => {
-  t.strictSame(
-    short(assignByRange(input({ a: 5, b: 5, c: 2 }, [member('y', ['a', 'b', 'c']), member('x', ['a', 'b'])]))),
-    {
-      x: 'a:0,1,2 b:0,1,2',
-      y: 'a:3,4 b:3,4 c:0,1',
-    },
-  )
-  t.strictSame(
-    short(
-      assignByRange(
-        input({ a: 3 }, [
-          member('a', ['a']),
-          member('z', ['a'], noPartitions, 'i2'),
-          member('y', ['a'], noPartitions, 'i3'),
-        ]),
+t.test(
+  'range assigns consecutive partitions, co-partitions topics of equal size, and puts static members first',
+  (t) => {
+    t.strictSame(
+      short(assignByRange(input({ a: 5, b: 5, c: 2 }, [member('y', ['a', 'b', 'c']), member('x', ['a', 'b'])]))),
+      {
+        x: 'a:0,1,2 b:0,1,2',
+        y: 'a:3,4 b:3,4 c:0,1',
+      },
+    )
+    t.strictSame(
+      short(
+        assignByRange(
+          input({ a: 3 }, [
+            member('a', ['a']),
+            member('z', ['a'], noPartitions, 'i2'),
+            member('y', ['a'], noPartitions, 'i3'),
+          ]),
+        ),
       ),
-    ),
-    {
-      z: 'a:0',
-      y: 'a:1',
-      a: 'a:2',
-    },
-  )
-  t.strictSame(short(assignByRange(input({ a: 1 }, [member('x', ['a']), member('y', ['a'])]))), { x: 'a:0', y: '' })
-  t.end()
-})
+      {
+        z: 'a:0',
+        y: 'a:1',
+        a: 'a:2',
+      },
+    )
+    t.strictSame(short(assignByRange(input({ a: 1 }, [member('x', ['a']), member('y', ['a'])]))), { x: 'a:0', y: '' })
+    t.end()
+  },
+)
 
-t.test('uniform balances all topics together; a member gives up the last partitions of its largest topics', (t) => {
+t.test("uniform balances across all topics, and moves the last partitions of a member's largest topics first", (t) => {
   t.strictSame(short(assignUniformly(input({ a: 3, b: 3 }, [member('x', ['a', 'b']), member('y', ['a', 'b'])]))), {
     x: 'a:0,2 b:1',
     y: 'a:1 b:0,2',
@@ -85,7 +88,7 @@ t.test('uniform balances all topics together; a member gives up the last partiti
   t.end()
 })
 
-t.test('with different subscriptions, uniform passes partitions along chains of members until it is balanced', (t) => {
+t.test('uniform balances members with different subscriptions by moving partitions along chains of members', (t) => {
   // z can only get b from y, which then gets a from x.
   const members = [
     member('x', ['a'], [{ topicId: 'a', partitions: [0, 1, 2, 3] }]),
@@ -140,7 +143,7 @@ type Result = ReadonlyMap<string, PartitionSet>
 /** Checks an assignment against the previous one. */
 type Check = (group: AssignorInput, counts: Readonly<Record<string, number>>, before: Result, result: Result) => void
 
-/** Members join, leave and change subscriptions, topics grow; partitions are assigned after each change. */
+/** Members join, leave and change subscriptions, and topics gain partitions. The assignor runs after each change. */
 function history(random: Seeded, assign: Assignor, isHomogeneous: boolean, checkResult: Check): void {
   const names = Array.from({ length: 1 + random.below(6) }, (_, index) => `t${index}`)
   const counts: Record<string, number> = Object.fromEntries(names.map((name) => [name, random.below(12)]))

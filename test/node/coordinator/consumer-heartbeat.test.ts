@@ -158,7 +158,7 @@ t.test('a second member gets a partition once the first has revoked it', (t) => 
   t.end()
 })
 
-t.test('a static member keeps its partitions while it is away', (t) => {
+t.test('a static member keeps its partitions when it leaves temporarily', (t) => {
   const c = new Coordinator({ a: 1 })
   const i1 = { instanceId: 'i1' }
   t.strictSame(c.join('own-1', ['a'], i1), heartbeatResponse('own-1', 2, { a: [0] }))

@@ -1,4 +1,4 @@
-/** A shard with a simulated clock and simulated topics, and the requests of consumers. */
+/** A shard with a simulated clock and simulated topics, and helpers that send consumer requests to it. */
 import type { NamedPartitions } from '../../../lib/common/ids.ts'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
 import { createMatchTopics } from '../../../lib/node/broker/groups/match-topics.ts'

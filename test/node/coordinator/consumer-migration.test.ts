@@ -27,46 +27,49 @@ const kinds = (c: Coordinator): string =>
     .map((group) => `${group.groupId} ${group.type} ${group.state}`)
     .join()
 
-t.test('upgrade: a consumer joins a classic group, and the classic member revokes half of its partitions', (t) => {
-  const { c, id } = classicGroup()
-  t.equal(kinds(c), 'g classic Stable')
-  const response = c.join('new', ['a'])
-  assertMatch(
-    t,
-    response,
-    { error: 'NONE', memberEpoch: 2, assignment: [] },
-    'the classic member still owns everything',
-  )
-  t.equal(kinds(c), 'g consumer Reconciling')
-  t.strictSame(
-    c.describe().members.map((m) => [m.memberId, m.memberEpoch, m.memberType, m.targetAssignment]),
-    [
-      [id, 1, 0, parts({ a: [0, 1] })],
-      ['new', 2, 1, parts({ a: [2, 3] })],
-    ],
-  )
-  t.equal(c.classicBeat(id, 1), 'REBALANCE_IN_PROGRESS')
-  const revoking = c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1, 2, 3]) }))
-  assertMatch(t, revoking, {
-    error: 'NONE',
-    generationId: 1,
-    protocolType: 'consumer',
-    protocolName: 'range',
-    leader: '',
-    memberId: id,
-    members: [],
-  })
-  t.strictSame(c.synced(c.classicSync(id, 1)), topic([0, 1]), 'the partitions that it keeps')
-  assertMatch(t, c.beat('new', 2), { assignment: undefined }, 'the revocation is not confirmed yet')
-  t.equal(c.classicBeat(id, 1), 'REBALANCE_IN_PROGRESS', 'the member has to confirm its revocation')
-  c.reload(true)
-  assertMatch(t, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) })), { error: 'NONE', generationId: 2 })
-  t.strictSame(c.synced(c.classicSync(id, 2)), topic([0, 1]))
-  t.equal(c.classicBeat(id, 2), 'NONE')
-  assertMatch(t, c.beat('new', 2), { assignment: parts({ a: [2, 3] }) })
-  t.equal(kinds(c), 'g consumer Stable')
-  t.end()
-})
+t.test(
+  'a classic group is upgraded when a consumer joins, and the classic member revokes half of its partitions',
+  (t) => {
+    const { c, id } = classicGroup()
+    t.equal(kinds(c), 'g classic Stable')
+    const response = c.join('new', ['a'])
+    assertMatch(
+      t,
+      response,
+      { error: 'NONE', memberEpoch: 2, assignment: [] },
+      'the classic member still owns everything',
+    )
+    t.equal(kinds(c), 'g consumer Reconciling')
+    t.strictSame(
+      c.describe().members.map((m) => [m.memberId, m.memberEpoch, m.memberType, m.targetAssignment]),
+      [
+        [id, 1, 0, parts({ a: [0, 1] })],
+        ['new', 2, 1, parts({ a: [2, 3] })],
+      ],
+    )
+    t.equal(c.classicBeat(id, 1), 'REBALANCE_IN_PROGRESS')
+    const revoking = c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1, 2, 3]) }))
+    assertMatch(t, revoking, {
+      error: 'NONE',
+      generationId: 1,
+      protocolType: 'consumer',
+      protocolName: 'range',
+      leader: '',
+      memberId: id,
+      members: [],
+    })
+    t.strictSame(c.synced(c.classicSync(id, 1)), topic([0, 1]), 'the partitions that it keeps')
+    assertMatch(t, c.beat('new', 2), { assignment: undefined }, 'the revocation is not confirmed yet')
+    t.equal(c.classicBeat(id, 1), 'REBALANCE_IN_PROGRESS', 'the member has to confirm its revocation')
+    c.reload(true)
+    assertMatch(t, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) })), { error: 'NONE', generationId: 2 })
+    t.strictSame(c.synced(c.classicSync(id, 2)), topic([0, 1]))
+    t.equal(c.classicBeat(id, 2), 'NONE')
+    assertMatch(t, c.beat('new', 2), { assignment: parts({ a: [2, 3] }) })
+    t.equal(kinds(c), 'g consumer Stable')
+    t.end()
+  },
+)
 
 t.test('an upgrade keeps the offsets and completes pending requests', (t) => {
   const { c, id } = classicGroup()
@@ -100,7 +103,7 @@ t.test('an upgrade keeps the offsets and completes pending requests', (t) => {
   t.end()
 })
 
-t.test("upgrading a non-empty group depends on the policy, the members' protocol and the group's size", (t) => {
+t.test('a non-empty group is upgraded only if the policy, the protocol type and the size limit allow it', (t) => {
   for (const policy of ['disabled', 'downgrade'] as const) {
     const { c } = classicGroup({ consumerMigrationPolicy: policy })
     assertMatch(t, c.join('new', ['a']), {
@@ -134,7 +137,7 @@ const commit = (c: Coordinator, memberId: string, epoch: number) =>
     offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],
   }).errors[0]
 
-t.test('a group that was migrated and deleted does not return with the next coordinator', (t) => {
+t.test('a group that was migrated and deleted does not reappear after a coordinator failover', (t) => {
   for (const isCompacted of [false, true]) {
     for (const last of ['consumer', 'classic'] as const) {
       const { c, id } = classicGroup()
@@ -181,7 +184,7 @@ t.test('after a coordinator failure during a migration, the offsets remain as a 
   t.end()
 })
 
-t.test('classic members of a consumer group learn of new partitions without a group leader', (t) => {
+t.test('classic members of a consumer group are assigned new partitions without a group leader', (t) => {
   const { c, id } = classicGroup({ consumerMigrationPolicy: 'upgrade' })
   c.join('new', ['a'])
   c.classicSync(id, c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))?.generationId ?? -1)
@@ -358,7 +361,7 @@ t.test('a static member can switch protocols, and an administrator can remove it
   t.end()
 })
 
-t.test('an empty consumer group becomes a classic one when a classic member joins', (t) => {
+t.test('an empty consumer group becomes a classic group when a classic member joins', (t) => {
   const c = new Coordinator({ a: 1 })
   c.join('x', ['a'])
   c.beat('x', -1)

@@ -1,4 +1,4 @@
-/** Offset commits and fetches of members of consumer groups. */
+/** Offset commits and fetches by consumer group members. */
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, parts } from './consumer-members.ts'
@@ -41,7 +41,7 @@ t.test('a commit with a previous epoch is accepted only for partitions that the 
   t.end()
 })
 
-t.test("offset commits and fetches need the member's epoch", (t) => {
+t.test('offset commits and fetches are validated against the member epoch', (t) => {
   const c = new Coordinator({ a: 1 })
   c.join('x', ['a'])
   const commit = (memberId: string, epoch: number, apiVersion = 9): unknown =>

@@ -246,29 +246,32 @@ function sorted(group: ReturnType<Coordinator['describe']>): unknown {
   return { ...group, members: [...group.members].sort((a, b) => (a.memberId < b.memberId ? -1 : 1)) }
 }
 
-t.test('no partition has two owners, each has one once the group is stable, and the log restores everything', (t) => {
-  let [steps, records, compacted] = [0, 0, 0]
-  for (let run = 0; run < 80; run++) {
-    const world = new World(random)
-    try {
-      for (let step = 0; step < 120; step++, steps++) world.step()
-      world.coordinator.pass(46_000)
-      for (const consumer of world.consumers) consumer.expire(world.coordinator.nowMs)
-      world.settle()
-    } catch (error) {
-      throw new Error(`run ${run} of SEED=${seed}: ${error instanceof Error ? error.message : String(error)}`, {
-        cause: error,
-      })
+t.test(
+  'partitions never have two owners, all are assigned once the group is stable, and a reload restores the state',
+  (t) => {
+    let [steps, records, compacted] = [0, 0, 0]
+    for (let run = 0; run < 80; run++) {
+      const world = new World(random)
+      try {
+        for (let step = 0; step < 120; step++, steps++) world.step()
+        world.coordinator.pass(46_000)
+        for (const consumer of world.consumers) consumer.expire(world.coordinator.nowMs)
+        world.settle()
+      } catch (error) {
+        throw new Error(`run ${run} of SEED=${seed}: ${error instanceof Error ? error.message : String(error)}`, {
+          cause: error,
+        })
+      }
+      records += world.coordinator.log.length
+      compacted += lastOfEachKey(world.coordinator.log).length
     }
-    records += world.coordinator.log.length
-    compacted += lastOfEachKey(world.coordinator.log).length
-  }
-  t.comment(`${steps} steps, ${records} records, ${compacted} after compaction, ${JSON.stringify(counts)}`)
-  t.ok(compacted > 0 && compacted < records, 'compaction has removed records')
-  t.strictSame(
-    Object.entries(counts).filter(([, times]) => times === 0),
-    [],
-    'each event happened',
-  )
-  t.end()
-})
+    t.comment(`${steps} steps, ${records} records, ${compacted} after compaction, ${JSON.stringify(counts)}`)
+    t.ok(compacted > 0 && compacted < records, 'compaction has removed records')
+    t.strictSame(
+      Object.entries(counts).filter(([, times]) => times === 0),
+      [],
+      'each event happened',
+    )
+    t.end()
+  },
+)

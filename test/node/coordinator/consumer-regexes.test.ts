@@ -1,4 +1,4 @@
-/** Regular expressions in subscriptions of consumer groups. */
+/** Regular expression subscriptions in consumer groups. */
 import t from 'tap'
 import { createMatchTopics } from '../../../lib/node/broker/groups/match-topics.ts'
 import type { MatchTopics } from '../../../lib/node/coordinator/groups/shard-types.ts'

@@ -1,4 +1,4 @@
-/** When consumer groups compute new target assignments. */
+/** Tests when a consumer group computes a new target assignment. */
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatError, heartbeatResponse, parts } from './consumer-members.ts'
@@ -41,7 +41,7 @@ t.test('unsubscribed topics are revoked immediately, before there is a new targe
   t.end()
 })
 
-t.test('only changed targets are written', (t) => {
+t.test('only target assignments that have changed are written to the log', (t) => {
   const c = new Coordinator({ a: 6 }, { consumerAssignmentIntervalMs: 0 })
   for (const id of ['x', 'y', 'z']) c.join(id, ['a'])
   let from = c.log.length
@@ -62,7 +62,7 @@ t.test('only changed targets are written', (t) => {
   t.end()
 })
 
-t.test('changed topics bump the group epoch; a full group rejects new members', (t) => {
+t.test('topic changes bump the group epoch, and a full group rejects new members', (t) => {
   const c = new Coordinator({ a: 1 }, { consumerAssignmentIntervalMs: 0, consumerMaxSize: 2 })
   c.join('x', ['a', 'b'])
   c.setTopic('a', 3)

@@ -30,7 +30,7 @@ t.test('a member that does not revoke partitions within its rebalance timeout is
   t.end()
 })
 
-t.test('a member without heartbeats is removed after its session timeout', (t) => {
+t.test('a member that stops sending heartbeats is removed after its session timeout', (t) => {
   const c = new Coordinator({ a: 2 }, { consumerAssignmentIntervalMs: 0 })
   c.join('x', ['a'])
   c.join('y', ['a'])
@@ -50,7 +50,7 @@ t.test('a member without heartbeats is removed after its session timeout', (t) =
   t.end()
 })
 
-t.test('heartbeats do not extend the rebalance timeout, nor does a new coordinator', (t) => {
+t.test('the rebalance timeout expires despite heartbeats, and is still enforced after a coordinator failover', (t) => {
   for (const isReloaded of [false, true]) {
     const c = new Coordinator({ a: 2 }, { consumerAssignmentIntervalMs: 0 })
     c.join('x', ['a'])

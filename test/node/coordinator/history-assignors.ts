@@ -1,8 +1,10 @@
-/** The assignor of classic leaders in random histories: balanced and sticky. */
+/** The balanced, sticky assignor that classic group leaders use in random histories. */
 import type { Subscription } from '../../../lib/node/coordinator/groups/shard-types.ts'
 import type { Place } from './history-member.ts'
 
-/** Eager members revoke everything before they rejoin; cooperative ones (KIP-429) only what moves to others. */
+/**
+ * Eager members revoke all partitions before they rejoin. Cooperative members (KIP-429) revoke only those that move.
+ */
 export type Assignor = 'eager' | 'cooperative'
 
 /** Returns the partitions of each member. Members with invalid metadata get none. */

@@ -7,7 +7,7 @@ import { HistoryMember, type MemberOptions, type Place, placeOf, unexpected } fr
 const beatEveryMs = 3000
 const sessionMs = 10_000
 
-/** A member that also assigns partitions when it leads. */
+/** A classic member, which also assigns partitions when it is the group leader. */
 export class HistoryClassic extends HistoryMember {
   readonly protocol = 'classic'
   readonly #assignor: Assignor
@@ -16,11 +16,11 @@ export class HistoryClassic extends HistoryMember {
   #phase: 'out' | 'joined' | 'stable' = 'out'
   /** The leader's assignment, from JoinGroup to SyncGroup. */
   #assignment: ReadonlyMap<string, readonly Place[]> = new Map()
-  /** The generation of its assignment. */
+  /** The generation of the member's assignment. */
   heldGeneration = -1
-  /** The topics in its last JoinGroup. */
+  /** The topics in the member's last JoinGroup. */
   #joinedFor: readonly string[] = []
-  /** The topics that the leader saw when it assigned. */
+  /** The topics that the leader saw when it computed the assignment. */
   #assignedTopics: string | undefined
   #beatMs = -Infinity
 
@@ -48,7 +48,7 @@ export class HistoryClassic extends HistoryMember {
     )
   }
 
-  /** Changes the subscription, which makes it rejoin. */
+  /** Changes the subscription, which makes the member rejoin. */
   subscribe(topics: readonly string[]): void {
     this.topics = topics
   }
@@ -197,7 +197,7 @@ export class HistoryClassic extends HistoryMember {
         this.heldGeneration = this.#generation
         this.#beatMs = this.options.world.nowMs
         this.#phase = 'stable'
-        // It rejoins, so that others get the revoked partitions (KIP-429).
+        // The member rejoins, so that other members receive the revoked partitions (KIP-429).
         if (this.#assignor === 'cooperative' && had.some((place) => !places.includes(place))) this.#rejoin()
         return
       }

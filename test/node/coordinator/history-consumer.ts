@@ -5,16 +5,16 @@ import { HistoryMember, type MemberOptions, type Place, placeOf, unexpected } fr
 
 const beatEveryMs = 3000
 
-/** Applies a new assignment as a step of its own, and confirms it with the next heartbeat. */
+/** A member that applies a new assignment in a separate step, and acknowledges it with the next heartbeat. */
 export class HistoryConsumer extends HistoryMember {
   readonly protocol = 'consumer'
   readonly memberId: string
   readonly #assignor: string | null
   #regex: string | null
   #epoch = 0
-  /** An assignment that it has not applied yet. */
+  /** An assignment that the member has not applied yet. */
   #newAssignment: readonly TopicPartitions[] | undefined
-  /** Whether the next heartbeat has all fields: after a change or a lost response. */
+  /** Whether the next heartbeat includes all fields, which is required after a change or a lost response. */
   #sendsAll = true
   /** Whether the next heartbeat reports the owned partitions. */
   #sendsOwned = false

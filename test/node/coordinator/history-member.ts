@@ -43,7 +43,7 @@ export abstract class HistoryMember {
   topics: readonly string[]
   /** Positions in the owned partitions; undefined until the committed offset is fetched. */
   readonly held = new Map<Place, number | undefined>()
-  /** Whether it was fenced by another process with its instance id. */
+  /** Whether the member was fenced by another process with the same instance id. */
   isOver = false
   #exchange: Exchange<RequestKind> | undefined
 
@@ -56,7 +56,7 @@ export abstract class HistoryMember {
   protected abstract beat(): void
   /** Whether the member must call `beat` before any other action. */
   protected abstract readonly mustBeat: boolean
-  /** Whether it is a member with a current assignment. */
+  /** Whether the member is in the group and has a current assignment. */
   protected abstract readonly isSettled: boolean
   /** The generation or member epoch for OffsetCommit. */
   protected abstract readonly epoch: number
@@ -68,7 +68,7 @@ export abstract class HistoryMember {
     return this.#exchange === undefined && this.isSettled && ![...this.held.values()].includes(undefined)
   }
 
-  /** Sends one request, or takes the response to the last one. */
+  /** Sends one request, or processes the response to the previous request. */
   act(): void {
     const { world, random } = this.options
     const exchange = this.#exchange
@@ -80,7 +80,7 @@ export abstract class HistoryMember {
       return response === undefined ? exchange.lost() : exchange.take(response)
     }
     const knowsAll = ![...this.held.values()].includes(undefined)
-    // Sometimes commits although it may no longer be a member.
+    // Occasionally commits offsets even though the member may have been removed from the group.
     if (this.held.size > 0 && knowsAll && random.below(5) === 0) return this.#commit()
     if (this.mustBeat || random.below(3) === 0) return this.beat()
     if (!knowsAll) return this.#readPositions()

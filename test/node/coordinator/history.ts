@@ -42,7 +42,7 @@ interface Described {
   readonly all: unknown
 }
 
-/** Partitions that stayed with their members, of those that could. */
+/** The number of partitions that stayed with their owner, and the number that could have stayed. */
 export interface Stickiness {
   stayed: number
   couldStay: number
@@ -180,8 +180,8 @@ export class History {
   }
 
   /**
-   * Starts fenced static members again. As in Kafka, this may hit the newest process too: a new coordinator knows only
-   * the old one if the rebalance in between was not completed.
+   * Restarts fenced static members. As in Kafka, the newest process may be fenced too, because a new coordinator knows
+   * only the old process if the intervening rebalance did not complete.
    */
   #restart(group: GroupOfHistory): void {
     group.members.forEach((member, index) => {

@@ -1,6 +1,6 @@
 /**
  * Runs the cases of transaction-table.ts against a cluster, and prints the responses. It needs three new nodes, and
- * commands that kill and later start the third: its partitions make the markers of transactions wait.
+ * commands that kill and later start the third node. While that node is down, markers for its partitions are delayed.
  *
  *     node kafka-transactions.fixture.js PORT 'kill command' > test/node/coordinator/kafka-transactions.txt
  */
@@ -203,7 +203,7 @@ for (const name of [...Object.values(topics), stateTopic])
     return result.length > 0 && result.every((leader) => leader > 0)
   })
 const before = await leaders(stateTopic)
-// The third node coordinates the producers that are stored, so that another node loads them when it is killed.
+// The third node coordinates the stored producers, so that another node loads them when the third node is killed.
 const questions = cells.map((cell, i) => {
   for (let n = 0; ; n++) {
     const id = `${run}-${i}-${n}`

@@ -167,7 +167,7 @@ t.test('a commit with a generation to an unknown group fails with an error that 
   t.strictSame(world.shard.list(), [])
 })
 
-t.test('only partitions with too much metadata are rejected', async (t) => {
+t.test('a commit rejects only the partitions whose metadata is too large', async (t) => {
   const world = new ShardWorld({ offsetMetadataMaxBytes: 4096 })
   world.topic('a', 3)
   const offsets = [
@@ -189,7 +189,7 @@ t.test('only partitions with too much metadata are rejected', async (t) => {
   ])
 })
 
-t.test('members of a classic group commit with their generation', async (t) => {
+t.test('commits from classic group members are validated against the generation', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const member = join(world, 'g', ['a'])
@@ -215,7 +215,7 @@ t.test('members of a classic group commit with their generation', async (t) => {
   t.strictSame(all(world, 'g'), ['a/0=5'])
 })
 
-t.test('commits keep a member alive', async (t) => {
+t.test("an offset commit extends the member's session", async (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const member = join(world, 'g', ['a'])
@@ -231,7 +231,7 @@ t.test('commits keep a member alive', async (t) => {
   )
 })
 
-t.test('OffsetDelete deletes offsets only of topics that the group does not consume', async (t) => {
+t.test('OffsetDelete deletes offsets only for topics that the group is not subscribed to', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 2)
   world.topic('b', 1)
@@ -281,7 +281,7 @@ t.test('DeleteGroups deletes the offsets in small steps', async (t) => {
 })
 
 t.test(
-  'each offset of a simple group expires by its own age, and the group is deleted with the last one',
+  'the offsets of a simple group expire individually, and the group is deleted with its last offset',
   async (t) => {
     const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
     world.topic('a', 2)
@@ -302,7 +302,7 @@ t.test(
   },
 )
 
-t.test('old clients can choose the retention time', async (t) => {
+t.test('a retention time in a commit from an old client overrides the default', async (t) => {
   const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
   world.topic('a', 3)
   commit(world, 'g', [offset('a', 0, 1)], { retentionTimeMs: day, apiVersion: 4 })

@@ -46,7 +46,7 @@ function oneTopic(settings = {}): ShardWorld {
   return world
 }
 
-t.test('an offset takes effect once its transaction is committed', async (t) => {
+t.test('a transactional offset takes effect once its transaction is committed', async (t) => {
   const world = oneTopic()
   t.strictSame(pend(world, 7, 5), ['NONE'])
   t.strictSame([fetched(world), fetched(world, true)], [-1, 'UNSTABLE_OFFSET_COMMIT'])
@@ -114,7 +114,7 @@ t.test('a stale member epoch is reported as ILLEGAL_GENERATION', async (t) => {
   ])
 })
 
-t.test('a partition with a pending offset does not expire, and its group is kept', async (t) => {
+t.test('a pending offset keeps the committed offset and its group from expiring', async (t) => {
   const world = oneTopic({ offsetsRetentionMs: 60 * minute })
   pend(world, 7, 1)
   world.endTransaction(7, 'commit')

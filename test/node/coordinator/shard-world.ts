@@ -69,7 +69,7 @@ export class ShardWorld {
   readonly #open = new Set<Token>()
   /** End of the committed part of the log; later records may be lost with the coordinator. */
   #committed = 0
-  /** Ends of the uncommitted batches, one for each result with records. */
+  /** The end positions of the uncommitted batches. Each result with records is one batch. */
   #ends: number[] = []
   /** Responses that wait until the log is committed up to `end`. */
   #held: { readonly end: number; readonly token: Token; readonly answer: GroupResponse }[] = []
@@ -319,7 +319,10 @@ export function compacted(log: readonly LogRecord[], end: number): LogRecord[] {
   return log.filter((record, index) => index >= stable || isKept(record, index))
 }
 
-/** How the transaction of each record ended below `end`; undefined if it did not, or for records outside of one. */
+/**
+ * Returns the outcome of each record's transaction before `end`. It is undefined for open transactions and for
+ * non-transactional records.
+ */
 function outcomesBelow(log: readonly LogRecord[], end: number): readonly (TransactionOutcome | undefined)[] {
   const next = new Map<ProducerId, TransactionOutcome>()
   const outcomes: (TransactionOutcome | undefined)[] = []

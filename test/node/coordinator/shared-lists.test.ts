@@ -23,7 +23,7 @@ t.test('equal lists are shared while they are in use', (t) => {
   t.end()
 })
 
-t.test('names with separators do not mix up subscriptions', (t) => {
+t.test('a topic name that contains a separator is not confused with a list of topics', (t) => {
   const c = new Coordinator({ a: 1, b: 1 }, { consumerAssignmentIntervalMs: 0 })
   const join = (memberId: string, subscribedTopicNames: readonly string[]) =>
     c.beat(memberId, 0, { subscribedTopicNames, rebalanceTimeoutMs: 5000, topicPartitions: [] })
@@ -32,7 +32,7 @@ t.test('names with separators do not mix up subscriptions', (t) => {
   t.end()
 })
 
-t.test('a group drops subscriptions of removed members only', (t) => {
+t.test('a group stays subscribed to a topic until no member subscribes to it', (t) => {
   const c = new Coordinator({ a: 1, b: 1, c: 1 }, { consumerAssignmentIntervalMs: 0 })
   const beat = (memberId: string, epoch: number, subscribedTopicNames: readonly string[]) =>
     c.beat(

@@ -13,7 +13,7 @@ interface Plain {
   isMoved: boolean
 }
 
-void test('timers run at their deadlines, in order, once', (t) => {
+void test('each timer runs exactly once, at its deadline and in deadline order', (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const timers = new Timers<number[]>()
@@ -40,7 +40,7 @@ void test('timers run at their deadlines, in order, once', (t) => {
         break
       case 2:
         if (!one || one.isMoved) break
-        timers.cancel(one.timer) // no effect on one that ran
+        timers.cancel(one.timer) // no effect on a timer that has already run
         one.isDone = true
         break
       case 3:
@@ -88,7 +88,7 @@ void test('timers run at their deadlines, in order, once', (t) => {
   t.end()
 })
 
-void test('cancelled timers free their memory and leave the heap', async (t) => {
+void test('cancelled timers release their memory and are removed from the heap', async (t) => {
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as () => void
   const timers = new Timers<undefined>()

@@ -22,7 +22,7 @@ const nodeCount = 3
 const neverMs = 1_000_000_000
 const topicId = 'topic'
 
-/** Markers on their way to a node. */
+/** Markers in flight to a node. */
 interface Message {
   /** Messages of one connection arrive in order. */
   readonly connection: string
@@ -292,7 +292,7 @@ class TransactionHistory {
     else reject(new Error('no answer'))
   }
 
-  /** Does what `writeMarkers` does on a node that knows the leaders. */
+  /** Emulates `writeMarkers` on a node that knows the partition leaders. */
   #end(markers: Markers, { partition, leaderEpoch = -1 }: MarkerPartition, nodeId: number): ErrorName {
     const current = this.#leaders[partition]
     const isMeant = leaderEpoch === -1 || leaderEpoch === current?.leaderEpoch

@@ -1,4 +1,4 @@
-/** Runs the commands of test/node/coordinator/transaction-scripts, which README.md there describes. */
+/** Runs the commands in test/node/coordinator/transaction-scripts. The README.md in that folder describes them. */
 import type { NamedPartitions } from '../../../lib/common/ids.ts'
 import { decodeTransaction, encodeTransaction } from '../../../lib/node/broker/transactions/transaction-format.ts'
 import type { RecordBytes } from '../../../lib/node/broker/shards/record-format.ts'

@@ -15,7 +15,7 @@ import { type Answer, cells, type Coordinator, type Identity, lastEpoch, read } 
 
 const transactionalId = 'x'
 
-/** The core, with a clock that only waiting requests advance. */
+/** The coordinator core, with a clock that advances only while a request is waiting. */
 class CoreCoordinator implements Coordinator {
   readonly #shard = createTransactionShard()
   #nowMs = 0

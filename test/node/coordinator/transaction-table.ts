@@ -66,7 +66,7 @@ class Producer {
     if (topic === 'ready') await this.#coordinator.completed()
   }
 
-  /** Requests the id from another process, which does not retry after the first response. */
+  /** Initializes the transactional id from another process, which does not retry after the first response. */
   async replace(version: number, topic: Topic): Promise<void> {
     await this.add(version, topic)
     const { error } = await this.#coordinator.init(nobody)
@@ -78,8 +78,8 @@ class Producer {
 type Steps = (producer: Producer, version: number) => Promise<void>
 
 /**
- * States, each reached by a producer whose id is new, or has used up its epochs. The coordinator ends a transaction in
- * the same way for a new producer as after a timeout.
+ * The steps that lead to each state, for a producer whose id is new or whose epochs are exhausted. The coordinator ends
+ * a transaction in the same way for a new producer as after a timeout.
  */
 const states: Readonly<Record<string, Steps>> = {
   empty: async () => undefined,
@@ -115,7 +115,7 @@ const identities: Readonly<Record<string, (producer: Producer) => Identity>> = {
 
 /** One test case. */
 export interface Cell {
-  /** State and version, `last` if the epochs are used up; then the request; then the identity. */
+  /** The state and version (with `last` if the epochs are exhausted), the request, and the identity. */
   readonly name: readonly [state: string, request: string, identity: string]
   readonly isLast: boolean
   /**

@@ -163,7 +163,7 @@ class Plain {
   }
 }
 
-t.test('requests to unknown groups leave nothing behind once pending members time out', (t) => {
+t.test('requests to unknown groups retain no memory once their pending members time out', (t) => {
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as () => void
   const used = (): number => {
@@ -205,7 +205,7 @@ t.test('requests to unknown groups leave nothing behind once pending members tim
   t.end()
 })
 
-t.test('a group is deleted with its last pending member, unless it is stored', (t) => {
+t.test('a group is deleted with its last pending member, unless it has stored state', (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const giveOut = (groupId: string): string => world.request('joinGroup', { ...joining, groupId }).memberId

@@ -22,7 +22,7 @@ export interface Committer {
   readonly isTransactional: boolean
 }
 
-/** When the retention of a group's offsets starts, for topics without subscribers. */
+/** The policy that determines when offset retention starts, for topics without subscribers. */
 export type ExpiryBase =
   /** Offsets do not expire. */
   | { readonly kind: 'never' }
@@ -31,7 +31,9 @@ export type ExpiryBase =
   /** Retention starts when the group becomes empty (KIP-211). */
   | { readonly kind: 'emptySince'; readonly timestamp: Timestamp }
 
-/** Implemented by each type of group. Checks return NONE or an error, and change nothing. */
+/**
+ * The interface that each group type implements. Validation methods return NONE or an error, and have no side effects.
+ */
 export interface GroupKind {
   readonly groupId: string
   /** The state as ListGroups and DescribeGroups report it. */

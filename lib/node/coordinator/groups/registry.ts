@@ -1,11 +1,11 @@
 /**
- * The groups of a shard. group.ts has what all types of groups implement; code for one type switches on `kind`:
+ * The groups of a shard. group.ts defines the common interface, and type-specific code switches on `kind`:
  *
  *   switch (group.kind) { case 'classic': …; case 'consumer': … }
  *
- * Offsets are stored by group id, apart from the groups (offsets/store.ts). A simple group, which has only offsets, is
- * a classic group without a protocol type. A group is registered from its first member or offset until its tombstone is
- * replayed; one that has only pending members, until the last of them is gone.
+ * Offsets are stored by group id, separately from the groups (offsets/store.ts). A simple group, which has only
+ * offsets, is a classic group without a protocol type. A group is registered from its first member or offset until its
+ * tombstone is replayed. A group that has only pending members is registered until the last one is removed.
  */
 import { ClassicGroup } from './classic/group.ts'
 import type { ConsumerGroup } from './consumer/group.ts'
@@ -13,7 +13,7 @@ import type { ConsumerGroup } from './consumer/group.ts'
 /** A group of any type. */
 export type Group = ClassicGroup | ConsumerGroup
 
-/** The groups of one shard by their ids. */
+/** The groups of one shard, keyed by group id. */
 export class GroupRegistry {
   readonly #byId = new Map<string, Group>()
 

@@ -1,6 +1,6 @@
 /**
- * Requests to the group coordinator and their responses: the protocol's messages, without version differences, with
- * names of errors instead of codes. APIs that name several groups are split into one request for each.
+ * Group coordinator requests and responses. They mirror the protocol messages, but are version-independent and use
+ * error names instead of error codes. A request for several groups is split into one request per group.
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Offset, TopicId, Uuid } from '../../../common/ids.ts'
@@ -17,7 +17,7 @@ import type { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consum
 import type { consumerGroupDescribe } from '../../../protocol/schemas/69-consumer-group-describe.ts'
 import type { TopicPartitions } from './records.ts'
 
-/** The client connection behind a request. */
+/** The client connection that sent a request. */
 export interface Caller {
   readonly clientId: string
   /** The client's address with a leading slash, as Kafka formats it. */
@@ -67,7 +67,7 @@ export interface JoinGroupRequest extends Request<typeof joinGroup> {
   readonly supportsSkippingAssignment: boolean
 }
 
-/** Response to JoinGroup. Only the leader gets the members. */
+/** Response to JoinGroup. Only the leader receives the member list. */
 export type JoinGroupResponse = WithErrorName<Response<typeof joinGroup>>
 
 /** A SyncGroup request. Only the leader sends assignments. */
@@ -88,7 +88,7 @@ export interface LeaveGroupRequest extends Omit<Request<typeof leaveGroup>, 'mem
   readonly kind: 'leaveGroup'
 }
 
-/** Response to LeaveGroup: one error for the request, and one for each member in its order. */
+/** Response to LeaveGroup: a top-level error, and one error per member in request order. */
 export interface LeaveGroupResponse extends ErrorResponse {
   readonly members: readonly WithErrorName<Response<typeof leaveGroup>['members'][number]>[]
 }
@@ -183,7 +183,7 @@ export interface OffsetDeleteRequest extends NamedGroup<'offsetDelete'> {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-/** Response to OffsetDelete: one error for the request, and one for each partition in its order. */
+/** Response to OffsetDelete: a top-level error, and one error per partition in request order. */
 export interface OffsetDeleteResponse extends ErrorResponse {
   readonly errors: readonly ErrorName[]
 }
@@ -210,7 +210,7 @@ export interface ConsumerGroupDescribeResponse extends Omit<Described<ConsumerGr
   })[]
 }
 
-/** Each kind of request with its response. */
+/** Maps each request kind to its request and response types. */
 export interface GroupApis {
   readonly joinGroup: readonly [JoinGroupRequest, JoinGroupResponse]
   readonly syncGroup: readonly [SyncGroupRequest, SyncGroupResponse]

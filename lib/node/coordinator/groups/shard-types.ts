@@ -29,7 +29,7 @@ export type Reply = ShardReply<GroupShardTypes>
 /** A group that has become Stable or Empty. */
 export interface FinishedRebalance {
   readonly groupId: string
-  /** The generation of a classic group, the epoch of a consumer group. */
+  /** The generation of a classic group, or the epoch of a consumer group. */
   readonly epoch: number
   readonly members: number
   readonly ms: Millis
@@ -59,7 +59,7 @@ export interface ShardContext {
   readonly hasRoomFor?: ((records: readonly CoordinatorRecord[]) => boolean) | undefined
 }
 
-/** Configs, named as in Kafka without the prefix `group.` where that is clear. */
+/** Coordinator configs, named as in Kafka but without the `group.` prefix where that is unambiguous. */
 export interface GroupSettings {
   readonly minSessionTimeoutMs: Millis
   readonly maxSessionTimeoutMs: Millis
@@ -79,7 +79,10 @@ export interface GroupSettings {
   readonly protocols: readonly string[]
 }
 
-/** Reads and writes the metadata of classic consumers in JoinGroup and SyncGroup. Invalid bytes give undefined. */
+/**
+ * Reads and writes the metadata of classic consumers in JoinGroup and SyncGroup. Parsing invalid data returns
+ * undefined.
+ */
 export interface ConsumerProtocol {
   readSubscription(metadata: Buffer): Subscription | undefined
   readAssignment(assignment: Buffer): readonly NamedPartitions[] | undefined
@@ -87,7 +90,7 @@ export interface ConsumerProtocol {
   writeSubscription(subscription: Subscription): Buffer
 }
 
-/** ConsumerProtocolSubscription; `version` is the version of the bytes. */
+/** A ConsumerProtocolSubscription. `version` is the version in which it was encoded. */
 export interface Subscription {
   readonly version: number
   readonly topics: readonly string[]
@@ -99,8 +102,8 @@ export interface Subscription {
 }
 
 /**
- * Matches topic names against a regular expression in RE2 syntax (KIP-848). Linear in the length of the names, because
- * clients choose the patterns.
+ * Matches topic names against a regular expression in RE2 syntax (KIP-848). Matching takes linear time in the length of
+ * the names, because clients choose the patterns.
  */
 export type MatchTopics = (pattern: string, names: Iterable<string>, from?: number) => MatchedTopics
 

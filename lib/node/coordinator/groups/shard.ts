@@ -55,7 +55,7 @@ export function createShard(deps: ShardDeps): Shard {
     loaded: (context) =>
       run(context, (op) => {
         scheduleCleanup(op)
-        // A coordinator that failed while it converted a group may have left only its offsets.
+        // If a coordinator failed while converting a group, only the group's offsets may remain.
         for (const groupId of state.offsets.groupIds()) state.groups.getOrCreateSimple(groupId)
         for (const group of state.groups.values()) {
           switch (group.kind) {

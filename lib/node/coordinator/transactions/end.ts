@@ -67,8 +67,8 @@ function judgeVersion2(
   if (producerId !== current.producerId && !gotNewId) return 'INVALID_PRODUCER_ID_MAPPING'
   const isRepeated = current.producerEpoch === producerEpoch + 1 || gotNewId
   if (isRepeated && outcomeOf(current) !== undefined) {
-    // The producer wants to commit, so the coordinator must have aborted, because the producer timed out or was
-    // replaced (KAFKA-20785).
+    // The producer requested a commit, so the coordinator must have aborted the transaction after the producer timed
+    // out or was replaced (KAFKA-20785).
     if (outcome === 'commit' && outcomeOf(current) === 'abort') return 'PRODUCER_FENCED'
     const verdict = judgeRepeated(current, outcome)
     // If the coordinator's abort used up the last epoch, the producer needs a new id to continue.

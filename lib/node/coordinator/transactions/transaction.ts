@@ -47,7 +47,7 @@ export interface TransactionRecord {
   readonly value: Transaction | null
 }
 
-/** The highest epoch. Producers get lower ones only, so that each can still be fenced. */
+/** The maximum epoch. Producers are assigned only lower epochs, so that they can always be fenced. */
 export const maxEpoch = 32_767
 
 /** Whether the producer needs a new id before it can get another epoch. */
@@ -57,7 +57,7 @@ export function isExhausted(epoch: number): boolean {
 
 /**
  * Whether markers are being written. Requests that change the transaction wait for them before ids and epochs are
- * compared: the producer may have its next ones already.
+ * compared: the producer may already have its next id and epoch.
  */
 export function isPrepared(transaction: Transaction | undefined): boolean {
   return transaction?.state === 'PrepareCommit' || transaction?.state === 'PrepareAbort'
@@ -69,7 +69,7 @@ export function outcomeOf({ state }: Transaction): TransactionOutcome | undefine
   return state === 'PrepareAbort' || state === 'CompleteAbort' ? 'abort' : undefined
 }
 
-/** Whether a transaction has all these partitions. */
+/** Whether a transaction includes all of these partitions. */
 export function hasPartitions({ partitions }: Transaction, required: readonly NamedPartitions[]): boolean {
   return required.every(({ topic, partitions: indexes }) => {
     const included = partitions.find((entry) => entry.topic === topic)

@@ -13,7 +13,7 @@ import type { CoordinatorRecord } from '../records.ts'
 import type { Token } from '../../shard.ts'
 import type { Timer } from '../../timers.ts'
 
-/** States as in DescribeGroups. Dead groups are not kept. */
+/** Group states, as DescribeGroups reports them. Dead groups are not kept. */
 export type ClassicState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable'
 
 /** A protocol (for consumers, an assignor) that a member supports. */
@@ -166,7 +166,7 @@ export class ClassicGroup implements GroupKind {
     return token
   }
 
-  /** How many members have joined the next generation. */
+  /** The number of members that have joined the next generation. */
   get awaitingJoinCount(): number {
     return this.#awaitingJoinCount
   }
@@ -234,7 +234,7 @@ export class ClassicGroup implements GroupKind {
     } else if (!isTransactional) {
       return 'UNKNOWN_MEMBER_ID' // commits without a member need an empty group
     }
-    // The member is in the generation but has no assignment yet: it has to rejoin, and keeps its id.
+    // The member is in the generation but has no assignment yet. It must rejoin, and keeps its member id.
     return !isTransactional && this.#state === 'CompletingRebalance' ? 'REBALANCE_IN_PROGRESS' : 'NONE'
   }
 

@@ -57,8 +57,8 @@ function register(op: Operation, group: ClassicGroup): void {
 }
 
 /**
- * Enforces group.max.size. During a rebalance only members that have rejoined count, so that the last ones are rejected
- * if the limit was lowered.
+ * Enforces group.max.size. During a rebalance only members that have rejoined count, so that the last members to rejoin
+ * are rejected if the limit was lowered.
  */
 function acceptsMember(group: ClassicGroup, memberId: string, maxSize: number): boolean {
   switch (group.state) {

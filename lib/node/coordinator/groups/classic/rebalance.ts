@@ -28,7 +28,7 @@ export function joinError(error: ErrorName, memberId: string): JoinGroupResponse
   }
 }
 
-/** The response to a member that has joined the current generation. Only the leader gets the members. */
+/** The response to a member that has joined the current generation. Only the leader receives the member list. */
 export function joinResponse(group: ClassicGroup, memberId: string): JoinGroupResponse {
   const isLeader = group.leader === memberId
   return {
@@ -55,7 +55,7 @@ export function syncError(error: ErrorName): SyncGroupResponse {
 }
 
 /**
- * Starts a rebalance, or completes the current one if all members have joined. Members learn of it from a heartbeat.
+ * Starts a rebalance, or completes the current one if all members have joined. Heartbeat responses notify the members.
  */
 export function triggerRebalance(op: Operation, group: ClassicGroup): void {
   if (group.state === 'PreparingRebalance') maybeCompleteJoin(op, group)
@@ -121,7 +121,8 @@ function completeJoin(op: Operation, group: ClassicGroup): void {
     if (member.awaitingJoin === undefined && member.groupInstanceId === null) removeMember(op, group, member)
   }
   if (group.members.size > 0 && !electLeader(group)) {
-    // Only static members are left, and none has rejoined to lead: wait for one, or for their sessions to expire.
+    // Only static members are left, and none has rejoined to become leader. Wait until one rejoins or their sessions
+    // expire.
     completeJoinAfter(op, group, group.rebalanceTimeoutMs)
     return
   }
@@ -192,7 +193,7 @@ export function rejectAssignment(op: Operation, group: ClassicGroup): void {
   triggerRebalance(op, group)
 }
 
-/** Discards all assignments. Members that wait for theirs get `error`; after REBALANCE_IN_PROGRESS they rejoin. */
+/** Discards all assignments. Pending SyncGroup requests fail with `error`. On REBALANCE_IN_PROGRESS, members rejoin. */
 function resetAssignments(op: Operation, group: ClassicGroup, error: ErrorName): void {
   for (const member of group.members.values()) {
     member.assignment = noBytes

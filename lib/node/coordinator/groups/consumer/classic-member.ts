@@ -1,7 +1,8 @@
 /**
  * Members of a consumer group that still use the classic protocol, during an online migration. JoinGroup acts as a
  * heartbeat that reports the owned partitions; it returns the member epoch as generation. SyncGroup returns the
- * assignment. Heartbeat asks the member to rejoin when there is something to reconcile. No request waits for others.
+ * assignment. Heartbeat asks the member to rejoin when there is something to reconcile. No request waits for other
+ * members.
  */
 import { noBytes } from '../classic/protocols.ts'
 import { unreachable } from '../../../../common/assert.ts'

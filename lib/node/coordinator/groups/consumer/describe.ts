@@ -41,7 +41,7 @@ export function describeConsumerGroup(
       clientId: member.clientId,
       clientHost: member.clientHost,
       subscribedTopicNames: member.subscribedTopicNames,
-      subscribedTopicRegex: member.subscribedTopicRegex ?? '', // Kafka sends no null here
+      subscribedTopicRegex: member.subscribedTopicRegex ?? '', // Kafka never sends null here
       assignment: heldPartitions(group.currentOf(memberId)),
       targetAssignment: group.targetOf(memberId),
       memberType: member.classic ? memberTypes.classic : memberTypes.consumer,

@@ -25,7 +25,7 @@ export function mayDowngrade(op: Operation, group: ConsumerGroup, leaving?: stri
 
 /**
  * Converts the group. Members keep their ids, and the group epoch becomes the generation. They have to rejoin, so that
- * one of them leads and assigns partitions.
+ * one of them becomes leader and assigns partitions.
  */
 export function downgrade(op: Operation, group: ConsumerGroup): void {
   const { groupId } = group

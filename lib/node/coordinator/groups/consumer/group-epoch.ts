@@ -3,7 +3,7 @@ import type { Operation } from '../operation.ts'
 import type { TopicsView } from '../shard-types.ts'
 import type { ConsumerGroup } from './group.ts'
 
-/** A new group starts with the epoch after this one. */
+/** The epoch that precedes a new group's first epoch. */
 const firstEpoch = 1
 
 /** Bumps the epoch if `isRequired`, or if the subscribed topics or their partitions have changed. */

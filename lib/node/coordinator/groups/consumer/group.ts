@@ -71,7 +71,9 @@ export class ConsumerGroup implements GroupKind {
   /** Start of the rebalance that is in progress. */
   rebalanceStartedMs: Millis | undefined = undefined
   readonly timers = new Map<string, MemberTimers>()
-  /** `TopicsView.version` of the last hash, and of the last refresh of all regular expressions. */
+  /**
+   * The `TopicsView.version` at the last topic hash computation, and at the last refresh of all regular expressions.
+   */
   hashedVersion: number | undefined = undefined
   resolvedVersion: number | undefined = undefined
   resolvedAtMs: Millis | undefined = undefined
@@ -235,7 +237,8 @@ export class ConsumerGroup implements GroupKind {
 
   checkCommit(committer: Committer): ErrorName {
     const { memberId, generationIdOrMemberEpoch: epoch, apiVersion, isTransactional, offsets } = committer
-    // Commits without a member: by administrators while the group is empty, by transactional producers at any time.
+    // Commits without a member are accepted from administrators while the group is empty, and from transactional
+    // producers at any time.
     if (epoch < 0 && (this.isEmpty || (isTransactional && memberId === ''))) return 'NONE'
     const member = this.#members.get(memberId)
     if (!member) return 'UNKNOWN_MEMBER_ID'
@@ -290,7 +293,7 @@ export function heldPartitions(current: CurrentAssignment): PartitionSet {
   return union(current.assigned, current.pendingRevocation)
 }
 
-/** The tombstones of a member, ordered so that no prefix of them leaves an invalid member. */
+/** Returns a member's tombstones, ordered so that a partial write never leaves an invalid member. */
 export function memberTombstones(groupId: string, memberId: string): readonly ConsumerGroupRecord[] {
   return [
     { kind: 'currentAssignment', groupId, memberId, value: null },

@@ -75,7 +75,8 @@ function heartbeat(
     memberId,
     memberEpoch,
     heartbeatIntervalMs: op.settingsOf(groupId).consumerHeartbeatIntervalMs,
-    // Sent when the member joins, when it sends all fields (it may have lost its state), and when it changes.
+    // The assignment is sent when the member joins, when the member sends all fields (it may have lost its state), and
+    // when the assignment changes.
     assignment: request.memberEpoch === 0 || isFull || !isSameSet(before, assigned) ? assigned : undefined,
   }
 }

@@ -9,7 +9,7 @@ import { cancelTimer } from './member-timers.ts'
 import { removeMembers } from './remove-members.ts'
 
 /**
- * Removes a member; a static one may leave temporarily (epoch -2). Throws ApiError GROUP_ID_NOT_FOUND,
+ * Removes a member; a static member may leave temporarily (epoch -2). Throws ApiError GROUP_ID_NOT_FOUND,
  * UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID.
  */
 export function leave(op: Operation, request: ConsumerGroupHeartbeatRequest): ConsumerGroupHeartbeatResponse {

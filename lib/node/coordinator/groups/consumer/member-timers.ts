@@ -5,7 +5,9 @@ import type { ConsumerGroup, MemberTimers } from './group.ts'
 
 type TimerName = keyof MemberTimers
 
-/** Starts or replaces a timer. It does nothing if the member or the group has been removed or replaced meanwhile. */
+/**
+ * Starts or replaces a timer. The timer has no effect if the member or group is removed or replaced before it fires.
+ */
 export function startTimer(
   op: Operation,
   group: ConsumerGroup,

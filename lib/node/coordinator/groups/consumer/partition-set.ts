@@ -77,7 +77,7 @@ export function filterPartitions(
   return selected.filter((topic) => topic.partitions.length > 0)
 }
 
-/** Whether `outer` has all partitions of `inner`. */
+/** Whether `outer` contains all partitions of `inner`. */
 export function isSubset(inner: PartitionSet, outer: PartitionSet): boolean {
   const inOuter = lookup(outer)
   return inner.every(({ topicId, partitions }) => partitions.every((partition) => inOuter(topicId, partition)))

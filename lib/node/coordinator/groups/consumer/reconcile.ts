@@ -1,5 +1,5 @@
 /**
- * Moves one member towards its target assignment (KIP-848). With what the member has now as `assigned`:
+ * Moves one member towards its target assignment (KIP-848). `assigned` is the member's current assignment:
  *
  *   kept    = assigned ∩ target
  *   revoked = assigned − target          given up first; nothing is added until the member no longer owns any of it
@@ -45,8 +45,8 @@ export function reconcile(input: ReconcileInput): CurrentAssignment {
         : nextAssignment(input, current.memberEpoch)
     case 'unrevokedPartitions':
       if (stillOwns(input.owned, current.pendingRevocation)) return hasNewSubscription ? revokeMore(input) : current
-      // The revocation bumps the member epoch, which fences late offset commits for the revoked partitions. Dropped
-      // topics may be revoked before there is another epoch.
+      // The revocation bumps the member epoch, which fences late offset commits for the revoked partitions.
+      // Unsubscribed topics may be revoked before there is a new target epoch.
       return nextAssignment(input, Math.min(current.memberEpoch + 1, targetEpoch))
     case 'unreleasedPartitions':
       return nextAssignment(input, current.memberEpoch)

@@ -1,4 +1,4 @@
-/** Removal of members that leave, and of those that miss their session or rebalance timeout. */
+/** Removes members that leave, or that exceed their session timeout or rebalance timeout. */
 import type { Operation } from '../operation.ts'
 import { downgrade, mayDowngrade } from './downgrade.ts'
 import { maybeBumpEpoch, reportFinishedRebalance } from './group-epoch.ts'
@@ -29,7 +29,10 @@ export function restartSession(op: Operation, group: ConsumerGroup, memberId: st
   startTimer(op, group, memberId, 'session', timeoutMs, (later) => removeMembers(later, group, [memberId]))
 }
 
-/** A member that does not revoke its partitions within its rebalance timeout is removed, so that others get them. */
+/**
+ * A member that does not revoke its partitions within its rebalance timeout is removed, so that the partitions can be
+ * reassigned.
+ */
 export function startRevocationTimeout(op: Operation, group: ConsumerGroup, memberId: string): void {
   const { memberEpoch } = group.currentOf(memberId)
   startTimer(op, group, memberId, 'revocation', group.members.get(memberId)?.rebalanceTimeoutMs ?? 0, (later) => {

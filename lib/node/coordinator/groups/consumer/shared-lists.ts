@@ -1,6 +1,6 @@
 /**
- * Interns lists of topic names. Most members of a group subscribe to the same topics, so that each different list is
- * kept and processed once. Lists are reference-counted.
+ * Interns lists of topic names. Most members of a group subscribe to the same topics, so each distinct list is stored
+ * and processed only once. Lists are reference-counted.
  */
 
 interface Shared {
@@ -14,7 +14,7 @@ export class SharedLists {
   readonly #byText = new Map<string, Shared>()
   readonly #byList = new Map<readonly string[], Shared>()
 
-  /** Returns the shared list with these names, and counts a reference. */
+  /** Returns the shared list with these names, and increments its reference count. */
   take(list: readonly string[]): readonly string[] {
     const text = JSON.stringify(list) // clients choose the names, so they could contain any separator
     let shared = this.#byText.get(text)

@@ -14,7 +14,7 @@ const assignors: ReadonlyMap<string, Assignor> = new Map([
   ['range', assignByRange],
 ])
 
-/** The supported assignors of group.consumer.assignors, the default first. */
+/** Returns the supported assignors in group.consumer.assignors. The first one is the default. */
 export function supportedAssignors(settings: GroupSettings): readonly string[] {
   return settings.consumerAssignors.filter((name) => assignors.has(name))
 }

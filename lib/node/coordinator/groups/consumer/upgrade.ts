@@ -60,7 +60,7 @@ function recordsOfMember(
 ): readonly ConsumerGroupRecord[] | undefined {
   const { groupId, generation } = group
   const { memberId } = member
-  // Before the first rebalance no protocol is selected; the subscription is the same in all of them.
+  // No protocol is selected before the first rebalance, but all protocols carry the same subscription.
   const metadata = metadataOf(member, group.protocolName ?? member.protocols[0]?.name)
   const subscription = op.deps.protocol.readSubscription(metadata)
   const assigned =

@@ -54,7 +54,7 @@ function expiryOf(retentionMs: Millis, now: Timestamp): Timestamp {
   return retentionMs === -1 ? -1 : Math.min(now + retentionMs, Number.MAX_SAFE_INTEGER)
 }
 
-/** Commits offsets whose metadata is not too long: offset.metadata.max.bytes counts characters, as in Kafka. */
+/** Commits the offsets whose metadata is within offset.metadata.max.bytes. As in Kafka, the limit counts characters. */
 function commitEach(
   op: Operation,
   { groupId, offsets }: OffsetCommitRequest | TxnOffsetCommitRequest,

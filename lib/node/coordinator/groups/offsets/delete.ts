@@ -15,7 +15,7 @@ import { isOfTopic } from './fetch.ts'
 import type { OfGroup } from './partition-map.ts'
 import type { PendingByProducer } from './pending.ts'
 
-/** Groups that one operation checks after topics were deleted. */
+/** The number of groups that one operation checks after topics are deleted. */
 const maxGroupsPerStep = 2000
 
 /** Handles OffsetDelete. */
@@ -41,7 +41,7 @@ export function deleteAllOffsets(op: Operation, groupId: string, limit: number):
   return deleted + deleteWhere(op, groupId, pending, pending.keys(), limit - deleted, all)
 }
 
-/** Deletes at most `limit` expired offsets of a group, and returns how many. If that is `limit`, there may be more. */
+/** Deletes at most `limit` expired offsets of a group, and returns the count. If it equals `limit`, more may remain. */
 export function expireOffsets(op: Operation, group: Group, limit: number): number {
   const { groupId, expiryBase } = group
   if (expiryBase.kind === 'never' || op.offsets.isEmpty(groupId)) return 0
@@ -86,7 +86,7 @@ function deleteFrom(op: Operation, topics: readonly string[], groupIds: readonly
     if (groupId === undefined) return
     budget.spend(groupId, deleteDeletedTopics(op, groupId, topics, budget.maxRecords(groupId)))
     if (!budget.isSpent) continue
-    op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, index)) // the group may have more
+    op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, index)) // more offsets may remain
     return
   }
   if (end < groupIds.length) op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, end))

@@ -1,4 +1,4 @@
-/** Values by group, topic and partition. */
+/** A map of values keyed by group, topic and partition. */
 
 /** Values of one group: by topic, then by partition. */
 export type OfGroup<V> = ReadonlyMap<string, ReadonlyMap<number, V>>

@@ -1,6 +1,6 @@
 /**
- * Offsets that open transactions have committed (TxnOffsetCommit). They become valid with the commit marker of their
- * producer, unless a later record has replaced them: after a compaction, only that record might be left.
+ * Offsets committed in open transactions (TxnOffsetCommit). They take effect with the producer's commit marker, unless
+ * a later record has replaced them, because compaction might keep only that later record.
  */
 import type { ProducerId } from '../../../../common/ids.ts'
 import type { TransactionOutcome } from '../../../../common/transaction-marker.ts'
@@ -10,7 +10,7 @@ import { type OfGroup, PartitionMap } from './partition-map.ts'
 /** A pending offset, or undefined if a later record has replaced it. */
 type Pending = CommittedOffset | undefined
 
-/** Pending offsets of a partition by producer, in the order of the log. */
+/** A partition's pending offsets, keyed by producer, in log order. */
 export type PendingByProducer = ReadonlyMap<ProducerId, Pending>
 
 type ByProducer = Map<ProducerId, Pending>

@@ -3,7 +3,7 @@ import { byCodeUnits } from '../../../../../common/lists.ts'
 import type { TopicId } from '../../../../../common/ids.ts'
 import type { PartitionSet } from '../partition-set.ts'
 
-/** A member as assignors see it. */
+/** The assignor's view of a member. */
 export interface AssignorMember {
   readonly memberId: string
   readonly instanceId: string | null
@@ -21,7 +21,7 @@ export interface AssignorInput {
 }
 
 /**
- * Assigns each partition of a subscribed topic to exactly one of its subscribers. The result has every member and
+ * Assigns each partition of a subscribed topic to exactly one of its subscribers. The result includes every member and
  * depends only on the input, not on the order of members.
  */
 export type Assignor = (input: AssignorInput) => ReadonlyMap<string, PartitionSet>
@@ -41,7 +41,7 @@ export function sortMembers(members: readonly AssignorMember[]): readonly Assign
 /** Returns all subscribed topics in ascending order. */
 export function topicsOf(members: readonly AssignorMember[]): readonly TopicId[] {
   const topics = new Set<TopicId>()
-  // Most members share one set.
+  // Most members share the same set object.
   for (const set of new Set(members.map((member) => member.topics))) for (const topicId of set) topics.add(topicId)
   return [...topics].sort(byCodeUnits)
 }

@@ -13,7 +13,7 @@ import type { MemberShare } from './assignor.ts'
  */
 const maxVisits = 2_000_000
 
-/** Passes partitions along chains until no chain is left. */
+/** Moves partitions along chains of members until no such chain remains. */
 export function balance(shares: readonly MemberShare[]): void {
   const subscribers = new Map<TopicId, MemberShare[]>()
   for (const share of shares) for (const topicId of share.member.topics) addTo(subscribers, topicId, share)

@@ -1,6 +1,7 @@
 /**
- * The `uniform` assignor: with equal subscriptions, partition counts differ by at most one; otherwise by as little as
- * the subscriptions allow. Sticky: a member keeps its partitions unless another one has too few.
+ * The `uniform` assignor. If all subscriptions are equal, the members' partition counts differ by at most one.
+ * Otherwise, they differ by as little as the subscriptions allow. The assignor is sticky: a member keeps its partitions
+ * unless another member has too few.
  */
 import type { TopicId } from '../../../../../common/ids.ts'
 import { addTo } from '../../../../../common/lists.ts'
@@ -71,7 +72,7 @@ function assignQuotas(
   const quota = Math.floor(total / shares.length)
   let extra = total % shares.length
   const quotas = new Map<AssignorMember, number>()
-  const byNeed = [...shares].sort((a, b) => b.size - a.size) // stable: in a tie, the first members keep one more
+  const byNeed = [...shares].sort((a, b) => b.size - a.size) // stable: earlier members win ties for the remainder
   for (const share of byNeed) {
     const memberQuota = quota + (extra > 0 ? 1 : 0)
     if (extra > 0) extra--
@@ -95,7 +96,7 @@ function assignQuotas(
   }
 }
 
-/** Takes `count` partitions from a member, from its largest topics first, so that it keeps some of each. */
+/** Takes `count` partitions from a member, starting with its largest topics, so that it keeps part of each topic. */
 function releasePartitions(share: MemberShare, count: number, taken: Taken): void {
   let left = Math.max(0, count)
   let longest = 0
