@@ -9,7 +9,7 @@ export interface Authorizer {
   allowsAny(requester: Requester, operation: AclOperation, type: AclResourceType): boolean
 }
 
-/** Kafka's settings of the StandardAuthorizer. */
+/** The settings of Kafka's StandardAuthorizer. */
 export interface AuthorizerSettings {
   /** Principals that bypass all ACLs. */
   readonly superUsers: readonly string[]

@@ -31,11 +31,9 @@ export function rejectionReason(
   if (origin !== undefined)
     return isOwn(origin, host ?? '', allowedHosts) || isTrustedOrigin(origin)
       ? undefined
-      : `Requests from pages of ${origin} are not allowed. Add the origin to samsa.http.allowed.origins only if you trust it with all of your permissions.`
+      : `Requests from origin ${origin} are not allowed. Add the origin to samsa.http.allowed.origins only if you trust it with all of your permissions.`
   // Other sites may link to the web UI, but may not load its URLs as images or scripts.
-  return site === 'cross-site' && mode !== 'navigate'
-    ? 'Requests from pages of other sites are not allowed.'
-    : undefined
+  return site === 'cross-site' && mode !== 'navigate' ? 'Requests from other sites are not allowed.' : undefined
 }
 
 /**

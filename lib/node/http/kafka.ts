@@ -29,7 +29,7 @@ export class Kafka {
 
   /** The client that all requests share, except those that read records. */
   get cluster(): Cluster {
-    // Recreate a client without bootstrap servers: a controller knows no broker until the first one registers.
+    // Recreate the client if it has no bootstrap servers: a controller knows no brokers until the first one registers.
     if (this.#cluster?.options.bootstrap.length === 0) this.#cluster = this.#producer = this.#readableEnds = undefined
     return (this.#cluster ??= this.connect())
   }

@@ -1,6 +1,6 @@
 /**
  * The HTTP server's listening socket. The server and its Kafka client are loaded on the first connection, so a node
- * that receives no HTTP requests pays nothing for them.
+ * that receives no HTTP requests has no HTTP overhead.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '../../common/address.ts'
@@ -11,7 +11,8 @@ const keepAliveMs: Millis = 60_000
 /** Connections beyond this limit are closed. */
 const maxConnections = 1000
 /**
- * The limit for connections with no admitted request. Above it, the oldest is closed, so they cannot lock users out.
+ * The limit on connections without an admitted request. Above the limit, the oldest one is closed, so that such
+ * connections cannot lock users out.
  */
 const maxUnadmitted = 200
 

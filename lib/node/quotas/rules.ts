@@ -2,7 +2,7 @@
 import { type ClientQuotas, quotaKey } from '../metadata/security-image.ts'
 import type { QuotaEntity } from '../metadata/security-records.ts'
 
-/** Kafka's quotas. */
+/** The quota types that Kafka defines. */
 export type QuotaKey =
   | 'producer_byte_rate'
   | 'consumer_byte_rate'

@@ -13,7 +13,7 @@ import type { Client, KnownActivity } from './monitoring/group-activity-types.ts
 import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
 
-/** The client behind a request, and its connection. */
+/** The client that sent a request, and its connection. */
 export interface RequestContext {
   /** The authenticated principal, or `User:ANONYMOUS`. */
   readonly principal: string
@@ -79,8 +79,8 @@ export interface FaultControl {
 }
 
 /**
- * A response, no response (acks=0), or a closed connection instead of one (acks=0 with an error). The dispatcher sets
- * the throttle time.
+ * A handler's result: a response, no response (acks=0), or closing the connection (acks=0 with an error). The
+ * dispatcher sets the throttle time.
  */
 export type ApiResponse<Response> = Response | 'none' | 'close'
 
@@ -89,7 +89,7 @@ export interface ApiHandler {
   readonly schema: ApiSchema
   /**
    * Whether requests may start while earlier overlapping requests of the connection are in flight. All other requests
-   * wait for those before them, so that clients see the effects of their earlier requests, as with Kafka.
+   * wait for earlier requests to complete, so that clients see the effects of their earlier requests, as with Kafka.
    */
   readonly overlaps: boolean
   /**

@@ -30,7 +30,7 @@ export class HandshakeQueue {
   readonly #deposits = new WeakMap<Socket, Millis>()
   #isScheduled = false
 
-  /** `begin` starts a handshake whose first message the socket has received. */
+  /** `begin` starts the handshake on a socket that has received the client's first message. */
   constructor(clock: Clock, begin: (socket: Socket) => void) {
     this.#clock = clock
     this.#begin = begin

@@ -59,7 +59,7 @@ t.test('an ACL change applies to the next decision', (t) => {
   t.end()
 })
 
-t.test('every way of writing an IP address has the same canonical form', (t) => {
+t.test('all notations of an IP address are normalized to the same canonical form', (t) => {
   const spellings = {
     '0:0:0:0:0:0:0:1': '::1',
     '2001:DB8::0:1': '2001:db8::1',
@@ -76,7 +76,7 @@ t.test('every way of writing an IP address has the same canonical form', (t) => 
   t.end()
 })
 
-t.test('ten thousand ACLs do not slow decisions down', (t) => {
+t.test('authorization stays fast with 10,000 ACLs', (t) => {
   const acls = mapOf(
     Array.from({ length: 10_000 }, (_, i): Acl => {
       const principal = `User:app${i}`

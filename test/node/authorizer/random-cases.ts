@@ -11,7 +11,7 @@ import { seeded } from '../../support/seed.ts'
 export interface CaseRequest {
   readonly requester: Requester
   readonly operation: AclOperation
-  /** An empty name asks for any resource of the type. */
+  /** An empty name checks whether any resource of the type is allowed. */
   readonly resource: Resource
 }
 
@@ -22,7 +22,7 @@ export interface Case {
   readonly requests: readonly CaseRequest[]
 }
 
-/** The number of rule sets, and of requests for each. */
+/** The number of rule sets, and the number of requests per set. */
 export const ruleSets = 5000
 export const requestsEach = 8
 

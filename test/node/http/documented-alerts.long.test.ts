@@ -4,7 +4,7 @@ import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { pageSection } from '../../support/pages.ts'
 import { startNodeProcess } from '../../support/node-process.ts'
 
-t.test('every metric of an alert exists, and none fires for a healthy node', async (t) => {
+t.test('all metrics that the alerts use exist, and no alert fires for a healthy node', async (t) => {
   const rules = pageSection('docs/production.md', '## Monitoring and alerts')
   const conditions = [...rules.matchAll(/expr: (.*)/g)].map(([, condition = '']) => condition)
   const httpPort = await freePort()

@@ -19,7 +19,7 @@ t.test('accepts only IP addresses, localhost and allowed host names', (t) => {
   t.end()
 })
 
-t.test('accepts only its own origin and the origins of other nodes', (t) => {
+t.test("accepts requests only from the server's own origin and the origins of other nodes", (t) => {
   const isServed = (origin: string, host = '127.0.0.1:9592', allowed: readonly string[] = []): boolean =>
     rejectionReason({ ...none, host, origin }, allowed, isPage) === undefined
   t.ok(isServed('http://127.0.0.1:9592'), 'its own origin is accepted')

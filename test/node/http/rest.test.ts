@@ -27,7 +27,7 @@ t.test('describes brokers, topics and partitions', async (t) => {
   assertMatch(t, await ask('GET', '/topics/orders/partitions/7'), { status: 404, json: { error_code: 40402 } })
 })
 
-t.test('produces JSON verbatim and base64, and rejects invalid requests', async (t) => {
+t.test('produces JSON records verbatim and binary records from base64, and rejects invalid requests', async (t) => {
   // A round trip through JSON.parse would round the id and drop the trailing zero.
   const records = '{"records": [{"key": "k", "value": {"id": 12345678901234567890, "price": 1.10}, "partition": 0}]}'
   t.strictSame((await ask('POST', '/topics/orders', records, json)).json, {

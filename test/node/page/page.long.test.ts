@@ -1,4 +1,4 @@
-/** Tests the web UI in a browser: a failover by click, an offset reset, HTML escaping, and offline playback. */
+/** Tests the web UI in a browser: triggering a failover, resetting offsets, HTML escaping, and offline playback. */
 import { readFile, stat } from 'node:fs/promises'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'

@@ -8,7 +8,7 @@ import { assertMatch } from '../../support/assertions.ts'
 
 const windows = { count: 11, sizeMs: 1000 }
 
-t.test('names take precedence over defaults, and user quotas over client id quotas', (t) => {
+t.test('named quotas take precedence over defaults, and user quotas over client id quotas', (t) => {
   const inOrder: QuotaEntity[] = [
     { user: 'app', clientId: 'c' },
     { user: 'app', clientId: null },

@@ -64,7 +64,7 @@ async function open(t: Test, { port }: { readonly port: number }): Promise<Wire>
 const batchOf = (text: string): Buffer =>
   buildBatch([{ timestamp: 1_700_000_000_000, key: null, value: Buffer.from(text), headers: [] }])
 
-t.test('data and identity survive a restart', async (t) => {
+t.test('a node keeps its data and identity across a restart', async (t) => {
   const dir = directory(t)
   const first = await start(t, dir)
   const wire = await open(t, first)
@@ -110,7 +110,7 @@ t.test('data and identity survive a restart', async (t) => {
   for (const text of ['one', 'two', 'three']) t.ok(records?.includes(text), text)
 })
 
-t.test('a data directory of another node or cluster is rejected', async (t) => {
+t.test('a data directory that belongs to another node or cluster is rejected', async (t) => {
   const dir = directory(t)
   const clusterId = systemRandom.uuid()
   const node = await start(t, dir, { 'node.id': '3' }, { clusterId })
@@ -160,7 +160,7 @@ t.test('the error for a port in use identifies the owning process where possible
   await start(t, dir)
 })
 
-t.test('each listener returns its own address', async (t) => {
+t.test('Metadata advertises the address of the listener that received the request', async (t) => {
   const node = await testNode(t, {
     listeners: 'INSIDE://127.0.0.1:0,OUTSIDE://127.0.0.1:0',
     'advertised.listeners': 'OUTSIDE://samsa.example:1234',
@@ -180,7 +180,7 @@ t.test('several nodes can run in one process', async (t) => {
   for (const { port } of nodes) await assertRejects(t, Wire.open(port), { code: 'ECONNREFUSED' })
 })
 
-t.test('stopping twice is harmless, and frees the port', async (t) => {
+t.test('stopping a node frees its port, and is idempotent', async (t) => {
   const dir = directory(t)
   const node = await start(t, dir)
   await Promise.all([node.stop(), node.stop()])
@@ -188,7 +188,7 @@ t.test('stopping twice is harmless, and frees the port', async (t) => {
   t.equal(again.port, node.port)
 })
 
-t.test('a long poll does not delay stopping', async (t) => {
+t.test('a long poll does not delay shutdown', async (t) => {
   const node = await testNode(t)
   const wire = await node.wire()
   await wire.request(createTopics, 7, {

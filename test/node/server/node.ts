@@ -1,4 +1,4 @@
-/** Nodes for tests: in this process and in memory, on a free port, stopped at the end of the test. */
+/** In-process, in-memory nodes for tests. Each listens on a free port and is stopped when the test ends. */
 import type { Test } from 'tap'
 import { assert } from '../../../lib/common/assert.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'

@@ -1,6 +1,6 @@
 /**
  * Fault injection from the web UI. The node runs the same `samsa chaos` command that a user would type. Requests need
- * the token from `/api/session`, which pages of other sites cannot read.
+ * the token from `/api/session`, which other websites cannot read.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { Hono } from 'hono'

@@ -9,7 +9,7 @@ import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { ChaosNews, HttpOptions } from '../types.ts'
 
-/** The timeout for asking a node for its injected faults. */
+/** The timeout for querying a node's injected faults. */
 const faultsMs = 300
 
 /** The timeout for describing the quorum, so that an election does not delay the rest of the response. */

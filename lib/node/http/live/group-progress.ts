@@ -13,7 +13,7 @@ import { UnreadTimes } from './unread-times.ts'
 
 /** The age of the oldest unread record is looked up only for this many partitions, starting with the highest lag. */
 const agedPartitions = 20
-/** The interval between lookups of the reasons for unknown lag. */
+/** The interval between attempts to find out why the lag is unknown. */
 const reasonsMs: Millis = 5000
 
 /** Reads the progress of one group. Rates become available after repeated reads. */

@@ -21,7 +21,7 @@ export interface Rates {
 
 /** Computes rates from successive readings of one group. */
 export class GroupRates {
-  /** The readings since the newest one that is at least a full period old. */
+  /** The recent readings, starting with the newest reading that is at least a full period old. */
   #readings: readonly Reading[] = []
 
   /** Adds a reading taken at the monotonic time `atMs`, and returns the current rates. */

@@ -1,5 +1,5 @@
 /**
- * A cache of all topics and their partitions, kept up to date while anyone is watching. On a node, changes come from
+ * A cache of all topics and their partitions, kept up to date while it has listeners. On a node, changes come from
  * its in-memory metadata. `samsa http` polls the cluster for all topics instead.
  */
 import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'

@@ -58,8 +58,9 @@ export async function* followRecords(
 }
 
 /**
- * Resolves with the partitions that have no position yet once there are any, or with none when `stopped` is aborted.
- * Throws ResponseError if the topic was deleted, since the reader would wait forever. Also throws ClientError.
+ * Waits until there are partitions without a position, and resolves with them. Resolves with no partitions when
+ * `stopped` is aborted. Throws ResponseError if the topic was deleted, since the reader would wait forever. Also throws
+ * ClientError.
  */
 async function newPartitions(
   kafka: Kafka,

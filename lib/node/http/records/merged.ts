@@ -15,7 +15,7 @@ const firstOfAll = 200
 const growth = 4
 /** A page ends early once this many bytes have been read. */
 const maxBytes = 32 * 1024 * 1024
-/** The timeout for a leader. After it, the page is built from the other partitions. */
+/** The timeout for a leader's response. When it expires, the page is built from the other partitions. */
 const leaderTimeoutMs: Millis = 2000
 const maxWaitMs: Millis = 10
 

@@ -14,7 +14,7 @@ export class Progress {
   /** Returns a likely reason why no record matches. */
   readonly #hint: () => string | undefined
   readonly #total: number
-  /** The partitions that have not yet been read to the end offset that they had when the stream started. */
+  /** The partitions that have not yet been read up to their end offset as of the start of the stream. */
   readonly #open: Map<number, Offset>
   #read = 0
   #found = 0

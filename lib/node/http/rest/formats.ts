@@ -24,7 +24,7 @@ export function formatOf(header: string | undefined, status: 406 | 415): Format 
 
 /**
  * Returns the format of a produce request. The API's generic media type means `binary`. Any other type, such as
- * `application/json`, leaves open whether strings are base64.
+ * `application/json`, does not specify whether strings are base64.
  */
 export function sentFormat(header: string | undefined): Format | 'unnamed' {
   const isOwn = /application\/vnd\.kafka\.v2\+json/i.test(header ?? '')
@@ -73,7 +73,7 @@ function parseRecord(text: string, parsed: unknown, given: Format | 'unnamed'): 
     throw new RestFailure(422, 422, 'A record must be an object with a value.')
   const { partition } = parsed as { readonly partition?: unknown }
   if (partition !== undefined && partition !== null && (!Number.isInteger(partition) || Number(partition) < 0))
-    throw new RestFailure(422, 422, 'partition must be a number of at least 0.')
+    throw new RestFailure(422, 422, 'partition must be a non-negative number.')
   const fields = new Map(inPairs(partsOf(text)).map(([name = '', value = 'null']) => [name, value]))
   const format = given === 'unnamed' ? inferFormat(fields) : given
   const [key, value] = ['"key"', '"value"'].map((name) => decodeData(fields.get(name) ?? 'null', format))

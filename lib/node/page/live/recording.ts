@@ -28,7 +28,8 @@ export class Recording {
   #size = 0
   #moments: readonly Moment[] = []
   /**
-   * The time of the first snapshot with partitions. Earlier ones, from while the UI was loading, cannot be rewound to.
+   * The time of the first snapshot with partitions. Users cannot rewind to earlier snapshots, which were taken while
+   * the UI was loading.
    */
   #fullSince = 0
 

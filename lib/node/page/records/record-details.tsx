@@ -16,7 +16,7 @@ export interface RecordPosition {
 }
 
 /**
- * The record dialog. `go` shows another record or closes it. `newer` and `older` are the adjacent records in the list.
+ * The record dialog. `go` shows another record or closes the dialog. `newer` and `older` are the adjacent records.
  */
 export function RecordDetails({
   record,

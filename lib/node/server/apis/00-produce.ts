@@ -26,11 +26,11 @@ type PartitionResponse = Response['responses'][number]['partitionResponses'][num
 /** The only client id that Kafka lets write to internal topics, for repairs. */
 const adminClientId = '__admin_client'
 
-/** One partition of the response: an error, or the index of the broker's result. */
+/** A partition in the response: an error, or the index of the broker's result. */
 interface Slot {
   readonly index: number
   readonly error: ErrorName
-  /** Index in the request to the broker; -1 with an error. */
+  /** The index in the request to the broker, or -1 if there is an error. */
   readonly at: number
 }
 

@@ -24,7 +24,7 @@ type Response = ResponseInput<typeof fetch>
 type TopicResponse = Response['responses'][number]
 type PartitionResponse = TopicResponse['partitions'][number]
 
-/** The field for the new leader exists in earlier versions, but Kafka leaves it empty in them. */
+/** Earlier versions also have a field for the new leader, but Kafka leaves it empty. */
 const firstVersionWithLeaders = 16
 const firstVersionFromFollowers = 11
 /** Older versions get NOT_LEADER_OR_FOLLOWER, as in Kafka. */

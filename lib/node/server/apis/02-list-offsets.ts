@@ -24,7 +24,7 @@ const sinceVersion: readonly number[] = [0, 1, 1, 7, 8, 9, 11]
 /** Isolation levels by their code in the protocol. */
 const isolationLevels = ['readUncommitted', 'readCommitted'] as const
 
-/** With this replica id, Kafka's tools query any replica. */
+/** The replica id that Kafka's debugging tools use to query any replica. */
 const debuggingReplicaId = -2
 
 /** First version with OFFSET_NOT_AVAILABLE. */

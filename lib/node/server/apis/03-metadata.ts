@@ -59,7 +59,8 @@ export function metadataApi(services: Services): ApiHandler {
         )
       }
       const { missing, denied } = findMissingTopics(services, request, context)
-      // Newer versions do not wait for the creation. If it fails, the client's retry starts another.
+      // Newer versions do not wait for the topic to be created. If creation fails, the client's retry triggers it
+      // again.
       const creation = missing.length === 0 ? undefined : creations.create(missing)
       const creationErrors = context.apiVersion <= lastVersionWithCreatedTopics ? await creation : undefined
       const { image } = quorum
@@ -141,7 +142,7 @@ function describePartition(image: MetadataImage, partition: PartitionImage, cont
   }
   if (context.apiVersion > 0)
     return { ...described, errorCode: errorCode(error), replicaNodes: replicas, isrNodes: isr }
-  // Version 0 has no list of offline replicas, so they are omitted from the other lists.
+  // Version 0 has no list of offline replicas, so offline replicas are omitted from the replica list and the ISR.
   const replicaNodes = replicas.filter((replica) => !offlineReplicas.includes(replica))
   const isrNodes = isr.filter((replica) => !offlineReplicas.includes(replica))
   const allOnline = replicaNodes.length === replicas.length && isrNodes.length === isr.length

@@ -1,6 +1,6 @@
 /**
- * OffsetCommit (8), versions 2–10: topic ids from 10. The response has no top-level error, so an error of the group is
- * repeated for each partition.
+ * OffsetCommit (8), versions 2–10. From v10, topics are identified by id. The response has no top-level error, so a
+ * group error is repeated for each partition.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'

@@ -43,7 +43,7 @@ export function describePartitionHistoryApi(services: Services): ApiHandler {
       if (pending >= maxPending)
         throw new ApiError(
           'THROTTLING_QUOTA_EXCEEDED',
-          `too many requests for the history of partitions: ${maxPending} are pending`,
+          `too many partition history requests: ${maxPending} are pending`,
         )
       pending++
       const response = reading.then(() => describeHistory(services, request, context.signal))

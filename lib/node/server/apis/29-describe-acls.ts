@@ -1,4 +1,4 @@
-/** DescribeAcls (29), versions 1–3: the ACLs that a filter selects, by resource. */
+/** DescribeAcls (29), versions 1–3. Returns the ACLs that match a filter, grouped by resource. */
 import { matchesFilter, patternTypeCodes, resourceTypeCodes } from '../../../common/acls.ts'
 import { errorCode } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'

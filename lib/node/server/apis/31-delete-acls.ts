@@ -1,4 +1,4 @@
-/** DeleteAcls (31), versions 1–3: deletes the ACLs that filters select, and returns them. */
+/** DeleteAcls (31), versions 1–3. Deletes the ACLs that match the filters, and returns them. */
 import { type Acl, type AclFilter, patternTypeCodes, resourceTypeCodes } from '../../../common/acls.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { deleteAcls } from '../../../protocol/schemas/31-delete-acls.ts'

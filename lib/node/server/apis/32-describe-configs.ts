@@ -2,7 +2,7 @@
  * DescribeConfigs (32), versions 1–4.
  *
  * Describes the configs of topics, groups, this broker and its logger. An empty broker name selects the dynamic
- * defaults of all brokers. Other brokers must be asked directly. A null or empty key list selects all keys.
+ * defaults of all brokers. Other brokers must be queried directly. A null or empty key list selects all keys.
  *
  * v3: the response includes types and documentation.
  */

@@ -19,7 +19,7 @@ type Request = RequestOf<typeof electLeaders>
 type Response = ResponseInput<typeof electLeaders>
 type TopicResponse = Response['replicaElectionResults'][number]
 
-/** Elections by their code in the protocol; version 0 always means the first. */
+/** Election types, indexed by protocol code. Version 0 always uses the first type. */
 const electionTypes: readonly ElectionType[] = ['preferred', 'unclean']
 
 export function electLeadersApi({ quorum }: Services): ApiHandler {

@@ -45,7 +45,7 @@ function nullProblem(configs: readonly Config[]): ItemError | undefined {
     : { error: 'INVALID_REQUEST', message: `Null value not supported for : ${nulls.join(',')}` }
 }
 
-/** Log levels cannot be changed at run time; invalid ones get Kafka's message. */
+/** Log levels cannot be changed at run time. An invalid level is rejected with Kafka's error message. */
 function loggerProblem(resourceType: number, configs: readonly Config[]): ItemError | undefined {
   if (resourceType !== resourceTypeCode.brokerLogger) return undefined
   const bad = configs.find(({ value }) => value !== null && !logLevels.includes(value))

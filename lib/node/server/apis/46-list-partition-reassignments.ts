@@ -1,6 +1,6 @@
 /**
- * ListPartitionReassignments (46), version 0 (KIP-455): ongoing reassignments, of all topics or the given partitions,
- * from this node's metadata. Unknown partitions are omitted.
+ * ListPartitionReassignments (46), version 0 (KIP-455). Lists the ongoing reassignments of all topics or of the given
+ * partitions, based on this node's metadata. Unknown partitions are omitted.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { isReassigning } from '../../controller/reassignment.ts'

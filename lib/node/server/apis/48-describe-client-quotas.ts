@@ -46,7 +46,7 @@ function parseFilter(components: readonly Component[]) {
     if (filter.has(type))
       throw new ApiError('INVALID_REQUEST', `Entity type ${entityType} cannot appear more than once in the filter.`)
     if (matchType === matchTypes.exact ? match === null : match !== null)
-      throw new ApiError('INVALID_REQUEST', `Match type ${matchType} does not fit the match string.`)
+      throw new ApiError('INVALID_REQUEST', `Match type ${matchType} is inconsistent with the match string.`)
     if (matchType === matchTypes.any) filter.set(type, (name) => name !== undefined)
     else if (matchType === matchTypes.exact || matchType === matchTypes.default)
       filter.set(type, (name) => name === match)

@@ -1,6 +1,6 @@
 /**
- * DescribeUserScramCredentials (50), version 0 (KIP-554). Returns the mechanisms and iterations of users, but never
- * their keys.
+ * DescribeUserScramCredentials (50), version 0 (KIP-554). Returns each user's mechanisms and iteration counts, but
+ * never the keys.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { addTo, repeatedIn } from '../../../common/lists.ts'

@@ -15,7 +15,7 @@ import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 
 type Update = RequestOf<typeof updateFeatures>['featureUpdates'][number]
 
-/** Types of upgrades by their code in the protocol. */
+/** Upgrade types, indexed by protocol code. */
 const upgradeTypes: readonly (FeatureUpgradeType | undefined)[] = [
   undefined,
   'upgrade',

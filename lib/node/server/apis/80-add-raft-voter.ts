@@ -21,12 +21,12 @@ export function addRaftVoterApi({ quorum, config, clusterId }: Services): ApiHan
         throw new ApiError('INCONSISTENT_CLUSTER_ID', `This is cluster ${clusterId}, not ${request.clusterId}.`)
       }
       if (voterId < 0 || voterDirectoryId === zeroUuid)
-        throw new ApiError('INVALID_REQUEST', 'A voter needs its node id and its directory id.')
+        throw new ApiError('INVALID_REQUEST', 'The voter node id and directory id are required.')
       const name = peerListenerName(config)
       const listener = listeners.find((candidate) => candidate.name === name)
       const address = listener === undefined ? '' : formatAddress(listener)
       if (parseAddress(address) === undefined)
-        throw new ApiError('INVALID_REQUEST', `A voter needs the host and port of its listener ${name}.`)
+        throw new ApiError('INVALID_REQUEST', `The host and port of the voter's ${name} listener are required.`)
       await quorum.request(
         { kind: 'addVoter', voter: { id: voterId, directoryId: voterDirectoryId, address } },
         controllerTimeoutOf(request.timeoutMs),

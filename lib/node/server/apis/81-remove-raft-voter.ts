@@ -16,7 +16,7 @@ export function removeRaftVoterApi({ quorum, clusterId }: Services): ApiHandler 
         throw new ApiError('INCONSISTENT_CLUSTER_ID', `This is cluster ${clusterId}, not ${request.clusterId}.`)
       }
       if (voterId < 0 || voterDirectoryId === zeroUuid)
-        throw new ApiError('INVALID_REQUEST', 'A voter needs its node id and its directory id.')
+        throw new ApiError('INVALID_REQUEST', 'The voter node id and directory id are required.')
       await quorum.request({ kind: 'removeVoter', id: voterId, directoryId: voterDirectoryId }, controllerTimeoutMs)
       return { errorCode: 0, errorMessage: null }
     },

@@ -22,7 +22,9 @@ export interface SeenMember extends Client {
   readonly closed: () => void
 }
 
-/** How a member ended: it left, its connection closed, or the coordinator removed it while it was connected. */
+/**
+ * Why a membership ended: the member left, its connection closed, or the coordinator removed it while it was connected.
+ */
 export type MemberEnd = 'left' | 'disconnected' | 'expired'
 
 /** A former member. */

@@ -1,7 +1,7 @@
 /**
  * Limits a broker's client connections across all listeners. As in Kafka, connections above `max.connections` or
  * `max.connection.creation.rate` wait for a slot, and connections above `max.connections.per.ip` are closed.
- * Connections that exceed the quota of their IP address are closed after the throttle time (KIP-612).
+ * Connections that exceed the per-IP quota are closed after the throttle time (KIP-612).
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../../common/ids.ts'
@@ -125,7 +125,7 @@ export class ConnectionQuotas {
     this.#served.set(serve(), ip)
   }
 
-  /** Queues a socket. It is read while it waits, because a disconnect would otherwise go unnoticed. */
+  /** Queues a socket. The socket is read while it waits, because a disconnect would otherwise go unnoticed. */
   #wait(socket: Socket, serve: () => AdmittedConnection): void {
     const chunks: Buffer[] = []
     const receive = (chunk: Buffer): void => {

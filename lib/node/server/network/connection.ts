@@ -18,16 +18,16 @@ import type { BadFrames } from './bad-frames.ts'
 import type { ConnectionContext, Reply, RequestDispatcher } from './dispatch.ts'
 import type { FrameReader, RequestMemory } from './request-memory.ts'
 
-/** Bytes of requests that a connection may have queued or in flight. A single larger request is accepted. */
+/** Maximum total size of a connection's queued and in-flight requests. A single larger request is accepted. */
 const maxRequestBytes = 16 * 1024 * 1024
 
-/** Limits of one connection. */
+/** Per-connection limits. */
 export interface ConnectionLimits {
   /** Maximum frame size, excluding the length prefix. */
   readonly maxFrameBytes: number
   /** Maximum number of requests that are queued or in flight. */
   readonly maxRequests: number
-  /** With this many unsent bytes of responses, no further request starts. */
+  /** No further request starts while this many response bytes are unsent. */
   readonly maxUnsentBytes: number
 }
 
@@ -104,7 +104,7 @@ export class Connection implements FrameReader {
     socket.on('close', () => this.#runGuarded(() => this.#handleClose()))
   }
 
-  /** Bytes received of an incomplete frame. */
+  /** The number of bytes received so far for an incomplete frame. */
   get partialBytes(): number {
     return this.#partialBytes
   }

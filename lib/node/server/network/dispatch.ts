@@ -28,7 +28,7 @@ export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' |
 /** The part of a dispatcher that a connection uses. */
 export type RequestDispatcher = Pick<Dispatcher, 'overlaps' | 'waits' | 'dispatch'>
 
-/** Bounds the memory for clients that change their ids. */
+/** Limits memory usage if clients keep changing their client ids. */
 const maxLoggedRejections = 1000
 
 /** Dispatches the requests of a listener to their handlers. */

@@ -6,12 +6,12 @@
 
 /** A connection that reads frames. */
 export interface FrameReader {
-  /** Bytes received of an incomplete frame. */
+  /** The number of bytes received so far for an incomplete frame. */
   readonly partialBytes: number
   resumeReading(): void
 }
 
-/** The memory of a node's requests, in bytes. */
+/** Tracks the memory that a node's requests use, in bytes. */
 export class RequestMemory {
   readonly #limit: number
   #held = 0

@@ -9,7 +9,7 @@ import { LogLimit } from '../../../common/log-limit.ts'
 import type { Clock, Logger, Timer } from '../../../common/ports.ts'
 import { SocketsByAddress } from '../../tls/sockets-by-address.ts'
 
-/** The unauthenticated connections of all listeners of a node. */
+/** The unauthenticated connections across all of a node's listeners. */
 export class UnauthenticatedConnections {
   readonly #timeoutMs: Millis
   readonly #clock: Clock

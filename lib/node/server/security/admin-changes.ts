@@ -24,13 +24,13 @@ import { addRaftVoter } from '../../../protocol/schemas/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../../protocol/schemas/81-remove-raft-voter.ts'
 import { resourceTypeCode } from '../apis/shared/config-resources.ts'
 
-/** Describes the changes of a request; there may be none. `response` is undefined if it failed as a whole. */
+/** Describes the changes that a request made, if any. `response` is undefined if the whole request failed. */
 type Describe = (request: unknown, response: unknown) => readonly string[]
 
 /** The describe function of each audited API, keyed by API key. */
 export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   auditEntry(createTopics, ({ topics, validateOnly }) => (validateOnly ? [] : topics.map(({ name }) => name))),
-  // The response has the names of topics that were deleted by id.
+  // The response contains the names of topics that were deleted by id.
   auditEntry(deleteTopics, ({ topicNames, topics }, response) =>
     response === undefined
       ? [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)]

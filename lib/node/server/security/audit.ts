@@ -1,6 +1,6 @@
 /**
- * The audit log, which records denied requests and administrative changes. Each line has the principal, its address,
- * the operation and the result.
+ * The audit log, which records denied requests and administrative changes. Each line contains the principal, its
+ * address, the operation and the result.
  */
 import type { Requester, Resource } from '../../authorizer/acl-index.ts'
 import type { Authorizer } from '../../authorizer/authorizer.ts'
@@ -25,7 +25,7 @@ interface Denial {
   readonly resource: Resource
 }
 
-/** The errors of denied requests, by type of resource. */
+/** The authorization error for each resource type. */
 const errorOf: Readonly<Partial<Record<AclResourceType, ErrorName>>> = {
   topic: 'TOPIC_AUTHORIZATION_FAILED',
   group: 'GROUP_AUTHORIZATION_FAILED',
@@ -39,7 +39,10 @@ export class Audit {
   readonly #clock: Clock
   readonly #groupActivity: GroupActivity
   readonly #similar = new LogLimit(maxSimilar)
-  /** The denials of each request in flight. Many do not fail the request: a list simply omits unauthorized entries. */
+  /**
+   * The denials of each request in flight. Many denials do not fail the request: a listing simply omits unauthorized
+   * entries.
+   */
   readonly #denials = new WeakMap<Requester, Denial[]>()
 
   constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity) {
@@ -128,7 +131,8 @@ function requesterFields({ schema }: ApiHandler, { principal, remote, clientId }
 }
 
 /**
- * Collects the errors in a response, including NONE. A closed connection stands for any authorization error (acks=0).
+ * Collects the errors in a response, including NONE. Closing the connection (acks=0) counts as every authorization
+ * error.
  */
 function errorsIn(response: unknown): readonly ErrorName[] {
   if (response === 'close') return Object.values(errorOf)

@@ -3,7 +3,7 @@ import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 import type { QuotaKey } from '../../quotas/rules.ts'
 
-/** Bounds the memory for clients that change their ids. The least recently throttled client is evicted. */
+/** Limits memory usage if clients keep changing their client ids. The least recently throttled client is evicted. */
 const maxClients = 1000
 /** A client that has not been throttled for this long is considered to be within its quota again. */
 const recoveryMs: Millis = 10_000

@@ -12,7 +12,7 @@ import { type AppliedQuota, clientQuota, ipQuota, type QuotaKey, type QuotaMap }
 import { type QuotaUsage, type QuotaWindows, WindowedUsage } from '../../quotas/usage.ts'
 import type { ThrottledClients } from './throttled-clients.ts'
 
-/** Bounds the memory for clients that change their ids. */
+/** Limits memory usage if clients keep changing their client ids. */
 const maxClients = 1000
 
 /** Records mutations against a client's quota on the active controller, which sees the mutations from all nodes. */

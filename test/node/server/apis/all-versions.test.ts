@@ -1,4 +1,4 @@
-/** Every advertised version of every API, over a socket to a node in memory. */
+/** Tests every advertised version of every API against an in-memory node, over a socket. */
 import t from 'tap'
 import { errorCode } from '../../../../lib/common/errors.ts'
 import { apis } from '../../../../lib/protocol/apis.ts'
@@ -17,7 +17,7 @@ t.test('there is a sample request for every API', async (t) => {
   )
 })
 
-t.test('every version of every API responds', async (t) => {
+t.test('the node responds to every version of every API', async (t) => {
   const node = await testNode(t, { 'offsets.topic.num.partitions': '3', 'group.initial.rebalance.delay.ms': '0' })
   const wire = await node.wire()
   await wire.request(findCoordinator, 0, { key: 'g' })

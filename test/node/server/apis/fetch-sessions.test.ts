@@ -59,7 +59,7 @@ const partitionsOf = (scope: FetchContext) =>
     ? scope.error
     : scope.partitions.map(({ partition, fetchOffset }) => `${partition}@${fetchOffset}`)
 
-t.test('epoch -1 ends a session, epoch 0 creates one', async (t) => {
+t.test('epoch -1 closes a session, and epoch 0 creates a new one', async (t) => {
   const sessions = sessionsOf()
   const plain = sessions.begin(request(0, -1, [requested(0)]), 0)
   assertMatch(t, plain, { kind: 'full', session: undefined })
@@ -92,7 +92,7 @@ t.test('incremental requests update, add and remove partitions', async (t) => {
   t.equal(sessions.size, 0, 'a session without partitions ends')
 })
 
-t.test('errors do not change the session', async (t) => {
+t.test('a rejected request leaves the session unchanged', async (t) => {
   const sessions = sessionsOf()
   sessions.begin(request(0, 0, [requested(0)]), 0)
   t.strictSame(sessions.begin(request(77, 1), 0), { kind: 'error', error: 'FETCH_SESSION_ID_NOT_FOUND' })
@@ -109,7 +109,7 @@ t.test('errors do not change the session', async (t) => {
   )
 })
 
-t.test('epochs wrap to 1', async (t) => {
+t.test('the session epoch wraps around to 1', async (t) => {
   const sessions = sessionsOf()
   const session = sessionOf(sessions.begin(request(0, 0, [requested(0)]), 0))
   session.nextEpoch = 0x7fffffff
@@ -142,7 +142,7 @@ t.test('an incremental response includes a partition only if its state has chang
   t.notOk(session.update(requested(0), { ...quiet, highWatermark: 6, logStartOffset: 2 }))
 })
 
-t.test('partitions with records move to the end', async (t) => {
+t.test('partitions that returned records move to the end of the session', async (t) => {
   const sessions = sessionsOf()
   const session = sessionOf(sessions.begin(request(0, 0, [requested(0), requested(1), requested(2)]), 0))
   for (const partition of session.partitions)
@@ -150,7 +150,7 @@ t.test('partitions with records move to the end', async (t) => {
   t.strictSame(partitionsOf(sessions.begin(request(1, 1), 0)), ['2@0', '0@0', '1@0'])
 })
 
-t.test('sessions use names or ids, and ignore duplicate partitions', async (t) => {
+t.test('sessions identify topics by name or id, and keep the last entry for a duplicate partition', async (t) => {
   const sessions = sessionsOf()
   const byId = (partition: number, topicId: string) => ({ ...requested(partition, 0, ''), topicId })
   const scope = sessions.begin(
@@ -164,7 +164,7 @@ t.test('sessions use names or ids, and ignore duplicate partitions', async (t) =
   ])
 })
 
-t.test('a full cache evicts idle sessions, and old ones that are smaller', async (t) => {
+t.test('a full cache evicts idle sessions, and old sessions that are smaller than the new one', async (t) => {
   const sessions = sessionsOf(2)
   sessions.begin(request(0, 0, [requested(0)]), 0)
   sessions.begin(request(0, 0, [requested(0), requested(1)]), 500)
@@ -184,7 +184,7 @@ t.test('a full cache evicts idle sessions, and old ones that are smaller', async
   t.equal(sessions.size, 2)
 })
 
-t.test('the partitions of all sessions together are limited', async (t) => {
+t.test('the total number of partitions across all sessions is limited', async (t) => {
   const sessions = new FetchSessions(10, 1000, counting(), 3)
   const open = (partitions: RequestedPartition[], now = 0): number | undefined => {
     const context = sessions.begin(request(0, 0, partitions), now)

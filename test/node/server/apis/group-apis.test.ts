@@ -101,7 +101,7 @@ t.test('NOT_COORDINATOR is reported in the right field in every version', async 
   t.strictSame(node.bugs, [])
 })
 
-t.test('errors that are fatal for clients are replaced, as in Kafka', async (t) => {
+t.test('coordinator errors that clients treat as fatal are replaced, as in Kafka', async (t) => {
   const node = several()
   node.groups.answers.set('offsetFetch', new ApiError('COORDINATOR_NOT_AVAILABLE'))
   for (let version = offsetFetch.versions.min; version <= offsetFetch.versions.max; version++) {
@@ -119,7 +119,7 @@ t.test('errors that are fatal for clients are replaced, as in Kafka', async (t) 
   t.strictSame(errorsIn(await beat()), ['COORDINATOR_NOT_AVAILABLE'])
 })
 
-t.test('unexpected errors are UNKNOWN_SERVER_ERROR in every version', async (t) => {
+t.test('unexpected errors are reported as UNKNOWN_SERVER_ERROR in every version', async (t) => {
   const node = several()
   for (const kind of ['offsetFetch', 'joinGroup', 'describeGroup', 'deleteGroup'] as const)
     node.groups.answers.set(kind, new Error('unforeseen'))
@@ -185,7 +185,7 @@ t.test('requests are validated before they reach the coordinator', async (t) => 
   })
 })
 
-t.test('errors and results keep the order of the partitions', async (t) => {
+t.test('per-partition errors and results are returned in request order', async (t) => {
   const node = several()
   node.topic('u', 'topicBAAAAAAAAAAAAAAAA', '1 1/1')
   node.groups.answers.set('offsetCommit', { errors: ['NONE', 'OFFSET_METADATA_TOO_LARGE'] })

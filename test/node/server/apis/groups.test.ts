@@ -1,4 +1,4 @@
-/** The APIs of groups on a node with a real coordinator. */
+/** Tests the group APIs on a node with a real coordinator. */
 import t, { type Test } from 'tap'
 import { errorCode, errorName } from '../../../../lib/common/errors.ts'
 import type { RequestInput } from '../../../../lib/protocol/schema.ts'
@@ -198,7 +198,7 @@ t.test('offsets can be committed and fetched by topic name and by topic id, in e
   t.strictSame(failures, [])
 })
 
-t.test('the configs of a group can be changed and described', async (t) => {
+t.test('group configs can be altered and described', async (t) => {
   const { wire, failures } = await nodeWithGroups(t)
   const name = 'consumer.heartbeat.interval.ms'
   const set = (key: string, value: string | null, resourceName = 'g') =>

@@ -10,7 +10,7 @@ import { NodeOfSeveral } from '../several-nodes.ts'
 
 const topicId = 'topicAAAAAAAAAAAAAAAAA'
 
-/** Node 1 led, was fenced, and came back into the in-sync replicas; node 3 is not registered. */
+/** Node 1 was the leader, was fenced, and rejoined the ISR. Node 3 is not registered. */
 function failover(): NodeOfSeveral {
   const node = new NodeOfSeveral({ 'min.insync.replicas': '2' })
   node.register([1, 2])
@@ -89,7 +89,7 @@ t.test('the response includes the events, the current partitions and their broke
   ])
 })
 
-t.test('unknown values are encoded', async (t) => {
+t.test('values that are no longer in the metadata log are encoded as null or as negative sentinels', async (t) => {
   const node = failover()
   node.quorum.log.splice(0, 3)
   const { events, partitions, logStart } = await request(node, { partition: 0 })

@@ -1,4 +1,4 @@
-/** Topics, features and configs, over a socket to a node in memory. */
+/** Tests topics, features and configs against an in-memory node, over a socket. */
 import t from 'tap'
 import { errorCode, errorName } from '../../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
@@ -12,7 +12,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { until } from '../../../support/waiting.ts'
 import { connectedNode, createTopic, testNode } from '../node.ts'
 
-t.test('auto-creation: old versions wait for the new topic, later ones retry', async (t) => {
+t.test('with auto-creation, old Metadata versions wait for the new topic, and newer clients must retry', async (t) => {
   const { wire } = await connectedNode(t)
   const request = async (version: number, names: string[] | null, allowAutoTopicCreation = true) => {
     const response = await wire.request(metadata, version, {
@@ -64,25 +64,28 @@ t.test('metadata can be requested by topic id', async (t) => {
   assertMatch(t, (await byId(10, topicId)).topics, [{ errorCode: errorCode('INVALID_REQUEST') }])
 })
 
-t.test('ApiVersions reports the metadata version from version 3', async (t) => {
-  const { wire } = await connectedNode(t)
-  const response = await wire.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
-  assertMatch(t, response, {
-    supportedFeatures: [{ name: 'metadata.version' }],
-    finalizedFeatures: [
-      { name: 'metadata.version', maxVersionLevel: 30 },
-      { name: 'kraft.version', maxVersionLevel: 1 },
-      { name: 'eligible.leader.replicas.version', maxVersionLevel: 1 },
-      { name: 'group.version', maxVersionLevel: 1 },
-      { name: 'transaction.version', maxVersionLevel: 2 },
-    ],
-  })
-  t.ok(response.finalizedFeaturesEpoch > 0)
-  t.equal(
-    (await wire.request(apiVersions, 3, { clientSoftwareName: '-', clientSoftwareVersion: '1' })).errorCode,
-    errorCode('INVALID_REQUEST'),
-  )
-})
+t.test(
+  'ApiVersions v3 reports the supported and finalized features, and validates the client software name',
+  async (t) => {
+    const { wire } = await connectedNode(t)
+    const response = await wire.request(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
+    assertMatch(t, response, {
+      supportedFeatures: [{ name: 'metadata.version' }],
+      finalizedFeatures: [
+        { name: 'metadata.version', maxVersionLevel: 30 },
+        { name: 'kraft.version', maxVersionLevel: 1 },
+        { name: 'eligible.leader.replicas.version', maxVersionLevel: 1 },
+        { name: 'group.version', maxVersionLevel: 1 },
+        { name: 'transaction.version', maxVersionLevel: 2 },
+      ],
+    })
+    t.ok(response.finalizedFeaturesEpoch > 0)
+    t.equal(
+      (await wire.request(apiVersions, 3, { clientSoftwareName: '-', clientSoftwareVersion: '1' })).errorCode,
+      errorCode('INVALID_REQUEST'),
+    )
+  },
+)
 
 t.test('partitions can be described page by page', async (t) => {
   const { wire } = await connectedNode(t)

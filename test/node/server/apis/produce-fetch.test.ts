@@ -1,4 +1,4 @@
-/** Produce and Fetch, over a socket to a node in memory. */
+/** Tests Produce and Fetch against an in-memory node, over a socket. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { errorCode, errorName } from '../../../../lib/common/errors.ts'
@@ -12,7 +12,7 @@ import { deleteTopics } from '../../../../lib/protocol/schemas/20-delete-topics.
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, connectedNode, createTopic } from '../node.ts'
 
-t.test('records are fetched as produced, in every pair of versions that clients use', async (t) => {
+t.test('Fetch returns the produced records unchanged, for every version pair that clients use', async (t) => {
   const { wire } = await connectedNode(t)
   for (const [produceVersion, fetchVersion] of [
     [3, 4],
@@ -39,7 +39,7 @@ t.test('records are fetched as produced, in every pair of versions that clients 
   }
 })
 
-t.test('zstd is accepted from Produce 7', async (t) => {
+t.test('zstd batches are accepted only from Produce v7 onwards', async (t) => {
   const { wire } = await connectedNode(t)
   const { name, topicId } = await createTopic(wire, 'zstd')
   await loadCodecs()

@@ -1,4 +1,4 @@
-/** The APIs of the metadata quorum: voters, leadership, features, and a quorum without majority. */
+/** Tests the metadata quorum APIs: voters, leadership, features, and loss of the majority. */
 import t from 'tap'
 import { parseAddress } from '../../../../lib/common/address.ts'
 import { ApiError, errorCode, errorName } from '../../../../lib/common/errors.ts'
@@ -146,7 +146,7 @@ t.test('valid AddRaftVoter, RemoveRaftVoter and TransferLeadership requests are 
   t.equal(node.quorum.asked.length, 4, 'invalid requests do not reach the quorum')
 })
 
-t.test('AddRaftVoter admits exactly the addresses that peers can dial', async (t) => {
+t.test('AddRaftVoter accepts only addresses that peers can connect to', async (t) => {
   const node = new NodeOfSeveral()
   node.quorum.answers.set('addVoter', {})
   const admit = async (host: string, port: number) => {

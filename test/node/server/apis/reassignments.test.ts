@@ -34,7 +34,7 @@ function node(): NodeOfSeveral {
   return made
 }
 
-t.test('reassignments go to the controller, and each partition gets its result', async (t) => {
+t.test('reassignments are forwarded to the controller, and a result is returned for each partition', async (t) => {
   const on = node()
   on.quorum.answers.set('alterPartitionReassignments', {
     partitions: [
@@ -137,19 +137,22 @@ t.test('only ongoing reassignments are listed', async (t) => {
   t.strictSame(await list([]), [])
 })
 
-t.test('ElectLeaders supports all partitions and unclean elections, and rejects unknown types', async (t) => {
-  const on = node()
-  on.quorum.answers.set('electLeaders', { partitions: [{ topic: 't', partition: 2, failed: undefined }] })
-  assertMatch(t, await on.request(electLeaders, 2, { electionType: 1, topicPartitions: null }), {
-    errorCode: 0,
-    replicaElectionResults: [{ topic: 't', partitionResult: [{ partitionId: 2, errorCode: 0 }] }],
-  })
-  assertMatch(t, on.quorum.asked[0]?.request, { kind: 'electLeaders', election: 'unclean', partitions: null })
-  await on.request(electLeaders, 0, { topicPartitions: [{ topic: 't', partitions: [0] }] })
-  assertMatch(t, on.quorum.asked[1]?.request, { election: 'preferred', partitions: [{ topic: 't', partition: 0 }] })
-  const refused = await on.request(electLeaders, 2, {
-    electionType: 2,
-    topicPartitions: [{ topic: 't', partitions: [0] }],
-  })
-  t.equal(errorName(refused.errorCode), 'INVALID_REQUEST')
-})
+t.test(
+  'ElectLeaders supports elections for all partitions and unclean elections, and rejects unknown types',
+  async (t) => {
+    const on = node()
+    on.quorum.answers.set('electLeaders', { partitions: [{ topic: 't', partition: 2, failed: undefined }] })
+    assertMatch(t, await on.request(electLeaders, 2, { electionType: 1, topicPartitions: null }), {
+      errorCode: 0,
+      replicaElectionResults: [{ topic: 't', partitionResult: [{ partitionId: 2, errorCode: 0 }] }],
+    })
+    assertMatch(t, on.quorum.asked[0]?.request, { kind: 'electLeaders', election: 'unclean', partitions: null })
+    await on.request(electLeaders, 0, { topicPartitions: [{ topic: 't', partitions: [0] }] })
+    assertMatch(t, on.quorum.asked[1]?.request, { election: 'preferred', partitions: [{ topic: 't', partition: 0 }] })
+    const refused = await on.request(electLeaders, 2, {
+      electionType: 2,
+      topicPartitions: [{ topic: 't', partitions: [0] }],
+    })
+    t.equal(errorName(refused.errorCode), 'INVALID_REQUEST')
+  },
+)

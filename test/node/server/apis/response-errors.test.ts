@@ -17,7 +17,7 @@ const failures: readonly (readonly [replicas: ErrorName, groups: ErrorName, cont
   ['UNKNOWN_TOPIC_OR_PARTITION', 'COORDINATOR_NOT_AVAILABLE', 'UNKNOWN_SERVER_ERROR'],
 ]
 
-t.test('clients get only errors that Kafka returns in their version', async (t) => {
+t.test('clients receive only error codes that Kafka returns for their request version', async (t) => {
   const seen = new Set<ErrorName>()
   for (const [replicas, groups, controller] of failures) {
     const node = new NodeOfSeveral()

@@ -1,4 +1,4 @@
-/** Responses of a node in a cluster with fenced brokers and partitions without leader. */
+/** Tests a node's responses in a cluster with fenced brokers and leaderless partitions. */
 import t from 'tap'
 import { ApiError, errorCode, errorName } from '../../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
@@ -151,7 +151,7 @@ t.test(
   },
 )
 
-t.test('the controller is this node or, while it is fenced, a live broker', async (t) => {
+t.test('a node reports itself as the controller or, while it is fenced, a live broker', async (t) => {
   const node = damagedCluster()
   const named = async () => [
     (await node.request(metadata, 12, { topics: [] })).controllerId,
@@ -290,40 +290,43 @@ t.test('ElectLeaders returns a result for each partition', async (t) => {
   })
 })
 
-t.test("each creation of a topic has a new id and the client's timeout", async (t) => {
-  const node = damagedCluster()
-  node.quorum.answers.set('createTopics', ({ topics }: Asked<'createTopics'>) => ({
-    topics: topics.map(({ name, topicId: id }) => ({ name, topicId: id, partitions: 1, replicationFactor: 1 })),
-  }))
-  const topics = ['a', 'b'].map((name) => ({
-    name,
-    numPartitions: 1,
-    replicationFactor: 1,
-    assignments: [],
-    configs: [],
-  }))
-  const times = [
-    [0, 100],
-    [-1, 100],
-    [5000, 5000],
-    [0x7fffffff, 120_000],
-  ] as const
-  const ids = new Set<string>()
-  for (const [timeoutMs, waits] of times) {
-    const response = await node.request(createTopics, 7, { topics, timeoutMs })
-    const { request, timeoutMs: given } = node.quorum.asked.at(-1) ?? {}
-    t.equal(given, waits)
-    const chosen = request?.kind === 'createTopics' ? request.topics.map((topic) => topic.topicId ?? '') : []
-    t.strictSame(
-      response.topics.map((topic) => topic.topicId),
-      chosen,
-    )
-    for (const id of chosen) ids.add(id)
-  }
-  t.equal(ids.size, 2 * times.length)
-})
+t.test(
+  'CreateTopics generates a new id for each topic, and passes the clamped timeout to the controller',
+  async (t) => {
+    const node = damagedCluster()
+    node.quorum.answers.set('createTopics', ({ topics }: Asked<'createTopics'>) => ({
+      topics: topics.map(({ name, topicId: id }) => ({ name, topicId: id, partitions: 1, replicationFactor: 1 })),
+    }))
+    const topics = ['a', 'b'].map((name) => ({
+      name,
+      numPartitions: 1,
+      replicationFactor: 1,
+      assignments: [],
+      configs: [],
+    }))
+    const times = [
+      [0, 100],
+      [-1, 100],
+      [5000, 5000],
+      [0x7fffffff, 120_000],
+    ] as const
+    const ids = new Set<string>()
+    for (const [timeoutMs, waits] of times) {
+      const response = await node.request(createTopics, 7, { topics, timeoutMs })
+      const { request, timeoutMs: given } = node.quorum.asked.at(-1) ?? {}
+      t.equal(given, waits)
+      const chosen = request?.kind === 'createTopics' ? request.topics.map((topic) => topic.topicId ?? '') : []
+      t.strictSame(
+        response.topics.map((topic) => topic.topicId),
+        chosen,
+      )
+      for (const id of chosen) ids.add(id)
+    }
+    t.equal(ids.size, 2 * times.length)
+  },
+)
 
-t.test('concurrent requests share the automatic creation of a topic', async (t) => {
+t.test('concurrent requests for a missing topic trigger only one auto-creation', async (t) => {
   const node = damagedCluster({ 'auto.create.topics.enable': 'true' })
   let release: (response: unknown) => void = () => undefined
   node.quorum.answers.set('createTopics', () => new Promise((resolve) => (release = resolve)))
@@ -344,7 +347,7 @@ t.test('concurrent requests share the automatic creation of a topic', async (t) 
   t.equal(node.quorum.asked.length, 3, 'a later request starts a new attempt')
 })
 
-t.test('DeleteTopics asks the controller before it reports unknown topics', async (t) => {
+t.test('DeleteTopics checks with the controller before it reports a topic as unknown', async (t) => {
   const node = damagedCluster()
   node.quorum.answers.set('deleteTopics', ({ topicIds }: Asked<'deleteTopics'>) => {
     if (topicIds.length === 0) node.topic('late', 'lateAAAAAAAAAAAAAAAAAA', '1 1/1')
@@ -367,7 +370,7 @@ t.test('DeleteTopics asks the controller before it reports unknown topics', asyn
   t.equal(node.quorum.asked.length, 3, 'a known topic needs no preliminary request')
 })
 
-t.test('values that Kafka rejects are rejected', async (t) => {
+t.test('invalid cursors, isolation levels and producer epochs are rejected, as in Kafka', async (t) => {
   const node = damagedCluster()
   const page = async (topicName: string, partitionIndex: number, ...names: string[]) => {
     const request = { topics: names.map((name) => ({ name })), cursor: { topicName, partitionIndex } }

@@ -51,7 +51,7 @@ class Node {
 const ok = { errorCode: 0 }
 const failed = (error: ErrorName): object => ({ errorCode: errorCode(error) })
 
-t.test('members are tracked when they are seen, leave or are removed', (t) => {
+t.test('records when members were last seen, and whether they left or were removed', (t) => {
   const node = new Node()
   const [first, second] = [new AbortController(), new AbortController()]
   const of = (memberId: string) => ({ groupId: 'g', memberId })
@@ -105,7 +105,7 @@ t.test('many members can share one connection', async (t) => {
   t.strictSame(warnings, [])
 })
 
-t.test('10,000 groups need less than 20 MB', (t) => {
+t.test('tracking 10,000 groups uses less than 20 MB', (t) => {
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc') as () => void
   const usedBytes = (): number => {

@@ -65,7 +65,7 @@ t.test('max.connections counts all listeners', async (t) => {
 })
 
 const onlyLinux = { skip: process.platform === 'linux' ? false : 'other systems have one loopback address' }
-t.test('connections above the limit of their address are closed', onlyLinux, async (t) => {
+t.test('connections above the per-IP limit are closed', onlyLinux, async (t) => {
   // IPv4 clients have IPv6 addresses here, if the system has IPv6.
   const fixture = await Fixture.start(t, { host: '' })
   fixture.limit({ maxPerIp: 1, maxPerIpOverrides: new Map([['127.0.0.2', 2]]) })
@@ -97,7 +97,7 @@ t.test('connections above max.connection.creation.rate wait for the next second'
   t.ok(Number(servedAfter[2]) >= 999 && Number(servedAfter[4]) >= 1999, servedAfter.join(', '))
 })
 
-t.test('early connections are served once the node is ready', async (t) => {
+t.test('connections opened during startup are served once the node is ready', async (t) => {
   const fixture = new Fixture()
   fixture.port = await fixture.listener.bind()
   t.teardown(() => fixture.listener.stop(100))

@@ -46,7 +46,7 @@ async function settledOn(t: Test, figure: () => number): Promise<void> {
   }
 }
 
-t.test('overlapping requests start immediately, and responses keep the order of the requests', async (t) => {
+t.test('overlapping requests start immediately, and responses are sent in request order', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.send(produceFrame(1), produceFrame(2), produceFrame(3))
@@ -150,7 +150,7 @@ for (const [what, hex] of Object.entries(malformed)) {
   })
 }
 
-t.test('an unsupported ApiVersions version gets a response of version 0', async (t) => {
+t.test('an ApiVersions request with an unsupported version gets a version 0 response', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.socket.write(Buffer.from('0000000b0012006300000007ffff00', 'hex'))
@@ -196,7 +196,7 @@ t.test('errors become error responses, and unexpected errors are logged', async 
   t.strictSame(fixture.logged, Array(3).fill('request failed unexpectedly'))
 })
 
-t.test('if even the error response fails, the connection closes after the earlier responses', async (t) => {
+t.test('if the error response cannot be built, the connection closes after the earlier responses', async (t) => {
   const fixture = await Fixture.start(t)
   const other = await fixture.client(t)
   fixture.clusterError = () => {
@@ -216,7 +216,7 @@ t.test('if even the error response fails, the connection closes after the earlie
   await until('memory is released', () => fixture.memory.heldBytes === 0)
 })
 
-t.test('no requests start for a client that does not read', async (t) => {
+t.test('request processing pauses while a client is not reading its responses', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   const big = 'x'.repeat(30_000)
@@ -268,7 +268,7 @@ t.test('reading stops when a connection or the node has too many pending request
   t.equal(fixture.memory.heldBytes, 0)
 })
 
-t.test('only idle connections are closed', async (t) => {
+t.test('the idle timeout closes only idle connections', async (t) => {
   const fixture = await Fixture.start(t, { maxIdleMs: 150 })
   const idle = await fixture.client(t)
   const waiting = await fixture.client(t)
@@ -280,7 +280,7 @@ t.test('only idle connections are closed', async (t) => {
   t.strictSame(waiting.correlations, [1])
 })
 
-t.test('stopping waits for requests in flight, up to its timeout', async (t) => {
+t.test('shutdown waits for requests in flight until its timeout expires', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   const stuck = await fixture.client(t)

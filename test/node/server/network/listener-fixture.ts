@@ -44,7 +44,7 @@ export const cluster = (clusterId: string): Cluster => ({ throttleTimeMs: 0, err
 interface FixtureOptions extends Partial<ListenerOptions> {
   readonly memoryBytes?: number
   readonly maxSockets?: number
-  /** The quotas of another listener, to share as on one broker. */
+  /** Another listener's connection quotas, which are shared as if both listeners were on one broker. */
   readonly quotas?: ConnectionQuotas
 }
 

@@ -1,4 +1,4 @@
-/** The node's limit on the memory of requests. */
+/** Tests the node-wide request memory limit. */
 import t from 'tap'
 import { type FrameReader, RequestMemory } from '../../../../lib/node/server/network/request-memory.ts'
 
@@ -11,7 +11,7 @@ class Reader implements FrameReader {
   }
 }
 
-t.test('readers wait at the limit, and resume when requests are answered', async (t) => {
+t.test('readers pause at the memory limit, and resume when requests complete', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   memory.hold(150)
@@ -45,7 +45,7 @@ t.test('if no request is being processed, one reader at a time may exceed the li
   t.equal(memory.heldBytes, 50)
 })
 
-t.test('a closed connection releases its memory and its exemption', async (t) => {
+t.test('a closed connection releases its memory and its exemption from the limit', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   a.partialBytes = 90

@@ -29,7 +29,7 @@ t.test('a buffer is reused only after all of it has been sent, exactly once and 
   t.not(memory.take(100_000).buffer, second.buffer, 'a part was sent twice')
 })
 
-t.test('slow and fast readers get what was written', async (t) => {
+t.test('slow and fast readers both receive exactly the data that was written', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const node = await testNode(t, { 'samsa.tail.cache.bytes': '0' })

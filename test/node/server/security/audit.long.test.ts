@@ -1,5 +1,6 @@
 /**
- * The audit log of a real node, and nodes that ignore ACLs. Clients do not authenticate, and are told apart by address.
+ * Tests the audit log of a real node, and the detection of nodes that ignore ACLs. Clients do not authenticate, and are
+ * identified by address.
  */
 import t from 'tap'
 import { errorCode } from '../../../../lib/common/errors.ts'

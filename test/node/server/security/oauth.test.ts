@@ -1,4 +1,4 @@
-/** Verification of the signatures of OAuth tokens. */
+/** Tests OAuth token signature verification. */
 import { constants, createHmac, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import t from 'tap'
 import { oauthExchange } from '../../../../lib/node/server/security/sasl/oauth.ts'

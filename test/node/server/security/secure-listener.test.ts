@@ -1,4 +1,6 @@
-/** TLS and SASL listeners with real clients: which clients are admitted, and which errors the others get. */
+/**
+ * Tests TLS and SASL listeners with real clients: which clients are accepted, and which errors rejected clients get.
+ */
 import { once } from 'node:events'
 import { generateKeyPairSync, pbkdf2Sync, sign } from 'node:crypto'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'

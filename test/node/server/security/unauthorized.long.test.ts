@@ -55,7 +55,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   deleteAcls: [cluster],
   describeConfigs: [topic, cluster, ofGroup],
   alterConfigs: [topic, cluster, ofGroup],
-  // Versions 1 and 2 have no field for it, and return nothing.
+  // Versions 1 and 2 have no field for this error, and return an empty result.
   describeLogDirs: [cluster],
   saslAuthenticate: ['ILLEGAL_SASL_STATE'],
   createPartitions: [topic],
@@ -71,7 +71,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   alterUserScramCredentials: [cluster],
   describeQuorum: [cluster],
   updateFeatures: [cluster],
-  // Kafka shows the brokers to everyone.
+  // Kafka lists the brokers to any client.
   describeCluster: [],
   describeProducers: [topic],
   unregisterBroker: [cluster],

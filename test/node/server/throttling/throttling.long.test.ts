@@ -48,7 +48,7 @@ t.test('a node enforces every type of quota', async (t) => {
   await createTopic(admin, 'orders', 1)
   const batch = buildBatch([{ key: null, value: Buffer.alloc(130_000) }])
 
-  await t.test('producers are throttled above their byte rate', async (t) => {
+  await t.test('producers are throttled when they exceed their byte rate quota', async (t) => {
     await set('producer_byte_rate', 100_000)
     const wire = await open()
     const since = performance.now()
@@ -64,7 +64,7 @@ t.test('a node enforces every type of quota', async (t) => {
     await writeBatches(admin, 'orders', 0, batch)
   })
 
-  await t.test('consumers are throttled above their byte rate', async (t) => {
+  await t.test('consumers are throttled when they exceed their byte rate quota', async (t) => {
     await set('consumer_byte_rate', 100_000)
     const wire = await open()
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }]
@@ -77,7 +77,7 @@ t.test('a node enforces every type of quota', async (t) => {
     await set('consumer_byte_rate', undefined)
   })
 
-  await t.test('clients are throttled above their share of request time', async (t) => {
+  await t.test('clients are throttled when they exceed their request time quota', async (t) => {
     await set('request_percentage', 0.0001)
     const wire = await open()
     const { throttleTimeMs } = await wire.request(apiVersions, 3, {
@@ -103,7 +103,7 @@ t.test('a node enforces every type of quota', async (t) => {
     await set('controller_mutation_rate', undefined)
   })
 
-  await t.test('new connections from an address are limited by its quota', async (t) => {
+  await t.test('new connections are limited by the per-IP connection rate quota', async (t) => {
     await set('connection_creation_rate', 2, 'ip', '127.0.0.2')
     const answers = async (from: string): Promise<boolean> => {
       const wire = await open(from)

@@ -15,7 +15,7 @@ import type { TopicToCreate } from '../../../controller/requests.ts'
 import type { Services } from '../../handler.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 
-/** The error of a creation, or undefined if the topic now exists. */
+/** The topic creation error, or undefined if the topic now exists. */
 type CreationError = ErrorName | undefined
 
 type CreationServices = Pick<Services, 'config' | 'quorum' | 'clock' | 'random' | 'logger'>
@@ -23,7 +23,7 @@ type CreationServices = Pick<Services, 'config' | 'quorum' | 'clock' | 'random' 
 /** How long after startup a node assumes that voters will also register as brokers. */
 const registrationGraceMs: Millis = 10_000
 
-/** A node's pending creations. */
+/** The topic creations that are in progress on a node. */
 export class AutoCreation {
   readonly #services: CreationServices
   readonly #pending = new Map<string, Promise<CreationError>>()

@@ -21,7 +21,7 @@ interface RequestTopic {
   }[]
 }
 
-/** One partition of the response: an error, or its index in the request to the coordinator. */
+/** A partition in the response: an error, or its index in the request to the coordinator. */
 interface Slot {
   readonly partitionIndex: number
   readonly error: ErrorName

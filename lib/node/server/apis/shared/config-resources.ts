@@ -9,7 +9,7 @@ import { authorize, clusterResource } from '../../security/authorization.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 import { messageOf } from './error-messages.ts'
 
-/** The protocol's codes of resource types. */
+/** The protocol codes for resource types. */
 export const resourceTypeCode = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 } as const
 
 /** Whether the protocol has a resource type with this code. */

@@ -30,17 +30,17 @@ const types: Readonly<Record<ConfigType, number>> = {
   password: 9,
 }
 
-/** The protocol's code of a source. */
+/** Returns the protocol code for a config source. */
 export function configSourceCode(source: ConfigSource): number {
   return sources[source]
 }
 
-/** The protocol's code of a type (DescribeConfigs 3+). */
+/** Returns the protocol code for a config type (DescribeConfigs v3+). */
 export function configTypeCode(type: ConfigType): number {
   return types[type]
 }
 
-/** The name of the listener for other nodes. */
+/** Returns the name of the peer listener. */
 export function peerListenerName(config: BrokerConfig): string {
   return config['controller.listener.names'][0] ?? 'CONTROLLER'
 }

@@ -7,7 +7,7 @@ import type { Millis } from '../../../../common/ids.ts'
  */
 export const controllerTimeoutMs: Millis = 5000
 
-/** Leaves enough time for an immediate decision, even if the request's timeout is 0. */
+/** The minimum timeout, so that a request with a timeout of 0 succeeds if the controller responds immediately. */
 const minTimeoutMs: Millis = 100
 /** A pending request blocks its connection, so it must not wait indefinitely. */
 const maxTimeoutMs: Millis = 120_000

@@ -14,7 +14,7 @@ const messages: Readonly<Partial<Record<ErrorName, string>>> = {
   UNKNOWN_SERVER_ERROR: 'The server experienced an unexpected error.',
 }
 
-/** The message of an error, or its name. */
+/** Returns an error's default message, or its name if it has none. */
 export function messageOf(error: ErrorName): string {
   return messages[error] ?? error
 }

@@ -13,7 +13,7 @@ const finalEpoch = -1
 /** The epoch of a full request that creates a session. */
 const initialEpoch = 0
 const maxEpoch = 0x7fffffff
-/** The limit for the partitions of all sessions together, which take about 250 bytes each. */
+/** The limit on the total number of partitions across all sessions. Each partition takes about 250 bytes. */
 const defaultMaxPartitions = 500_000
 
 /** A partition in a fetch request. Version 13 replaced `topic` by `topicId`. */
@@ -43,13 +43,13 @@ export interface PartitionUpdate {
 /** The session state that determines the response to a request. */
 export type FetchContext =
   | { readonly kind: 'error'; readonly error: ErrorName }
-  /** The response has every partition; `session` is the one created, if any. */
+  /** The response includes every partition. `session` is the newly created session, if any. */
   | {
       readonly kind: 'full'
       readonly partitions: readonly RequestedPartition[]
       readonly session: FetchSession | undefined
     }
-  /** The response has only changed partitions. */
+  /** The response includes only changed partitions. */
   | { readonly kind: 'incremental'; readonly partitions: readonly RequestedPartition[]; readonly session: FetchSession }
 
 /** The session fields of a request. */
@@ -90,7 +90,7 @@ export class FetchSession {
     return this.#tracked.size
   }
 
-  /** The partitions in the session's order; the same array until something changes. */
+  /** The partitions in session order. The same array is returned until the session changes. */
   get partitions(): readonly RequestedPartition[] {
     return (this.#list ??= Array.from(this.#tracked.values(), ({ requested }) => requested))
   }
@@ -132,7 +132,10 @@ export class FetchSession {
   }
 }
 
-/** The fetch sessions of a node, at most `slots`. A client whose partitions do not fit fetches without a session. */
+/**
+ * A node's fetch session cache, which holds at most `slots` sessions. A client whose partitions do not fit fetches
+ * without a session.
+ */
 export class FetchSessions {
   readonly #slots: number
   readonly #evictAfterMs: Millis
@@ -142,8 +145,8 @@ export class FetchSessions {
   #partitionCount = 0
 
   /**
-   * When the cache is full, a new session evicts one that has been idle for `evictAfterMs`, or a smaller one that is
-   * older than that.
+   * When the cache is full, a new session evicts either a session that has been idle for `evictAfterMs`, or a smaller
+   * session that is older than `evictAfterMs`.
    */
   constructor(slots: number, evictAfterMs: Millis, random: Random, maxPartitions = defaultMaxPartitions) {
     this.#maxPartitions = maxPartitions

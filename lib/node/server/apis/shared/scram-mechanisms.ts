@@ -5,7 +5,7 @@ import { scramKeys } from '../../../../protocol/scram.ts'
 /** SCRAM mechanisms by their code in the protocol. */
 export const scramMechanisms: readonly (ScramMechanism | undefined)[] = [undefined, 'SCRAM-SHA-256', 'SCRAM-SHA-512']
 
-/** Limits of iterations, as in Kafka. */
+/** The minimum and maximum iteration counts, as in Kafka. */
 export const scramIterations = { min: 4096, max: 16384 } as const
 
 /** Derives the keys that the metadata log stores, in base64, from a salted password. */

@@ -1,4 +1,7 @@
-/** Looks up topics, partitions and brokers of requests in the metadata image, with Kafka's errors for missing ones. */
+/**
+ * Looks up the topics, partitions and brokers that requests refer to in the metadata image, and returns Kafka's errors
+ * if they do not exist.
+ */
 import type { AclOperation } from '../../../../common/acls.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
 import { type LeaderEpoch, type NodeId, type TopicId, type TopicPartition, zeroUuid } from '../../../../common/ids.ts'
@@ -66,7 +69,7 @@ export function liveBrokers(
   return live.sort((a, b) => a.brokerId - b.brokerId)
 }
 
-/** A broker's endpoint of a listener. */
+/** Returns a broker's endpoint for a listener. */
 export function endpointOf(broker: BrokerImage, listener: string): Endpoint | undefined {
   return broker.endpoints.find((endpoint) => endpoint.listener === listener)
 }
